@@ -122,6 +122,7 @@ class Node:
             random=SystemRandom(),
             metrics=Metrics(self._registry),
         )
+        transport.on_disconnected = self._raft_node.peer_disconnected
         self._raft_node.failed.add_done_callback(lambda failed: self._end(failed.result()))
         disk = DiskMonitor(own.data, self._raft_node, self._alarms, measure_disk)
         self._registry.register(NodeMetrics(self._alarms, disk, self._classroom, times_set_aside))

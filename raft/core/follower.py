@@ -159,6 +159,14 @@ class Follower(RoleState):
         elif self._forwarding is not None:
             self._forwarding.tick()
 
+    def peer_disconnected(self, peer: NodeId) -> None:
+        """Skips most of the fixed part of the election timeout. A leader that has only reconnected has two
+        heartbeats to restart the timer. The random part stays, because all followers notice a crash at the
+        same time."""
+        if peer == self._leader_id:
+            config = self._core.config
+            self._elapsed = max(self._elapsed, config.election_ticks - 2 * config.heartbeat_ticks)
+
     def step(self, message: Message) -> None:
         match message:
             case AppendEntries():

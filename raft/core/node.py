@@ -156,6 +156,11 @@ class Node:
         effect, unless this node leads and the target is another synced voter."""
         return self._core.role_state.transfer_leadership(target)
 
+    def peer_disconnected(self, peer: NodeId) -> None:
+        """The connection from `peer` was closed, as when its process ends. If it is the leader, the election
+        starts sooner. Optional, and safe even if it is wrong: the effect is that of a fast clock."""
+        self._core.role_state.peer_disconnected(peer)
+
     def snapshot_failed(self, peer: NodeId) -> None:
         """The last InstallSnapshot for `peer` ended without a reply. The leader probes its log again."""
         self._core.role_state.snapshot_failed(peer)

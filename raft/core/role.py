@@ -60,6 +60,9 @@ class RoleState:
         """Handle a message of the current term, or a reply of any term to a forwarded request."""
         raise NotImplementedError
 
+    def peer_disconnected(self, peer: NodeId) -> None:
+        """Only a follower reacts."""
+
     def propose(self, proposals: Sequence[Proposal]) -> None:
         self._core.refuse_proposals(proposals, "no_leader")
 

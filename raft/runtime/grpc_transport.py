@@ -302,10 +302,12 @@ class ReplyRoutes:
 
     def close_stream(
         self, peer: NodeId, kind: type[StreamedReply], queue: asyncio.Queue[StreamedReply]
-    ) -> None:
-        """Does nothing if a newer stream has replaced this one."""
-        if self._streams.get((peer, kind)) is queue:
-            del self._streams[peer, kind]
+    ) -> bool:
+        """Returns False, and does nothing, if a newer stream has replaced this one."""
+        if self._streams.get((peer, kind)) is not queue:
+            return False
+        del self._streams[peer, kind]
+        return True
 
     def expect_vote(self, peer: NodeId) -> Future[RequestVoteReply]:
         """The next vote for `peer`. Raises TimeoutError if too many calls are waiting. Votes identify
@@ -366,6 +368,8 @@ class PeerTransport:
         self.dropped = 0
         self.refused_calls = 0
         """Calls from nodes of another cluster."""
+        self.on_disconnected: Callable[[NodeId], None] = lambda peer: None
+        """Called when a peer's stream of AppendEntries has ended, and it has no newer one."""
         self._cluster_id = cluster_id
         self._save_cluster_id = save_cluster_id
         self._certificate = certificate

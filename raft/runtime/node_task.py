@@ -140,6 +140,7 @@ class NodeTask:
         self._on_status = on_status
         self._log_writer = DaemonThread("raft-log")
         self._inbox: deque[Message] = deque()
+        self._disconnected: set[NodeId] = set()
         self._wake = asyncio.Event()
         self._next_tick = self._loop.time() + tick_seconds
         self._peers: dict[NodeId, str] | None = None
@@ -155,6 +156,11 @@ class NodeTask:
             self.dropped += 1
         elif not self._is_stopping:
             self._enqueue(message)
+
+    def peer_disconnected(self, peer: NodeId) -> None:
+        """Takes effect after the messages that have arrived, which would restart the election timer."""
+        self._disconnected.add(peer)
+        self._wake.set()
 
     async def run(self) -> None:
         """Runs until stopped. Raises an error if a disk fails or a contract is broken."""
@@ -197,6 +203,8 @@ class NodeTask:
                 node.step(message)
             except PeerMistake as mistake:
                 log.warning("invalid message dropped", node=self._node_id, error=str(mistake))
+        while self._disconnected:
+            node.peer_disconnected(self._disconnected.pop())
         if ticks := self._ticks_due():
             for _ in range(ticks):
                 node.tick()
@@ -278,11 +286,13 @@ class NodeTask:
             case InstallSnapshotReply():
                 self.receiver.handle_reply(message)
             case _:
+                self._metrics.sent_messages.inc()
                 self._transport.send(message)
 
     def _after_apply(
         self, readies: Sequence[Ready], entries: Sequence[Entry], responses: Sequence[bytes], size: int
     ) -> None:
+        self._metrics.apply_transactions.inc()
         for ready in readies:
             self.node.applied(ready)
         for observer in self.observers:

@@ -176,6 +176,10 @@ class RaftNode:
             raise ReadUnavailable(f"no leader confirmed the read within {timeout} s") from None
         raise ReadUnavailable("stopping")
 
+    def peer_disconnected(self, peer: NodeId) -> None:
+        """See `Node.peer_disconnected`."""
+        self._task.peer_disconnected(peer)
+
     async def change_membership(self, change: MembershipChange, timeout: float) -> Membership:  # noqa: ASYNC109
         """Change the membership, and return the new one once it is in force and applied here. Only works on
         the leader. Raises NotProposed if the change was not started, and OutcomeUnknown if it did not finish

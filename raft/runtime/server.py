@@ -136,7 +136,8 @@ class RaftServicer(RaftServiceServicer):
             async for message in messages:
                 self._transport.receive(message)
         finally:
-            routes.close_stream(peer, kind, queue)
+            if routes.close_stream(peer, kind, queue) and kind is AppendEntriesReply:
+                self._transport.on_disconnected(peer)
             writer.cancel()
             await asyncio.gather(writer, return_exceptions=True)
 

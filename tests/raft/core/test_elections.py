@@ -38,6 +38,34 @@ def test_a_follower_that_hears_its_leader_remains_a_follower() -> None:
     assert lone.term == 1
 
 
+def ticks_until_campaign(lone: Lone) -> int:
+    return next(ticks for ticks in range(1, 100) if only(RequestVote, lone.tick()))
+
+
+@pytest.mark.parametrize("seed", range(10))
+@pytest.mark.parametrize(("peer", "saved_ticks"), [("b", 6), ("c", 0)])
+def test_a_closed_connection_of_the_leader_shortens_the_timeout_but_keeps_it_random(
+    seed: int, peer: str, saved_ticks: int
+) -> None:
+    notified, silent = Lone(seed=seed), Lone(seed=seed)
+    for lone in (notified, silent):
+        lone.follow("b", 1)
+    notified.node.peer_disconnected(peer)
+    assert ticks_until_campaign(silent) - ticks_until_campaign(notified) == saved_ticks
+
+
+@pytest.mark.parametrize("seed", range(10))
+def test_a_leader_that_reconnects_keeps_its_follower(seed: int) -> None:
+    lone = Lone(seed=seed)
+    lone.follow("b", 1)
+    for _ in range(20):
+        lone.node.peer_disconnected("b")
+        assert lone.tick(3) == []
+        (reply,) = lone.say(vote_request("c", 2, pre_vote=True))
+        assert isinstance(reply, RequestVoteReply) and not reply.vote_granted
+        lone.follow("b", 1)
+
+
 def test_a_follower_that_hears_nothing_polls_before_it_raises_its_term() -> None:
     # Thesis §9.6
     lone = Lone(term=3)

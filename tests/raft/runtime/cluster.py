@@ -167,6 +167,7 @@ class RunningNode:
             metrics=Metrics(self.registry),
             wall_clock=self.wall_clock,
         )
+        self.transport.on_disconnected = self.raft_node.peer_disconnected
 
     async def start(self) -> None:
         await self._server.start()

@@ -264,6 +264,17 @@ async def test_a_message_of_nearly_eight_megabytes_passes(pair: tuple[Endpoint, 
     await delivered(n1, n2, AppendEntries("n1", "n2", 1, 0, 0, 0, (large,)))
 
 
+async def test_the_end_of_a_leaders_stream_is_reported(pair: tuple[Endpoint, Endpoint]) -> None:
+    n1, n2 = pair
+    disconnected: list[str] = []
+    n2.transport.on_disconnected = disconnected.append
+    await delivered(n1, n2, heartbeat())
+    await delivered(n1, n2, ReadIndexRequest("n1", "n2", 1, 5))
+    assert disconnected == []
+    await n1.transport.close()
+    assert await eventually(lambda: disconnected or None) == ["n1"]
+
+
 async def test_a_restarted_peer_is_found_again(pair: tuple[Endpoint, Endpoint]) -> None:
     n1, n2 = pair
     await delivered(n1, n2, heartbeat(1))
