@@ -4,18 +4,30 @@ percentiles."""
 from __future__ import annotations
 
 import asyncio
-import os
 import tempfile
 import time
 import uuid
 from collections.abc import AsyncIterator, Sequence
-from contextlib import asynccontextmanager
+from contextlib import asynccontextmanager, suppress
 from pathlib import Path
 from statistics import fmean
+from urllib.request import urlopen
+
+from prometheus_client.parser import text_string_to_metric_families
 
 from bot.client import LmsClient, LmsError
 from demo.classroom import add_users, first_account, load_accounts
+from lms_cluster.config import CLUSTER_FILE
 from lms_cluster.dev_cluster.cluster import LocalCluster
+from lms_cluster.dev_cluster.process import free_ports
+
+COUNTERS = {
+    "messages": "raft_sent_messages_total",
+    "log_commits": "raft_log_append_seconds_count",
+    "state_commits": "raft_apply_transactions_total",
+}
+"""The metrics that count a node's work. Each commit runs in another thread than the event loop."""
+METRICS_SECONDS = 10.0
 
 
 @asynccontextmanager
@@ -23,7 +35,7 @@ async def running_cluster(node_count: int = 3) -> AsyncIterator[tuple[LocalClust
     """A cluster in a temporary folder with the demo course's users, and the session token of an
     instructor."""
     with tempfile.TemporaryDirectory() as folder:
-        cluster = LocalCluster.create(Path(folder), node_count, submissions_per_hour=1_000_000)
+        cluster = _with_metrics(LocalCluster.create(Path(folder), node_count, submissions_per_hour=1_000_000))
         try:
             cluster.start(with_tutor=False)
             accounts = load_accounts(cluster.folder)
@@ -42,24 +54,55 @@ def connect(cluster: LocalCluster, *node_ids: str) -> LmsClient:
     return LmsClient({node_id: cluster.address(node_id) for node_id in node_ids or cluster.nodes})
 
 
-class CpuTimes:
-    """The CPU time that a cluster has used. Linux only."""
+def _with_metrics(cluster: LocalCluster) -> LocalCluster:
+    """Gives each node an address for its metrics."""
+    file = cluster.folder / CLUSTER_FILE
+    text = file.read_text(encoding="utf-8")
+    for node, port in zip(cluster.config.nodes, free_ports(len(cluster.nodes)), strict=True):
+        line = f'address = "{node.address}"\n'
+        text = text.replace(line, f'{line}metrics = "127.0.0.1:{port}"\n')
+    file.write_text(text, encoding="utf-8")
+    return LocalCluster.open(cluster.folder)
 
-    def __init__(self, cluster: LocalCluster, leader: str) -> None:
-        self._pids = {node_id: process.pid() for node_id, process in cluster.nodes.items()}
-        self._leader = leader
 
-    def now(self) -> dict[str, float]:
-        """In seconds, for this process, the leader, and a follower (mean)."""
-        seconds = {node_id: cpu_seconds(pid) for node_id, pid in self._pids.items()}
-        leader = seconds.pop(self._leader)
-        return {"client": time.process_time(), "leader": leader, "follower": fmean(seconds.values())}
+def work_done(cluster: LocalCluster, leader: str) -> dict[str, float]:
+    """The totals of this process, the leader and a follower (mean), by names such as "leader_cpu_ms". Linux
+    only."""
+    nodes = {node_id: _work_of(cluster, node_id) for node_id in cluster.nodes}
+    totals = {"client_cpu_ms": 1000 * time.process_time()}
+    for name, value in nodes.pop(leader).items():
+        totals[f"leader_{name}"] = value
+        totals[f"follower_{name}"] = fmean(work[name] for work in nodes.values())
+    return totals
+
+
+def _work_of(cluster: LocalCluster, node_id: str) -> dict[str, float]:
+    with urlopen(
+        f"http://{cluster.config.node(node_id).metrics}/metrics", timeout=METRICS_SECONDS
+    ) as response:
+        families = text_string_to_metric_families(response.read().decode())
+    samples = {sample.name: sample.value for family in families for sample in family.samples}
+    pid = cluster.node(node_id).pid()
+    return {
+        "cpu_ms": 1000 * cpu_seconds(pid),
+        **{name: samples[metric] for name, metric in COUNTERS.items()},
+        "wakeups": _wakeups(pid),
+    }
+
+
+def _wakeups(pid: int | None) -> int:
+    """How often the threads of a process have waited for the network, the disk or each other."""
+    total = 0
+    for file in Path(f"/proc/{pid}/task").glob("*/status"):
+        with suppress(OSError):  # the thread has ended
+            total += int(file.read_text().partition("\nvoluntary_ctxt_switches:")[2].split()[0])
+    return total
 
 
 def cpu_seconds(pid: int | None) -> float:
-    """The CPU time of a process. Linux only."""
-    user, system = Path(f"/proc/{pid}/stat").read_text(encoding="ascii").rpartition(")")[2].split()[11:13]
-    return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
+    """The CPU time of a running process. Linux only."""
+    assert pid is not None
+    return time.clock_gettime(~pid << 3 | 2)  # the id that clock_getcpuclockid(3) returns
 
 
 async def announce(client: LmsClient, token: str) -> None:

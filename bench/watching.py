@@ -14,7 +14,7 @@ from contextlib import asynccontextmanager, suppress
 
 import grpc
 
-from bench.cluster import CpuTimes, announce, connect, running_cluster
+from bench.cluster import announce, connect, running_cluster, work_done
 from bench.writes import rate
 from lms_cluster.config import read_secret
 from lms_cluster.dev_cluster.cluster import LocalCluster
@@ -50,14 +50,14 @@ async def measure(pairs: int) -> None:
     totals: dict[bool, Total] = {False: defaultdict(float), True: defaultdict(float)}
     async with running_cluster() as (cluster, token):
         leader = cluster.wait_for_leader()
-        client, cpu = connect(cluster, leader), CpuTimes(cluster, leader)
+        client = connect(cluster, leader)
 
         async def turn(total: Total) -> None:
-            before = cpu.now()
+            before = work_done(cluster, leader)
             per_second, _, _ = await rate([lambda: announce(client, token)] * CALLERS, SECONDS)
             total["writes"] += per_second * SECONDS
-            for who, time in cpu.now().items():
-                total[who] += time - before[who]
+            for name, value in work_done(cluster, leader).items():
+                total[name] += value - before[name]
 
         await turn(defaultdict(float))
         for _ in range(pairs):
@@ -67,7 +67,7 @@ async def measure(pairs: int) -> None:
         await client.close()
     for is_watched, total in totals.items():
         name = "watched" if is_watched else "unwatched"
-        per_write = {who: 1000 * total[who] / total["writes"] for who in ("leader", "follower")}
+        per_write = {who: total[f"{who}_cpu_ms"] / total["writes"] for who in ("leader", "follower")}
         print(
             f"{name:10}{total['writes'] / pairs / SECONDS:6.0f} writes/s; CPU time for a write: "
             f"leader {per_write['leader']:.3f} ms, follower {per_write['follower']:.3f} ms"

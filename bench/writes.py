@@ -1,8 +1,8 @@
 """Writes per second through gRPC, compared with a server that only echoes: `python -m bench.writes [--seconds
 5]`.
 
-One client process calls both, with 1, 32 and 128 concurrent calls. Prints a table and a line of JSON, with
-the CPU time for each call of the client, the leader and a follower (mean), in milliseconds.
+One client process calls both, with 1, 32 and 128 concurrent calls. Prints the rates, the work for each call
+(CPU time, Raft messages sent, commits, wake-ups of threads), and a line of JSON. Only on Linux.
 """
 
 from __future__ import annotations
@@ -15,10 +15,11 @@ import sys
 import time
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
+from functools import partial
 
 import grpc
 
-from bench.cluster import CpuTimes, announce, connect, percentile, running_cluster
+from bench.cluster import COUNTERS, announce, connect, percentile, running_cluster, work_done
 
 CONCURRENCY = (1, 32, 128)
 ECHO_METHOD = "/bench.Echo/Say"
@@ -68,23 +69,23 @@ def echo_server() -> Iterator[tuple[str, int]]:
 async def measure(seconds: float) -> dict[str, dict[str, float]]:
     figures: dict[str, dict[str, float]] = {}
 
-    async def row(name: str, call: Call, concurrency: int, cpu: CpuTimes | None = None) -> None:
+    async def row(
+        name: str, call: Call, concurrency: int, work: Callable[[], dict[str, float]] = dict
+    ) -> None:
         await rate([call] * concurrency, 1.0)
-        before = cpu.now() if cpu else {}
+        before = await asyncio.to_thread(work)
         per_second, p50, p99 = await rate([call] * concurrency, seconds)
-        used = {name: time - before[name] for name, time in cpu.now().items()} if cpu else {}
-        per_call = {f"{name}_cpu_ms": 1000 * time / (per_second * seconds) for name, time in used.items()}
+        after = await asyncio.to_thread(work)
+        per_call = {name: (after[name] - before[name]) / (per_second * seconds) for name in before}
         figures[f"{name} x{concurrency}"] = {
             "per_second": per_second,
             "p50_ms": p50,
             "p99_ms": p99,
             **per_call,
         }
-        cpu_columns = "".join(f"{value:>10.2f}" for value in per_call.values())
-        print(f"{name:28}{concurrency:>10}{per_second:>10.0f}{p50:>9.2f}{p99:>9.2f}{cpu_columns}", flush=True)
+        print(f"{name:28}{concurrency:>10}{per_second:>10.0f}{p50:>9.2f}{p99:>9.2f}", flush=True)
 
-    cpu_header = f"{'client':>10}{'leader':>10}{'follower':>10}"
-    print(f"{'call':28}{'concurrent':>10}{'per s':>10}{'p50 ms':>9}{'p99 ms':>9}{cpu_header}")
+    print(f"{'call':28}{'concurrent':>10}{'per s':>10}{'p50 ms':>9}{'p99 ms':>9}")
     with echo_server() as (address, _):
         async with grpc.aio.insecure_channel(address) as channel:
             say: grpc.aio.UnaryUnaryMultiCallable[bytes, bytes] = channel.unary_unary(ECHO_METHOD)
@@ -93,14 +94,26 @@ async def measure(seconds: float) -> dict[str, dict[str, float]]:
     async with running_cluster() as (cluster, token):
         leader = cluster.wait_for_leader()
         follower = next(node_id for node_id in cluster.nodes if node_id != leader)
-        cpu = CpuTimes(cluster, leader)
+        work = partial(work_done, cluster, leader)
         for name, node_id in (("leader", leader), ("follower", follower)):
             client = connect(cluster, node_id)
             for concurrency in CONCURRENCY:
-                await row(f"post through the {name}", lambda: announce(client, token), concurrency, cpu)  # noqa: B023
-                await row(f"get through the {name}", lambda: client.account(token), concurrency, cpu)  # noqa: B023
+                await row(f"post through the {name}", lambda: announce(client, token), concurrency, work)  # noqa: B023
+                await row(f"get through the {name}", lambda: client.account(token), concurrency, work)  # noqa: B023
             await client.close()
     return figures
+
+
+def print_work(figures: dict[str, dict[str, float]]) -> None:
+    columns = ("cpu_ms", *COUNTERS, "wakeups")
+    print(
+        f"\n{'for each call: leader / follower':34}{'client cpu_ms':>14}"
+        + "".join(f"{each:>16}" for each in columns)
+    )
+    for name, row in figures.items():
+        if "client_cpu_ms" in row:
+            cells = (f"{row[f'leader_{each}']:.2f} / {row[f'follower_{each}']:.2f}" for each in columns)
+            print(f"{name:34}{row['client_cpu_ms']:>14.2f}" + "".join(f"{cell:>16}" for cell in cells))
 
 
 def main() -> None:
@@ -111,6 +124,7 @@ def main() -> None:
     if arguments.echo:
         asyncio.run(serve_echo())
     figures = asyncio.run(measure(arguments.seconds))
+    print_work(figures)
     for concurrency in CONCURRENCY:
         echo = figures[f"echo x{concurrency}"]["per_second"]
         post = figures[f"post through the leader x{concurrency}"]["per_second"]

@@ -161,6 +161,7 @@ class Nodes:
         self.random = random
         self._certificate = certificate
         self._channels: dict[str, grpc.aio.Channel] = {}
+        self._stubs: dict[str, LmsServiceAsyncStub] = {}
         self._order = list(addresses)
         random.shuffle(self._order)
 
@@ -221,15 +222,9 @@ class Nodes:
     async def connected(self, node_id: str) -> LmsServiceAsyncStub:
         """Connect first, so that any later failure means that the request was sent. Raises Unreachable."""
         channel = self._channel(node_id)
-        try:
-            async with asyncio.timeout(CONNECT_SECONDS):
-                while (state := channel.get_state(try_to_connect=True)) is not grpc.ChannelConnectivity.READY:
-                    if state is grpc.ChannelConnectivity.TRANSIENT_FAILURE:
-                        raise Unreachable(node_id)
-                    await channel.wait_for_state_change(state)
-        except TimeoutError:
-            raise Unreachable(node_id) from None
-        return LmsServiceStub(channel)
+        if channel.get_state() is not grpc.ChannelConnectivity.READY:
+            await _connect(channel, node_id)
+        return self._stubs[node_id]
 
     def admin(self, node_id: str) -> AdminServiceAsyncStub:
         return AdminServiceStub(self._channel(node_id))
@@ -240,11 +235,24 @@ class Nodes:
             self._channels[node_id] = open_channel(
                 self.addresses[node_id], self._certificate, _CHANNEL_OPTIONS
             )
+            self._stubs[node_id] = LmsServiceStub(self._channels[node_id])
         return self._channels[node_id]
 
     async def close(self) -> None:
         await asyncio.gather(*(channel.close() for channel in self._channels.values()))
         self._channels.clear()
+
+
+async def _connect(channel: grpc.aio.Channel, node_id: str) -> None:
+    """Raises Unreachable."""
+    try:
+        async with asyncio.timeout(CONNECT_SECONDS):
+            while (state := channel.get_state(try_to_connect=True)) is not grpc.ChannelConnectivity.READY:
+                if state is grpc.ChannelConnectivity.TRANSIENT_FAILURE:
+                    raise Unreachable(node_id)
+                await channel.wait_for_state_change(state)
+    except TimeoutError:
+        raise Unreachable(node_id) from None
 
 
 def exhausted(maybe_saved: bool) -> LmsError:

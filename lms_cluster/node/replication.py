@@ -39,6 +39,8 @@ PAUSE_SECONDS_MAX = 0.2
 LOCAL_FAILURES = frozenset({"stopping", "disk_stalled"})
 """Failures of this node alone: the client should try another node at once."""
 THREADS = 2
+BATCH_STEP_SECONDS = 0.001
+BATCH_STEPS_MAX = 8
 
 T = TypeVar("T")
 
@@ -126,6 +128,42 @@ def _accepted(outcome: Outcome) -> lms.PostResponse:
     return outcome.accepted
 
 
+class ReadBatching:
+    """Lets concurrent reads start together, so that they share one ReadIndex round. gRPC hands calls to the
+    node one at a time, about as fast as a round completes, so nearly each would have its own.
+
+    Use it with `async with` around each read. A read that is alone does not wait. The others wait until no
+    further one arrives, for BATCH_STEPS_MAX steps at most.
+    """
+
+    def __init__(self) -> None:
+        self._running = 0
+        self._waiting: list[asyncio.Future[None]] = []
+
+    async def __aenter__(self) -> None:
+        if self._running or self._waiting:
+            loop = asyncio.get_running_loop()
+            if not self._waiting:
+                loop.call_later(BATCH_STEP_SECONDS, self._step, 1, 1)
+            self._waiting.append(start := loop.create_future())
+            await start
+        self._running += 1
+
+    async def __aexit__(self, *_: object) -> None:
+        self._running -= 1
+
+    def _step(self, step: int, waiting_before: int) -> None:
+        if len(self._waiting) > waiting_before and step < BATCH_STEPS_MAX:
+            asyncio.get_running_loop().call_later(
+                BATCH_STEP_SECONDS, self._step, step + 1, len(self._waiting)
+            )
+            return
+        waiting, self._waiting = self._waiting, []
+        for start in waiting:
+            if not start.cancelled():
+                start.set_result(None)
+
+
 class Reader:
     """Reads the classroom in threads, each read on a consistent snapshot. Call `close` at the end."""
 
@@ -137,13 +175,15 @@ class Reader:
         self._classroom = classroom
         self._clock = clock
         self._time_zone = time_zone
+        self._batching = ReadBatching()
         self._threads = ThreadPoolExecutor(THREADS, thread_name_prefix="reader")
 
     async def barrier(self, deadline: Deadline) -> None:
         """Returns when every write that was acknowledged before the call is applied here. Raises LmsError
         NO_QUORUM."""
         try:
-            await self._raft_node.read_index(deadline.remaining())
+            async with self._batching:
+                await self._raft_node.read_index(deadline.remaining())
         except ReadUnavailable as error:
             raise lms_error("NO_QUORUM") from error
 
