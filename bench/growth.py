@@ -1,8 +1,8 @@
 """Whether the chat commands of a large class take longer than those of a small one: `python -m bench.growth`.
 
-Runs every command that only shows something with 50 students and 500 submissions, and with ten times as many.
-A list shows ten rows in both classes. Prints the time of each command, including the CPU time of the bot and
-the node, sorted by growth.
+Runs the commands in three classes: 50 students with 500 submissions; ten times as many; and these after a
+history of a million log entries, which takes minutes to create. A list shows ten rows in all of them. Prints
+the time of each command and the CPU time of the bot and the node, sorted by growth.
 """
 
 from __future__ import annotations
@@ -11,12 +11,14 @@ import argparse
 import asyncio
 import json
 import shutil
+import sys
 import tempfile
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
+from itertools import islice
 from pathlib import Path
 from statistics import median
-from typing import Any
+from typing import Any, NamedTuple
 
 from argon2 import PasswordHasher
 from google.protobuf.timestamp_pb2 import Timestamp
@@ -24,9 +26,9 @@ from google.protobuf.timestamp_pb2 import Timestamp
 from bench.cluster import cpu_seconds
 from bot.app import STORE_FILE, Classroom, open_classroom, run_adapter, sign_in
 from bot.config import from_file
-from bot.core.messages import Handler
+from bot.core.messages import Handler, Reply
 from bot.store import BotStore
-from bot.transcript import Line
+from bot.transcript import Line, Press
 from bot.transcript_player import ScriptAdapter
 from lms_cluster.api.auth import digest
 from lms_cluster.classroom.state_machine import apply_command
@@ -44,11 +46,68 @@ PASSWORD = "the password of everybody"
 SPEAKERS = {"root": "administrator", "grace": "instructor", "student-1": "student"}
 RUNS = 3
 BATCH = 500
+ENTRIES = 1_000_000
+LINE_CHARS = 24
+OTHER_READS = {
+    "grace": (
+        "/gradebook csv",
+        "/pending A1",
+        "/submissions A1",
+        "/submissions S1",
+        "/assignments A1",
+        "/stats A1",
+        "/questions Q1",
+        "/faq part",
+        "/materials leader",
+    ),
+    "root": ("/users student", "/audit student-2"),
+}
+WRITES = {
+    "student-1": (
+        "/submit A1 A leader is elected by a majority.",
+        "/ask instructor When is a leader elected?",
+        "/followup Q1 And part two?",
+        "/resolve Q1",
+    ),
+    "grace": (
+        "/grade S5 8 Clear and complete.",
+        "/feedback S2 See my remarks on page 2.",
+        "/release A3",
+        "/download A4",
+        '/extend A5 student-2 "in 3 days"',
+        "/allowattempt A5 student-3",
+        '/newassignment "Elections" 20 "in 3 days" Explain PreVote.',
+        '/copyassignment A1 "Elections, part 2" in 3 days',
+        "/changeassignment A6 due in 3 days",
+        "/withdrawassignment A7",
+        "/weights Homework 40: A1-A4; Exam 60: A5",
+        "/answer Q2 A term has at most one leader.",
+        "/rephrase Q3 part -> section",
+        "/announce The lecture starts at 10:15.",
+        "/tutor hint",
+    ),
+    "root": (
+        "/rename student-4 ada",
+        "/disable student-5",
+        "/enable student-5",
+        "/linkcode student-6",
+        "/resetpassword student-7",
+        "/reveal Q4 The dean asked.",
+    ),
+}
+"""Each is sent once, and confirmed if the bot asks."""
 
 
-def commands(students: int) -> Iterator[Command]:
+class Figures(NamedTuple):
+    milliseconds: float
+    cpu_milliseconds: float
+    reply: str
+
+
+def commands(students: int, history: int) -> Iterator[Command]:
     """A class in which each student has submitted every assignment and asked a question. Four of five
-    submissions are graded, and half of the grades are released."""
+    submissions are graded, and half of the grades are released. `history`: the number of announcements before
+    all that."""
     password_hash = PasswordHasher(time_cost=1, memory_cost=8, parallelism=1).hash(PASSWORD)
     now_ms = int(time.time() * 1000)
     names = [f"student-{number}" for number in range(1, students + 1)]
@@ -59,6 +118,9 @@ def commands(students: int) -> Iterator[Command]:
         user = AddUser(username=name, display_name=name.title(), role=role, password_hash=password_hash)
         yield _by("root", name, add_user=user)
         yield _session(name)
+    for number in range(history):
+        announcement = lms.NewAnnouncement(text=f"This is announcement {number}.")
+        yield _by("grace", f"history-{number}", now_ms, announce=announcement)
     for number in range(1, ASSIGNMENTS + 1):
         due = Timestamp(seconds=now_ms // 1000 + 86_400)
         new = lms.NewAssignment(title=f"Essay {number}", instructions="Write.", points=10, due=due)
@@ -90,61 +152,71 @@ def _by(author: str, request_id: str, time_ms: int = 0, **data: Any) -> Command:
     )
 
 
-def write_class(path: Path, students: int) -> None:
+def write_class(path: Path, students: int, history: int) -> None:
     """The state of the class as a new file. Raises ValueError if a command is refused."""
     working = path.with_name("working.db")
     classroom = state.Classroom(working, apply_command)
-    made = [
+    entries = (
         Entry(1, index, EntryKind.COMMAND, command.SerializeToString())
-        for index, command in enumerate(commands(students), start=1)
-    ]
-    for start in range(0, len(made), BATCH):
-        for response in classroom.apply(made[start : start + BATCH]):
+        for index, command in enumerate(commands(students, history), start=1)
+    )
+    while batch := list(islice(entries, BATCH)):
+        print(f"\r{students} students: {batch[-1].index:,} entries", end="", file=sys.stderr, flush=True)
+        for response in classroom.apply(batch):
             if (outcome := Outcome.FromString(response)).HasField("refused"):
                 raise ValueError(outcome.refused.message)
+    print(file=sys.stderr)
     classroom.write_snapshot(path)
     classroom.close()
 
 
 class TimedAdapter(ScriptAdapter):
-    """Sends lines, and measures how long the bot takes to answer each."""
+    """Sends the commands, and measures how long the bot takes to answer each."""
 
-    def __init__(self, lines: Sequence[tuple[str, str]], folder: Path, node: int | None) -> None:
+    def __init__(self, classroom: Classroom, folder: Path, node: int | None) -> None:
         super().__init__((), folder, lambda line: None)
-        self.figures: dict[str, tuple[float, float]] = {}
-        """Milliseconds and CPU milliseconds, by speaker and line."""
-        self._lines = lines
+        self.figures: dict[str, Figures] = {}
+        """By line and speaker."""
+        self._commands = classroom.registry.commands
         self._node = node
+        self._replies: dict[str, Reply] = {}
+        """The last one in each chat."""
+
+    async def send(self, chat: str, reply: Reply) -> tuple[str, ...]:
+        self._replies[chat] = reply
+        return await super().send(chat, reply)
 
     async def run(self, handle: Handler) -> None:
         await super().run(handle)
-        for speaker, line in self._lines:
-            cpu, times = self._cpu(), []
-            for _ in range(RUNS):
-                start = time.perf_counter()
-                await self.say(speaker, Line(line))
-                times.append(1000 * (time.perf_counter() - start))
-            self.figures[f"{line} ({speaker})"] = (median(times), 1000 * (self._cpu() - cpu) / RUNS)
+        for speaker, role in SPEAKERS.items():
+            allowed = [each for each in self._commands.values() if role in {one.value for one in each.roles}]
+            for line in (*(f"/{each.name}" for each in allowed if each.aside), *OTHER_READS.get(speaker, ())):
+                await self._measure(speaker, line, RUNS)
+        for speaker, lines in WRITES.items():
+            for line in lines:
+                await self._measure(speaker, line, 1)
+
+    async def _measure(self, speaker: str, line: str, runs: int) -> None:
+        times, cpu_times = [], []
+        for _ in range(runs):
+            start, cpu = time.perf_counter(), self._cpu()
+            await self.say(speaker, Line(line))
+            labels = [button.label for row in self._replies[speaker].buttons for button in row]
+            if runs == 1 and len(labels) > 1 and "Cancel" in labels:
+                await self.say(speaker, Press(labels[0]))
+            times.append(1000 * (time.perf_counter() - start))
+            cpu_times.append(1000 * (self._cpu() - cpu))
+        reply = " ".join(self._replies[speaker].text.plain.split())
+        self.figures[f"{line[:LINE_CHARS]} ({speaker})"] = Figures(median(times), median(cpu_times), reply)
 
     def _cpu(self) -> float:
         return time.process_time() + cpu_seconds(self._node)
 
 
-def reads(classroom: Classroom) -> list[tuple[str, str]]:
-    """Each command that only shows something, by everybody who may use it."""
-    lines = [
-        (speaker, f"/{command.name}")
-        for speaker, role in SPEAKERS.items()
-        for command in classroom.registry.commands.values()
-        if command.aside and role in {each.value for each in command.roles}
-    ]
-    return [*lines, ("grace", "/gradebook csv"), ("grace", "/pending A1"), ("grace", "/submissions A1")]
-
-
-async def measure(students: int) -> dict[str, tuple[float, float]]:
+async def measure(students: int, history: int = 0) -> dict[str, Figures]:
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
-        write_class(folder / "state.backup", students)
+        write_class(folder / "state.backup", students, history)
         cluster = LocalCluster.create(folder / "cluster", 1)
         shutil.rmtree(cluster.config.node("n1").data)
         restore_node(cluster.config, "n1", folder / "state.backup")
@@ -154,7 +226,7 @@ async def measure(students: int) -> dict[str, tuple[float, float]]:
             async with open_classroom(from_file(cluster.folder / CLUSTER_FILE)) as classroom:
                 for speaker in SPEAKERS:
                     await sign_in(classroom.client, store, speaker, speaker, PASSWORD)
-                adapter = TimedAdapter(reads(classroom), folder, cluster.node("n1").pid())
+                adapter = TimedAdapter(classroom, folder, cluster.node("n1").pid())
                 await run_adapter(adapter, classroom, store, active_only=True)
         finally:
             store.close()
@@ -165,16 +237,25 @@ async def measure(students: int) -> dict[str, tuple[float, float]]:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0] if __doc__ else None)
     parser.add_argument("--students", type=int, default=SMALL, help="in the small class")
-    students = parser.parse_args().students
-    small = asyncio.run(measure(students))
-    large = asyncio.run(measure(TIMES * students))
-    growth = {line: large[line][1] / max(small[line][1], 1.0) for line in small}
-    classes = "".join(f"{number:>6} students   CPU ms" for number in (students, TIMES * students))
-    print(f"{'command':36}{classes}     x")
+    parser.add_argument(
+        "--entries", type=int, default=ENTRIES, help="of the history; 0 leaves that class out"
+    )
+    arguments = parser.parse_args()
+    large = TIMES * arguments.students
+    classes = {f"{size} students": asyncio.run(measure(size)) for size in (arguments.students, large)}
+    if arguments.entries:
+        classes["with history"] = asyncio.run(measure(large, arguments.entries))
+    small, *others = classes.values()
+    growth = {
+        line: max(each[line].cpu_milliseconds for each in others) / figures.cpu_milliseconds
+        for line, figures in small.items()
+    }
+    print(f"{'command':38}" + "".join(f"{name:>14}  CPU" for name in classes) + "     x  reply")
     for line in sorted(growth, key=lambda line: growth[line], reverse=True):
-        cells = "".join(f"{wall:>12.0f} ms{cpu:>9.0f}" for wall, cpu in (small[line], large[line]))
-        print(f"{line:36}{cells}{growth[line]:>6.1f}")
-    print(json.dumps({"small": small, "large": large}))
+        row = [each[line] for each in classes.values()]
+        cells = "".join(f"{each.milliseconds:>11.0f} ms{each.cpu_milliseconds:>5.0f}" for each in row)
+        print(f"{line:38}{cells}{growth[line]:>6.1f}  {row[-1].reply[: LINE_CHARS * 2]}")
+    print(json.dumps({name: {line: row[:2] for line, row in rows.items()} for name, rows in classes.items()}))
 
 
 if __name__ == "__main__":

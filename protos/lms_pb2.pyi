@@ -4473,7 +4473,7 @@ class GetRequest(_message.Message):
     def filter(self) -> Global___Filter: ...
     @_builtins.property
     def window(self) -> Global___Window:
-        """Instead of page_token. For lists of users, and without `filter.words` for those of submissions, questions and the FAQ."""
+        """Instead of page_token. For lists of users and announcements, and without `filter.words` for those of submissions, questions and the FAQ."""
 
     def __init__(
         self,

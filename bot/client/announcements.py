@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from bot.client.connection import Calls
-from bot.client.types import Page, Receipt, TextEdit
+from bot.client.types import Page, Part, Receipt, TextEdit, Window
 from protos import lms_pb2
 from protos.lms_pb2 import PostRequest
 
@@ -24,6 +24,9 @@ class Announcement:
 class AnnouncementCalls(Calls):
     async def announcements(self, token: str, *, page: str = "") -> Page[Announcement]:
         return await self._list(token, Announcement, lms_pb2.KIND_ANNOUNCEMENT, lms_pb2.Filter(), page)
+
+    async def announcements_part(self, token: str, part: Part) -> Window[Announcement]:
+        return await self._window(token, Announcement, lms_pb2.KIND_ANNOUNCEMENT, lms_pb2.Filter(), part)
 
     async def announcement(self, token: str, announcement_id: str) -> Announcement:
         return await self._one(token, Announcement, lms_pb2.KIND_ANNOUNCEMENT, announcement_id)

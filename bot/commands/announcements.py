@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 from bot.client import Announcement, LmsClient
 from bot.commands.common import arguments
 from bot.commands.common.dates import Calendar
 from bot.commands.common.people import all_users
-from bot.commands.common.replies import PAGE, all_pages, button, card, menu_button, paginate, saved_card
+from bot.commands.common.replies import PAGE, button, card, menu_button, read_page, saved_card
 from bot.commands.common.text_edits import describe_edits
 from bot.core import phrases
 from bot.core.command import GROUP, INSTRUCTORS, STUDENTS, Arg, Command, Conversation, Values
@@ -51,15 +53,13 @@ class Announcements:
         if values["announcement"] is not None:
             announcement = await self._client.announcement(conversation.token, values["announcement"])
             return self._show(announcement, conversation.role)
-        announcements = await all_pages(
-            lambda page: self._client.announcements(conversation.token, page=page)
-        )
-        if not announcements:
+        fetch = partial(self._client.announcements_part, conversation.token)
+        page = await read_page(fetch, values["page"], "announcements", newest_first=True)
+        if not page.total:
             step = menu_button("assignments")
             return card(_("There are no announcements yet."), buttons=[step])
-        page = paginate(announcements[::-1], values["page"], "announcements")
         return card(
-            ngettext("{count} announcement", "{count} announcements", len(announcements)),
+            ngettext("{count} announcement", "{count} announcements", page.total),
             *(self._excerpt(each) for each in page.items),
             *page.place,
             buttons=[

@@ -8,10 +8,11 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from bot.client import Answer, LmsClient, LmsError, Query
+from bot.client import Part as ListPart
 from bot.commands.answers import answer_text
 from bot.commands.common import arguments
 from bot.commands.common.dates import Calendar
-from bot.commands.common.replies import all_pages, button, card, saved_card
+from bot.commands.common.replies import button, card, saved_card
 from bot.commands.common.text_edits import corrected, marked_changes
 from bot.commands.common.upgrades import require_upgraded
 from bot.commands.questions import QUESTION_ID, WHICH_QUESTION
@@ -235,11 +236,10 @@ class Corrections:
         return Part(prompt, str, whole=True)
 
     async def _announcements(self, conversation: Conversation, values: Values) -> list[Choice]:
-        announcements = await all_pages(
-            lambda page: self._client.announcements(conversation.token, page=page)
+        newest = await self._client.announcements_part(
+            conversation.token, ListPart(0, CHOICES_MAX, newest_first=True)
         )
-        newest = announcements[::-1][:CHOICES_MAX]
-        return [Choice(each.id, phrases.item_label(each.id, each.text)) for each in newest]
+        return [Choice(each.id, phrases.item_label(each.id, each.text)) for each in newest.items]
 
 
 def _which_answer(query_id: str, answers: list[Answer]) -> str:

@@ -5,7 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 
-from bot.client import Assignment, Extension, Grade, LmsClient, LmsError
+from bot.client import Assignment, Extension, Grade, LmsClient, LmsError, Submission
+from bot.client import Part as ListPart
 from bot.commands.assignments import (
     ASSIGNMENT,
     active_extensions,
@@ -19,7 +20,7 @@ from bot.commands.common.dates import Calendar, continues_date
 from bot.commands.common.replies import all_pages, button, card, saved_card
 from bot.commands.common.upgrades import require_upgraded
 from bot.commands.grades import grade_points
-from bot.commands.submissions import grade_of, newest_attempts
+from bot.commands.submissions import grade_of
 from bot.commands.teams import names_together
 from bot.core import phrases
 from bot.core.command import INSTRUCTORS, Arg, BadValue, Choice, Command, Conversation, Part, Values
@@ -291,7 +292,7 @@ class Extensions:
         extensions = await active_extensions(self._client, conversation, assignment)
         due = extensions[student].due if student in extensions else assignment.everybodys_due
         cutoff = assignment.rules.cutoff
-        newest = (await newest_attempts(self._client, conversation.token, assignment.id)).get(student)
+        newest = await self._newest_attempt(conversation, assignment.id, student)
         extra = {each.student: each.attempts_max for each in assignment.extra_attempts}
         return _Standing(
             due,
@@ -299,6 +300,13 @@ class Extensions:
             newest.attempt if newest else 0,
             extra.get(student, assignment.rules.attempts_max),
         )
+
+    async def _newest_attempt(
+        self, conversation: Conversation, assignment_id: str, student: str
+    ) -> Submission | None:
+        last = ListPart(0, 1, newest_first=True)
+        found = await self._client.submissions_part(conversation.token, last, assignment_id, student)
+        return next(iter(found.items), None)
 
     async def _assignment(self, conversation: Conversation, assignment_id: str) -> Assignment:
         return await find_assignment(self._client, self._calendar, conversation, assignment_id)
@@ -314,8 +322,7 @@ class Extensions:
         """The grade of the newest attempt, if its late penalty is higher than it would be now. None if that
         is unknown."""
         try:
-            attempts = await newest_attempts(self._client, conversation.token, extension.assignment_id)
-            newest = attempts.get(extension.student)
+            newest = await self._newest_attempt(conversation, extension.assignment_id, extension.student)
             grade = newest and await grade_of(self._client, conversation, newest.id)
         except LmsError:
             return None
@@ -331,7 +338,7 @@ class Extensions:
 
     async def _student(self, conversation: Conversation, username: str) -> str:
         """The student's name. Raises BadValue with suggestions if there is no such student."""
-        students = await people.student_names(self._client, conversation.token)
+        students = await people.student_names(self._client, conversation.token, username)
         if username not in students:
             raise people.unknown_student(students, username)
         return students[username]

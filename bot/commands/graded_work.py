@@ -67,7 +67,7 @@ class WorkArgument:
         assignment_id, _space, student = work.partition(" ")
         if not student:
             return work
-        names = await student_names(self._client, conversation.token)
+        names = await student_names(self._client, conversation.token, student)
         return f"{assignment_id} {find_student(names, student)}"
 
     async def grade(self, conversation: Conversation, work: str | None) -> Grade | None:

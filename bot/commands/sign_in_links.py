@@ -73,7 +73,7 @@ class SignInLinks:
 
     async def make(self, conversation: Conversation, values: Values) -> Reply:
         who: tuple[str, ...] = values["who"]
-        names = await self._names(conversation)
+        names = await self._names(conversation, who)
         if who == (NEWCOMERS,):
             receipt = await self._newcomers_links(conversation)
         else:
@@ -169,9 +169,12 @@ class SignInLinks:
             buttons=[button(_("Create a new link"), "linkcode", receipt.item.username)],
         )
 
-    async def _names(self, conversation: Conversation) -> dict[str, str]:
+    async def _names(self, conversation: Conversation, who: tuple[str, ...]) -> dict[str, str]:
         """Read before the write: an error afterwards would suggest that the write had failed."""
-        people = await all_users(self._client, conversation.token)
+        if who == (NEWCOMERS,):
+            people = await all_users(self._client, conversation.token)
+        else:
+            people = list((await named_users(self._client, conversation.token, who)).values())
         return {user.username: user.display_name for user in people}
 
     async def _require_enabled(self, conversation: Conversation, who: tuple[str, ...]) -> None:

@@ -91,7 +91,7 @@ class Submissions:
             await find_assignment(self._client, self._calendar, conversation, wanted)
         if student:
             require_instructor(conversation, student, EXAMPLE)
-            student = find_student(await student_names(self._client, conversation.token), student)
+            student = find_student(await student_names(self._client, conversation.token, student), student)
         instructor = conversation.role is Role.INSTRUCTOR
         of = [
             *([f"assignment={wanted}"] if wanted else []),

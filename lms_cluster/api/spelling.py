@@ -46,6 +46,8 @@ WORDS_MAX = 100_000
 """Distinct words, about 10 MB. Beyond this, the rarer half is dropped."""
 ROWS_AT_ONCE = 250
 """Per call of `catch_up`, about 20 ms."""
+ANNOUNCEMENTS_MAX = 1_000
+"""Only the newest are read, so that a node that has just started need not read those of all terms."""
 DOUBTS_MAX = 3
 TEXTS_MAX = 16
 """Variants of one text; the tutor's limit."""
@@ -92,7 +94,10 @@ _ADDED = (
         (Passage.number, Passage.heading, Passage.text),
     ),
     (~_HIDDEN, (Material.number, Material.title, Material.topic)),
-    (Announcement.number > 0, (Announcement.number, Announcement.text)),
+    (
+        Announcement.number > Announcement.select(fn.MAX(Announcement.number) - ANNOUNCEMENTS_MAX),
+        (Announcement.number, Announcement.text),
+    ),
 )
 """Tables that are append-only until a material is hidden or replaced: the rows that everybody may read,
 the key, and the columns with text."""

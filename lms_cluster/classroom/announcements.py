@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from peewee import fn
+from peewee import JOIN, fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.accounts import is_in_class
@@ -170,7 +170,8 @@ def edit_announcement(data: lms.NewAnnouncementEdit, context: ApplyContext) -> l
 
 
 def find_announcements(search: Search) -> list[lms.Item]:
-    query = Announcement.select(Announcement, User).join(User)
+    # An outer join, which SQLite leaves out when it counts the rows.
+    query = Announcement.select(Announcement, User).join(User, JOIN.LEFT_OUTER)
     if search.since_ms:
         query = query.where(Announcement.announced_ms >= search.since_ms)
     page = list(search.page(query, Announcement.number))

@@ -42,7 +42,14 @@ from storage.state.models import Event
 PAGE_SIZE_MAX = 100
 PAGE_SIZE_DEFAULT = 50
 WITH_WINDOWS = frozenset(
-    {lms.KIND_SUBMISSION, lms.KIND_QUERY, lms.KIND_FAQ, lms.KIND_PROGRESS, lms.KIND_USER}
+    {
+        lms.KIND_SUBMISSION,
+        lms.KIND_QUERY,
+        lms.KIND_FAQ,
+        lms.KIND_PROGRESS,
+        lms.KIND_USER,
+        lms.KIND_ANNOUNCEMENT,
+    }
 )
 """The kinds whose lists have parts by position."""
 PAGE_BYTES_MAX = 2 * 1024 * 1024

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import difflib
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 
 from bot.client import LmsClient, LmsError, User
 from bot.commands.common import arguments
@@ -15,6 +15,8 @@ from bot.core.messages import Role
 from protos.texts import search_words, without_umlauts
 
 SUGGESTIONS_MAX = 5
+SINGLE_READS_MAX = 10
+"""For more users, the whole list is faster."""
 _TITLES = frozenset({"dr", "prof", "professor", "mr", "mrs", "ms", "frau", "herr", "herrn"})
 
 _bounded_name = arguments.bounded(arguments.DISPLAY_NAME_CHARACTERS_MAX)
@@ -40,9 +42,10 @@ async def all_users(client: LmsClient, token: str) -> list[User]:
     return await all_pages(lambda page: client.users(token, page=page))
 
 
-async def named_users(client: LmsClient, token: str, usernames: Iterable[str]) -> dict[str, User]:
-    """All users by user name. Lists leave out the students of past terms, so these are looked up by name."""
-    users = {user.username: user for user in await all_users(client, token)}
+async def named_users(client: LmsClient, token: str, usernames: Collection[str]) -> dict[str, User]:
+    """Those of the users that exist, by user name; also students of past terms, whom lists leave out."""
+    listed = await all_users(client, token) if len(usernames) > SINGLE_READS_MAX else []
+    users = {user.username: user for user in listed if user.username in usernames}
     for username in usernames:
         if username not in users:
             try:
@@ -72,9 +75,11 @@ def user_exists(client: LmsClient) -> Check:
     return check
 
 
-async def student_names(client: LmsClient, token: str) -> dict[str, str]:
-    """Names by user name."""
-    everyone = await all_users(client, token)
+async def student_names(client: LmsClient, token: str, wanted: str = "") -> dict[str, str]:
+    """Names by user name. If `wanted` is the user name of a student, only that one is read."""
+    everyone = list((await named_users(client, token, [wanted])).values()) if wanted else []
+    if not any(user.role == Role.STUDENT.value and not user.left for user in everyone):
+        everyone = await all_users(client, token)
     return {user.username: user.name for user in everyone if user.role == Role.STUDENT.value}
 
 

@@ -9,7 +9,13 @@ from typing import Any, TypeVar
 import pytest
 
 from lms_cluster.api.limits import Deadline
-from lms_cluster.api.spelling import COMPARED_AT_ONCE, CorrectedWord, Correction, SpellingCorrector
+from lms_cluster.api.spelling import (
+    ANNOUNCEMENTS_MAX,
+    COMPARED_AT_ONCE,
+    CorrectedWord,
+    Correction,
+    SpellingCorrector,
+)
 from lms_cluster.dev_cluster.process import free_ports
 from lms_cluster.tutor_client.client import TutorClient
 from protos.lms_pb2 import NewAnswer, NewAssignment
@@ -48,6 +54,17 @@ async def correct(course: Course, tutor: SmallTutor) -> AsyncIterator[Correct]:
 
     yield correct
     await link.close()
+
+
+async def test_only_the_newest_announcements_are_read(
+    course: Course, correct: Correct, tutor: SmallTutor
+) -> None:
+    await tutor.stop()
+    course.announcement("Please read about the zorblax.")
+    for _ in range(ANNOUNCEMENTS_MAX):
+        course.announcement("Please read about the quimbat.")
+    assert (await correct("What is a zorblaxx?")).text == "What is a zorblaxx?"
+    assert (await correct("What is a quimbatt?")).text == "What is a quimbat?"
 
 
 def unlikely(*words: str) -> Callable[[str], float]:

@@ -178,7 +178,10 @@ def test_a_part_of_a_list_is_read_by_its_position(course: Course) -> None:
     assert ([item.id for item in students.items], students.total) == (["bob"], 2)
     everybody = course.get("root", KIND_USER, page_size=1, window=Window(newest_first=True))
     assert ([item.id for item in everybody.items], everybody.total) == (["root"], len(PEOPLE))
-    refusal = course.refusal("grace", KIND_ANNOUNCEMENT, window=Window())
+    _, second, _ = (course.announcement() for _ in range(3))
+    announced = course.get("ann", KIND_ANNOUNCEMENT, page_size=1, window=Window(skip=1, newest_first=True))
+    assert ([item.id for item in announced.items], announced.total) == ([second], 3)
+    refusal = course.refusal("grace", KIND_ASSIGNMENT, window=Window())
     assert refusal.message == "window: does not apply to this kind."
 
 
