@@ -1,7 +1,7 @@
 """The tutor's two models compared with `transformers`: `python -m bench.models`.
 
 Needs `pip install -e .[tutor,torch]`, and downloads GPT-2 on first use. The reader scores as many sentences
-as for one question; GPT-2 scores short answers. Times are processor times, so other load matters little.
+as for one question; GPT-2 drafts short answers. Times are processor times, so other load matters little.
 """
 
 from __future__ import annotations
@@ -54,7 +54,7 @@ def compare_readers() -> dict[str, float]:
 
 
 def compare_writers() -> dict[str, float]:
-    """Milliseconds to score a short answer, by engine; the tutor's own first."""
+    """Milliseconds to draft a short answer, by engine; the tutor's own first."""
     writers: dict[str, Writer] = {
         "tutor": load_prepared(gpt2(WRITER / ADAPTER).prepare(), "tuned"),
         "transformers": load_gpt2(str(gpt2(None).download())),
@@ -65,7 +65,7 @@ def compare_writers() -> dict[str, float]:
     for row in questions:
         question, (evidence, *_) = row["question"], row["gold_sentences"]
         for name, writer in writers.items():
-            spent[name].append(_seconds(lambda: writer.score_answers(question, evidence, [evidence], Stop())))  # noqa: B023
+            spent[name].append(_seconds(lambda: writer.draft(question, evidence, Stop())))  # noqa: B023
     return {name: 1000 * median(seconds) for name, seconds in spent.items()}
 
 

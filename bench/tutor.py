@@ -1,7 +1,8 @@
-"""Questions per second that the tutor answers, for one client and for eight: `python -m bench.tutor`.
+"""How long students wait for the tutor, alone and thirty at once: `python -m bench.tutor`. Only on Linux.
 
-Uses the shipped reader and the questions of the demo course. Each client waits for an answer before it asks
-again.
+Runs three nodes and the tutor with the demo course. Each student posts a question and waits for the event
+with its answer, as the bot does. Downloads the models for short answers, unless HOMEROOM_QUOTES_ONLY=1.
+Prints the waiting times, the CPU time for each question, and a line of JSON.
 """
 
 from __future__ import annotations
@@ -9,71 +10,94 @@ from __future__ import annotations
 import argparse
 import asyncio
 import json
-import logging
+import tempfile
 import time
+import uuid
 from collections.abc import Sequence
+from contextlib import aclosing
 from pathlib import Path
-from typing import TYPE_CHECKING
 
-import grpc
-import structlog
-
-from protos.tutor_pb2_grpc import TutorServiceStub
-from tutor.__main__ import WEIGHTS
-from tutor.evaluation.course import open_course
+from bench.cluster import connect, cpu_seconds, percentile
+from bot.client import EventKind, LmsClient, Recipient, TutorWriter
+from demo.classroom import COURSE, first_account, load_accounts, load_course, open_or_create
+from lms_cluster.dev_cluster.cluster import LocalCluster
 from tutor.evaluation.dataset import read_questions
-from tutor.evaluation.systems import request_for
-from tutor.service.loading import load_pipeline
-from tutor.service.server import listen
-from tutor.types import Mode, Question
 
-if TYPE_CHECKING:
-    from protos.tutor_pb2_grpc import TutorServiceAsyncStub
-
-COURSE = Path(__file__).parent.parent / "demo" / "course"
-CLIENTS = 8
-QUESTIONS = 48
-ROUNDS = 3
+STUDENTS = 30
+PASSWORD = "the password of everybody"
+ANSWER_SECONDS_MAX = 120.0
+DOWNLOAD_SECONDS_MAX = 1_800.0
+POLL_SECONDS = 1.0
 
 
-async def rate(stub: TutorServiceAsyncStub, name: str, asked: Sequence[Question], clients: int) -> float:
-    """Answers per second. `name` must be new for each round, because the tutor caches answers by request
-    id."""
-    remaining = iter([request_for(f"{name}-{number}", question) for number, question in enumerate(asked)])
-
-    async def ask() -> None:
-        for request in remaining:
-            await stub.GetLLMAnswer(request, timeout=60)
-
-    start = time.perf_counter()
-    await asyncio.gather(*(ask() for _ in range(clients)))
-    return len(asked) / (time.perf_counter() - start)
+async def ask(client: LmsClient, token: str, question: str) -> float:
+    """Seconds until the answer arrives. Raises TimeoutError."""
+    async with asyncio.timeout(ANSWER_SECONDS_MAX), aclosing(client.watch(token, "")) as events:  # type: ignore[type-var]
+        await anext(events)
+        start = time.perf_counter()
+        await client.ask(token, uuid.uuid4().hex, question, Recipient.TUTOR)
+        while (await anext(events)).kind is not EventKind.QUERY_ANSWERED:
+            pass
+        return time.perf_counter() - start
 
 
-async def measure(asked: Sequence[Question]) -> dict[int, float]:
-    """The best of several alternating rounds, by the number of clients."""
-    running = await listen("127.0.0.1", 0, CLIENTS)
-    await running.load(lambda: load_pipeline(None, WEIGHTS, Mode.QUOTED))
-    best = dict.fromkeys((1, CLIENTS), 0.0)
-    async with grpc.aio.insecure_channel(f"127.0.0.1:{running.port}") as channel:
-        stub: TutorServiceAsyncStub = TutorServiceStub(channel)
-        for number in range(ROUNDS):
-            for clients in best:
-                best[clients] = max(best[clients], await rate(stub, f"{number}-{clients}", asked, clients))
-    await running.stop()
-    return best
+async def take_turn(
+    cluster: LocalCluster, client: LmsClient, asked: Sequence[tuple[str, str]], at_once: int
+) -> dict[str, float]:
+    """`asked`: the token and the question of each student."""
+
+    def cpu() -> dict[str, float]:
+        nodes = sum(cpu_seconds(node.pid()) for node in cluster.nodes.values())
+        return {"tutor": cpu_seconds(cluster.tutor.pid()), "nodes": nodes, "client": time.process_time()}
+
+    before = cpu()
+    waits: list[float] = []
+    for first in range(0, len(asked), at_once):
+        waits += await asyncio.gather(*(ask(client, *each) for each in asked[first : first + at_once]))
+    return {
+        **{f"p{percent}_s": percentile(waits, percent) for percent in (50, 95)},
+        **{f"{name}_cpu_s": (seconds - before[name]) / len(asked) for name, seconds in cpu().items()},
+    }
+
+
+async def wait_for_models(client: LmsClient) -> None:
+    """Raises TimeoutError."""
+    async with asyncio.timeout(DOWNLOAD_SECONDS_MAX):
+        while any(node.tutor_writer is TutorWriter.LOADING for node in await client.status()):  # noqa: ASYNC110
+            await asyncio.sleep(POLL_SECONDS)
+
+
+async def measure(cluster: LocalCluster) -> dict[int, dict[str, float]]:
+    """By the number of students who ask at once."""
+    accounts, client = load_accounts(cluster.folder), connect(cluster)
+    await load_course(cluster, client, accounts)
+    administrator = first_account(accounts, "administrator")
+    token = (await client.login(administrator.username, administrator.password)).token
+    asked = []
+    for number, question in enumerate(read_questions(COURSE / "questions.jsonl")[:STUDENTS]):
+        name = f"student-{number}"
+        await client.add_user(token, uuid.uuid4().hex, name, name.title(), "student", PASSWORD)
+        asked.append(((await client.login(name, PASSWORD)).token, question.text))
+    print("Waiting for the tutor's models …", flush=True)
+    await wait_for_models(client)
+    figures = {at_once: await take_turn(cluster, client, asked, at_once) for at_once in (1, STUDENTS)}
+    await client.close()
+    return figures
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0] if __doc__ else None)
-    parser.parse_args()
-    structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(logging.WARNING))
-    with open_course(COURSE / "materials") as course:
-        asked = [course.ask(each.text) for each in read_questions(COURSE / "questions.jsonl")[:QUESTIONS]]
-    best = asyncio.run(measure(asked))
-    for clients, per_second in best.items():
-        print(f"{clients} clients: {per_second:6.1f} answers/s, {per_second / best[1]:.2f} x one client")
-    print(json.dumps(best))
+    argparse.ArgumentParser(description=__doc__).parse_args()
+    with tempfile.TemporaryDirectory() as folder:
+        cluster = open_or_create(Path(folder))
+        try:
+            cluster.start()
+            figures = asyncio.run(measure(cluster))
+        finally:
+            cluster.stop()
+    print(f"{'at once':>8}" + "".join(f"{name:>14}" for name in figures[1]))
+    for at_once, row in figures.items():
+        print(f"{at_once:>8}" + "".join(f"{value:>14.3f}" for value in row.values()))
+    print(json.dumps(figures))
 
 
 if __name__ == "__main__":

@@ -141,6 +141,7 @@ def _parser() -> argparse.ArgumentParser:
     finder = commands.add_parser("tune-finder", help="fine-tune the model that finds answers in quotes")
     finder.add_argument("--data", type=Path, default=DEFAULT_DATA)
     finder.add_argument("--out", type=Path, required=True)
+    finder.add_argument("--from", dest="start", type=Path, metavar="FILE", help="an adapter to continue from")
     finder.add_argument("--minutes", type=float, help="time limit (default: the full schedule)")
 
     calibrate = commands.add_parser(
@@ -349,17 +350,20 @@ def _avoid_busy_waiting() -> None:
 
 
 def _train(options: argparse.Namespace) -> int:
+    from tutor.backends.base import ModelUnusable
     from tutor.backends.gpt2_weights import gpt2
     from tutor.backends.hub import HubUnreachable
+    from tutor.service.loading import load_finder
     from tutor.training.data import ANSWERS, DataMissing, check
     from tutor.training.short_answers import train_short_answers
 
     try:
         check(options.data, ANSWERS)
+        base, finder = gpt2(None).download(), load_finder(WRITER)
         train_short_answers(
-            options.data, gpt2(None).download(), options.out, options.minutes, options.device, options.start
+            options.data, base, finder, options.out, options.minutes, options.device, options.start
         )
-    except (DataMissing, HubUnreachable) as error:
+    except (DataMissing, HubUnreachable, ModelUnusable) as error:
         return _failed(error)
     return 0
 
@@ -388,7 +392,8 @@ def _tune_finder(options: argparse.Namespace) -> int:
     lexical = load_calibrations(WEIGHTS / CALIBRATION_FILE).words
     try:
         check(options.data, (*FILES, ANSWERS[0], HARD_NEGATIVES[0]))
-        tune_finder(options.data, answer_finder(None).download(), options.out, options.minutes, lexical)
+        base = answer_finder(None).download()
+        tune_finder(options.data, base, options.out, options.minutes, lexical, options.start)
     except (DataMissing, HubUnreachable, OSError) as error:
         return _failed(error)
     return 0
@@ -412,7 +417,7 @@ def _drafts(options: argparse.Namespace) -> int:
     from tutor.backends.base import ModelUnusable
     from tutor.service.loading import load_pipeline, load_short_answers
     from tutor.training.data import FILES, HARD_NEGATIVES, DataMissing, check
-    from tutor.training.short_answers import fit_check, held_out_questions, write_drafts
+    from tutor.training.draft_check import fit_check, held_out_questions, write_drafts
     from tutor.types import Mode
 
     try:

@@ -15,24 +15,27 @@ from tutor.answer import (
 )
 from tutor.backends.base import Backend, RerankRequest
 from tutor.cancellation import Stop
+from tutor.drafting import Evidence, Finder, Span
 from tutor.features import Features, extract_features, with_relevance
-from tutor.phrasing import Span, is_yes_no
 from tutor.question_type import parse_question
 from tutor.ranking import Calibration, Calibrations, Ranking, adjust_best, rank
 from tutor.retrieval import Candidate, find_candidates
-from tutor.short_answer import Evidence, Finder, ShortAnswers, find_answer
+from tutor.short_answer import ShortAnswers
 from tutor.types import Answer, Mode, Policy, Question, QuestionType, Quote
 from tutor.wording import main_question
 
 SHORTLIST_SIZE = 30
 """Candidates for the reranker, which scores them in less than half a second."""
-FOUND_WEIGHT = 0.15
+FOUND_WEIGHT = 0.3
 """Of the answer finder's log odds that a sentence answers, relative to those that it contradicts."""
 AGREEMENT = 3
 """The best sentence for a part of a message is among so many for the whole message."""
-DOUBTFUL_LOG_ODDS = -4.0
-"""Of a contradiction, from which there is no short answer. This affects one in forty right short answers
-about other courses, and two in three of the false premises that are neither refused nor corrected."""
+REREAD_SENTENCES = 3
+REREAD_GAP_MAX = 3.0
+"""The answer finder reads so many of the best sentences, if their log odds are this close to the best."""
+REREAD_WEIGHT = 0.6
+"""Of its score, in the order of these sentences. On held-out courses, anything from 0.35 to 0.8 does as
+well."""
 FINDER_PROBABILITY_MIN = 0.02
 """The answer finder does not read sentences that are less likely to answer."""
 SECTION_CANDIDATES_MAX = 200
@@ -116,7 +119,7 @@ class Pipeline:
         answer = compose_answer(question, ranking)
         yield Sources(answer.quotes)
         if self.short_answers and allows_short_answer(ranking, answer):
-            answer = self.short_answers.add_to(answer, question, stop)
+            answer = self.short_answers.add_to(answer, question, ranking.lead, stop)
         if answer.short_answer:
             yield Text(f"{answer.short_answer}\n\n")
         yield Text(answer.text)
@@ -187,21 +190,19 @@ class Pipeline:
         log_odds = contradiction(shortlist, ranking, self._verifier, self._finder, stop)
         calibration = self._calibration
         if log_odds < (calibration.contradiction_with_finder if self._finder else calibration.contradiction):
-            # A question for yes or no has no premise that the answer could confirm: it may be "no".
-            is_doubtful = log_odds >= DOUBTFUL_LOG_ODDS and not is_yes_no(shortlist.request.query)
-            return replace(ranking, is_doubtful=is_doubtful)
+            return ranking
         return replace(ranking, contradiction=1.0 / (1.0 + math.exp(-log_odds)))
 
     def _confirm(self, shortlist: Shortlist, ranking: Ranking, stop: Stop) -> Ranking:
-        """`ranking`, with the probability of its best sentence adjusted by the answer finder, once that is
-        loaded. Raises Stopped."""
+        """`ranking`, with its best sentence chosen by the answer finder as well, once that is loaded, and
+        the probability of that sentence adjusted. Raises Stopped."""
         if self._finder is None or not self._calibration.finder_weight or not ranking.candidates:
             return ranking
         if ranking.question_type is not QuestionType.SENTENCE or ranking.contradiction is not None:
             return ranking
         if ranking.best_probability < FINDER_PROBABILITY_MIN:
             return ranking
-        stop.check()
+        ranking = reread(shortlist, ranking, self._finder, stop)
         found = find_in_best(shortlist, ranking, self._finder)
         return adjust_best(ranking, self._calibration.log_odds_of(found.score)) if found else ranking
 
@@ -225,8 +226,26 @@ class Pipeline:
 
 def allows_short_answer(ranking: Ranking, answer: Answer) -> bool:
     """`answer`: composed from `ranking`. Corrections and longer answers get no short answer."""
-    is_sentence = ranking.question_type is QuestionType.SENTENCE and ranking.contradiction is None
-    return is_sentence and answer.mode is Mode.QUOTED and not ranking.is_doubtful
+    is_short = ranking.question_type in (QuestionType.SENTENCE, QuestionType.COMPARISON)
+    return is_short and ranking.contradiction is None and answer.mode is Mode.QUOTED
+
+
+def reread(shortlist: Shortlist, ranking: Ranking, finder: Finder, stop: Stop) -> Ranking:
+    """Orders the best sentences by the answer finder's score as well. Raises Stopped."""
+    best = ranking.order[0]
+    if ranking.best.is_requested or ranking.best.question:  # no sentences, which the finder was trained on
+        return ranking
+    request, totals = shortlist.request, {}
+    for at in ranking.order[:REREAD_SENTENCES]:
+        stop.check()
+        if ranking.scores[best] - ranking.scores[at] < REREAD_GAP_MAX and (
+            found := Evidence(*request.evidence[at]).find_answer(finder, request.query)
+        ):
+            totals[at] = ranking.scores[at] + REREAD_WEIGHT * found.score
+    # The winner gets the best score so far, so that it stays ahead of the sentences that were not read.
+    shift = ranking.scores[best] - max(totals.values(), default=0.0)
+    scores = (totals[at] + shift if at in totals else score for at, score in enumerate(ranking.scores))
+    return replace(ranking, scores=tuple(scores))
 
 
 def contradiction(
@@ -245,7 +264,7 @@ def contradiction(
 
 def find_in_best(shortlist: Shortlist, ranking: Ranking, finder: Finder) -> Span | None:
     request = shortlist.request
-    return find_answer(finder, request.query, Evidence(*request.evidence[ranking.order[0]]))
+    return Evidence(*request.evidence[ranking.order[0]]).find_answer(finder, request.query)
 
 
 def answer_parts(answer: Answer) -> Iterator[Part]:

@@ -57,6 +57,13 @@ ANSWER_KINDS = {
         r"\b(?:when|once|after|before|until|during|while|if|as soon as|whenever|unless)\b",
     ),
 }
+_AUXILIARY = (
+    r"(?:is|are|was|were|am|do|does|did|can|could|will|would|should|may|might|must|has|have|had"
+    r"|isn['’]?t|aren['’]?t|don['’]?t|doesn['’]?t|can['’]?t|won['’]?t|shouldn['’]?t)\b"
+)
+_YES_NO = re.compile(rf"(?:^|[,;:.] )\W*(?:(?:so|and|but|then|or) )?{_AUXILIARY}[^,;:.]*\W*$", re.IGNORECASE)
+_CHOICE = re.compile(r"\bor\b(?! not\b)", re.IGNORECASE)
+_WHY = re.compile(r"\bwhy\b|\bhow come\b|\breasons?\b", re.IGNORECASE)
 _ASKS_DEFINITION = re.compile(
     r"^\W*(?:whats?\b|define\b|explain what\b|how (?:is|are)\b.*\bdefined\b)", re.IGNORECASE
 )
@@ -201,3 +208,13 @@ def _subjects(parts: dict[str, str]) -> tuple[str, ...]:
         name and len(name.split()) <= SUBJECT_WORDS_MAX and not _CLAUSE.match(name) for name in names
     )
     return tuple(names) if len(names) == 2 and are_names else ()
+
+
+def is_choice(question: str) -> bool:
+    """Whether the question offers alternatives, as in "A or B?"."""
+    return _CHOICE.search(question) is not None
+
+
+def is_yes_no(question: str) -> bool:
+    is_open = is_choice(question) or _WHY.search(question)
+    return bool(_YES_NO.search(question.strip())) and not is_open

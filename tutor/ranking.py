@@ -165,8 +165,6 @@ class Ranking:
     contradiction: float | None = None
     """The probability that the best candidate contradicts a presupposition of the question; None if it is
     low."""
-    is_doubtful: bool = False
-    """The best candidate may contradict the question, so a short answer could confirm a false premise."""
     query: str = ""
     """The part of the question that was ranked; empty if that is all of it."""
 
@@ -177,6 +175,12 @@ class Ranking:
     @property
     def best_probability(self) -> float:
         return self.probabilities[self.order[0]]
+
+    @property
+    def lead(self) -> float:
+        """The log odds of the best candidate against the second best."""
+        best, second = sorted((*self.scores, -math.inf), reverse=True)[:2]
+        return best - second
 
     def positions(self, count: int) -> list[tuple[int, int]]:
         """Of the `count` best candidates."""
@@ -214,16 +218,22 @@ def rank(candidates: Sequence[Candidate], features: Sequence[Features], calibrat
     )
 
 
-def adjust_best(ranking: Ranking, log_odds: float) -> Ranking:
-    """Adds `log_odds` to those that the best candidate answers."""
+def adjust_best(ranking: Ranking, change: float) -> Ranking:
+    """Adds `change` to the log odds that the best candidate answers."""
     best = ranking.order[0]
     probabilities = list(ranking.probabilities)
-    probabilities[best] = _add_log_odds(probabilities[best], log_odds)
+    probabilities[best] = _add_log_odds(probabilities[best], change)
     return replace(ranking, probabilities=tuple(probabilities))
 
 
-def _add_log_odds(probability: float, log_odds: float) -> float:
-    odds = probability * math.exp(log_odds)
+def log_odds(probability: float) -> float:
+    """Finite, even for 0 and 1."""
+    bounded = min(max(probability, 1e-6), 1.0 - 1e-6)
+    return math.log(bounded / (1.0 - bounded))
+
+
+def _add_log_odds(probability: float, change: float) -> float:
+    odds = probability * math.exp(change)
     return min(1.0, odds / (odds + 1.0 - probability))
 
 

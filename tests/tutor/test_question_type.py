@@ -7,6 +7,7 @@ from tutor.question_type import (
     ParsedQuestion,
     definition_overlap,
     expected_kinds,
+    is_yes_no,
     parse_question,
     proper_names,
 )
@@ -128,3 +129,17 @@ def test_other_questions_ask_for_a_sentence(query: str) -> None:
 )
 def test_parsing_a_long_question_is_fast(piece: str) -> None:
     parse_question(piece * 2_000)
+
+
+@pytest.mark.parametrize(
+    ("question", "asks"),
+    [
+        ("Can it deadlock?", True),
+        ("If the leader dies, is my write lost or not", True),
+        ("Is it a leader or a follower?", False),
+        ("Why does it grow, is it a bug?", False),
+        ("What is a term?", False),
+    ],
+)
+def test_recognises_questions_for_yes_or_no(question: str, asks: bool) -> None:
+    assert is_yes_no(question) == asks

@@ -8,7 +8,6 @@ import pytest
 
 from tests.tutor.conftest import COURSE
 from tutor.__main__ import WEIGHTS
-from tutor.backends.gpt2_weights import ADAPTER
 from tutor.cancellation import Stop
 from tutor.pipeline import Pipeline
 from tutor.service.loading import READER, WRITER, load_pipeline
@@ -23,7 +22,7 @@ def shipped() -> Pipeline:
 
 
 def test_the_model_cards_have_the_digests_of_the_weights() -> None:
-    for weights in (WEIGHTS / WRITER / ADAPTER, *(WEIGHTS / READER).glob("model.bin.*")):
+    for weights in (*(WEIGHTS / WRITER).glob("*.safetensors"), *(WEIGHTS / READER).glob("model.bin.*")):
         card = (weights.parent / "MODEL_CARD.md").read_text(encoding="utf-8")
         assert hashlib.sha256(weights.read_bytes()).hexdigest() in card
 

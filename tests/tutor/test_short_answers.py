@@ -4,9 +4,8 @@ import http.server
 import os
 import shutil
 import threading
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
-from itertools import chain
 from pathlib import Path
 from typing import Any
 
@@ -15,50 +14,49 @@ import pytest
 from safetensors.numpy import save_file
 
 from protos import tutor_pb2
-from tests.tutor.conftest import COURSE, FixedScores, always, request, serving, weighted
+from tests.tutor.conftest import COURSE, FixedScores, WordBackend, always, request, serving, weighted
 from tutor.__main__ import WEIGHTS
 from tutor.answer import CONTRADICTION_HEADING
 from tutor.backends import answer_finder
 from tutor.backends.answer_finder import ANSWER_TOKENS_MAX, AnswerFinder
-from tutor.backends.base import Relevance
+from tutor.backends.base import Relevance, RerankRequest
 from tutor.backends.gpt2 import Writer, load_prepared
 from tutor.backends.gpt2_weights import ADAPTER, NAME, convert
 from tutor.cancellation import Stop, Stopped
-from tutor.phrasing import Span
+from tutor.draft_check import CHECK_FILE, Check, load_check
+from tutor.drafting import Span
 from tutor.pipeline import Pipeline
 from tutor.service import loading
 from tutor.service.loading import WRITER, WriterLoader, WriterState, load_pipeline, load_short_answers
-from tutor.short_answer import CHECK_FILE, Check, ShortAnswers, load_check
+from tutor.short_answer import ShortAnswers
 from tutor.types import Answer, Mode, Passage, Policy, Question, Quote
 
 QUESTION = Question("What is a Lamport clock?", COURSE)
 EVIDENCE = "Logical clocks: A Lamport clock is a counter that orders events without a physical clock."
 ANSWER = "a counter that orders events"
 SURE, UNSURE = -0.01, -8.0
+LIKELY, UNLIKELY = {f"It is {ANSWER}.": SURE}, {f"It is {ANSWER}.": UNSURE}
 
 
 class Scripted:
-    """Finds ANSWER, and gives each token of a draft the same log probability, or waits until it is
-    cancelled."""
+    """Finds ANSWER, and writes the given drafts, or waits until it is cancelled."""
 
     name = "scripted"
 
-    def __init__(self, log_probs: Callable[[str], float] | None, found: float = 10.0) -> None:
-        self._log_probs = log_probs
+    def __init__(self, drafts: Mapping[str, float] | None, found: float = 10.0) -> None:
+        self._drafts = drafts
         self._found = found
         self.evidence = ""
 
     def find(self, question: str, text: str, start: int = 0) -> Span:
-        begin = text.index(ANSWER, start)
-        return Span(begin, begin + len(ANSWER), self._found)
+        begin = text.find(ANSWER, start)
+        return Span(begin, begin + len(ANSWER), self._found) if begin >= 0 else Span(start, start + 1, -10.0)
 
-    def score_answers(
-        self, question: str, evidence: str, answers: Sequence[str], stop: Stop
-    ) -> list[list[float]]:
+    def draft(self, question: str, evidence: str, stop: Stop) -> Mapping[str, float]:
         self.evidence = evidence
-        while self._log_probs is None:
+        while self._drafts is None:
             stop.check()
-        return [[self._log_probs(answer)] * len(answer.split()) for answer in answers]
+        return self._drafts
 
     def log_likelihood(self, text: str) -> float:
         return -float(len(text))
@@ -70,20 +68,22 @@ def check() -> Check:
 
 
 def quoting(
-    check: Check, log_probs: Callable[[str], float] | None, found: float = 10.0
+    check: Check, drafts: Mapping[str, float] | None, found: float = 10.0
 ) -> tuple[Pipeline, Scripted]:
-    pipeline, scripted = load_pipeline(None, WEIGHTS, Mode.QUOTED), Scripted(log_probs, found)
+    pipeline, scripted = load_pipeline(None, WEIGHTS, Mode.QUOTED), Scripted(drafts, found)
     pipeline.short_answers = ShortAnswers(scripted, scripted, check)
     return pipeline, scripted
 
 
 def test_a_likely_draft_is_shown_above_unchanged_quotes(check: Check) -> None:
-    pipeline, writer = quoting(check, lambda draft: SURE if draft.startswith("It is") else UNSURE)
+    pipeline, writer = quoting(
+        check, {f"It is {ANSWER}. It is a clock.": SURE, "It is a physical clock.": UNSURE}
+    )
     answer = pipeline.answer(QUESTION, Stop())
     alone = load_pipeline(None, WEIGHTS, Mode.QUOTED).answer(QUESTION, Stop())
     assert (answer.short_answer, answer.writer) == (f"It is {ANSWER}.", "scripted")
     assert (answer.text, answer.quotes) == (alone.text, alone.quotes)
-    assert writer.evidence == EVIDENCE
+    assert writer.evidence == EVIDENCE.replace(ANSWER, f"« {ANSWER} »")
 
 
 @pytest.mark.parametrize(
@@ -91,68 +91,66 @@ def test_a_likely_draft_is_shown_above_unchanged_quotes(check: Check) -> None:
     ["I googled for an hour and still don't know {}", "Dear professor, {} I have to present this tomorrow."],
 )
 def test_a_question_within_a_message_is_answered_like_the_question_alone(check: Check, message: str) -> None:
-    pipeline, _ = quoting(check, lambda draft: SURE)
+    pipeline, _ = quoting(check, LIKELY)
     asked = replace(QUESTION, query=message.format(QUESTION.query))
     answer, alone = (pipeline.answer(each, Stop()) for each in (asked, QUESTION))
     assert (answer.text, answer.short_answer) == (alone.text, alone.short_answer)
 
 
-@pytest.mark.parametrize(("log_prob", "found"), [(UNSURE, 10.0), (-0.3, -4.0)])
+@pytest.mark.parametrize(("log_prob", "found"), [(UNSURE, 10.0), (-0.5, -3.0)])
 def test_an_unlikely_draft_is_not_shown(check: Check, log_prob: float, found: float) -> None:
-    answer = quoting(check, lambda draft: log_prob, found)[0].answer(QUESTION, Stop())
+    answer = quoting(check, {f"It is {ANSWER}.": log_prob}, found)[0].answer(QUESTION, Stop())
     assert (answer.mode, answer.short_answer) == (Mode.QUOTED, "")
 
 
-@pytest.mark.parametrize(
-    ("text", "answer"),
-    [("The lock is held.", "Yes, the lock is held."), ("No lock is held.", "No, no lock is held.")],
-)
-def test_yes_or_no_agrees_with_the_quote(check: Check, text: str, answer: str) -> None:
-    scripted = Scripted(lambda draft: SURE)
-    scripted.find = lambda *_: Span(0, len(text) - 1, 10.0)  # type: ignore[method-assign]
-    passage = Passage("", "", "", "", text, 1.0)
-    question = Question("Is a lock held?", (passage,))
-    quoted = Answer(Mode.QUOTED, text, (Quote(0, text, 0, len(text)),), 0.99)
-    assert ShortAnswers(scripted, scripted, check).add_to(quoted, question, Stop()).short_answer == answer
-
-
-@pytest.mark.parametrize(
-    ("asked", "yes", "answer"),
-    [
-        ("Is a lock held?", 3.0, "Yes, the lock is held."),
-        ("Is the lock free?", -3.0, "No, the lock is held."),
-    ],
-)
-def test_yes_or_no_agrees_with_the_answer_finder(check: Check, asked: str, yes: float, answer: str) -> None:
-    text = "The lock is held."
-    scripted = Scripted(lambda draft: SURE)
-    scripted.find = lambda *_: Span(0, len(text) - 1, 0.0, yes=yes)  # type: ignore[method-assign]
+def short_answer(check: Check, asked: str, text: str, span: Span, draft: str) -> str:
+    scripted = Scripted({draft: SURE})
+    scripted.find = lambda *_: span  # type: ignore[method-assign]
     question = Question(asked, (Passage("", "", "", "", text, 1.0),))
     quoted = Answer(Mode.QUOTED, text, (Quote(0, text, 0, len(text)),), 0.99)
-    assert ShortAnswers(scripted, scripted, check).add_to(quoted, question, Stop()).short_answer == answer
+    return ShortAnswers(scripted, scripted, check).add_to(quoted, question, 4.0, Stop()).short_answer
 
 
+@pytest.mark.parametrize("written", ["Yes", "No"])
 @pytest.mark.parametrize(
-    ("question", "contradicts", "is_shown"),
-    [
-        ("What is a Lamport clock?", -3.0, False),
-        ("What is a Lamport clock?", -6.0, True),
-        ("Is it?", -3.0, True),
-    ],
+    ("yes", "answer"),
+    [(5.0, "Yes, the lock is held."), (-5.0, "No, the lock is held."), (0.0, "The lock is held.")],
 )
-def test_a_false_premise_gets_no_short_answer(
-    check: Check, question: str, contradicts: float, is_shown: bool
-) -> None:
-    calibration = replace(weighted(0.5, relevance=10.0), contradiction=9.0, contradiction_with_finder=2.0)
-    text = f"A Lamport clock is {ANSWER}."
-    verifier = FixedScores(Relevance((0.0,), (0.0,)))
-    pipeline = Pipeline(FixedScores(Relevance((9.0,))), always(calibration), Mode.QUOTED, verifier)
-    scripted = Scripted(lambda draft: SURE)
-    start = 0 if question == "Is it?" else text.index(ANSWER)
-    scripted.find = lambda *_: Span(start, len(text) - 1, 5.0, contradicts, 3.0)  # type: ignore[method-assign]
+def test_the_answer_finder_decides_on_yes_or_no(check: Check, written: str, yes: float, answer: str) -> None:
+    text, span = "Meanwhile the lock is held.", Span(10, 26, 8.0, yes=yes)
+    assert short_answer(check, "Is the door locked?", text, span, f"{written}, the lock is held.") == answer
+
+
+def test_a_draft_that_drops_a_condition_is_completed(check: Check) -> None:
+    text = "A leader may delete entries if every follower has stored them."
+    span = Span(text.index("delete"), len(text) - 1, 8.0)
+    shown = short_answer(check, "What may a leader do?", text, span, "It may delete entries.")
+    assert shown == "It may delete entries if every follower has stored them."
+
+
+def test_a_draft_with_foreign_words_is_not_shown(check: Check) -> None:
+    text, span = "It is held by the leader.", Span(14, 24, 12.0)
+    assert short_answer(check, "Who holds it?", text, span, "The leader.") == "The leader."
+    assert short_answer(check, "Who holds it?", text, span, "Obviously not Mallory.") == ""
+
+
+@pytest.mark.parametrize(("gap", "is_chosen"), [(1.0, True), (4.0, False)])
+def test_the_answer_finder_chooses_among_close_sentences(check: Check, gap: float, is_chosen: bool) -> None:
+    first, second = "A Lamport clock is famous.", f"A Lamport clock is {ANSWER}."
+
+    class PrefersFirst(WordBackend):
+        def rerank(self, requests: Sequence[RerankRequest], stop: Stop) -> Sequence[Relevance]:
+            return [
+                Relevance(tuple(9.0 - gap * (second in text) for text in each.texts)) for each in requests
+            ]
+
+    calibration = replace(weighted(0.5, relevance=10.0), finder_weight=0.01)
+    pipeline = Pipeline(PrefersFirst(), always(calibration), Mode.QUOTED)
+    question = Question(QUESTION.query, tuple(Passage("", "", "", "", text, 1.0) for text in (first, second)))
+    assert pipeline.answer(question, Stop()).text == first
+    scripted = Scripted(UNLIKELY)
     pipeline.short_answers = ShortAnswers(scripted, scripted, check)
-    answer = pipeline.answer(Question(question, (Passage("", "", "", "", text, 1.0),)), Stop())
-    assert (answer.mode, bool(answer.short_answer)) == (Mode.QUOTED, is_shown)
+    assert pipeline.answer(question, Stop()).text == (second if is_chosen else first)
 
 
 def test_a_late_draft_is_omitted(check: Check, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -169,7 +167,7 @@ def test_the_answer_finder_confirms_corrections(check: Check, corrects: bool) ->
     pipeline = Pipeline(reranker, always(calibration), Mode.QUOTED, verifier)
     question = Question(QUESTION.query, (passage,))
     assert pipeline.answer(question, Stop()).short_answer == "", "the verifier alone is not sure enough"
-    scripted = Scripted(lambda draft: UNSURE)
+    scripted = Scripted(UNLIKELY)
     scripted.find = lambda *_: Span(0, 1, 0.0, 1.0 if corrects else -1.0)  # type: ignore[method-assign]
     pipeline.short_answers = ShortAnswers(scripted, scripted, check)
     assert (pipeline.answer(question, Stop()).short_answer == CONTRADICTION_HEADING) == corrects
@@ -182,28 +180,13 @@ def test_a_sentence_without_an_answer_is_not_quoted(check: Check, found: float, 
     pipeline = Pipeline(FixedScores(Relevance((9.0,))), always(calibration), Mode.QUOTED, verifier)
     question = Question(QUESTION.query, (Passage("", "", "", "", f"A Lamport clock is {ANSWER}.", 1.0),))
     assert pipeline.answer(question, Stop()).mode is Mode.QUOTED
-    scripted = Scripted(lambda draft: UNSURE, found)
+    scripted = Scripted(UNLIKELY, found)
     pipeline.short_answers = ShortAnswers(scripted, scripted, check)
     assert pipeline.answer(question, Stop()).mode is mode
 
 
-def test_a_sentence_that_begins_with_a_common_word_continues_in_lower_case(check: Check) -> None:
-    text = "Warmth speeds up reactions. Lamport clocks do not care."
-    passages = (Passage("", "", "", "", text, 1.0), Passage("", "", "", "", "A clock of Lamport.", 1.0))
-    for sentence, answer in (
-        ("Warmth speeds up reactions", "Because warmth speeds up reactions."),
-        ("Lamport clocks do not care", "Because Lamport clocks do not care."),
-    ):
-        scripted, start = Scripted(lambda draft: SURE), text.index(sentence)
-        span = Span(start, start + len(sentence), 10.0)
-        scripted.find = lambda *_, span=span: span  # type: ignore[method-assign,misc]
-        quoted = Answer(Mode.QUOTED, text, (Quote(0, text, 0, len(text)),), 0.99)
-        question = Question("Why is it fast?", passages)
-        assert ShortAnswers(scripted, scripted, check).add_to(quoted, question, Stop()).short_answer == answer
-
-
 def test_hints_have_no_short_answer(check: Check) -> None:
-    pipeline, _ = quoting(check, lambda draft: SURE)
+    pipeline, _ = quoting(check, LIKELY)
     answer = pipeline.answer(Question(QUESTION.query, COURSE, Policy.HINT), Stop())
     assert (answer.mode, answer.short_answer) == (Mode.HINT, "")
 
@@ -231,21 +214,27 @@ def test_the_likelihood_matches_the_model(engines: tuple[Writer, Writer], tiny_m
         assert writer.log_likelihood(text) == pytest.approx(-loss * (len(ids) - 1), rel=0.01)
 
 
-def test_both_engines_score_and_write_alike(engines: tuple[Writer, Writer]) -> None:
-    answers = ("It is a counter.", "A physical clock.")
-    first, other = (each.score_answers(QUESTION.query, EVIDENCE, answers, Stop()) for each in engines)
-    assert [len(scores) for scores in first] == [len(scores) for scores in other]
-    assert list(chain(*first)) == pytest.approx(list(chain(*other)), abs=0.2)
+def test_drafts_have_only_tokens_of_permitted_words(engines: tuple[Writer, Writer]) -> None:
+    for writer in engines:
+        banned = writer._banned("Who votes?", "A server.")
+        assert writer._tokenizer.token_to_id("Ġclock") in banned
+        assert writer._tokenizer.token_to_id("Ġserver") not in banned
+        drafts = writer.draft("Who votes?", "A server.", Stop())
+        assert len(drafts) > 1
+        assert all(log_prob < 0 and not set("0123456789?«»") & set(text) for text, log_prob in drafts.items())
+
+
+def test_both_engines_write_alike(engines: tuple[Writer, Writer]) -> None:
     written, same = (each.write(QUESTION.query, EVIDENCE, Stop()) for each in engines)
     assert written[:20] == same[:20]
 
 
-def test_scoring_can_be_cancelled(engines: tuple[Writer, Writer]) -> None:
+def test_drafting_can_be_cancelled(engines: tuple[Writer, Writer]) -> None:
     stop = Stop()
     stop.set()
     for writer in engines:
         with pytest.raises(Stopped):
-            writer.score_answers(QUESTION.query, EVIDENCE, ["A counter."], stop)
+            writer.draft(QUESTION.query, EVIDENCE, stop)
 
 
 def test_finds_the_same_words_as_transformers(prepared_finder: Path, tiny_finder: Path) -> None:
@@ -265,13 +254,16 @@ def test_finds_the_same_words_as_transformers(prepared_finder: Path, tiny_finder
         for number, (sequence, (_, end)) in enumerate(zip(pair.sequence_ids, pair.offsets, strict=True))
         if sequence == 1 and end > start
     ]
-    spans = {
-        starts[first] + ends[last] - starts[0] - ends[0]
+    score = sum(np.logaddexp.reduce([each[at] for at in given]) - each[0] for each in (starts, ends))
+    assert found.score == pytest.approx(score, abs=0.2)
+    best = max(
+        starts[first] + ends[last]
         for first in given
         for last in given
-        if first <= last < first + ANSWER_TOKENS_MAX
-    }
-    assert found.score == pytest.approx(max(spans), abs=0.2)
+        if 0 <= last - first < ANSWER_TOKENS_MAX
+    )
+    first, last = (pair.char_to_token(at, 1) for at in (found.start, found.end - 1))
+    assert starts[first] + ends[last] == pytest.approx(best, abs=0.2)
     assert start <= found.start < found.end <= len(EVIDENCE)
     assert finder.find(QUESTION.query, "") is None
 
@@ -353,7 +345,7 @@ def test_gpt2_is_downloaded_once_and_named_in_the_status(
 
 
 async def test_reports_the_writer_and_scores_texts(check: Check) -> None:
-    pipeline, _ = quoting(check, lambda draft: SURE)
+    pipeline, _ = quoting(check, LIKELY)
     async with serving(pipeline) as (stub, _):
         status = await stub.GetTutorStatus(tutor_pb2.GetTutorStatusRequest())
         answer = await stub.GetLLMAnswer(request(QUESTION.query))

@@ -22,13 +22,13 @@ from tokenizers import AddedToken, Tokenizer, decoders, models, pre_tokenizers, 
 
 from tutor.backends.base import ModelUnusable, usable_threads
 from tutor.backends.hub import CONFIG, WEIGHTS, HubModel
-from tutor.phrasing import Span
+from tutor.drafting import Span
 
 NAME = "deepset/roberta-base-squad2"
 ANSWER_TOKENS_MAX = 60
 TEXT_TOKENS_MAX = 320
 QUESTION_TOKENS_MAX = 96
-RESULTS_KEPT = 16
+RESULTS_KEPT = 64
 TOKENIZER = "tokenizer.json"
 OUTPUT = "output.npy"
 """Weights and bias of the four outputs."""
@@ -82,7 +82,8 @@ class AnswerFinder:
         at, to = np.unravel_index(np.where(possible, scores, -np.inf).argmax(), scores.shape)
         skipped = len(offsets) - len(scores)
         (begin, _), (_, stop) = offsets[skipped + int(at)], offsets[skipped + int(to)]
-        score = scores[at, to] - starts[0] - ends[0]
+        # All tokens count, because the borders of a long answer are uncertain.
+        score = sum(np.logaddexp.reduce(each[first:last]) - each[0] for each in (starts, ends))
         return Span(begin, stop, float(score), float(contradicts[0]), float(yes[0]))
 
 

@@ -1,4 +1,4 @@
-"""GPT-2: estimates how likely an answer or any text is, and writes free answers."""
+"""GPT-2: drafts short answers from quotes, writes free answers, and estimates how likely a text is."""
 
 from __future__ import annotations
 
@@ -13,25 +13,33 @@ import numpy as np
 from numpy.typing import NDArray
 from tokenizers import Tokenizer
 
-from tutor.backends.base import ModelUnusable, Relevance, RerankRequest, usable_threads
+from tutor.backends.base import ModelUnusable, Relevance, RerankRequest
 from tutor.backends.cross_encoder import is_cross_encoder
 from tutor.backends.gpt2_weights import TOKENIZER
 from tutor.cancellation import Stop
-from tutor.short_answer import END_OF_TEXT, prompt
+from tutor.drafting import END_OF_TEXT, MARKS, permitted_words, prompt
 
 PROMPT_TOKENS_MAX = 320
-ANSWER_TOKENS_MAX = 80
+ANSWER_TOKENS_MAX = 56
+DRAFTS = 4
 FREE_PROMPT_TOKENS_MAX = 800
 FREE_TOKENS_MAX = 80
 SCORED_TOKENS_MAX = 96
 POLL_SECONDS = 0.005
+_PUNCTUATION = (*".,;:)-'", " (", "'s", "'t")
+
+Hypothesis = tuple[Sequence[int], float]
+"""Token ids, and the mean of their log probabilities."""
 
 
 class Engine(Protocol):
     """Runs the model. Thread-safe."""
 
-    def generate(self, ids: Sequence[int], most: int, stop: Stop) -> Sequence[int]:
-        """The likeliest continuation of `ids`, with `most` tokens at most. Raises Stopped."""
+    def generate(
+        self, ids: Sequence[int], banned: Sequence[int], most: int, count: int, stop: Stop
+    ) -> Sequence[Hypothesis]:
+        """The `count` likeliest continuations of `ids` by beam search, with `most` tokens at most and none of
+        `banned`. Raises Stopped."""
         ...
 
     def log_probs(self, ids: Sequence[int]) -> NDArray[np.float32]:
@@ -50,31 +58,39 @@ class Writer:
         tokenizer.no_truncation()
         self._end = int(tokenizer.token_to_id(END_OF_TEXT) or 0)
 
-    def score_answers(
-        self, question: str, evidence: str, answers: Sequence[str], stop: Stop
-    ) -> list[list[float]]:
-        """The log probabilities of each answer's tokens. Raises Stopped."""
-        asked = self._ids(prompt(question, evidence), PROMPT_TOKENS_MAX)
-        scores = []
-        for answer in answers:
-            stop.check()
-            ids = [*asked, *self._ids(f" {answer}", ANSWER_TOKENS_MAX), self._end]
-            scores.append(self._token_log_probs(ids)[len(asked) - 1 :])
-        return scores
+    def draft(self, question: str, evidence: str, stop: Stop) -> dict[str, float]:
+        """Short answers from the tokens of the permitted words, each with the mean log probability of its
+        tokens. Raises Stopped."""
+        ids = self._ids(prompt(question, evidence), PROMPT_TOKENS_MAX)
+        hypotheses = self._engine.generate(
+            ids, self._banned(question, evidence), ANSWER_TOKENS_MAX, DRAFTS, stop
+        )
+        return {self._decode(written): log_prob for written, log_prob in reversed(hypotheses)}
 
     def write(self, question: str, evidence: str, stop: Stop) -> str:
         """A free answer. Raises Stopped."""
         ids = self._ids(prompt(question, evidence), FREE_PROMPT_TOKENS_MAX)
-        return self._tokenizer.decode(list(self._engine.generate(ids, FREE_TOKENS_MAX, stop))).strip()
+        ((written, _),) = self._engine.generate(ids, (), FREE_TOKENS_MAX, 1, stop)
+        return self._decode(written)
 
     def log_likelihood(self, text: str) -> float:
         """The log probability of `text` as the beginning of a document."""
-        return sum(self._token_log_probs([self._end, *self._ids(text, SCORED_TOKENS_MAX)]))
+        ids = [self._end, *self._ids(text, SCORED_TOKENS_MAX)]
+        return float(self._engine.log_probs(ids)[np.arange(len(ids) - 1), ids[1:]].sum(dtype=np.float64))
 
-    def _token_log_probs(self, ids: Sequence[int]) -> list[float]:
-        """Of all tokens but the first."""
-        log_probs = self._engine.log_probs(ids)
-        return [float(value) for value in log_probs[np.arange(len(ids) - 1), ids[1:]]]
+    def _banned(self, question: str, evidence: str) -> list[int]:
+        """The tokens that occur in no permitted word."""
+        lowercase = permitted_words(question, evidence)
+        texts = [f" {text}" for text in (question, evidence, *lowercase, *map(str.capitalize, lowercase))]
+        unmarked = [text.translate(dict.fromkeys(map(ord, MARKS))) for text in texts]
+        is_banned = np.ones(self._tokenizer.get_vocab_size(), dtype=bool)
+        for encoded in self._tokenizer.encode_batch([*unmarked, *_PUNCTUATION, END_OF_TEXT]):
+            is_banned[encoded.ids] = False
+        banned: list[int] = np.flatnonzero(is_banned).tolist()
+        return banned
+
+    def _decode(self, ids: Sequence[int]) -> str:
+        return self._tokenizer.decode(list(ids)).strip()
 
     def _ids(self, text: str, most: int) -> list[int]:
         """Keeps the last tokens, because a prompt ends with the question."""
@@ -88,23 +104,31 @@ class CTranslate2Engine:
     the time."""
 
     def __init__(self, folder: Path, tokenizer: Tokenizer) -> None:
+        # One thread: each step of decoding is so small that waking a second one takes longer than it saves.
         self._generator = ctranslate2.Generator(
-            str(folder), compute_type="int8", inter_threads=1, intra_threads=usable_threads()
+            str(folder), compute_type="int8", inter_threads=1, intra_threads=1
         )
         self._tokens = [str(tokenizer.id_to_token(number)) for number in range(tokenizer.get_vocab_size())]
 
-    def generate(self, ids: Sequence[int], most: int, stop: Stop) -> Sequence[int]:
+    def generate(
+        self, ids: Sequence[int], banned: Sequence[int], most: int, count: int, stop: Stop
+    ) -> Sequence[Hypothesis]:
+        stop.check()
         (pending,) = self._generator.generate_batch(
             [[self._tokens[number] for number in ids]],
             max_length=most,
+            beam_size=count,
+            num_hypotheses=count,
+            suppress_sequences=[[self._tokens[number]] for number in banned],
             include_prompt_in_result=False,
+            return_scores=True,
             asynchronous=True,
         )
         while not pending.done():  # it cannot be interrupted, but is short
             stop.check()
             time.sleep(POLL_SECONDS)
-        written: Sequence[int] = pending.result().sequences_ids[0]
-        return written
+        result = pending.result()
+        return list(zip(result.sequences_ids, result.scores, strict=True))
 
     def log_probs(self, ids: Sequence[int]) -> NDArray[np.float32]:
         batch: NDArray[np.float32] = np.asarray(self._generator.forward_batch([ids], return_log_probs=True))

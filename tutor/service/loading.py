@@ -29,6 +29,7 @@ from tutor.backends.gpt2 import FreeBackend, Writer, load_prepared, load_writer
 from tutor.backends.gpt2_weights import ADAPTER, gpt2
 from tutor.backends.hub import HubModel, HubUnreachable
 from tutor.cancellation import Stop, Stopped
+from tutor.draft_check import CHECK_FILE, load_check
 from tutor.generative import GenerativePipeline
 from tutor.pipeline import Pipeline
 from tutor.ranking import (
@@ -37,7 +38,7 @@ from tutor.ranking import (
     load_calibrations,
     load_calibrations_for,
 )
-from tutor.short_answer import CHECK_FILE, ShortAnswers, load_check
+from tutor.short_answer import ShortAnswers
 from tutor.types import Mode, Passage, Question
 
 if TYPE_CHECKING:

@@ -7,6 +7,7 @@ text contradicts the question, and whether the answer is yes or no.
 from __future__ import annotations
 
 import hashlib
+import random
 import re
 from collections import Counter
 from collections.abc import Mapping, Sequence
@@ -14,14 +15,14 @@ from pathlib import Path
 from typing import Any
 
 import torch
-from safetensors.torch import save_file
-from tokenizers import Tokenizer
-from torch.nn.functional import binary_cross_entropy_with_logits
+from safetensors.torch import load_file, save_file
+from tokenizers import Encoding, Tokenizer
+from torch.nn.functional import softplus
 from torch.nn.utils.rnn import pad_sequence
 from transformers import RobertaForQuestionAnswering
 
-from tutor.backends.answer_finder import ADAPTER, FACTORS, OUTPUTS, read_tokenizer
-from tutor.phrasing import NO, YES
+from tutor.backends.answer_finder import ADAPTER, OUTPUTS, read_tokenizer
+from tutor.drafting import NO, YES
 from tutor.ranking import Calibration
 from tutor.training import SEED
 from tutor.training.data import ANSWERS, read_pairs
@@ -30,20 +31,34 @@ from tutor.training.loop import (
     Progress,
     SortedBatches,
     Stage,
+    each_once,
     load_checkpoint,
     optimizer_for,
     run_stage,
     save_checkpoint,
 )
 from tutor.training.low_rank import Factors, LowRank
-from tutor.training.reranker_data import Pair, PairGroup, draw_group, read_reranker_data
+from tutor.training.reranker_data import (
+    HardNegatives,
+    Pair,
+    PairGroup,
+    RankingExample,
+    read_hard_negatives,
+    read_student_examples,
+)
 
-FROZEN_LAYERS = 8
+FROZEN_LAYERS = 3
 RANK = 16
 SCALE = 2.0
-GROUPS = 12_000
-BATCH = 6
+BATCH = 10
 """Groups of examples in a step."""
+PAIRS_AT_ONCE = 12
+NEGATIVES = 2
+"""Sentences of the same course that do not answer, for each that does."""
+HARD_NEGATIVES_USED = 0.35
+"""Share of the texts with near misses and false premises."""
+QUESTIONS_EVERY = 3
+"""Every third question of students is used."""
 TOKENS_MAX = 160
 LEARNING_RATE = 5e-4
 INITIAL_BIAS = -2.0
@@ -52,8 +67,8 @@ OVERLAP_MIN = 0.5
 """F1 of the words that a written answer and a part of the text have in common, for the part to count as the
 answer."""
 ANSWER_WORDS_MAX = 50
-YES_NO_WEIGHT = 0.15
-"""Of whether the answer is yes or no, in the loss."""
+SPAN_WEIGHT = 0.4
+"""Of the answer's first and last word, in the loss."""
 _WORD = re.compile(r"\w+(?:['’.,-]\w+)*")
 _STAGE = "finding"
 """The name of the stage in checkpoints."""
@@ -83,87 +98,145 @@ class Adapter(torch.nn.Module):
             self.outputs.weight.zero_()[:2] = model.qa_outputs.weight
             self.outputs.bias.copy_(torch.tensor([*model.qa_outputs.bias, INITIAL_BIAS, 0.0]))
 
+    def load(self, file: Path) -> None:
+        """Loads what `save` wrote."""
+        stored = load_file(file)
+        for name, part in self._factors.items():
+            part.restore(name, stored)
+        self.outputs.load_state_dict({"weight": stored[OUTPUTS][:, :-1], "bias": stored[OUTPUTS][:, -1]})
+
     def save(self, folder: Path) -> str:
-        """Writes the factors in half precision, including the scale. Returns the file's SHA-256."""
+        """Returns the file's SHA-256."""
         tensors = {OUTPUTS: torch.hstack([self.outputs.weight, self.outputs.bias[:, None]]).detach()}
         for name, part in self._factors.items():
-            for suffix, factor in zip(FACTORS, (part.down, part.up * SCALE), strict=True):
-                tensors[name + suffix] = factor.detach().half()
+            tensors |= part.stored(name)
         folder.mkdir(parents=True, exist_ok=True)
         save_file(tensors, folder / ADAPTER)
         return hashlib.sha256((folder / ADAPTER).read_bytes()).hexdigest()
 
 
-def tune_finder(folder: Path, base: Path, out: Path, minutes: float | None, calibration: Calibration) -> None:
+def tune_finder(
+    folder: Path,
+    base: Path,
+    out: Path,
+    minutes: float | None,
+    calibration: Calibration,
+    start: Path | None = None,
+) -> None:
     """Fine-tunes the model in `base` and writes its adapter into `out`. Resumes from its checkpoint.
 
-    `folder`: the training data. `calibration`: selects the candidates of students' questions.
+    `folder`: the training data. `calibration`: selects the candidates of students' questions. `start`: the
+    adapter of an earlier run, to continue from.
     """
     torch.manual_seed(SEED)
     work = out / "training"
     work.mkdir(parents=True, exist_ok=True)
-    examples = read_reranker_data(folder, work, calibration)
     answers = {(question, text): answer for question, text, answer in read_pairs(folder / ANSWERS[0])}
-    # Half precision is about four times as fast on CPUs that support it.
+    students = read_student_examples(folder, work, calibration, QUESTIONS_EVERY)
+    groups = _groups(students, read_hard_negatives(folder), answers)
+    # Half precision is more than twice as fast on CPUs that support it.
     model = RobertaForQuestionAnswering.from_pretrained(
-        base, dtype=torch.bfloat16, hidden_dropout_prob=0.0, attention_probs_dropout_prob=0.0
+        base,
+        dtype=torch.bfloat16,
+        attn_implementation="eager",  # faster for short texts on a CPU
+        hidden_dropout_prob=0.0,
+        attention_probs_dropout_prob=0.0,
     )
     adapter = Adapter(model)
+    if start is not None:
+        adapter.load(start)
     optimizer = optimizer_for(adapter)
     checkpoint = work / CHECKPOINT_FILE
     progress = load_checkpoint(checkpoint, adapter, optimizer) or Progress(_STAGE, 0, {_STAGE: 0.0})
-    batches: SortedBatches[PairGroup] = SortedBatches(
-        lambda random_source, _: draw_group(examples, random_source),
-        lambda each: each.characters,
-        BATCH,
-        SEED,
-    )
+    # The groups of a batch are not sorted by length, so that each step has all kinds of them.
+    batches = SortedBatches(each_once(groups, SEED), lambda _: 0, BATCH, SEED)
     tokenizer = read_tokenizer(base)
     tokenizer.enable_truncation(TOKENS_MAX)
 
     def loss(step: int) -> tuple[torch.Tensor, int]:
-        pairs = [pair for group in batches.batch(step) for pair in group.pairs if pair.answers is not None]
-        return _loss(model, adapter, tokenizer, pairs, answers)
+        return _loss(model, adapter, tokenizer, batches.batch(step), answers)
 
-    stage = Stage(_STAGE, GROUPS // BATCH, minutes and minutes * 60, LEARNING_RATE, 0.25, loss)
+    stage = Stage(_STAGE, len(groups) // BATCH, minutes and minutes * 60, LEARNING_RATE, 0.25, loss)
     run_stage(stage, adapter, optimizer, progress, work)
     save_checkpoint(checkpoint, progress, adapter, optimizer)
     print(f"wrote {out / ADAPTER} (sha256 {adapter.save(out)})")
 
 
+def _groups(
+    students: Sequence[RankingExample], hard_negatives: Sequence[HardNegatives], answers: Answers
+) -> list[PairGroup]:
+    """The finder reads only the sentences that the reranker prefers, so texts that are easy to reject are
+    left out. All questions for yes or no are added, because they are the hardest."""
+    random_source = random.Random(SEED)  # noqa: S311
+    groups = [
+        PairGroup(tuple(pair for pair in each.pairs(random_source) if pair.text == each.text), 0)
+        for each in hard_negatives
+        if random_source.random() < HARD_NEGATIVES_USED
+    ]
+    for example in students:
+        others = [text for number, text in enumerate(example.sentences) if number not in example.gold]
+        pairs = (
+            Pair(example.question, example.sentences[min(example.gold)], answers=True, contradicts=False),
+            *(Pair(example.question, text, answers=False, contradicts=False) for text in others[:NEGATIVES]),
+        )
+        groups.append(PairGroup(pairs, len(pairs)))
+    yes_no = [
+        PairGroup((Pair(question, text, answers=True, contradicts=False),), 0)
+        for (question, text), answer in answers.items()
+        if answer.startswith((YES, NO))
+    ]
+    return groups + yes_no
+
+
+def _outputs(model: Any, adapter: Adapter, encoded: Sequence[Encoding]) -> list[torch.Tensor]:
+    """The four outputs for each token of each pair. Pairs of similar length are run together, to reduce
+    padding."""
+    order = sorted(range(len(encoded)), key=lambda row: len(encoded[row]))
+    outputs = {}
+    for first in range(0, len(order), PAIRS_AT_ONCE):
+        rows = order[first : first + PAIRS_AT_ONCE]
+        ids = pad_sequence(
+            [torch.tensor(encoded[row].ids) for row in rows], batch_first=True, padding_value=1
+        )
+        mask = pad_sequence([torch.tensor(encoded[row].attention_mask) for row in rows], batch_first=True)
+        hidden = model.roberta(input_ids=ids, attention_mask=mask).last_hidden_state
+        for row, of_row in zip(rows, adapter.outputs(hidden.float()), strict=True):
+            outputs[row] = of_row[: len(encoded[row])]
+    return [outputs[row] for row in range(len(encoded))]
+
+
 def _loss(
-    model: Any, adapter: Adapter, tokenizer: Tokenizer, pairs: Sequence[Pair], answers: Answers
+    model: Any, adapter: Adapter, tokenizer: Tokenizer, groups: Sequence[PairGroup], answers: Answers
 ) -> tuple[torch.Tensor, int]:
+    pairs = [pair for group in groups for pair in group.pairs]
     encoded = tokenizer.encode_batch([(pair.question, pair.text) for pair in pairs])
-    ids = pad_sequence([torch.tensor(each.ids) for each in encoded], batch_first=True, padding_value=1)
-    mask = pad_sequence([torch.tensor(each.attention_mask) for each in encoded], batch_first=True)
-    hidden = model.roberta(input_ids=ids, attention_mask=mask).last_hidden_state
-    outputs = adapter.outputs(hidden.float())
-    log_probs = outputs[..., :2].masked_fill(mask[..., None] == 0, -torch.inf).log_softmax(1)
+    outputs = _outputs(model, adapter, encoded)
+    # The log odds of any token against the start token, as the first and as the last of the answer.
+    found = torch.stack([(each[1:, :2].logsumexp(0) - each[0, :2]).mean() for each in outputs])
     losses = []
-    for row, (pair, each) in enumerate(zip(pairs, encoded, strict=True)):
-        words = find_words(answers.get((pair.question, pair.text), ""), pair.text) if pair.answers else None
-        tokens = words and [each.char_to_token(at, 1) for at in (words[0], words[1] - 1)]
-        if not pair.answers:
-            losses.append(-log_probs[row, 0].sum())
-        elif tokens and None not in tokens:
-            losses.append(-log_probs[row, tokens[0], 0] - log_probs[row, tokens[1], 1])
-        else:  # the text answers, but it is unknown with which words
-            losses.append(-torch.log1p(-log_probs[row, 0].exp().clamp(max=0.999)).sum())
-    known = [row for row, pair in enumerate(pairs) if pair.contradicts is not None]
-    labels = torch.tensor([float(bool(pairs[row].contradicts)) for row in known])
-    contradicts = binary_cross_entropy_with_logits(outputs[known, 0, 2], labels) if known else 0.0
-    yes = {
-        row: float(answer.startswith(YES))
-        for row, pair in enumerate(pairs)
-        if pair.answers and (answer := answers.get((pair.question, pair.text), "")).startswith((YES, NO))
-    }
-    polarity = (
-        binary_cross_entropy_with_logits(outputs[list(yes), 0, 3], torch.tensor(list(yes.values())))
-        if yes
-        else 0.0
-    )
-    return torch.stack(losses).mean() + contradicts + YES_NO_WEIGHT * polarity, ids.numel()
+    for pair, tokens, output, log_odds in zip(pairs, encoded, outputs, found, strict=True):
+        losses += [
+            _binary_loss(log_odds, bool(pair.answers)),
+            _binary_loss(output[0, 2], bool(pair.contradicts)),
+        ]
+        answer = answers.get((pair.question, pair.text), "")
+        if answer.startswith((YES, NO)):
+            losses.append(_binary_loss(output[0, 3], answer.startswith(YES)))
+        words = find_words(answer, pair.text)
+        first, last = (
+            (tokens.char_to_token(at, 1) for at in (words[0], words[1] - 1)) if words else (None, None)
+        )
+        if first and last:
+            log_probs = output[1:, :2].log_softmax(0)
+            losses.append(-SPAN_WEIGHT * (log_probs[first - 1, 0] + log_probs[last - 1, 1]))
+    for group, log_odds in zip(groups, found.split([len(each.pairs) for each in groups]), strict=True):  # type: ignore[no-untyped-call]
+        if group.listwise:
+            losses.append(-log_odds.log_softmax(0)[0])
+    return torch.stack(losses).sum() / len(pairs), sum(map(len, encoded))
+
+
+def _binary_loss(log_odds: torch.Tensor, label: bool) -> torch.Tensor:
+    return softplus(-log_odds if label else log_odds)
 
 
 def find_words(answer: str, text: str) -> tuple[int, int] | None:

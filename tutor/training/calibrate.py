@@ -11,17 +11,26 @@ import random
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
+from typing import NamedTuple
 
 import torch
 
 from tutor.backends.base import Backend, Relevance, RerankRequest
 from tutor.backends.cross_encoder import CrossEncoder
 from tutor.cancellation import Stop
+from tutor.drafting import Finder
 from tutor.evaluation.statistics import McNemar, auroc, mcnemar
 from tutor.features import FEATURES, LEXICAL_FEATURES, RERANKER_FEATURES, Features, with_relevance
-from tutor.pipeline import SHORTLIST_SIZE, Shortlist, contradiction, find_in_best
-from tutor.ranking import CALIBRATION_FILE, Calibration, Calibrations, Ranking, rank, save_calibrations
-from tutor.short_answer import Finder
+from tutor.pipeline import SHORTLIST_SIZE, Shortlist, contradiction, find_in_best, reread
+from tutor.ranking import (
+    CALIBRATION_FILE,
+    Calibration,
+    Calibrations,
+    Ranking,
+    log_odds,
+    rank,
+    save_calibrations,
+)
 from tutor.training import SEED, data, student_questions
 from tutor.training.student_questions import Case, course_cases
 
@@ -83,15 +92,10 @@ def calibrate(
         contradiction=contradiction_threshold(rankings, verifier, None),
         contradiction_with_finder=contradiction_threshold(rankings, verifier, finder),
     )
+    labelled = [row for row in rows[0] if row.features]
     combined = fit_finder(
         combined,
-        [
-            (ranking.best_probability, found.score if found else 0.0, row.answerable)
-            for (shortlist, ranking), row in zip(
-                rankings, [row for row in rows[0] if row.features], strict=True
-            )
-            for found in [find_in_best(shortlist, ranking, finder)]
-        ],
+        [_with_finder(*each, row.answerable, finder) for each, row in zip(rankings, labelled, strict=True)],
     )
     report = {"words": _report(lexical_rows[1], lexical), "relevance": _report(rows[1], combined)}
     test = _compare(rows[1], combined, lexical)
@@ -109,33 +113,36 @@ def contradiction_threshold(
     rankings: Sequence[tuple[Shortlist, Ranking]], verifier: Backend, finder: Finder | None
 ) -> float:
     """The log odds that FALSE_POSITIVE_RATE of the questions reach."""
-    log_odds = sorted(contradiction(*each, verifier, finder, Stop()) for each in rankings)
-    return round(log_odds[-1 - int(FALSE_POSITIVE_RATE * len(log_odds))], 4)
+    scores = sorted(contradiction(*each, verifier, finder, Stop()) for each in rankings)
+    return round(scores[-1 - int(FALSE_POSITIVE_RATE * len(scores))], 4)
 
 
-def fit_finder(fitted: Calibration, questions: Sequence[tuple[float, float, bool]]) -> Calibration:
-    """Fits what the answer finder adds to the log odds that the best sentence answers.
+class BestSentence(NamedTuple):
+    """Of a question, chosen with the answer finder's help."""
 
-    `questions`: for each, this probability without the finder, the finder's score, and whether the course has
-    an answer. CONFIRMED_SHARE of those with an answer reach the threshold.
-    """
-    own = [_log_odds(probability) for probability, _, _ in questions]
-    scores = torch.tensor([(odds, found) for odds, (_, found, _) in zip(own, questions, strict=True)])
-    answerable = torch.tensor([each for _, _, each in questions])
-    scale, weight, _ = logistic_regression(scores.double(), answerable.double(), REGULARIZATION)
+    log_odds: float
+    """That it answers, without the finder."""
+    found: float
+    """The finder's score."""
+    answerable: bool
+
+
+def _with_finder(shortlist: Shortlist, ranking: Ranking, answerable: bool, finder: Finder) -> BestSentence:
+    ranking = reread(shortlist, ranking, finder, Stop())
+    found = find_in_best(shortlist, ranking, finder)
+    return BestSentence(log_odds(ranking.best_probability), found.score if found else 0.0, answerable)
+
+
+def fit_finder(fitted: Calibration, questions: Sequence[BestSentence]) -> Calibration:
+    """Fits what the answer finder adds to the log odds that the best sentence answers. CONFIRMED_SHARE of the
+    answerable questions reach the threshold."""
+    scores = torch.tensor([(each.log_odds, each.found) for each in questions], dtype=torch.float64)
+    answerable = torch.tensor([each.answerable for each in questions], dtype=torch.float64)
+    scale, weight, _ = logistic_regression(scores, answerable, REGULARIZATION)
     fitted = replace(fitted, finder_weight=round(max(0.0, weight / scale), 4), finder_bias=0.0)
-    total = sorted(
-        odds + fitted.log_odds_of(found)
-        for odds, (_, found, has_answer) in zip(own, questions, strict=True)
-        if has_answer
-    )
+    total = sorted(each.log_odds + fitted.log_odds_of(each.found) for each in questions if each.answerable)
     lowest = total[math.floor((1.0 - CONFIRMED_SHARE) * len(total))]
-    return replace(fitted, finder_bias=round(_log_odds(fitted.threshold) - lowest, 4))
-
-
-def _log_odds(probability: float) -> float:
-    bounded = min(max(probability, 1e-6), 1.0 - 1e-6)
-    return math.log(bounded / (1.0 - bounded))
+    return replace(fitted, finder_bias=round(log_odds(fitted.threshold) - lowest, 4))
 
 
 def _split_cases(folder: Path, random_source: random.Random) -> tuple[list[Case], list[Case]]:
@@ -314,15 +321,18 @@ def _fit_probability(
     return logistic_regression(rows, labels, REGULARIZATION)
 
 
-def logistic_regression(rows: torch.Tensor, labels: torch.Tensor, regularization: float) -> list[float]:
-    """A weight for each column of `rows`, and a bias."""
+def logistic_regression(
+    rows: torch.Tensor, labels: torch.Tensor, regularization: float, shares: torch.Tensor | None = None
+) -> list[float]:
+    """A weight for each column of `rows`, and a bias. `shares`: how much each row counts."""
+    shares = None if shares is None else shares / shares.mean()
     spread = rows.std(0).clamp(min=1e-6)
     scaled = rows / spread
     parameters = torch.zeros(rows.shape[1] + 1, dtype=torch.float64, requires_grad=True)
 
     def loss() -> torch.Tensor:
-        log_odds = scaled @ parameters[:-1] + parameters[-1]
-        entropy = torch.nn.functional.binary_cross_entropy_with_logits(log_odds, labels)
+        logits = scaled @ parameters[:-1] + parameters[-1]
+        entropy = torch.nn.functional.binary_cross_entropy_with_logits(logits, labels, shares)
         return entropy + regularization * parameters[:-1].square().mean()
 
     fitted = _minimise(loss, parameters)

@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from tutor.short_answer import END_OF_TEXT
+from tutor.drafting import END_OF_TEXT
 
 FILES = ("corpus.txt.xz", "corpus_index.tsv", "qa_train.jsonl.xz")
 ANSWERS = ("short_answers.tsv.xz", "short_answers_dev.tsv")

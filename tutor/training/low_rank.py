@@ -1,5 +1,6 @@
 """Low-rank adapters (Hu et al., 2021): a small trainable change of a frozen matrix."""
 
+from collections.abc import Mapping
 from typing import Any
 
 import torch
@@ -13,11 +14,13 @@ class LowRank(torch.nn.Module):
         self.frozen = frozen
         self.down = torch.nn.Parameter(torch.randn(inputs, rank) / inputs**0.5)
         self.up = torch.nn.Parameter(torch.zeros(rank, outputs))
-        self._scale = scale
+        self.scale = scale
 
     def forward(self, hidden: torch.Tensor) -> torch.Tensor:
-        change = (hidden @ self.down.to(hidden.dtype)) @ self.up.to(hidden.dtype)
-        return self.frozen(hidden) + self._scale * change  # type: ignore[no-any-return]
+        rows = hidden.flatten(0, -2)
+        narrow = rows @ self.down.to(rows.dtype)
+        result = torch.addmm(self.frozen(rows), narrow, self.up.to(narrow.dtype), alpha=self.scale)
+        return result.unflatten(0, hidden.shape[:-1])  # type: ignore[no-any-return,no-untyped-call]
 
 
 class Factors(torch.nn.Module):
@@ -26,3 +29,18 @@ class Factors(torch.nn.Module):
     def __init__(self, adapted: LowRank) -> None:
         super().__init__()
         self.down, self.up = adapted.down, adapted.up
+        self._scale = adapted.scale
+
+    def stored(self, name: str) -> dict[str, torch.Tensor]:
+        """The factors for an adapter's file: in half precision, including the scale."""
+        return {
+            f"{name}.down": self.down.detach().half(),
+            f"{name}.up": (self.up.detach() * self._scale).half(),
+        }
+
+    @torch.no_grad()
+    def restore(self, name: str, stored: Mapping[str, torch.Tensor]) -> None:
+        """Does nothing if the file has no factors for this matrix."""
+        if f"{name}.down" in stored:
+            self.down.copy_(stored[f"{name}.down"])
+            self.up.copy_(stored[f"{name}.up"].float() / self._scale)

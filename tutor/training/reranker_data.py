@@ -131,13 +131,21 @@ def read_reranker_data(folder: Path, work: Path, calibration: Calibration) -> Re
     """Reads the training data in `folder`. Examples that take long to make are cached in `work`.
     `calibration` selects the candidates of students' questions."""
     found = RerankerData(
-        _cached(work / "students.jsonl", lambda: _student_examples(folder, calibration)),
+        read_student_examples(folder, work, calibration),
         _cached(work / "written.jsonl", lambda: _dataset_examples(folder)),
         read_hard_negatives(folder),
     )
     counts = {each.name: len(getattr(found, each.name)) for each in fields(RerankerData)}
     print(", ".join(f"{name}: {count:,}" for name, count in counts.items()), flush=True)
     return found
+
+
+def read_student_examples(
+    folder: Path, work: Path, calibration: Calibration, every: int = 1
+) -> list[RankingExample]:
+    """With `every` = 3, only for every third question. The other arguments are those of
+    `read_reranker_data`."""
+    return _cached(work / "students.jsonl", lambda: _student_examples(folder, calibration, every))
 
 
 def draw_group(source: RerankerData, random_source: random.Random) -> PairGroup:
@@ -292,12 +300,12 @@ def _cached(file: Path, make: Callable[[], Iterable[RankingExample]]) -> list[Ra
         ]
 
 
-def _student_examples(folder: Path, calibration: Calibration) -> Iterator[RankingExample]:
+def _student_examples(folder: Path, calibration: Calibration, every: int) -> Iterator[RankingExample]:
     """Only questions whose answer is retrieved."""
     courses = student_questions.courses(folder, held_out=False)
     for number, student_course in enumerate(courses, start=1):
         with open_as_course(student_course) as course:
-            for question in student_course.questions:
+            for question in student_course.questions[::every]:
                 answers = [single_spaced(sentence) for sentence in student_course.sentences(question)]
                 found = shortlist(course.ask(question.text), calibration)
                 texts = [single_spaced(each.sentence.text) for each in found.candidates]

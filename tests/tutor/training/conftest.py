@@ -31,3 +31,10 @@ def short_answers() -> ModuleType:
     from tutor.training import short_answers  # noqa: PLC0415
 
     return short_answers
+
+
+@pytest.fixture(scope="session")
+def draft_check() -> ModuleType:
+    from tutor.training import draft_check  # noqa: PLC0415
+
+    return draft_check

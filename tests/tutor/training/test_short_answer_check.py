@@ -9,8 +9,9 @@ import pytest
 from tests.tutor.conftest import COURSE
 from tutor.__main__ import WEIGHTS
 from tutor.cancellation import Stop
+from tutor.draft_check import CHECK_FILE, MEASURES, Draft, load_check
 from tutor.service.loading import load_pipeline
-from tutor.short_answer import CHECK_FILE, MEASURES, Draft, ShortAnswers, load_check
+from tutor.short_answer import ShortAnswers
 from tutor.training.data import DataMissing
 from tutor.types import Answer, Mode, Question
 
@@ -19,7 +20,7 @@ class TwoDrafts(ShortAnswers):
     def __init__(self) -> None:
         pass
 
-    def drafts(self, answer: Answer, question: Question, stop: Stop) -> list[Draft]:
+    def drafts(self, answer: Answer, question: Question, lead: float, stop: Stop) -> list[Draft]:
         measures = dict.fromkeys(MEASURES, 0.5)
         return [Draft("It is a counter.", measures), Draft("It is a clock.", measures)]
 
@@ -44,10 +45,10 @@ def judged(file: Path, odds_of_right: float, odds_of_wrong: float) -> Path:
     return file
 
 
-def test_writes_drafts_with_their_features(tmp_path: Path, short_answers: ModuleType) -> None:
+def test_writes_drafts_with_their_features(tmp_path: Path, draft_check: ModuleType) -> None:
     file = tmp_path / "drafts.jsonl"
     questions = [Question("What is a Lamport clock?", COURSE), Question("Who won the cup in 1998?", COURSE)]
-    short_answers.write_drafts(load_pipeline(None, WEIGHTS, Mode.QUOTED), TwoDrafts(), questions, 5, file)
+    draft_check.write_drafts(load_pipeline(None, WEIGHTS, Mode.QUOTED), TwoDrafts(), questions, 5, file)
     lines = [json.loads(line) for line in file.read_text().splitlines()]
     assert [(line["question"], line["draft"], line["right"]) for line in lines] == [
         ("What is a Lamport clock?", "It is a counter.", None),
@@ -57,10 +58,10 @@ def test_writes_drafts_with_their_features(tmp_path: Path, short_answers: Module
 
 
 def test_the_check_uses_the_informative_measure(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, short_answers: ModuleType
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, draft_check: ModuleType
 ) -> None:
-    monkeypatch.setattr(short_answers, "PRECISION_MIN", 1.0)
-    short_answers.fit_check(judged(tmp_path / "drafts.jsonl", 2.0, -2.0), tmp_path)
+    monkeypatch.setattr(draft_check, "PRECISION_MIN", 1.0)
+    draft_check.fit_check(judged(tmp_path / "drafts.jsonl", 2.0, -2.0), tmp_path)
     check = load_check(tmp_path / CHECK_FILE)
     right, wrong = (
         check.probability(Draft("", dict.fromkeys(MEASURES, 0.0) | {"found": odds})) for odds in (2.0, -2.0)
@@ -69,15 +70,15 @@ def test_the_check_uses_the_informative_measure(
 
 
 def test_uninformative_features_show_no_draft(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, short_answers: ModuleType
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, draft_check: ModuleType
 ) -> None:
-    monkeypatch.setattr(short_answers, "PRECISION_MIN", 1.0)
-    short_answers.fit_check(judged(tmp_path / "drafts.jsonl", 0.0, 0.0), tmp_path)
+    monkeypatch.setattr(draft_check, "PRECISION_MIN", 1.0)
+    draft_check.fit_check(judged(tmp_path / "drafts.jsonl", 0.0, 0.0), tmp_path)
     check = load_check(tmp_path / CHECK_FILE)
     assert check.probability(Draft("", dict.fromkeys(MEASURES, 0.0))) < check.threshold
 
 
-def test_too_few_labelled_drafts_are_an_error(tmp_path: Path, short_answers: ModuleType) -> None:
+def test_too_few_labelled_drafts_are_an_error(tmp_path: Path, draft_check: ModuleType) -> None:
     (tmp_path / "drafts.jsonl").write_text(json.dumps({"question": "Who?", "measures": {}, "right": None}))
     with pytest.raises(DataMissing, match="judged drafts for 0 questions"):
-        short_answers.fit_check(tmp_path / "drafts.jsonl", tmp_path)
+        draft_check.fit_check(tmp_path / "drafts.jsonl", tmp_path)

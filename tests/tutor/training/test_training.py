@@ -219,15 +219,18 @@ def test_tuning_changes_the_answer_finder(
     monkeypatch: pytest.MonkeyPatch,
     answer_finder: ModuleType,
 ) -> None:
-    monkeypatch.setattr(reranker_data, "ADVERSARIAL_DATASETS", ("book",))
     monkeypatch.setattr(answer_finder, "FROZEN_LAYERS", 1)
-    monkeypatch.setattr(answer_finder, "GROUPS", 2 * answer_finder.BATCH)
     answer_finder.tune_finder(folder, tiny_finder, tmp_path, None, LEXICAL)
     found = []
     for adapter in (None, tmp_path / FINDER_ADAPTER):
         convert_finder(adapter, tiny_finder, tmp_path)
         found.append(AnswerFinder(tmp_path).find("Which entry?", "The red entry."))
     assert found[0] != found[1]
+    monkeypatch.setattr(answer_finder, "LEARNING_RATE", 0.0)
+    answer_finder.tune_finder(
+        folder, tiny_finder, tmp_path / "more", None, LEXICAL, tmp_path / FINDER_ADAPTER
+    )
+    assert (tmp_path / "more" / FINDER_ADAPTER).read_bytes() == (tmp_path / FINDER_ADAPTER).read_bytes()
 
 
 @pytest.mark.parametrize(
@@ -317,20 +320,23 @@ def written(tmp_path: Path) -> Path:
 def test_gpt2_learns_to_answer_and_resumes_exactly(
     written: Path,
     tiny_model: Path,
+    prepared_finder: Path,
     tmp_path: Path,
     monkeypatch: pytest.MonkeyPatch,
     short_answers: ModuleType,
 ) -> None:
+    finder = AnswerFinder(prepared_finder)
+    monkeypatch.setattr(short_answers, "UNMARKED_SHARE", 0.5)
     monkeypatch.setattr(short_answers, "FROZEN_LAYERS", 1)
     monkeypatch.setattr(short_answers, "EPOCHS", 40)
     monkeypatch.setattr(short_answers, "LEARNING_RATE", 1e-2)
     for out in (tmp_path / "a", tmp_path / "b", tmp_path / "b"):
-        short_answers.train_short_answers(written, tiny_model, out, None)
+        short_answers.train_short_answers(written, tiny_model, finder, out, None)
     adapters = [(tmp_path / name / ADAPTER).read_bytes() for name in ("a", "b")]
     assert adapters[0] == adapters[1]
     more = tmp_path / "more"
     monkeypatch.setattr(short_answers, "EPOCHS", 0)
-    short_answers.train_short_answers(written, tiny_model, more, None, start=tmp_path / "a" / ADAPTER)
+    short_answers.train_short_answers(written, tiny_model, finder, more, None, start=tmp_path / "a" / ADAPTER)
     for name, adapter, learnt in (("before", None, False), ("after", more / ADAPTER, True)):
         convert(adapter, tiny_model, tmp_path / name)
         answer = load_prepared(tmp_path / name, name).write("What is clock 3?", EVIDENCE, Stop())

@@ -1,0 +1,103 @@
+"""The prompt of GPT-2, and the rules and measures for its drafts."""
+
+import pytest
+
+from tutor.draft_check import MEASURES, Quoted
+from tutor.drafting import Evidence, Span, completed, first_sentence, is_acceptable, permitted_words
+
+
+def span_of(text: str, answer: str, yes: float = 0.0) -> Span:
+    return Span(text.index(answer), text.index(answer) + len(answer), 5.0, -3.0, yes)
+
+
+@pytest.mark.parametrize("answer", ["holds more acid", "lds more ac"])
+def test_whole_words_are_marked(answer: str) -> None:
+    evidence = Evidence("Lime", "A clay holds more acid, so it needs lime.")
+    assert (
+        evidence.marked(span_of(evidence.text, answer))
+        == "Lime: A clay « holds more acid », so it needs lime."
+    )
+
+
+def test_the_words_of_question_and_quote_are_permitted_in_other_forms() -> None:
+    permitted = permitted_words("Who votes?", "Comparing the logs is cheap.")
+    assert {"vote", "compare", "compares", "log", "because"} <= permitted
+    assert permitted.isdisjoint({"expensive", "three", "more", "less"})
+
+
+@pytest.mark.parametrize(
+    ("text", "sentence"),
+    [("It is 4.3 seconds. It is a lot.", "It is 4.3 seconds."), ("It is cut off in the", ""), ("", "")],
+)
+def test_a_draft_ends_at_its_full_stop(text: str, sentence: str) -> None:
+    assert first_sentence(text) == sentence
+
+
+@pytest.mark.parametrize(
+    ("draft", "text", "answer", "whole"),
+    [
+        (
+            "No, it is only reliable.",
+            "So it is only reliable if the link is, as we saw.",
+            "it is only reliable if the link is",
+            "No, it is only reliable if the link is.",
+        ),
+        (
+            "No, mistakes are usually caused by form.",
+            "Most mistakes are not usually caused by form.",
+            "mistakes are not usually caused by form",
+            "No, mistakes are not usually caused by form.",
+        ),
+        (
+            "It loses up to.",
+            "A clock loses up to 4.32 seconds a day, or more.",
+            "up to",
+            "It loses up to 4.32 seconds a day.",
+        ),
+        ("Its successor takes over.", "Its successor takes over; the others are joined.", "are joined", ""),
+    ],
+)
+def test_completion_restores_what_a_draft_has_dropped(draft: str, text: str, answer: str, whole: str) -> None:
+    assert completed(draft, text, span_of(text, answer)) == whole
+
+
+@pytest.mark.parametrize(
+    ("question", "draft", "is_accepted"),
+    [
+        ("Why does clay need lime?", "Because it holds more acid.", True),
+        ("Why does clay need lime?", "Because it holds more sugar.", False),
+        ("Why does clay need lime?", "Because it holds acid and holds acid.", False),
+        ("Why does clay need lime?", "Because clay needs lime.", False),
+        ("Why does clay need lime?", "A clay needs lime, as it holds more acid (in reserve).", False),
+        ("Why does clay need lime?", "Because it holds more acid (in.", False),
+        ("Why does clay need lime?", "", False),
+        ("Does clay need lime?", "Yes, clay needs lime.", True),
+        ("Does clay or sand need lime?", "Clay needs lime.", True),
+    ],
+)
+def test_drafts_with_other_words_or_repetitions_are_dropped(
+    question: str, draft: str, is_accepted: bool
+) -> None:
+    evidence = Evidence("", "A clay needs lime, as it holds more acid (in reserve).")
+    assert is_acceptable(draft, question, evidence) == is_accepted
+
+
+@pytest.mark.parametrize(
+    ("draft", "changed"),
+    [
+        ("No, readers do not block writers.", {}),
+        ("Yes, readers do not block writers.", {"expected": -2.0}),
+        ("Readers do not block writers.", {"verdict": 0, "expected": 0.0}),
+        ("No, readers do block writers.", {"joins": 1, "negation_differs": 1.0}),
+        ("No, writers do not block readers.", {"joins": 1, "reordered": 2}),
+        ("No, readers do not.", {"covered": 0.0}),
+    ],
+)
+def test_the_measures_show_how_a_draft_departs_from_the_quote(draft: str, changed: dict[str, float]) -> None:
+    text = "With versions, readers do not block writers."
+    quoted = Quoted("Must readers wait?", text, span_of(text, "readers do not block writers", -2.0), 0.9, 9.0)
+    faithful, measured = (
+        quoted.measure(each, -0.1).measures for each in ("No, readers do not block writers.", draft)
+    )
+    assert measured.keys() == MEASURES.keys()
+    assert {name: value for name, value in measured.items() if value != faithful[name]} == changed

@@ -1,0 +1,126 @@
+"""Decides whether a draft of a short answer is shown: a logistic model over measures of the draft."""
+
+from __future__ import annotations
+
+import json
+import math
+import re
+from collections import Counter
+from collections.abc import Mapping
+from dataclasses import dataclass
+from itertools import pairwise
+from pathlib import Path
+
+from tutor.drafting import NO, YES, Span, without_verdict, words
+from tutor.question_type import is_choice, is_yes_no, parse_question
+from tutor.ranking import CalibrationUnreadable, log_odds
+from tutor.retrieval import terms
+from tutor.types import QuestionType
+
+CHECK_FILE = "check.json"
+MEASURES = {
+    "confidence": "log odds that the quotes answer",
+    "found": "the same according to the answer finder alone",
+    "contradicts": "its log odds that the quotes contradict the question",
+    "lead": "log odds of the quoted sentence against the second best, up to LEAD_MAX",
+    "choice": "1 if the question asks for one of several alternatives",
+    "comparison": "1 if it asks for a difference",
+    "per_token": "GPT-2's mean log probability of the draft's tokens",
+    "covered": "share of the marked words that the draft has, without those of the question",
+    "marked": "share of the draft's words that are marked, without those that only the question has",
+    "joins": "pairs of words in the draft that are not in the quotes",
+    "reordered": "words that come earlier in the quotes than the one before them in the draft",
+    "repeated": "words that the draft has more often than the quotes",
+    "negation_differs": "1 if either the draft or the marked words have a negation, but not both",
+    "verdict": "1 if the draft begins with yes or no",
+    "expected": "for such a draft: the answer finder's log odds of its yes or no",
+}
+"""The inputs of the check, as named in check.json."""
+LEAD_MAX = 4.0
+
+_NEGATION = re.compile(
+    r"\b(?:not|no|never|none|nobody|neither|nor|cannot|only|without|unless|fails?|rather than|fewer|less"
+    r"|hardly|rarely|useless)\b|n['’]t\b",
+    re.IGNORECASE,
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Draft:
+    """A possible short answer. `measures` are the inputs of the check."""
+
+    text: str
+    measures: Mapping[str, float]
+
+
+@dataclass(frozen=True, slots=True)
+class Quoted:
+    """What drafts are compared with. `span`: the words of `text` that answer. `confidence`: the probability
+    that `text` answers. `lead`: see MEASURES."""
+
+    question: str
+    text: str
+    span: Span
+    confidence: float
+    lead: float
+
+    def measure(self, draft: str, log_prob: float) -> Draft:
+        """`log_prob`: the mean of the draft's tokens."""
+        verdict = draft.startswith(YES) - draft.startswith(NO)
+        measures = {
+            "confidence": log_odds(self.confidence),
+            "found": self.span.score,
+            # A question for yes or no has no premise to contradict: the answer may be "no".
+            "contradicts": 0.0 if is_yes_no(self.question) else self.span.contradicts,
+            "lead": min(self.lead, LEAD_MAX),
+            "choice": float(is_choice(self.question)),
+            "comparison": float(parse_question(self.question).type is QuestionType.COMPARISON),
+            "per_token": log_prob,
+            "verdict": abs(verdict),
+            "expected": verdict * self.span.yes,
+        }
+        return Draft(draft, measures | self._compare(without_verdict(draft)))
+
+    def _compare(self, statement: str) -> dict[str, float]:
+        """The measures of how faithful the statement is."""
+        answer = self.text[self.span.start : self.span.end]
+        asked, marked = set(terms(self.question)), set(terms(answer))
+        used, available = Counter(terms(statement)), Counter(terms(self.text))
+        ours, theirs = words(statement), words(self.text)
+        known_pairs = set(pairwise(theirs))
+        places = [theirs.index(word) for word in ours if theirs.count(word) == 1 and terms(word)]
+        needed = marked - asked
+        return {
+            "covered": len(needed & used.keys()) / len(needed) if needed else 1.0,
+            "marked": len(marked & used.keys()) / max(1, len(used.keys() - (asked - marked))),
+            "joins": sum(pair not in known_pairs for pair in pairwise(ours[1:])),
+            "reordered": sum(later < earlier for earlier, later in pairwise(places)),
+            "repeated": sum(max(0, count - max(1, available[term])) for term, count in used.items()),
+            "negation_differs": float(bool(_NEGATION.search(statement)) != bool(_NEGATION.search(answer))),
+        }
+
+
+@dataclass(frozen=True, slots=True)
+class Check:
+    """A logistic model over MEASURES, fitted to labelled drafts by `tutor drafts`.
+
+    A draft is shown if the probability that it is right and useful reaches `threshold`.
+    """
+
+    weights: Mapping[str, float]
+    bias: float
+    threshold: float
+
+    def probability(self, draft: Draft) -> float:
+        total = self.bias + math.fsum(self.weights[name] * draft.measures[name] for name in self.weights)
+        return 1.0 / (1.0 + math.exp(-total))
+
+
+def load_check(path: Path) -> Check:
+    """Raises CalibrationUnreadable, naming the file."""
+    try:
+        stored = json.loads(path.read_text(encoding="utf-8"))
+        weights = {name: float(stored["weights"][name]) for name in MEASURES}
+        return Check(weights, float(stored["bias"]), float(stored["threshold"]))
+    except (OSError, ValueError, KeyError, TypeError) as error:
+        raise CalibrationUnreadable(f"{path}: {error}") from error
