@@ -105,20 +105,22 @@ class Pipeline:
         """Whether the answer is free text. Hints never are."""
         return self.mode is Mode.FREE and question.policy is not Policy.HINT
 
-    def stream(self, question: Question, stop: Stop) -> Iterator[Part]:
-        """Raises Stopped."""
+    def stream(self, question: Question, stop: Stop, *, quotes_only: bool = False) -> Iterator[Part]:
+        """`quotes_only`: without a short answer. Raises Stopped."""
         if self.generates(question):
             yield from self._generate(question, stop)
         else:
             (ranking,) = self.rank([question], stop)
-            yield from self.stream_quotes(question, ranking, stop)
+            yield from self.stream_quotes(question, ranking, stop, quotes_only=quotes_only)
 
-    def stream_quotes(self, question: Question, ranking: Ranking, stop: Stop) -> Iterator[Part]:
+    def stream_quotes(
+        self, question: Question, ranking: Ranking, stop: Stop, *, quotes_only: bool = False
+    ) -> Iterator[Part]:
         """The answer to a ranked question, with the short answer before the quotes. Raises Stopped."""
         question = replace(question, query=ranking.query or question.query)
         answer = compose_answer(question, ranking)
         yield Sources(answer.quotes)
-        if self.short_answers and allows_short_answer(ranking, answer):
+        if self.short_answers and not quotes_only and allows_short_answer(ranking, answer):
             answer = self.short_answers.add_to(answer, question, ranking.lead, stop)
         if answer.short_answer:
             yield Text(f"{answer.short_answer}\n\n")

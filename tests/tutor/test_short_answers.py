@@ -1,5 +1,6 @@
 """Short answers: the choice of a draft, the check, the models and their download."""
 
+import asyncio
 import http.server
 import os
 import shutil
@@ -14,7 +15,7 @@ import pytest
 from safetensors.numpy import save_file
 
 from protos import tutor_pb2
-from tests.tutor.conftest import COURSE, FixedScores, WordBackend, always, request, serving, weighted
+from tests.tutor.conftest import COURSE, FixedScores, WordBackend, always, request, serving, until, weighted
 from tutor.__main__ import WEIGHTS
 from tutor.answer import CONTRADICTION_HEADING
 from tutor.backends import answer_finder
@@ -28,6 +29,7 @@ from tutor.drafting import Span
 from tutor.pipeline import Pipeline
 from tutor.service import loading
 from tutor.service.loading import WRITER, WriterLoader, WriterState, load_pipeline, load_short_answers
+from tutor.service.queue import Job, answer_batch
 from tutor.short_answer import ShortAnswers
 from tutor.types import Answer, Mode, Passage, Policy, Question, Quote
 
@@ -183,6 +185,18 @@ def test_a_sentence_without_an_answer_is_not_quoted(check: Check, found: float, 
     scripted = Scripted(UNLIKELY, found)
     pipeline.short_answers = ShortAnswers(scripted, scripted, check)
     assert pipeline.answer(question, Stop()).mode is mode
+
+
+@pytest.mark.parametrize("concurrency", [1, 2])
+@pytest.mark.parametrize(("waiting", "is_shown"), [(2, True), (3, False)])
+async def test_there_are_only_quotes_while_many_questions_wait(
+    check: Check, concurrency: int, waiting: int, is_shown: bool
+) -> None:
+    pipeline, job = quoting(check, LIKELY)[0], Job(QUESTION, asyncio.get_running_loop())
+    pipeline.concurrency = concurrency
+    answer_batch(pipeline, [job], waiting)
+    await until(lambda: job.finished)
+    assert (job.answer.mode, bool(job.answer.short_answer)) == (Mode.QUOTED, is_shown)
 
 
 def test_hints_have_no_short_answer(check: Check) -> None:

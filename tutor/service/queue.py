@@ -24,6 +24,8 @@ BATCH_CPU_SECONDS = 1.0
 """Limits a batch by its estimated cost, because later questions wait for all of it."""
 BATCH_WINDOW_SECONDS = 0.005
 """An idle worker waits this long for further questions."""
+SHORT_ANSWER_WAITING_MAX = 2
+"""While more questions wait, there are no short answers, which take twice as long as the quotes."""
 _INITIAL_ESTIMATE_SECONDS = BATCH_CPU_SECONDS / BATCH_MAX
 _SMOOTHING = 0.2
 
@@ -164,13 +166,15 @@ class Job:
         self._changed = asyncio.Event()
 
 
-def answer_batch(pipeline: Pipeline, jobs: Sequence[Job]) -> float:
-    """Answers all jobs; a failure concerns only its own job. Returns the CPU seconds used."""
+def answer_batch(pipeline: Pipeline, jobs: Sequence[Job], waiting: int = 0) -> float:
+    """Answers all jobs; a failure concerns only its own job. `waiting`: the number of questions after them.
+    Returns the CPU seconds used."""
+    quotes_only = waiting > SHORT_ANSWER_WAITING_MAX
     started = time.process_time()
     to_quote = []
 
     def run(job: Job) -> None:
-        job.run(pipeline.stream(job.question, job.stop))
+        job.run(pipeline.stream(job.question, job.stop, quotes_only=quotes_only))
 
     if pipeline.concurrency > 1:
         with ThreadPoolExecutor(len(jobs)) as pool:
@@ -182,11 +186,11 @@ def answer_batch(pipeline: Pipeline, jobs: Sequence[Job]) -> float:
             else:
                 to_quote.append(job)
     if to_quote:
-        _answer_with_quotes(pipeline, to_quote)
+        _answer_with_quotes(pipeline, to_quote, quotes_only)
     return time.process_time() - started
 
 
-def _answer_with_quotes(pipeline: Pipeline, jobs: Sequence[Job]) -> None:
+def _answer_with_quotes(pipeline: Pipeline, jobs: Sequence[Job], quotes_only: bool) -> None:
     """Ranks all questions in one call. If that fails, each is ranked separately."""
     try:
         rankings = pipeline.rank([job.question for job in jobs], StopWhenAll(job.stop for job in jobs))
@@ -196,10 +200,10 @@ def _answer_with_quotes(pipeline: Pipeline, jobs: Sequence[Job]) -> None:
                 job.end(error)
         else:
             for job in jobs:
-                _answer_with_quotes(pipeline, [job])
+                _answer_with_quotes(pipeline, [job], quotes_only)
         return
     for job, ranking in zip(jobs, rankings, strict=True):
-        job.run(pipeline.stream_quotes(job.question, ranking, job.stop))
+        job.run(pipeline.stream_quotes(job.question, ranking, job.stop, quotes_only=quotes_only))
 
 
 class AnswerQueue:
@@ -298,7 +302,9 @@ class AnswerQueue:
             self._take_batch(pipeline.concurrency)
             jobs = [job for _, job in self._in_progress]
             started = loop.time()
-            cpu_seconds = await loop.run_in_executor(self._executor, answer_batch, pipeline, jobs)
+            cpu_seconds = await loop.run_in_executor(
+                self._executor, answer_batch, pipeline, jobs, self.waiting
+            )
             self._update_estimates(loop.time() - started, cpu_seconds)
             self._finish_batch(pipeline)
 
