@@ -46,7 +46,7 @@ class GenerativePipeline(Pipeline):
         """Always, also for hints."""
         return True
 
-    def stream(self, question: Question, stop: Stop) -> Iterator[Part]:
+    def stream(self, question: Question, stop: Stop, *, quotes_only: bool = False) -> Iterator[Part]:
         """Raises Stopped, and what the backend raises."""
         stop.check()
         best_last = sorted(question.passages, key=lambda passage: passage.score)
