@@ -67,7 +67,7 @@ def test_completion_restores_what_a_draft_has_dropped(draft: str, text: str, ans
         ("Why does clay need lime?", "Because it holds more acid.", True),
         ("Why does clay need lime?", "Because it holds more sugar.", False),
         ("Why does clay need lime?", "Because it holds acid and holds acid.", False),
-        ("Why does clay need lime?", "Because clay needs lime.", False),
+        ("Why does clay hold acid?", "Because clay holds acid.", False),
         ("Why does clay need lime?", "A clay needs lime, as it holds more acid (in reserve).", False),
         ("Why does clay need lime?", "Because it holds more acid (in.", False),
         ("Why does clay need lime?", "", False),
