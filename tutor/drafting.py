@@ -157,7 +157,14 @@ def is_acceptable(draft: str, question: str, evidence: Evidence) -> bool:
         and (draft.startswith((YES, NO)) or not only_echoes)
         and used != words(evidence.text)
         and _is_balanced(draft)
+        and not _lacks_verb(used, evidence.text)
     )
+
+
+def _lacks_verb(draft: list[str], text: str) -> bool:
+    """Whether the draft begins with the object of a verb such as "by choosing", without that verb."""
+    beginning = " ".join(draft[:COPIED_WORDS_MIN])
+    return re.search(rf"\bby \w+ing {re.escape(beginning)}\b", " ".join(words(text))) is not None
 
 
 def _is_balanced(text: str) -> bool:

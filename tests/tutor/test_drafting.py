@@ -83,6 +83,15 @@ def test_drafts_with_other_words_or_repetitions_are_dropped(
 
 
 @pytest.mark.parametrize(
+    ("draft", "is_accepted"),
+    [("Each timeout at random.", False), ("By choosing each timeout at random.", True)],
+)
+def test_a_method_keeps_its_verb(draft: str, is_accepted: bool) -> None:
+    evidence = Evidence("", "Raft makes split votes rare by choosing each timeout at random.")
+    assert is_acceptable(draft, "How does Raft make split votes rare?", evidence) == is_accepted
+
+
+@pytest.mark.parametrize(
     ("draft", "changed"),
     [
         ("No, readers do not block writers.", {}),
