@@ -147,7 +147,8 @@ def completed(draft: str, text: str, span: Span) -> str:
 
 
 def is_acceptable(draft: str, question: str, evidence: Evidence) -> bool:
-    """Whether the draft has only permitted words, and repeats neither itself, the question nor the quotes."""
+    """Whether the draft has only permitted words, is no fragment, and repeats neither itself, the question
+    nor the quotes."""
     used, known = words(draft), _term_pairs(evidence.text)
     only_echoes = set(terms(draft)) <= set(terms(f"because {question}")) and not is_choice(question)
     return (

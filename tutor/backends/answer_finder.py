@@ -58,7 +58,7 @@ class AnswerFinder:
         self._tokenizer.no_padding()
         self._tokenizer.no_truncation()
         self.find = lru_cache(RESULTS_KEPT)(self._find)
-        """The same quote is read for the correction and for the short answer."""
+        """The same quote is read for the correction, the order and the short answer."""
 
     def _find(self, question: str, text: str, start: int = 0) -> Span | None:
         """The part of `text`, from character `start` on, that most likely answers; None if that is empty."""
