@@ -30,6 +30,8 @@ from raft.runtime.transport import (
 
 KEPT_SECONDS: Final = 60.0
 """A file is kept this long after its last use, so that interrupted transfers can resume."""
+DELETE_SECONDS_MAX: Final = 5.0
+"""When the node stops. If the disk hangs, the next start deletes the files."""
 
 _PREFIX: Final = "outgoing-"
 ANSWER_SECONDS_MAX: Final = 10.0
@@ -67,6 +69,7 @@ class SnapshotFiles:
         self._copies = 0
         self._files: list[SnapshotFile] = []
         self._copying_from: Index | None = None
+        self._last_deletion: asyncio.Future[None] | None = None
         folder.mkdir(mode=0o700, parents=True, exist_ok=True)
         for left in folder.glob(f"{_PREFIX}*"):
             left.unlink()
@@ -100,14 +103,17 @@ class SnapshotFiles:
         """Do not share the file any more. Transfers in progress continue with the open file."""
         if file in self._files:
             self._files.remove(file)
-            asyncio.get_running_loop().run_in_executor(self._thread, file.path.unlink)
+            self._last_deletion = asyncio.get_running_loop().run_in_executor(self._thread, file.path.unlink)
 
-    def close(self) -> None:
+    async def close(self) -> None:
+        """Waits until the files are deleted, because the process may exit next."""
         for file in self._files.copy():
             if file.expiry is not None:
                 file.expiry.cancel()
             self.retire(file)
         self._thread.shutdown(wait=False)
+        if self._last_deletion is not None:  # the thread works in order
+            await asyncio.wait([self._last_deletion], timeout=DELETE_SECONDS_MAX)
 
     async def _create(self) -> SnapshotFile:
         self._copies += 1
@@ -184,7 +190,7 @@ class SnapshotSender:
             task.cancel()
         await asyncio.gather(*tasks, return_exceptions=True)
         self._thread.shutdown(wait=False)
-        self._files.close()
+        await self._files.close()
 
     async def _send_and_report(self, message: InstallSnapshot) -> None:
         peer = message.to

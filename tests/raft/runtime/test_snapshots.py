@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import time
 from collections.abc import AsyncIterator
 from pathlib import Path
 
@@ -198,7 +199,17 @@ async def test_a_receiver_without_room_says_so_and_loses_nothing(tmp_path: Path)
         await cluster.propose_anywhere(b"the others carry on")
 
 
-async def test_snapshot_files_are_gone_when_nobody_needs_them(cluster: Cluster) -> None:
+async def test_snapshot_files_are_gone_when_nobody_needs_them(
+    cluster: Cluster, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Also on a disk that is slow to delete."""
+    unlink = Path.unlink
+
+    def unlink_slowly(path: Path, missing_ok: bool = False) -> None:
+        time.sleep(0.3 if path.name.startswith("outgoing-") else 0)
+        unlink(path, missing_ok)
+
+    monkeypatch.setattr(Path, "unlink", unlink_slowly)
     behind = await left_behind(cluster)
     await cluster.start(behind)
     await agree(cluster)
