@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import shutil
 from collections.abc import Mapping
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
@@ -75,7 +76,8 @@ def _backup_with_people() -> bytes:
             operator = OperatorClient({NODE_ID: classroom.address}, ClusterSecret(classroom.secret))
             await asyncio.to_thread(receive, operator.backup(NODE_ID, BACKUP_SECONDS), file)
 
-    with TemporaryDirectory(prefix="people-") as folder:
+    # In a thread, because the first caller may be a test with a running event loop.
+    with TemporaryDirectory(prefix="people-") as folder, ThreadPoolExecutor(1) as thread:
         file = Path(folder) / "backup"
-        asyncio.run(back_up(file))
+        thread.submit(asyncio.run, back_up(file)).result(BACKUP_SECONDS)
         return file.read_bytes()
