@@ -114,7 +114,7 @@ class Node:
             node_id, addresses, secret, self._store.cluster_id, self._store.set_cluster_id, certificate
         )
         self._raft_node = RaftNode(
-            Config(node_id),
+            Config(node_id, defer_commit_index=True),
             self._store,
             self._classroom,
             transport,

@@ -39,7 +39,8 @@ class Progress:
     `replies`: their number in this term. `silent_ticks`: since the last reply, or since the leader started
     with it.
     `read_round`: the newest read round that the follower has acknowledged. `round_sent` and `commit_sent` are
-    the last values sent to it. `resync` is set while the follower is not synced.
+    the last values sent to it. `commit_due`: commit indexes up to this one are not deferred. `resync` is set
+    while the follower is not synced.
     """
 
     __slots__ = (
@@ -50,6 +51,7 @@ class Progress:
         "_probe_refused",
         "_probe_sent",
         "active",
+        "commit_due",
         "commit_sent",
         "match_index",
         "next_index",
@@ -77,6 +79,7 @@ class Progress:
         self.read_round = 0
         self.round_sent = 0
         self.commit_sent: Index = 0
+        self.commit_due: Index = 0
         self.resync = resync
         self._probe_sent = False
         self._probe_refused = False
@@ -231,6 +234,12 @@ class Replication:
     def tick(self) -> None:
         for progress in self.peers.values():
             progress.silent_ticks += 1
+            progress.commit_due = max(progress.commit_due, self._core.commit_index)
+
+    def await_commit(self, peer: NodeId) -> None:
+        """`peer` has forwarded proposals, and answers its clients only when it has applied them."""
+        if (progress := self.peers.get(peer)) is not None:
+            progress.commit_due = self._core.log.last_index
 
     def matches(self) -> dict[NodeId, Index]:
         """The index up to which each log is known to be durable, or 0 for peers that are not synced."""
@@ -328,11 +337,13 @@ class Replication:
         return progress.next_index <= self._core.log.last_index and progress.may_send()
 
     def _needs_heartbeat(self, progress: Progress) -> bool:
-        """A new commit index is sent at once, because a follower answers its own clients when it has applied
-        the entry."""
+        core = self._core
         if progress.round_sent < self.read_round:
             return True
-        return progress.state is ProgressState.REPLICATE and progress.commit_sent < self._core.commit_index
+        if progress.state is not ProgressState.REPLICATE or progress.commit_sent >= core.commit_index:
+            return False
+        due = max(progress.commit_due, core.log.memberships.latest_index)
+        return not core.config.defer_commit_index or progress.commit_sent < due
 
     def _send_snapshot(self, peer: NodeId, progress: Progress) -> None:
         """The next entry for `peer` is compacted."""

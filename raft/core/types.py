@@ -216,3 +216,7 @@ class Config:
     """Committed entries in one Ready."""
     unapplied_bytes_max: int = 64 << 20
     """Committed entries handed out but not yet applied. Above this, `ready` hands out no more."""
+    defer_commit_index: bool = False
+    """Whether a leader sends a new commit index with its next message, after one tick at most, rather than
+    at once. This halves the messages of a single write. Followers that wait for a proposal or a membership
+    change still get it at once."""

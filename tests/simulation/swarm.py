@@ -41,6 +41,7 @@ class Report:
 def run_seed(seed: int) -> Report:
     random = Random(f"{seed} swarm")
     profile = draw_profile(random, tuple(FAULTS))
+    profile = replace(profile, config=replace(profile.config, defer_commit_index=seed % 4 != 0))
     with memory_folder() as folder:
         return _run(folder, seed, profile, random)
 
