@@ -4378,6 +4378,8 @@ class Filter(_message.Message):
     OBJECT_FIELD_NUMBER: _builtins.int
     OPERATOR_FIELD_NUMBER: _builtins.int
     PAST_TERM_FIELD_NUMBER: _builtins.int
+    ENABLED_ROLE_FIELD_NUMBER: _builtins.int
+    WITHOUT_TEAM_FIELD_NUMBER: _builtins.int
     student: _builtins.str
     assignment_id: _builtins.str
     words: _builtins.str
@@ -4392,6 +4394,10 @@ class Filter(_message.Message):
     """Audit records of operators."""
     past_term: _builtins.int
     """Items of this past term, by its number. 0: of the current one, or for students who are no longer in the class, of their last one."""
+    enabled_role: Global___Role.ValueType
+    """Only users with this role who are not disabled."""
+    without_team: _builtins.str
+    """Only users who have no partner for the assignment with this id."""
     @_builtins.property
     def since(self) -> _timestamp_pb2.Timestamp: ...
     def __init__(
@@ -4406,10 +4412,12 @@ class Filter(_message.Message):
         object: _builtins.str = ...,
         operator: _builtins.bool = ...,
         past_term: _builtins.int = ...,
+        enabled_role: Global___Role.ValueType = ...,
+        without_team: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["since", b"since"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "object", b"object", "operator", b"operator", "past_term", b"past_term", "pending", b"pending", "person", b"person", "since", b"since", "student", b"student", "words", b"words"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "enabled_role", b"enabled_role", "object", b"object", "operator", b"operator", "past_term", b"past_term", "pending", b"pending", "person", b"person", "since", b"since", "student", b"student", "without_team", b"without_team", "words", b"words"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -4473,7 +4481,7 @@ class GetRequest(_message.Message):
     def filter(self) -> Global___Filter: ...
     @_builtins.property
     def window(self) -> Global___Window:
-        """Instead of page_token. For lists of users and announcements, and without `filter.words` for those of submissions, questions and the FAQ."""
+        """Instead of page_token. For lists of users, teams and announcements, and without `filter.words` for those of submissions, questions and the FAQ."""
 
     def __init__(
         self,

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from bot.client.connection import Calls, item_of
-from bot.client.types import Page, Receipt
+from bot.client.types import Page, Part, Receipt, Window
 from protos import lms_pb2
 from protos.lms_pb2 import PostRequest
 
@@ -57,6 +57,10 @@ class TeamCalls(Calls):
         """For a student: their own ones, and those that they are invited to."""
         wanted = lms_pb2.Filter(assignment_id=assignment_id)
         return await self._list(token, Team, lms_pb2.KIND_TEAM, wanted, page)
+
+    async def teams_part(self, token: str, assignment_id: str, part: Part) -> Window[Team]:
+        wanted = lms_pb2.Filter(assignment_id=assignment_id)
+        return await self._window(token, Team, lms_pb2.KIND_TEAM, wanted, part)
 
     async def invite(
         self, token: str, request_id: str, assignment_id: str, invited: Sequence[str]

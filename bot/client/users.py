@@ -158,6 +158,11 @@ class UserCalls(Calls):
     async def users_part(self, token: str, part: Part, words: str = "") -> Window[User]:
         return await self._window(token, User, lms_pb2.KIND_USER, lms_pb2.Filter(words=words), part)
 
+    async def enabled_users(self, token: str, role: str, part: Part, without_team: str = "") -> Window[User]:
+        """`without_team`: only those who have no partner for this assignment."""
+        wanted = lms_pb2.Filter(enabled_role=_role(role), without_team=without_team)
+        return await self._window(token, User, lms_pb2.KIND_USER, wanted, part)
+
     async def user_once_named(self, token: str, username: str) -> User | None:
         """The user who has or had this username."""
         wanted = lms_pb2.Filter(person=username)

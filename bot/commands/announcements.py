@@ -4,10 +4,9 @@ from __future__ import annotations
 
 from functools import partial
 
-from bot.client import Announcement, LmsClient
+from bot.client import Announcement, LmsClient, Part
 from bot.commands.common import arguments
 from bot.commands.common.dates import Calendar
-from bot.commands.common.people import all_users
 from bot.commands.common.replies import PAGE, button, card, menu_button, read_page, saved_card
 from bot.commands.common.text_edits import describe_edits
 from bot.core import phrases
@@ -18,8 +17,6 @@ from bot.core.richtext import Text, bold, lines, quote
 
 EXCERPT_CHARACTERS = 300
 """For each announcement in a list, so that a page fits one Telegram message."""
-_RECIPIENTS = frozenset({Role.STUDENT.value, Role.INSTRUCTOR.value})
-"""The roles that receive announcements."""
 
 
 class Announcements:
@@ -131,11 +128,9 @@ class AnnounceCommand:
         )
 
     async def preview(self, conversation: Conversation, values: Values) -> Reply:
-        users = await all_users(self._client, conversation.token)
-        recipients = [
-            user.role
-            for user in users
-            if not user.disabled and user.username != conversation.username and user.role in _RECIPIENTS
+        students, instructors = [
+            (await self._client.enabled_users(conversation.token, role.value, Part(0, 1))).total
+            for role in (Role.STUDENT, Role.INSTRUCTOR)
         ]
         return card(
             _("Send this announcement to the whole course?"),
@@ -143,8 +138,8 @@ class AnnounceCommand:
             ngettext(
                 "It goes to {count} person (students: {students})",
                 "It goes to {count} people (students: {students})",
-                len(recipients),
-                students=recipients.count(Role.STUDENT.value),
+                students + instructors - 1,  # without the author
+                students=students,
             ),
         )
 

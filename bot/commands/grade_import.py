@@ -18,7 +18,7 @@ from bot.client import (
 )
 from bot.commands.common import csv_files
 from bot.commands.common.arguments import EXCUSED, number_of
-from bot.commands.common.csv_files import BadSheet, Problem, row_problems
+from bot.commands.common.csv_files import BadSheet, Problem, Sheet, row_problems
 from bot.commands.common.dates import Calendar
 from bot.commands.common.people import all_users
 from bot.commands.common.replies import all_pages, button, card, saved_card
@@ -27,7 +27,7 @@ from bot.commands.grade_changes import Change, find_changes, parse_selected
 from bot.commands.grade_columns import GuessedColumns, guess_columns, parse_grade_columns
 from bot.commands.grade_files import FoundGrade, NoGrades, read_grades
 from bot.commands.grade_requests import InvalidGrades, dry_run, import_all
-from bot.commands.gradebook import Gradebook, load_gradebook
+from bot.commands.gradebook import Gradebook, load_without_grades, with_grades
 from bot.commands.grades import grade_points, points_after_lateness
 from bot.core import phrases
 from bot.core.command import (
@@ -155,11 +155,11 @@ class GradeImport:
     ) -> CheckedSheet:
         """What an import would change. `columns`: as in `read_grades`. Raises BadSheet with all errors."""
         sheet = csv_files.read(content)
-        book = await load_gradebook(self._client, conversation.token)
         try:
-            found = read_grades(sheet, book, columns)
+            book = await self._gradebook_for(conversation, sheet, columns)
         except NoGrades as nothing:
             return CheckedSheet(nothing=nothing)
+        found = read_grades(sheet, book, columns)
         left_out = _columns_left_out(found.left_out)
         changed_rows = await find_changes(self._client, conversation.token, found.grades, book)
         reasons = [each.skip_reason(each.chosen.submission) for each in changed_rows]
@@ -219,8 +219,9 @@ class GradeImport:
     ) -> tuple[Receipt[GradeImportOutcome], list[str]]:
         """Imports what `check` has found, and also returns the ids of the assignments."""
         seen, places = basis.split(":", 1)
-        book = await load_gradebook(self._client, conversation.token)
-        found = read_grades(csv_files.read(content), book, columns).grades
+        sheet = csv_files.read(content)
+        book = await self._gradebook_for(conversation, sheet, columns)
+        found = read_grades(sheet, book, columns).grades
         if seen != _fingerprint(content, found):
             raise BadValue(
                 _("The file has changed since I checked it. Please start again with /importgrades.")
@@ -244,6 +245,14 @@ class GradeImport:
             ]
             raise BadSheet([reason for reason in reasons if reason is not None] or problems) from error
         return receipt, sorted({grade.assignment_id for grade in grades}, key=number_of)
+
+    async def _gradebook_for(
+        self, conversation: Conversation, sheet: Sheet, columns: Mapping[str, str]
+    ) -> Gradebook:
+        """With only the grades of the assignments in the sheet. Raises BadSheet and NoGrades."""
+        book = await load_without_grades(self._client, conversation.token)
+        named = {grade.assignment_id for grade in read_grades(sheet, book, columns).grades}
+        return await with_grades(self._client, conversation.token, book, sorted(named))
 
     async def _dry_run(
         self, conversation: Conversation, found: Sequence[FoundGrade], differing: Sequence[Change]

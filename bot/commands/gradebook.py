@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 
@@ -88,19 +88,32 @@ class Gradebook:
 
 
 async def load_gradebook(client: LmsClient, token: str) -> Gradebook:
+    return await with_grades(client, token, await load_without_grades(client, token))
+
+
+async def load_without_grades(client: LmsClient, token: str) -> Gradebook:
     assignments = await all_pages(lambda page: client.assignments(token, page=page))
     users = await all_users(client, token)
-    found = await all_pages(lambda page: client.grades(token, page=page))
-    # Sorted by submission: a later attempt overwrites an earlier one.
-    grades = {(grade.student, grade.assignment_id): grade for grade in found}
     students = sorted((user for user in users if user.role == "student"), key=lambda user: user.username)
     return Gradebook(
         [user for user in students if not user.disabled],
         assignments,
-        grades,
-        {grade.id: grade for grade in found},
+        {},
+        {},
         {user.username: user for user in students if user.disabled},
     )
+
+
+async def with_grades(
+    client: LmsClient, token: str, book: Gradebook, assignment_ids: Iterable[str] = ("",)
+) -> Gradebook:
+    """With the grades of these assignments; by default of all."""
+    found: list[Grade] = []
+    for id_ in assignment_ids:
+        found += await all_pages(lambda page: client.grades(token, id_, page=page))  # noqa: B023
+    # Sorted by submission: a later attempt overwrites an earlier one.
+    grades = {(grade.student, grade.assignment_id): grade for grade in found}
+    return replace(book, grades=grades, attempts={grade.id: grade for grade in found})
 
 
 def without_withdrawn(book: Gradebook) -> Gradebook:

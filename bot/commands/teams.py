@@ -7,8 +7,9 @@ import secrets
 import unicodedata
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 
-from bot.client import LmsClient, LmsError, Receipt, Team, TeamMember, User, team_change
+from bot.client import LmsClient, LmsError, Part, Receipt, Team, TeamMember, User, team_change
 from bot.commands.assignments import (
     ASSIGNMENT,
     assignment_choices,
@@ -22,7 +23,7 @@ from bot.commands.common.columns import PERSON_COLUMNS, find_columns
 from bot.commands.common.csv_files import BadSheet, Problem
 from bot.commands.common.dates import Calendar
 from bot.commands.common.people import all_users, find_student, student_names
-from bot.commands.common.replies import PAGE, all_pages, button, card, menu_button, paginate, saved_card
+from bot.commands.common.replies import PAGE, all_pages, button, card, menu_button, read_page, saved_card
 from bot.commands.common.student_rows import StudentRows
 from bot.commands.common.upgrades import require_upgraded
 from bot.core import phrases
@@ -132,13 +133,18 @@ class Teams:
         if wanted:
             assignment = await find_assignment(self._client, self._calendar, conversation, wanted)
             details = [phrases.item_label(assignment.id, assignment.title), *team_size(assignment)]
-        teams = await all_pages(lambda page: self._client.teams(conversation.token, wanted, page=page))
+        fetch = partial(self._client.teams_part, conversation.token, wanted)
+        shown = await read_page(fetch, values["page"], "teams", *([wanted] if wanted else []))
         instructor = conversation.role is Role.INSTRUCTOR
-        if instructor and wanted and teams:
-            details += await self._without_team(conversation, wanted)
-        shown = paginate(teams, values["page"], "teams", *([wanted] if wanted else []))
+        if instructor and wanted and shown.total:
+            alone = await self._client.enabled_users(
+                conversation.token, Role.STUDENT.value, Part(0, NAMES_SHOWN), wanted
+            )
+            details += _without_team([user.name for user in alone.items], alone.total)
         return card(
-            ngettext("{count} team", "{count} teams", len(teams)) if teams else _("There are no teams yet."),
+            ngettext("{count} team", "{count} teams", shown.total)
+            if shown.total
+            else _("There are no teams yet."),
             *details,
             *(_team_line(team, instructor=instructor) for team in shown.items),
             *shown.place,
@@ -187,7 +193,7 @@ class Teams:
                 len(changed),
                 assignment=title,
             )
-            without = await self._without_team(conversation, assignment.id, changed)
+            without = await self._left_without_team(conversation, assignment.id, changed)
             details = [*_describe(changed), *without]
         elif team_max > 1:
             headline = _("Let students form teams for {assignment}?", assignment=title)
@@ -257,10 +263,10 @@ class Teams:
             raise _wrong(_("{assignment} has no teams.", assignment=assignment_id))
         return (), other.team_max
 
-    async def _without_team(
-        self, conversation: Conversation, assignment_id: str, changed: Sequence[Team] = ()
+    async def _left_without_team(
+        self, conversation: Conversation, assignment_id: str, changed: Sequence[Team]
     ) -> list[str]:
-        """A line with the names of the students who are in no team, or none. `changed` are new teams."""
+        """A line with the students who would be in no team, or none. `changed` are the new teams."""
         token = conversation.token
         before = await all_pages(lambda page: self._client.teams(token, assignment_id, page=page))
         members = {member.username for team in changed for member in team.joined}
@@ -273,7 +279,7 @@ class Teams:
             for user in everyone
             if user.role == Role.STUDENT.value and not user.disabled and user.username not in members
         ]
-        return [_("Without a team: {names}", names=_listed(names))] if names else []
+        return _without_team(names, len(names))
 
     async def _for_teams(self, conversation: Conversation, values: Values) -> list[Choice]:
         """The assignments for which students can form teams."""
@@ -379,13 +385,18 @@ def _describe(teams: Sequence[Team]) -> list[str]:
     lines += phrases.and_more(len(teams) - TEAMS_SHOWN)
     given = [member.display_name for team in teams for member in team.members if member.submission_id]
     if given:
-        names = _listed(given)
+        names = _listed(given, len(given))
         lines.append(_("What the team has already handed in also counts for {names}.", names=names))
     return lines
 
 
-def _listed(names: Sequence[str]) -> str:
-    return " ".join([", ".join(names[:NAMES_SHOWN]), *phrases.and_more(len(names) - NAMES_SHOWN)])
+def _without_team(names: Sequence[str], count: int) -> list[str]:
+    return [_("Without a team: {names}", names=_listed(names, count))] if count else []
+
+
+def _listed(names: Sequence[str], count: int) -> str:
+    """`names`: at least the first NAMES_SHOWN of `count`."""
+    return " ".join([", ".join(names[:NAMES_SHOWN]), *phrases.and_more(count - NAMES_SHOWN)])
 
 
 def own_members(team: Team) -> str:

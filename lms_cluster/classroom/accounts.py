@@ -7,8 +7,9 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import islice
 
-from peewee import Expression, ModelSelect
+from peewee import Expression, ModelSelect, fn
 
+from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.permissions import role_name, roles_of
@@ -40,7 +41,16 @@ from protos.command_pb2 import (
 )
 from protos.texts import search_words, without_umlauts
 from storage.state.connection import PARAMETER, CompiledSelect
-from storage.state.models import CourseGroup, FormerUsername, LinkCode, Session, TermStudent, User
+from storage.state.models import (
+    CourseGroup,
+    FormerUsername,
+    LinkCode,
+    Session,
+    Team,
+    TeamMember,
+    TermStudent,
+    User,
+)
 
 ROLES = (lms.ROLE_STUDENT, lms.ROLE_INSTRUCTOR, lms.ROLE_ADMINISTRATOR)
 RESERVED_USERNAMES = frozenset(
@@ -431,6 +441,13 @@ def find_users(search: Search) -> list[lms.Item]:
         query = query.where(User.username == current_username(search.filter.person))
     words = search.filter.words.casefold().split()
     past_term = search.filter.past_term
+    if role := search.filter.enabled_role:
+        is_student = role == lms.ROLE_STUDENT
+        query = query.where(
+            is_in_class(past_term) if is_student else (User.role == role) & (User.disabled == 0)
+        )
+    if search.filter.without_team:
+        query = query.where(User.username.not_in(_with_partners(search.filter.without_team, past_term)))
     if past_term:
         query = query.where((User.role != lms.ROLE_STUDENT) | is_in_class(past_term))
     elif search.keys is None and not search.own and not words and not search.filter.person:
@@ -442,6 +459,18 @@ def find_users(search: Search) -> list[lms.Item]:
             # As they were in that term.
             item.user.disabled = item.user.left = False
     return items
+
+
+def _with_partners(assignment_id: str, past_term: int) -> ModelSelect[TeamMember]:
+    """Selects the usernames of those who have joined a team with somebody else in the class."""
+    joined = (
+        TeamMember.select(TeamMember.student)
+        .join(Team)
+        .where(Team.assignment == ids.ASSIGNMENT.number(assignment_id))
+        .where((TeamMember.joined == 1) & TeamMember.student.in_(class_list(past_term)))
+    )
+    teams = joined.select(TeamMember.team).group_by(TeamMember.team).having(fn.COUNT(TeamMember.student) > 1)
+    return joined.where(TeamMember.team.in_(teams))
 
 
 def _page(

@@ -49,6 +49,7 @@ WITH_WINDOWS = frozenset(
         lms.KIND_PROGRESS,
         lms.KIND_USER,
         lms.KIND_ANNOUNCEMENT,
+        lms.KIND_TEAM,
     }
 )
 """The kinds whose lists have parts by position."""
@@ -173,7 +174,7 @@ COLLECTIONS: Mapping[lms.Kind.ValueType, Collection] = {
     lms.KIND_GRADE_WEIGHTS: _named(find_weights, "weights"),
     lms.KIND_ANNOUNCEMENT: _numbered(find_announcements, ids.ANNOUNCEMENT, "since"),
     lms.KIND_TERM: _numbered(find_terms, ids.TERM),
-    lms.KIND_USER: _named(find_users, "user", "words", "person"),
+    lms.KIND_USER: _named(find_users, "user", "words", "person", "enabled_role", "without_team"),
     lms.KIND_PROGRESS: _named(find_progress, "student", "student"),
     lms.KIND_ACCOUNT: _named(find_account, "user"),
     lms.KIND_AUDIT: _numbered(find_audit_records, ids.AUDIT, "person", "object", "operator", "since"),

@@ -15,6 +15,7 @@ from protos.lms_pb2 import (
     KIND_GRADE,
     KIND_SUBMISSION,
     KIND_TEAM,
+    KIND_USER,
     ROLE_STUDENT,
     NewAssignment,
     NewDisabling,
@@ -92,6 +93,27 @@ def attempts(course: Course, student: str) -> list[tuple[int, str]]:
 
 def grades(course: Course) -> dict[str, int]:
     return {item.grade.student: item.grade.points for item in course.get("grace", KIND_GRADE).items}
+
+
+def test_students_without_a_partner_are_found_and_counted(teams: Course) -> None:
+    def alone() -> tuple[list[str], int]:
+        wanted = {"enabled_role": ROLE_STUDENT, "without_team": "A1"}
+        found = teams.get("grace", KIND_USER, filter=wanted, page_size=3, window=Window())
+        return [item.id for item in found.items], found.total
+
+    invite(teams, "ann", "bob")
+    assert alone() == (["ann", "bob", "cem"], 4)
+    join(teams, "bob")
+    assert alone() == (["cem", "dora"], 2)
+    teams.accepted("root", set_disabled=NewDisabling(username="bob", disabled=True))
+    assert alone() == (["ann", "cem", "dora"], 3)
+
+
+def test_teams_are_read_by_their_position(teams: Course) -> None:
+    set_team(teams, "ann", "bob")
+    set_team(teams, "cem", "dora")
+    second = teams.get("grace", KIND_TEAM, page_size=1, window=Window(skip=1))
+    assert ([item.id for item in second.items], second.total) == (["T2"], 2)
 
 
 def test_a_partner_is_in_the_team_only_after_accepting(teams: Course) -> None:
