@@ -1,7 +1,8 @@
-"""What a replicated write costs in Python without Raft, SQLite and the classroom, for comparison.
+"""What a replicated write and a linearizable read cost in Python without Raft, SQLite and the classroom.
 
 Three servers. The leader appends each value to a file with an fsync, sends it to both followers, which do the
-same, and answers when one of them has confirmed. Values that arrive meanwhile form the next batch.
+same, and answers when one of them has confirmed. Values that arrive meanwhile form the next batch. A read
+is the same without the files: the leader only asks whether a follower still answers.
 """
 
 from __future__ import annotations
@@ -16,18 +17,20 @@ from asyncio import Future
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
+from typing import BinaryIO
 
 import grpc
 
-METHOD = "/bench.Floor/Write"
+SERVICE = "bench.Floor"
+WRITE_METHOD, READ_METHOD = f"/{SERVICE}/Write", f"/{SERVICE}/Read"
 Method = grpc.aio.UnaryUnaryMultiCallable[bytes, bytes]
 
 
 class Replica:
-    """Leads if it has followers."""
+    """Leads if it has followers. Without a file, it serves reads."""
 
-    def __init__(self, path: Path, followers: list[Method]) -> None:
-        self._file = path.open("ab", buffering=0)
+    def __init__(self, path: Path | None, followers: list[Method]) -> None:
+        self._file = path.open("ab", buffering=0) if path else None
         self._followers = followers
         self._waiting: list[tuple[bytes, Future[None]]] = []
         self._writing: asyncio.Task[None] | None = None
@@ -45,7 +48,8 @@ class Replica:
             batch, self._waiting = self._waiting, []
             data = b"".join(value for value, _ in batch)
             copies = [asyncio.ensure_future(follower(data)) for follower in self._followers]
-            await asyncio.to_thread(self._append, data)
+            if self._file is not None:
+                await asyncio.to_thread(_append, self._file, data)
             if copies:
                 await asyncio.wait(copies, return_when=asyncio.FIRST_COMPLETED)
             for _, done in batch:
@@ -53,19 +57,21 @@ class Replica:
                     done.set_result(None)
         self._writing = None
 
-    def _append(self, data: bytes) -> None:
-        self._file.write(data)
-        os.fsync(self._file.fileno())
+
+def _append(file: BinaryIO, data: bytes) -> None:
+    file.write(data)
+    os.fsync(file.fileno())
 
 
 async def serve(path: Path, followers: list[str]) -> None:
     """Print the port, then serve until the process is killed."""
-    methods: list[Method] = [grpc.aio.insecure_channel(each).unary_unary(METHOD) for each in followers]
+    channels = [grpc.aio.insecure_channel(each) for each in followers]
+    handlers: dict[str, grpc.RpcMethodHandler[bytes, bytes]] = {}
+    for method, file in ((WRITE_METHOD, path), (READ_METHOD, None)):
+        replica = Replica(file, [channel.unary_unary(method) for channel in channels])
+        handlers[method.rpartition("/")[2]] = grpc.unary_unary_rpc_method_handler(replica.write)
     server = grpc.aio.server()
-    handler: grpc.RpcMethodHandler[bytes, bytes] = grpc.unary_unary_rpc_method_handler(
-        Replica(path, methods).write
-    )
-    server.add_generic_rpc_handlers([grpc.method_handlers_generic_handler("bench.Floor", {"Write": handler})])
+    server.add_generic_rpc_handlers([grpc.method_handlers_generic_handler(SERVICE, handlers)])
     print(server.add_insecure_port("127.0.0.1:0"), flush=True)
     await server.start()
     await server.wait_for_termination()

@@ -11,41 +11,28 @@ import argparse
 import asyncio
 import json
 import shutil
-import sys
 import tempfile
 import time
-from collections.abc import Iterator
-from itertools import islice
 from pathlib import Path
 from statistics import median
-from typing import Any, NamedTuple
-
-from argon2 import PasswordHasher
-from google.protobuf.timestamp_pb2 import Timestamp
+from typing import NamedTuple
+from zipfile import ZipFile
 
 from bench.cluster import cpu_seconds
+from bench.large_class import OVERDUE, PASSWORD, QUIZ, TEAMWORK, write_class
 from bot.app import STORE_FILE, Classroom, open_classroom, run_adapter, sign_in
 from bot.config import from_file
 from bot.core.messages import Handler, Reply
 from bot.store import BotStore
-from bot.transcript import Line, Press
+from bot.transcript import Press, parse_action
 from bot.transcript_player import ScriptAdapter
-from lms_cluster.api.auth import digest
-from lms_cluster.classroom.state_machine import apply_command
 from lms_cluster.config import CLUSTER_FILE
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from lms_cluster.node.data_dir import restore_node
-from protos import lms_pb2 as lms
-from protos.command_pb2 import AddFirstAdministrator, AddUser, Command, CreateSession, Outcome
-from raft import Entry, EntryKind
-from storage.state import classroom as state
 
 SMALL, TIMES = 50, 10
-ASSIGNMENTS = 10
-PASSWORD = "the password of everybody"
 SPEAKERS = {"root": "administrator", "grace": "instructor", "student-1": "student"}
 RUNS = 3
-BATCH = 500
 ENTRIES = 1_000_000
 LINE_CHARS = 24
 OTHER_READS = {
@@ -56,18 +43,23 @@ OTHER_READS = {
         "/submissions S1",
         "/assignments A1",
         "/stats A1",
-        "/questions Q1",
+        "/questions Q2",
         "/faq part",
         "/materials leader",
+        f"/quiz {QUIZ}",
+        f"/teams {TEAMWORK}",
     ),
-    "root": ("/users student", "/audit student-2"),
+    "root": ("/users student", "/audit student-2", "/cluster", "/start"),
 }
 WRITES = {
     "student-1": (
         "/submit A1 A leader is elected by a majority.",
         "/ask instructor When is a leader elected?",
-        "/followup Q1 And part two?",
-        "/resolve Q1",
+        "/followup Q2 And part two?",
+        "/resolve Q2",
+        "/rate Q1 helpful",
+        f"/quiz {QUIZ} | a",
+        "/regrade A3 My proof is on page 2.",
     ),
     "grace": (
         "/grade S5 8 Clear and complete.",
@@ -81,10 +73,24 @@ WRITES = {
         "/changeassignment A6 due in 3 days",
         "/withdrawassignment A7",
         "/weights Homework 40: A1-A4; Exam 60: A5",
-        "/answer Q2 A term has at most one leader.",
-        "/rephrase Q3 part -> section",
+        "/answer Q3 A term has at most one leader.",
+        "/rephrase Q4 part -> section",
         "/announce The lecture starts at 10:15.",
         "/tutor hint",
+        "/edit N1 notify=no The lecture starts at 10:30.",
+        "/publish Q6",
+        "/endorse Q1",
+        "/correct Q1 A period with at most one leader.",
+        f"/missing {OVERDUE}",
+        "/setteams A8 up to 2",
+        f"/setteams {TEAMWORK} student-2 student-3",
+        ":file notes.md /upload Elections notify=no",
+        "/draftquiz M1",
+        "/withdrawmaterial M1",
+        ':file quiz.txt /newquiz Terms "in 3 days"',
+        f":file quiz.txt /changequiz {QUIZ}",
+        ":file grades.csv /importgrades",
+        ":file feedback.zip /importfeedback",
     ),
     "root": (
         "/rename student-4 ada",
@@ -93,81 +99,33 @@ WRITES = {
         "/linkcode student-6",
         "/resetpassword student-7",
         "/reveal Q4 The dean asked.",
+        "/adduser linus student Linus | -",
+        ":file users.csv /importusers",
+        "/teach",
+        "/backup",
     ),
 }
-"""Each is sent once, and confirmed if the bot asks."""
+"""Each is sent once, and confirmed if the bot asks. " | " separates a command from the answer to the bot's
+question."""
+LAST_WRITES = (
+    ("student-1", "/team A8 student-2"),
+    ("student-1", f"/password | {PASSWORD} | another long password"),
+    ("student-1", "/logout"),
+    ("student-1", "/login student-1 | another long password"),
+    ("grace", "/newterm Spring +200d | -7d"),
+)
+FILES = {
+    "notes.md": "# Elections\n\nA term is a period with at most one leader. A candidate needs a majority.\n",
+    "quiz.txt": "1. Who elects a leader?\n* a majority\n- the client\n",
+    "grades.csv": "username,A9\nstudent-5,8\nstudent-10,9\n",
+    "users.csv": "username,role,name\ndora,student,Dora Dahl\n",
+}
 
 
 class Figures(NamedTuple):
     milliseconds: float
     cpu_milliseconds: float
     reply: str
-
-
-def commands(students: int, history: int) -> Iterator[Command]:
-    """A class in which each student has submitted every assignment and asked a question. Four of five
-    submissions are graded, and half of the grades are released. `history`: the number of announcements before
-    all that."""
-    password_hash = PasswordHasher(time_cost=1, memory_cost=8, parallelism=1).hash(PASSWORD)
-    now_ms = int(time.time() * 1000)
-    names = [f"student-{number}" for number in range(1, students + 1)]
-    first = AddFirstAdministrator(username="root", display_name="Root", password_hash=password_hash)
-    yield Command(add_first_administrator=first)
-    yield _session("root")
-    for name, role in (("grace", lms.ROLE_INSTRUCTOR), *((name, lms.ROLE_STUDENT) for name in names)):
-        user = AddUser(username=name, display_name=name.title(), role=role, password_hash=password_hash)
-        yield _by("root", name, add_user=user)
-        yield _session(name)
-    for number in range(history):
-        announcement = lms.NewAnnouncement(text=f"This is announcement {number}.")
-        yield _by("grace", f"history-{number}", now_ms, announce=announcement)
-    for number in range(1, ASSIGNMENTS + 1):
-        due = Timestamp(seconds=now_ms // 1000 + 86_400)
-        new = lms.NewAssignment(title=f"Essay {number}", instructions="Write.", points=10, due=due)
-        yield _by("grace", f"assignment-{number}", now_ms, create_assignment=new)
-    submissions = [(name, number) for number in range(1, ASSIGNMENTS + 1) for name in names]
-    for name, number in submissions:
-        work = lms.NewSubmission(assignment_id=f"A{number}", text=f"An essay by {name}. " * 20)
-        yield _by(name, f"submission-{number}", now_ms, submit=work)
-    for place in range(1, len(submissions) + 1):
-        if place % 5:
-            grade = lms.NewGrade(submission_id=f"S{place}", points=7, release=place % 2 == 0)
-            yield _by("grace", f"grade-{place}", now_ms, grade=grade)
-    for place, name in enumerate(names, start=1):
-        question = lms.NewQuery(text=f"What is meant by part {place}?", recipient=lms.RECIPIENT_INSTRUCTOR)
-        yield _by(name, "question", now_ms, ask=question)
-        if place % 2:
-            answer = lms.NewAnswer(query_id=f"Q{place}", text="Part one.", publish=True)
-            yield _by("grace", f"answer-{place}", now_ms, answer=answer)
-
-
-def _session(username: str) -> Command:
-    session = CreateSession(username=username, token_sha256=digest(username))
-    return Command(request_id=f"session-{username}", create_session=session)
-
-
-def _by(author: str, request_id: str, time_ms: int = 0, **data: Any) -> Command:
-    return Command(
-        request_id=f"{author}-{request_id}", token_sha256=digest(author), time_ms=time_ms, version=8, **data
-    )
-
-
-def write_class(path: Path, students: int, history: int) -> None:
-    """The state of the class as a new file. Raises ValueError if a command is refused."""
-    working = path.with_name("working.db")
-    classroom = state.Classroom(working, apply_command)
-    entries = (
-        Entry(1, index, EntryKind.COMMAND, command.SerializeToString())
-        for index, command in enumerate(commands(students, history), start=1)
-    )
-    while batch := list(islice(entries, BATCH)):
-        print(f"\r{students} students: {batch[-1].index:,} entries", end="", file=sys.stderr, flush=True)
-        for response in classroom.apply(batch):
-            if (outcome := Outcome.FromString(response)).HasField("refused"):
-                raise ValueError(outcome.refused.message)
-    print(file=sys.stderr)
-    classroom.write_snapshot(path)
-    classroom.close()
 
 
 class TimedAdapter(ScriptAdapter):
@@ -179,6 +137,7 @@ class TimedAdapter(ScriptAdapter):
         """By line and speaker."""
         self._commands = classroom.registry.commands
         self._node = node
+        self._folder = folder
         self._replies: dict[str, Reply] = {}
         """The last one in each chat."""
 
@@ -195,27 +154,40 @@ class TimedAdapter(ScriptAdapter):
         for speaker, lines in WRITES.items():
             for line in lines:
                 await self._measure(speaker, line, 1)
+        for speaker, line in LAST_WRITES:
+            await self._measure(speaker, line, 1)
 
     async def _measure(self, speaker: str, line: str, runs: int) -> None:
         times, cpu_times = [], []
         for _ in range(runs):
             start, cpu = time.perf_counter(), self._cpu()
-            await self.say(speaker, Line(line))
+            for message in line.split(" | "):
+                await self.say(speaker, parse_action(message))
             labels = [button.label for row in self._replies[speaker].buttons for button in row]
             if runs == 1 and len(labels) > 1 and "Cancel" in labels:
                 await self.say(speaker, Press(labels[0]))
             times.append(1000 * (time.perf_counter() - start))
             cpu_times.append(1000 * (self._cpu() - cpu))
         reply = " ".join(self._replies[speaker].text.plain.split())
-        self.figures[f"{line[:LINE_CHARS]} ({speaker})"] = Figures(median(times), median(cpu_times), reply)
+        command = line[line.index("/") :][:LINE_CHARS]
+        self.figures[f"{command} ({speaker})"] = Figures(median(times), median(cpu_times), reply)
 
     def _cpu(self) -> float:
         return time.process_time() + cpu_seconds(self._node)
 
 
+def write_files(folder: Path) -> None:
+    """Those that the commands send. They are equally small in all classes."""
+    for name, content in FILES.items():
+        (folder / name).write_text(content, encoding="utf-8")
+    with ZipFile(folder / "feedback.zip", "w") as archive:
+        archive.writestr("Student-2 (student-2) S2/remarks.md", "See page 2.")
+
+
 async def measure(students: int, history: int = 0) -> dict[str, Figures]:
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
+        write_files(folder)
         write_class(folder / "state.backup", students, history)
         cluster = LocalCluster.create(folder / "cluster", 1)
         shutil.rmtree(cluster.config.node("n1").data)

@@ -5,7 +5,7 @@ calls their leaders by turns, with 1, 32 and 128 concurrent calls: writes of abo
 reads. Then the leaders are killed.
 
 Two other servers show what is possible with gRPC in Python: one only echoes, one replicates bytes to the
-files of three processes (`bench.floor`).
+files of three processes, and asks its followers before a read (`bench.floor`).
 
 Prints calls per second, latency, and the CPU time for each call of the client and of all servers; then the
 ratios, and a line of JSON.
@@ -27,15 +27,20 @@ import grpc
 from bench.availability import failover
 from bench.cluster import announce, connect, cpu_seconds, percentile, running_cluster
 from bench.etcd import EtcdClient, EtcdCluster, running_etcd
-from bench.floor import METHOD as FLOOR_METHOD
-from bench.floor import floor_servers
+from bench.floor import READ_METHOD, WRITE_METHOD, Method, floor_servers
 from bench.writes import CONCURRENCY, ECHO_METHOD, Call, echo_server, rate
 
 WARM_UP_SECONDS = 1.0
 VALUE = b"The lab is at ten.".ljust(100)
 KEY = b"announcement"
 """Its value is read."""
-COMPARED = (("post", "etcd put"), ("floor write", "etcd put"), ("get", "etcd range"), ("echo", "etcd range"))
+COMPARED = (
+    ("post", "etcd put"),
+    ("floor write", "etcd put"),
+    ("get", "etcd range"),
+    ("floor read", "etcd range"),
+    ("echo", "etcd range"),
+)
 
 
 class Subject:
@@ -99,10 +104,9 @@ async def compare_calls(etcd: EtcdCluster, turns: int, seconds: float) -> dict[s
                 grpc.aio.insecure_channel(address) as channel,
                 grpc.aio.insecure_channel(floor_leader) as floor_channel,
             ):
-                say: grpc.aio.UnaryUnaryMultiCallable[bytes, bytes] = channel.unary_unary(ECHO_METHOD)
-                write: grpc.aio.UnaryUnaryMultiCallable[bytes, bytes] = floor_channel.unary_unary(
-                    FLOOR_METHOD
-                )
+                say: Method = channel.unary_unary(ECHO_METHOD)
+                write: Method = floor_channel.unary_unary(WRITE_METHOD)
+                read: Method = floor_channel.unary_unary(READ_METHOD)
                 nodes = [pid for node in cluster.nodes.values() if (pid := node.pid())]
                 members = list(etcd.pids().values())
                 subjects = {
@@ -110,6 +114,7 @@ async def compare_calls(etcd: EtcdCluster, turns: int, seconds: float) -> dict[s
                     "floor write": Subject(lambda: write(VALUE), floor_pids),
                     "etcd put": Subject(lambda: etcd_client.put(uuid.uuid4().bytes, VALUE), members),
                     "post": Subject(lambda: announce(client, token), nodes),
+                    "floor read": Subject(lambda: read(b""), floor_pids),
                     "etcd range": Subject(lambda: etcd_client.get(KEY), members),
                     "get": Subject(lambda: client.account(token), nodes),
                 }
