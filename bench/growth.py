@@ -78,7 +78,7 @@ WRITES = {
         "/announce The lecture starts at 10:15.",
         "/tutor hint",
         "/edit N1 notify=no The lecture starts at 10:30.",
-        "/publish Q6",
+        "/publish Q6 faq=no",
         "/endorse Q1",
         "/correct Q1 A period with at most one leader.",
         f"/missing {OVERDUE}",

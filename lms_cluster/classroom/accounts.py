@@ -10,7 +10,7 @@ from itertools import islice
 from peewee import Expression, ModelSelect, fn
 
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.context import ApplyContext, Search, without_index
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.permissions import role_name, roles_of
 from lms_cluster.classroom.sign_in_links import (
@@ -465,12 +465,13 @@ def _with_partners(assignment_id: str, past_term: int) -> ModelSelect[TeamMember
     """Selects the usernames of those who have joined a team with somebody else in the class."""
     joined = (
         TeamMember.select(TeamMember.student)
-        .join(Team)
-        .where(Team.assignment == ids.ASSIGNMENT.number(assignment_id))
-        .where((TeamMember.joined == 1) & TeamMember.student.in_(class_list(past_term)))
+        .join(User)
+        .join_from(TeamMember, Team)
+        .where((Team.assignment == ids.ASSIGNMENT.number(assignment_id)) & (TeamMember.joined == 1))
+        .where(is_in_class(past_term))
     )
     teams = joined.select(TeamMember.team).group_by(TeamMember.team).having(fn.COUNT(TeamMember.student) > 1)
-    return joined.where(TeamMember.team.in_(teams))
+    return joined.where(without_index(TeamMember.team).in_(teams))
 
 
 def _page(
