@@ -1,7 +1,8 @@
 """Fine-tunes the answer finder on students' questions, with a low-rank adapter in its upper layers.
 
-It uses the examples of the reranker, and learns which words answer, that a text may have none, whether the
-text contradicts the question, and whether the answer is yes or no.
+It uses the marked answers and the examples of the reranker, which are from books. It learns which words
+answer, that a text may have none, whether the text contradicts the question, and whether the answer is yes or
+no.
 """
 
 from __future__ import annotations
@@ -10,7 +11,7 @@ import hashlib
 import random
 import re
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -22,7 +23,7 @@ from torch.nn.utils.rnn import pad_sequence
 from transformers import RobertaForQuestionAnswering
 
 from tutor.backends.answer_finder import ADAPTER, OUTPUTS, read_tokenizer
-from tutor.drafting import NO, YES
+from tutor.drafting import NO, YES, without_verdict
 from tutor.ranking import Calibration
 from tutor.training import SEED
 from tutor.training.data import ANSWERS, read_pairs
@@ -38,6 +39,7 @@ from tutor.training.loop import (
     save_checkpoint,
 )
 from tutor.training.low_rank import Factors, LowRank
+from tutor.training.marked_answers import MarkedSentence, read_marked
 from tutor.training.reranker_data import (
     HardNegatives,
     Pair,
@@ -50,8 +52,10 @@ from tutor.training.reranker_data import (
 FROZEN_LAYERS = 3
 RANK = 16
 SCALE = 2.0
-BATCH = 10
+BATCH = 8
 """Groups of examples in a step."""
+REPEATED_GROUPS = 2_000
+"""So many groups from books are used when an earlier run is continued, so that they are not forgotten."""
 PAIRS_AT_ONCE = 12
 NEGATIVES = 2
 """Sentences of the same course that do not answer, for each that does."""
@@ -67,7 +71,7 @@ OVERLAP_MIN = 0.5
 """F1 of the words that a written answer and a part of the text have in common, for the part to count as the
 answer."""
 ANSWER_WORDS_MAX = 50
-SPAN_WEIGHT = 0.4
+SPAN_WEIGHT = 0.6
 """Of the answer's first and last word, in the loss."""
 _WORD = re.compile(r"\w+(?:['’.,-]\w+)*")
 _STAGE = "finding"
@@ -133,7 +137,12 @@ def tune_finder(
     work.mkdir(parents=True, exist_ok=True)
     answers = {(question, text): answer for question, text, answer in read_pairs(folder / ANSWERS[0])}
     students = read_student_examples(folder, work, calibration, QUESTIONS_EVERY)
-    groups = _groups(students, read_hard_negatives(folder), answers)
+    groups = _book_groups(students, read_hard_negatives(folder), answers)
+    if start is not None:
+        groups = random.Random(SEED).sample(groups, min(len(groups), REPEATED_GROUPS))  # noqa: S311
+    marked = read_marked(held_out=False)
+    groups += [_marked_group(each) for each in marked]
+    answers |= dict(_copied_words(marked))
     # Half precision is more than twice as fast on CPUs that support it.
     model = RobertaForQuestionAnswering.from_pretrained(
         base,
@@ -162,7 +171,26 @@ def tune_finder(
     print(f"wrote {out / ADAPTER} (sha256 {adapter.save(out)})")
 
 
-def _groups(
+def _marked_group(sentence: MarkedSentence) -> PairGroup:
+    text = str(sentence.evidence)
+    pairs = (
+        *(Pair(each.question, text, answers=True, contradicts=False) for each in sentence.answers),
+        *(Pair(question, text, answers=False, contradicts=False) for question in sentence.near_misses),
+        *(Pair(question, text, answers=False, contradicts=True) for question in sentence.false_premises),
+    )
+    return PairGroup(pairs, 0)
+
+
+def _copied_words(marked: Sequence[MarkedSentence]) -> Iterator[tuple[tuple[str, str], str]]:
+    """Items of `Answers`: only the marked words of each answer, after its yes or no."""
+    for sentence in marked:
+        for each in sentence.answers:
+            verdict = each.answer.removesuffix(without_verdict(each.answer))
+            copied = sentence.evidence.text[each.span.start : each.span.end]
+            yield (each.question, str(sentence.evidence)), verdict + copied
+
+
+def _book_groups(
     students: Sequence[RankingExample], hard_negatives: Sequence[HardNegatives], answers: Answers
 ) -> list[PairGroup]:
     """The finder reads only the sentences that the reranker prefers, so texts that are easy to reject are
@@ -242,7 +270,7 @@ def _binary_loss(log_odds: torch.Tensor, label: bool) -> torch.Tensor:
 def find_words(answer: str, text: str) -> tuple[int, int] | None:
     """The characters of the part of `text` that has most words in common with `answer`; None if there are
     too few."""
-    wanted = Counter(word.lower() for word in _WORD.findall(re.sub(r"^(?:Yes|No)\b", "", answer)))
+    wanted = Counter(word.lower() for word in _WORD.findall(re.sub(r"^(?:Yes|No)[,.]", "", answer)))
     words = [(found.group().lower(), found.start(), found.end()) for found in _WORD.finditer(text)]
     best, span = 0.0, None
     for first, (word, start, _) in enumerate(words):

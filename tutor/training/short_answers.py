@@ -1,7 +1,9 @@
 """Fine-tunes GPT-2 on short answers, with a low-rank adapter (Hu et al., 2021) of a few megabytes.
 
-In most examples, the words that the answer finder considers the answer are marked, as they are when the tutor
-answers. The marks are sometimes wrong, so GPT-2 also learns when to write more or less than they contain.
+The examples are the marked answers, and answers about books that are nearly as close to their sentence: a
+model that paraphrases distorts. In most examples, the words that answer are marked, as they are when the
+tutor answers. The answer finder's marks are sometimes wrong, so GPT-2 also learns when to write more or less
+than they contain.
 """
 
 from __future__ import annotations
@@ -9,10 +11,11 @@ from __future__ import annotations
 import hashlib
 import json
 import random
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
+from itertools import islice
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 import torch
 from safetensors.torch import load_file, save_file
@@ -20,7 +23,7 @@ from tokenizers import Tokenizer
 from transformers import GPT2LMHeadModel
 
 from tutor.backends.gpt2_weights import ADAPTER
-from tutor.drafting import END_OF_TEXT, Evidence, Finder, permitted_words, prompt, words
+from tutor.drafting import END_OF_TEXT, Evidence, Finder, Span, permitted_words, prompt, words
 from tutor.training import SEED
 from tutor.training.data import ANSWERS, check, read_pairs
 from tutor.training.loop import (
@@ -35,16 +38,22 @@ from tutor.training.loop import (
     save_checkpoint,
 )
 from tutor.training.low_rank import Factors, LowRank
+from tutor.training.marked_answers import read_marked
 
 FROZEN_LAYERS = 2
 RANK = 16
 SCALE = 2.0
 BATCH = 16
-EPOCHS = 2
+EPOCHS = 1
 LEARNING_RATE = 7e-4
 TOKENS_MAX = 140
-UNMARKED_SHARE = 0.08
+UNMARKED_SHARE = 0.05
 """Of the examples, because free answers are written without the answer finder."""
+TRUE_MARKS_SHARE = 0.55
+"""Of the marked answers. The others get the marks of the answer finder."""
+BOOK_EXAMPLES_MAX = 1_000
+OWN_WORDS_MAX = 3
+"""Of an answer about a book, before the words that it copies."""
 RANGE_EXAMPLES = 64
 """Examples that determine the range of the activations."""
 PROGRESS_EVERY = 1_000
@@ -87,6 +96,15 @@ class Adapter(torch.nn.Module):
         return hashlib.sha256((folder / ADAPTER).read_bytes()).hexdigest()
 
 
+class Written(NamedTuple):
+    """An answer to learn. `span`: the words that it copies, if they are known."""
+
+    question: str
+    evidence: Evidence
+    answer: str
+    span: Span | None = None
+
+
 @dataclass(frozen=True, slots=True)
 class Example:
     """The token ids of a prompt and of its answer."""
@@ -116,7 +134,10 @@ def train_short_answers(
     work = out / "training"
     work.mkdir(parents=True, exist_ok=True)
     tokenizer = Tokenizer.from_file(str(base / "tokenizer.json"))
-    train, held_out = (_examples(data / name, finder, tokenizer, work) for name in ANSWERS)
+    train, held_out = (
+        _examples(_written(data, is_held_out), finder, tokenizer, work / name)
+        for name, is_held_out in (("training.json", False), ("held_out.json", True))
+    )
     print(f"{len(train):,} examples, {len(held_out):,} held out", flush=True)
     model = _load(base)
     adapter = Adapter(model, FROZEN_LAYERS, RANK, SCALE)
@@ -159,12 +180,23 @@ def _load(base: Path) -> Any:
     return model.bfloat16()
 
 
-def _examples(file: Path, finder: Finder, tokenizer: Tokenizer, work: Path) -> list[Example]:
-    """Marking takes minutes, so the prompts are cached in `work`."""
-    cache = work / f"{file.name.partition('.')[0]}.json"
+def _written(data: Path, held_out: bool) -> Iterator[Written]:
+    for sentence in read_marked(held_out=held_out):
+        for each in sentence.answers:
+            yield Written(each.question, sentence.evidence, each.answer, each.span)
+    about_books = (
+        Written(question, Evidence.parse(text), answer)
+        for question, text, answer in read_pairs(data / ANSWERS[held_out])
+        if f" {' '.join(words(answer)[OWN_WORDS_MAX:])} " in f"  {' '.join(words(text))} "
+    )
+    yield from islice(about_books, BOOK_EXAMPLES_MAX)
+
+
+def _examples(written: Iterable[Written], finder: Finder, tokenizer: Tokenizer, cache: Path) -> list[Example]:
+    """Marking takes minutes, so the prompts are cached."""
     if not cache.exists():
         partial = cache.with_suffix(".partial")
-        partial.write_text(json.dumps(list(_prompts(file, finder))), encoding="utf-8")
+        partial.write_text(json.dumps(list(_prompts(written, finder))), encoding="utf-8")
         partial.replace(cache)
     pairs = json.loads(cache.read_text(encoding="utf-8"))
     end = int(tokenizer.token_to_id(END_OF_TEXT) or 0)
@@ -174,18 +206,21 @@ def _examples(file: Path, finder: Finder, tokenizer: Tokenizer, work: Path) -> l
     return [each for each in encoded if len(each) <= TOKENS_MAX]
 
 
-def _prompts(file: Path, finder: Finder) -> Iterator[tuple[str, str]]:
+def _prompts(written: Iterable[Written], finder: Finder) -> Iterator[tuple[str, str]]:
     """Each with its answer. Skips answers with words that the tutor would not permit."""
     random_source = random.Random(SEED)  # noqa: S311
-    for number, (question, text, answer) in enumerate(read_pairs(file), start=1):
+    for number, (question, evidence, answer, true_span) in enumerate(written, start=1):
         if number % PROGRESS_EVERY == 0:
             print(f"{number:,} examples marked", flush=True)
-        if permitted_words(question, text).issuperset(words(answer)):
-            evidence = Evidence.parse(text)
-            span = (
-                evidence.find_answer(finder, question) if random_source.random() >= UNMARKED_SHARE else None
-            )
-            yield prompt(question, evidence.marked(span) if span else text), answer
+        if not permitted_words(question, str(evidence)).issuperset(words(answer)):
+            continue
+        if random_source.random() < UNMARKED_SHARE:
+            span = None
+        elif true_span and random_source.random() < TRUE_MARKS_SHARE:
+            span = true_span
+        else:
+            span = evidence.find_answer(finder, question)
+        yield prompt(question, evidence.marked(span) if span else str(evidence)), answer
 
 
 def _loss(model: Any, batch: Sequence[Example]) -> tuple[torch.Tensor, int]:

@@ -8,7 +8,9 @@ from dataclasses import MISSING, fields
 from pathlib import Path
 from types import ModuleType
 
+import numpy as np
 import pytest
+from safetensors.numpy import load_file
 
 from tests.tutor.conftest import LEXICAL
 from tutor import ranking
@@ -22,7 +24,7 @@ from tutor.backends.gpt2 import load_prepared
 from tutor.backends.gpt2_weights import ADAPTER, convert
 from tutor.cancellation import Stop
 from tutor.features import FEATURES, Features
-from tutor.training import data, reranker_data, student_questions
+from tutor.training import data, marked_answers, reranker_data, student_questions
 from tutor.training.reranker_data import ranking_examples
 from tutor.training.student_questions import course_cases
 
@@ -211,7 +213,47 @@ def test_tuning_changes_the_reranker_and_resumes_exactly(
     assert tuned[0] == tuned[1] == tuned[2]
 
 
-@pytest.mark.usefixtures("asked", "missed")
+@pytest.fixture
+def marked(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """One sentence to train on, and one that is held out."""
+    lines = [
+        "## logs",
+        "# Colours: The log is red, because red dries first.",
+        "A What dries first? | «Red dries first».",
+        "A Why is the log red? | Because «red dries first».",
+        "X Who painted the log?",
+        "F Why is the log green?",
+        "",
+        f"## {marked_answers.HELD_OUT[0]}",
+        "# Clocks: A clock counts.",
+        "A What does a clock do? | It «counts».",
+    ]
+    file = tmp_path / "marked.txt.xz"
+    file.write_bytes(lzma.compress("\n".join(lines).encode()))
+    monkeypatch.setattr(marked_answers, "FILE", file)
+
+
+@pytest.mark.usefixtures("marked")
+def test_reads_marked_answers() -> None:
+    (trained,), (held_out,) = (marked_answers.read_marked(held_out=each) for each in (False, True))
+    assert [(each.answer, trained.evidence.marked(each.span)) for each in trained.answers] == [
+        (answer, "Colours: The log is red, because « red dries first ».")
+        for answer in ("Red dries first.", "Because red dries first.")
+    ]
+    assert (trained.near_misses, trained.false_premises) == (
+        ["Who painted the log?"],
+        ["Why is the log green?"],
+    )
+    assert held_out.evidence.text == "A clock counts."
+
+
+def test_all_marked_answers_copy_words_of_their_sentence() -> None:
+    answers = [each for sentence in marked_answers.read_marked(held_out=False) for each in sentence.answers]
+    assert len(answers) > 9_000
+    assert all(each.span.start < each.span.end for each in answers)
+
+
+@pytest.mark.usefixtures("asked", "missed", "marked")
 def test_tuning_changes_the_answer_finder(
     folder: Path,
     tiny_finder: Path,
@@ -230,7 +272,8 @@ def test_tuning_changes_the_answer_finder(
     answer_finder.tune_finder(
         folder, tiny_finder, tmp_path / "more", None, LEXICAL, tmp_path / FINDER_ADAPTER
     )
-    assert (tmp_path / "more" / FINDER_ADAPTER).read_bytes() == (tmp_path / FINDER_ADAPTER).read_bytes()
+    first, continued = (load_file(out / FINDER_ADAPTER) for out in (tmp_path, tmp_path / "more"))
+    np.testing.assert_equal(continued, first)
 
 
 @pytest.mark.parametrize(
@@ -317,6 +360,7 @@ def written(tmp_path: Path) -> Path:
     return tmp_path
 
 
+@pytest.mark.usefixtures("marked")
 def test_gpt2_learns_to_answer_and_resumes_exactly(
     written: Path,
     tiny_model: Path,
