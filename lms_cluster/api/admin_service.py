@@ -160,7 +160,7 @@ class AdminService(AdminServiceServicer):
     async def WatchRaft(  # noqa: N802
         self, request: lms.WatchRaftRequest, context: Context
     ) -> AsyncIterator[lms.WatchRaftResponse]:
-        self._require_watcher(context)
+        await self._admit_watcher(context)
         async with aclosing(self._raft_watch.watch()) as responses:
             async for response in responses:
                 self._require_watcher(context)  # the session may have ended
@@ -170,7 +170,7 @@ class AdminService(AdminServiceServicer):
     async def ListIncidents(  # noqa: N802
         self, request: lms.ListIncidentsRequest, context: Context
     ) -> lms.ListIncidentsResponse:
-        self._require_watcher(context)
+        await self._admit_watcher(context)
         incidents = await asyncio.to_thread(read_incidents, self._folder, request.until_ms)
         return lms.ListIncidentsResponse(incidents=incidents)
 
@@ -191,6 +191,7 @@ class AdminService(AdminServiceServicer):
     async def Backup(self, request: lms.BackupRequest, context: Context) -> AsyncIterator[lms.BackupResponse]:  # noqa: N802
         self._require_secret(context)
         deadline = Deadline.of(context, default=BACKUP_SECONDS_MAX, at_most=BACKUP_SECONDS_MAX)
+        await self._reader.catch_up()
         async with aclosing(self._backups.backup(deadline)) as responses:
             async for response in responses:
                 yield response
@@ -266,12 +267,21 @@ class AdminService(AdminServiceServicer):
     ) -> lms.VerifyReceiptResponse:
         """Public, so that students can check receipts without the staff. Only somebody who has the digest of
         a submission learns that it exists."""
+        await self._reader.catch_up()
         return self._reader.read_now(lambda: _verify_receipt(request))
 
     def _require_secret(self, context: Context) -> None:
         """Raises LmsError NO_SECRET."""
         if not self._has_secret(context):
             raise lms_error("NO_SECRET")
+
+    async def _admit_watcher(self, context: Context) -> None:
+        """As `_require_watcher`, for a session that may have just been opened on another node."""
+        try:
+            self._require_watcher(context)
+        except LmsError:
+            await self._reader.catch_up()
+            self._require_watcher(context)
 
     def _require_watcher(self, context: Context) -> None:
         """An operator or an administrator. Raises LmsError."""

@@ -11,6 +11,7 @@ import random
 import time
 from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from typing import TypeVar
 from zoneinfo import ZoneInfo
 
@@ -39,6 +40,7 @@ PAUSE_SECONDS_MAX = 0.2
 LOCAL_FAILURES = frozenset({"stopping", "disk_stalled"})
 """Failures of this node alone: the client should try another node at once."""
 THREADS = 2
+CATCH_UP_SECONDS = 0.3
 BATCH_STEP_SECONDS = 0.001
 BATCH_STEPS_MAX = 8
 
@@ -186,6 +188,11 @@ class Reader:
                 await self._raft_node.read_index(deadline.remaining())
         except ReadUnavailable as error:
             raise lms_error("NO_QUORUM") from error
+
+    async def catch_up(self) -> None:
+        """As `barrier`, for reads that must also work without a quorum: it gives up silently."""
+        with suppress(LmsError):
+            await self.barrier(Deadline.after(CATCH_UP_SECONDS))
 
     def now_ms(self) -> int:
         """Decides what is shown, never what is replicated."""

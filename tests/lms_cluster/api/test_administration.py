@@ -10,6 +10,7 @@ from contextlib import closing
 from pathlib import Path
 from string import Formatter
 
+import grpc
 import pytest
 
 from lms_cluster.api.backups import KEPT_FOLDER, KEPT_MAX
@@ -50,6 +51,29 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 async def save(person: Person, node_id: str) -> SaveBackupResponse:
     admin = person.cluster.admin(node_id)
     return await admin.SaveBackup(SaveBackupRequest(), timeout=SECONDS, metadata=person.metadata)
+
+
+async def test_a_follower_has_the_last_write_in_its_backup(
+    cluster: RunningCluster, people: dict[str, Person]
+) -> None:
+    leader = await eventually(cluster.leader)
+    for follower in await cluster.followers():
+        posted = await people["grace"].post(leader, announcement=NewAnnouncement(text="The last one."))
+        parts = cluster.admin(follower).Backup(BackupRequest(), timeout=SECONDS, metadata=cluster.secret)
+        first, *_ = [part async for part in parts]
+        assert first.header.index >= posted.index
+
+
+async def test_a_follower_knows_a_session_that_was_just_opened(
+    cluster: RunningCluster, people: dict[str, Person]
+) -> None:
+    leader = await eventually(cluster.leader)
+    for follower in await cluster.followers():
+        root = await cluster.login("root", leader)
+        call = cluster.admin(follower).ListIncidents(
+            ListIncidentsRequest(), timeout=SECONDS, metadata=root.metadata
+        )
+        assert await call.code() is grpc.StatusCode.OK
 
 
 def looked_at(path: Path) -> tuple[int, bytes]:
@@ -168,7 +192,7 @@ async def test_an_administrator_sees_roles_messages_and_entries_but_not_who_asks
     await refusal(grace.post(leader, assignment_withdrawal=NewAssignmentWithdrawal(assignment_id="only me")))
     row = RosterRow(username="new", display_name="New", role=ROLE_STUDENT)
     await root.post(leader, roster=NewRoster(rows=[row], dry_run=True))
-    await grace.post(leader, announcement=NewAnnouncement(text="No class on Friday."))
+    last = await grace.post(leader, announcement=NewAnnouncement(text="No class on Friday."))
     refused: set[str] = set()
     by_index: dict[int, str] = {}
     async for response in watching:
@@ -178,7 +202,7 @@ async def test_an_administrator_sees_roles_messages_and_entries_but_not_who_asks
         by_index |= {entry.index: entry.label for entry in response.entries}
         refused |= {by_index[index] for index in response.refused}
         types |= {message.type for message in response.messages}
-        if "grace makes an announcement" in labels and RAFT_MESSAGE_TYPE_HEARTBEAT in types:
+        if by_index.get(last.index) == "grace makes an announcement" and RAFT_MESSAGE_TYPE_HEARTBEAT in types:
             break
     watching.cancel()
     assert {"somebody asks a question", "somebody rewords a question"} < set(labels)
