@@ -55,8 +55,8 @@ class Draft:
 
 @dataclass(frozen=True, slots=True)
 class Quoted:
-    """What drafts are compared with. `span`: the words of `text` that answer. `confidence`: the probability
-    that `text` answers. `lead`: see MEASURES."""
+    """The quote that drafts are compared with. `span`: the words of `text` that answer. `confidence`: the
+    probability that `text` answers. `lead`: see MEASURES."""
 
     question: str
     text: str

@@ -1,5 +1,4 @@
-"""What GPT-2 reads and may write for a short answer: its prompt, the permitted words, and the rules for its
-drafts."""
+"""The prompt, the vocabulary and the rules for GPT-2's drafts of a short answer."""
 
 from __future__ import annotations
 

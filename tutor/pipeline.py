@@ -32,7 +32,7 @@ AGREEMENT = 3
 """The best sentence for a part of a message is among so many for the whole message."""
 REREAD_SENTENCES = 3
 REREAD_GAP_MAX = 3.0
-"""The answer finder reads so many of the best sentences, if their log odds are this close to the best."""
+"""The answer finder reads at most REREAD_SENTENCES, whose log odds are this close to the best."""
 REREAD_WEIGHT = 0.6
 """Of its score, in the order of these sentences. On held-out courses, anything from 0.35 to 0.8 does as
 well."""
@@ -204,7 +204,11 @@ class Pipeline:
             return ranking
         if ranking.best_probability < FINDER_PROBABILITY_MIN:
             return ranking
-        ranking = reread(shortlist, ranking, self._finder, stop)
+        verified, ranking = ranking.best, reread(shortlist, ranking, self._finder, stop)
+        if ranking.best != verified:
+            ranking = self._verify(shortlist, ranking, stop)
+        if ranking.contradiction is not None:
+            return ranking
         found = find_in_best(shortlist, ranking, self._finder)
         return adjust_best(ranking, self._calibration.log_odds_of(found.score)) if found else ranking
 
@@ -235,7 +239,7 @@ def allows_short_answer(ranking: Ranking, answer: Answer) -> bool:
 def reread(shortlist: Shortlist, ranking: Ranking, finder: Finder, stop: Stop) -> Ranking:
     """Orders the best sentences by the answer finder's score as well. Raises Stopped."""
     best = ranking.order[0]
-    if ranking.best.is_requested or ranking.best.question:  # no sentences, which the finder was trained on
+    if ranking.best.is_requested or ranking.best.question:  # the finder was trained on sentences only
         return ranking
     request, totals = shortlist.request, {}
     for at in ranking.order[:REREAD_SENTENCES]:

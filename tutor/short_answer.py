@@ -56,7 +56,7 @@ class ShortAnswers:
         return self._writer.log_likelihood(text)
 
     def add_to(self, answer: Answer, question: Question, lead: float, stop: Stop) -> Answer:
-        """Returns `answer` unchanged if there is no time. `lead`: that of its ranking. Raises Stopped."""
+        """Returns `answer` unchanged if there is no time. `lead`: see `Ranking.lead`. Raises Stopped."""
         try:
             drafts = self.drafts(answer, question, lead, StopAfter(SECONDS_MAX, stop))
         except Stopped:

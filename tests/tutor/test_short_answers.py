@@ -155,6 +155,26 @@ def test_the_answer_finder_chooses_among_close_sentences(check: Check, gap: floa
     assert pipeline.answer(question, Stop()).text == (second if is_chosen else first)
 
 
+def test_a_sentence_that_the_answer_finder_prefers_is_verified(check: Check) -> None:
+    first, second = "A Lamport clock is famous.", f"A Lamport clock is not {ANSWER}."
+
+    class DoubtsSecond(WordBackend):
+        def rerank(self, requests: Sequence[RerankRequest], stop: Stop) -> Sequence[Relevance]:
+            is_second = [[second in text for text in each.texts] for each in requests]
+            return [
+                Relevance(tuple(9.0 - each for each in texts), tuple(20.0 * each - 10 for each in texts))
+                for texts in is_second
+            ]
+
+    calibration = replace(weighted(0.5, relevance=10.0), finder_weight=0.01, contradiction_with_finder=2.0)
+    pipeline = Pipeline(DoubtsSecond(), always(calibration), Mode.QUOTED, DoubtsSecond())
+    scripted = Scripted(UNLIKELY)
+    pipeline.short_answers = ShortAnswers(scripted, scripted, check)
+    question = Question(QUESTION.query, tuple(Passage("", "", "", "", text, 1.0) for text in (first, second)))
+    answer = pipeline.answer(question, Stop())
+    assert (answer.short_answer, answer.text) == (CONTRADICTION_HEADING, second)
+
+
 def test_a_late_draft_is_omitted(check: Check, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("tutor.short_answer.SECONDS_MAX", 0.05)
     answer = quoting(check, None)[0].answer(QUESTION, Stop())
@@ -188,13 +208,15 @@ def test_a_sentence_without_an_answer_is_not_quoted(check: Check, found: float, 
 
 
 @pytest.mark.parametrize("concurrency", [1, 2])
-@pytest.mark.parametrize(("waiting", "is_shown"), [(2, True), (3, False)])
+@pytest.mark.parametrize(("others", "waiting", "is_shown"), [(0, 2, True), (0, 3, False), (2, 1, False)])
 async def test_there_are_only_quotes_while_many_questions_wait(
-    check: Check, concurrency: int, waiting: int, is_shown: bool
+    check: Check, concurrency: int, others: int, waiting: int, is_shown: bool
 ) -> None:
-    pipeline, job = quoting(check, LIKELY)[0], Job(QUESTION, asyncio.get_running_loop())
+    """`others`: in the same batch."""
+    pipeline = quoting(check, LIKELY)[0]
+    job, *rest = (Job(QUESTION, asyncio.get_running_loop()) for _ in range(1 + others))
     pipeline.concurrency = concurrency
-    answer_batch(pipeline, [job], waiting)
+    answer_batch(pipeline, [job, *rest], waiting)
     await until(lambda: job.finished)
     assert (job.answer.mode, bool(job.answer.short_answer)) == (Mode.QUOTED, is_shown)
 

@@ -169,7 +169,7 @@ class Job:
 def answer_batch(pipeline: Pipeline, jobs: Sequence[Job], waiting: int = 0) -> float:
     """Answers all jobs; a failure concerns only its own job. `waiting`: the number of questions after them.
     Returns the CPU seconds used."""
-    quotes_only = waiting > SHORT_ANSWER_WAITING_MAX
+    quotes_only = len(jobs) - 1 + waiting > SHORT_ANSWER_WAITING_MAX
     started = time.process_time()
     to_quote = []
 
