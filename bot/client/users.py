@@ -159,7 +159,7 @@ class UserCalls(Calls):
         return await self._window(token, User, lms_pb2.KIND_USER, lms_pb2.Filter(words=words), part)
 
     async def enabled_users(self, token: str, role: str, part: Part, without_team: str = "") -> Window[User]:
-        """`without_team`: only those who have no partner for this assignment."""
+        """`without_team`: only students without a partner for this assignment."""
         wanted = lms_pb2.Filter(enabled_role=_role(role), without_team=without_team)
         return await self._window(token, User, lms_pb2.KIND_USER, wanted, part)
 

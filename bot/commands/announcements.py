@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from bot.client import Announcement, LmsClient, Part
+from bot.client import Announcement, LmsClient, Part, current_term
 from bot.commands.common import arguments
 from bot.commands.common.dates import Calendar
 from bot.commands.common.replies import PAGE, button, card, menu_button, read_page, saved_card
@@ -128,10 +128,11 @@ class AnnounceCommand:
         )
 
     async def preview(self, conversation: Conversation, values: Values) -> Reply:
-        students, instructors = [
-            (await self._client.enabled_users(conversation.token, role.value, Part(0, 1))).total
-            for role in (Role.STUDENT, Role.INSTRUCTOR)
-        ]
+        with current_term():
+            students, instructors = [
+                (await self._client.enabled_users(conversation.token, role.value, Part(0, 1))).total
+                for role in (Role.STUDENT, Role.INSTRUCTOR)
+            ]
         return card(
             _("Send this announcement to the whole course?"),
             quote(values["text"]),

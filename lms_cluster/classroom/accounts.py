@@ -12,7 +12,7 @@ from peewee import Expression, ModelSelect, fn
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, Search, without_index
 from lms_cluster.classroom.names import shown_name
-from lms_cluster.classroom.permissions import role_name, roles_of
+from lms_cluster.classroom.permissions import role_name, roles_of, visibility
 from lms_cluster.classroom.sign_in_links import (
     link_item,
     redeem_link,
@@ -42,6 +42,7 @@ from protos.command_pb2 import (
 from protos.texts import search_words, without_umlauts
 from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.models import (
+    Assignment,
     CourseGroup,
     FormerUsername,
     LinkCode,
@@ -441,11 +442,11 @@ def find_users(search: Search) -> list[lms.Item]:
         query = query.where(User.username == current_username(search.filter.person))
     words = search.filter.words.casefold().split()
     past_term = search.filter.past_term
+    if search.filter.without_team:
+        visibility(lms.KIND_TEAM, search.principal.roles)
+        past_term = _term_of(search.filter.without_team)
     if role := search.filter.enabled_role:
-        is_student = role == lms.ROLE_STUDENT
-        query = query.where(
-            is_in_class(past_term) if is_student else (User.role == role) & (User.disabled == 0)
-        )
+        query = query.where(_is_enabled(role, past_term))
     if search.filter.without_team:
         query = query.where(User.username.not_in(_with_partners(search.filter.without_team, past_term)))
     if past_term:
@@ -461,8 +462,26 @@ def find_users(search: Search) -> list[lms.Item]:
     return items
 
 
+def _term_of(assignment_id: str) -> int:
+    """0 for the current term. Raises LmsError NO_SUCH_ITEM."""
+    assignment = Assignment.get_or_none(Assignment.number == ids.ASSIGNMENT.number(assignment_id))
+    if assignment is None:
+        raise lms_error("NO_SUCH_ITEM", kind=ids.ASSIGNMENT.noun, id=assignment_id)
+    return int(assignment.past_term)
+
+
+def _is_enabled(role: lms.Role.ValueType, past_term: int) -> Expression:
+    """An administrator who teaches has both roles."""
+    if role == lms.ROLE_STUDENT:
+        return is_in_class(past_term)
+    has_role: Expression = User.role == role
+    if role == lms.ROLE_ADMINISTRATOR:
+        has_role |= User.teaching_since > 0
+    return has_role & (User.disabled == 0)
+
+
 def _with_partners(assignment_id: str, past_term: int) -> ModelSelect[TeamMember]:
-    """Selects the usernames of those who have joined a team with somebody else in the class."""
+    """Selects the usernames of the students with a partner in the class."""
     joined = (
         TeamMember.select(TeamMember.student)
         .join(User)

@@ -9,7 +9,7 @@ from bot.client import LmsClient, LmsError, User
 from bot.commands.common import arguments
 from bot.commands.common.replies import all_pages
 from bot.core import phrases
-from bot.core.command import Arg, BadValue, Check, Conversation, too_many_words
+from bot.core.command import PAST_TERM, Arg, BadValue, Check, Conversation, too_many_words
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Role
 from protos.texts import search_words, without_umlauts
@@ -43,7 +43,7 @@ async def all_users(client: LmsClient, token: str) -> list[User]:
 
 
 async def named_users(client: LmsClient, token: str, usernames: Collection[str]) -> dict[str, User]:
-    """Those of the users that exist, by user name; also students of past terms, whom lists leave out."""
+    """Existing users, by user name; also students of past terms, whom lists leave out."""
     listed = await all_users(client, token) if len(usernames) > SINGLE_READS_MAX else []
     users = {user.username: user for user in listed if user.username in usernames}
     for username in usernames:
@@ -76,8 +76,10 @@ def user_exists(client: LmsClient) -> Check:
 
 
 async def student_names(client: LmsClient, token: str, wanted: str = "") -> dict[str, str]:
-    """Names by user name. If `wanted` is the user name of a student, only that one is read."""
-    everyone = list((await named_users(client, token, [wanted])).values()) if wanted else []
+    """Names by user name. If `wanted` is the user name of a student of the current term, only that one is
+    read."""
+    is_enough = wanted and not PAST_TERM.get()
+    everyone = list((await named_users(client, token, [wanted])).values()) if is_enough else []
     if not any(user.role == Role.STUDENT.value and not user.left for user in everyone):
         everyone = await all_users(client, token)
     return {user.username: user.name for user in everyone if user.role == Role.STUDENT.value}
