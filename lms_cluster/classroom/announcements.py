@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import math
+from bisect import bisect_left, bisect_right
 from collections.abc import Sequence
 
 from peewee import JOIN, fn
@@ -19,10 +21,13 @@ from lms_cluster.classroom.validation import TEXT_MAX, Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import AnnounceOpening, RemindOfDue
+from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.events import Audience
 from storage.state.models import Announcement, Assignment, Extension, Reminder, Submission, User
 
 REMIND_AHEAD_MS = 24 * 60 * 60 * 1000
+
+_announcement = CompiledSelect(Announcement.select().where(Announcement.number == PARAMETER))
 
 
 def assignments_to_announce(now_ms: int) -> list[str]:
@@ -172,9 +177,13 @@ def edit_announcement(data: lms.NewAnnouncementEdit, context: ApplyContext) -> l
 def find_announcements(search: Search) -> list[lms.Item]:
     # An outer join, which SQLite leaves out when it counts the rows.
     query = Announcement.select(Announcement, User).join(User, JOIN.LEFT_OUTER)
+    total = None
     if search.since_ms:
         query = query.where(Announcement.announced_ms >= search.since_ms)
-    page = list(search.page(query, Announcement.number))
+    elif search.keys is None:
+        numbers = _numbers_of_term(search.past_term)
+        query, total = query.where(Announcement.number.between(numbers.start, numbers.stop - 1)), len(numbers)
+    page = list(search.page(query, Announcement.number, total))
     edits = edits_of(ids.ANNOUNCEMENT.id(row.number) for row in page)
     items = [
         announcement_item(row, shown_name(row.author), edits.get((ids.ANNOUNCEMENT.id(row.number), ITEM), ()))
@@ -186,6 +195,18 @@ def find_announcements(search: Search) -> list[lms.Item]:
             given = item.announcement
             describe_edits(given.edits, item.id, ITEM, given.text, student=student)
     return items
+
+
+def _numbers_of_term(past_term: int) -> range:
+    """Found by binary search: announcements are never deleted, so each term has consecutive numbers."""
+
+    def term_of(number: int) -> float:
+        (row,) = _announcement.rows(number)
+        return row.past_term or math.inf
+
+    numbers = range(1, (Announcement.select(fn.MAX(Announcement.number)).scalar() or 0) + 1)
+    term = past_term or math.inf
+    return numbers[bisect_left(numbers, term, key=term_of) : bisect_right(numbers, term, key=term_of)]
 
 
 def announcement_item(row: Announcement, author: str, edits: Sequence[lms.TextEdit] = ()) -> lms.Item:

@@ -105,12 +105,13 @@ class Search:
             return Assignment.select(Assignment.past_term).where(Assignment.number == number).scalar() or 0
         return self.filter.past_term or self.principal.left_term
 
-    def page(self, query: ModelSelect[Row], key: Any) -> ModelSelect[Row]:
+    def page(self, query: ModelSelect[Row], key: Any, total: int | None = None) -> ModelSelect[Row]:
         """Applies the term, `keys`, and `window` or `after` and `limit`. `key` is the column with the items'
-        keys. Queries of grades and regrade requests are joined with Assignment."""
+        keys. Queries of grades and regrade requests are joined with Assignment. `total`: the number of all
+        items, if it is known without counting."""
         query = self.matching(query, key)
         if self.window is not None:
-            self.totals.append(query.count())
+            self.totals.append(query.count() if total is None else total)
             order = key.desc() if self.window.newest_first else key
             return query.order_by(order).limit(self.limit).offset(self.window.skip)
         if self.after is not None:

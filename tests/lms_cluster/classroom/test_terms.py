@@ -54,6 +54,7 @@ from protos.lms_pb2 import (
     QuizQuestion,
     RosterRow,
     RubricLine,
+    Window,
 )
 from tests.lms_cluster.course import TUTOR, Course, at
 
@@ -176,6 +177,20 @@ def test_the_old_term_stays_as_it_was(course: Course) -> None:
     assert (progress.student, progress.points, progress.assignments) == ("bob", 10, 1)
     assert course.one("ann", KIND_PROGRESS, "ann").progress.points == 0
     assert course.one("grace", KIND_ASSIGNMENT, "A2").assignment.due == at(copy_due_ms)
+
+
+def test_announcements_are_counted_for_each_term(course: Course) -> None:
+    def listed(**wanted: Any) -> tuple[list[str], int]:
+        found = course.get("grace", KIND_ANNOUNCEMENT, window=Window(), **wanted)
+        return [item.id for item in found.items], found.total
+
+    assert listed() == ([], 0)
+    old = [course.announcement() for _ in range(3)]
+    assert listed() == (old, 3)
+    start(course)
+    assert (listed(), listed(**past())) == (([], 0), (old, 3))
+    new = [course.announcement() for _ in range(2)]
+    assert (listed(), listed(**past())) == ((new, 2), (old, 3))
 
 
 def test_students_of_the_past_term_can_only_read(course: Course) -> None:
