@@ -326,7 +326,7 @@ class Chaos:
 
     def _whole(self) -> set[NodeId]:
         """Nodes whose disks have everything that they ever acknowledged."""
-        return {node.id for node in self._cluster.nodes.values() if node.log.hard_state().synced}
+        return {node.id for node in self._cluster.nodes.values() if node.has_whole_disk}
 
     def _may_wipe(self, victim: SimulatedNode) -> bool:
         """Whether the remaining nodes form every quorum that is or may soon be in force."""

@@ -68,7 +68,7 @@ class SimulatedNode:
         """The cluster has accepted it, so that it goes on without --join."""
         self.speed = DiskSpeed()
         self.clock_rate = 1.0
-        self.config = Config(node_id)
+        self.config = Config(node_id, defer_commit_index=True)
         """For the next runs."""
         self.run = 0
         self.process: Process | None = None
@@ -159,6 +159,11 @@ class SimulatedNode:
         self.wipe()
         self.lost_log = lost
         self.start()
+
+    @property
+    def has_whole_disk(self) -> bool:
+        """Whether it has everything that the node ever acknowledged. The copy of another node's has not."""
+        return self.log.hard_state().synced and self.log.node_id in ("", self.id)
 
     def fail_next_write(self) -> None:
         self.log.fails = self.is_failure_expected = True

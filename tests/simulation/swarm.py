@@ -38,10 +38,11 @@ class Report:
     """Empty if there was none."""
 
 
-def run_seed(seed: int) -> Report:
+def run_seed(seed: int, *, defer_commit_index: bool = True) -> Report:
+    """Real nodes defer the commit index. Seeds that were found without that run differently with it."""
     random = Random(f"{seed} swarm")
     profile = draw_profile(random, tuple(FAULTS))
-    profile = replace(profile, config=replace(profile.config, defer_commit_index=seed % 4 != 0))
+    profile = replace(profile, config=replace(profile.config, defer_commit_index=defer_commit_index))
     with memory_folder() as folder:
         return _run(folder, seed, profile, random)
 
@@ -97,7 +98,7 @@ async def _live(cluster: Cluster, profile: Profile, chaos: Chaos, random: Random
 def _heal_quorum(cluster: Cluster, chaos: Chaos, random: Random) -> list[SimulatedNode]:
     """Repair enough nodes with complete disks for every membership that may be in force, and nothing else."""
     memberships = [*cluster.checkers.memberships_in_force(), *chaos.operators.memberships_asked_for()]
-    candidates = [node for node in cluster.nodes.values() if node.log.hard_state().synced]
+    candidates = [node for node in cluster.nodes.values() if node.has_whole_disk]
     for membership in memberships:
         if not agrees(membership, [node.id for node in candidates]):
             cluster.checkers.violate(f"too many disks are incomplete for {membership}\n{_states(cluster)}")
