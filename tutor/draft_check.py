@@ -10,8 +10,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from itertools import pairwise
 from pathlib import Path
+from statistics import fmean
 
-from tutor.drafting import NO, YES, Span, without_verdict, words
+from tutor.drafting import NO, YES, Span, term_probabilities, without_verdict, words
 from tutor.question_type import is_choice, is_yes_no, parse_question
 from tutor.ranking import CalibrationUnreadable, log_odds
 from tutor.retrieval import terms
@@ -26,17 +27,20 @@ MEASURES = {
     "choice": "1 if the question asks for one of several alternatives",
     "comparison": "1 if it asks for a difference",
     "per_token": "GPT-2's mean log probability of the draft's tokens",
-    "covered": "share of the marked words that the draft has, without those of the question",
-    "marked": "share of the draft's words that are marked, without those that only the question has",
+    "complete": "1 if the draft has all marked words, except those of the question",
+    "covered": "share of the answer that the draft has, by each word's probability to be part of the answer",
+    "precise": "the mean of that probability for the draft's words",
     "joins": "pairs of words in the draft that are not in the quotes",
     "reordered": "words that come earlier in the quotes than the one before them in the draft",
     "repeated": "words that the draft has more often than the quotes",
     "negation_differs": "1 if either the draft or the marked words have a negation, but not both",
     "verdict": "1 if the draft begins with yes or no",
     "expected": "for such a draft: the answer finder's log odds of its yes or no",
+    "agreed": "the same, between -AGREED_MAX and AGREED_MAX",
 }
 """The inputs of the check, as named in check.json."""
 LEAD_MAX = 4.0
+AGREED_MAX = 2.0
 
 _NEGATION = re.compile(
     r"\b(?:not|no|never|none|nobody|neither|nor|cannot|only|without|unless|fails?|rather than|fewer|less"
@@ -78,6 +82,7 @@ class Quoted:
             "per_token": log_prob,
             "verdict": abs(verdict),
             "expected": verdict * self.span.yes,
+            "agreed": max(-AGREED_MAX, min(verdict * self.span.yes, AGREED_MAX)),
         }
         return Draft(draft, measures | self._compare(without_verdict(draft)))
 
@@ -89,10 +94,12 @@ class Quoted:
         ours, theirs = words(statement), words(self.text)
         known_pairs = set(pairwise(theirs))
         places = [theirs.index(word) for word in ours if theirs.count(word) == 1 and terms(word)]
-        needed = marked - asked
+        likely = term_probabilities(self.text, self.span)
+        needed = {term: probability for term, probability in likely.items() if term not in asked}
         return {
-            "covered": len(needed & used.keys()) / len(needed) if needed else 1.0,
-            "marked": len(marked & used.keys()) / max(1, len(used.keys() - (asked - marked))),
+            "complete": float(marked - asked <= used.keys()),
+            "covered": sum(needed.get(term, 0.0) for term in used) / (sum(needed.values()) or 1.0),
+            "precise": fmean([likely[term] for term in used if term in likely] or [0.0]),
             "joins": sum(pair not in known_pairs for pair in pairwise(ours[1:])),
             "reordered": sum(later < earlier for earlier, later in pairwise(places)),
             "repeated": sum(max(0, count - max(1, available[term])) for term, count in used.items()),

@@ -7,7 +7,7 @@ from collections import Counter
 from dataclasses import dataclass, replace
 from difflib import SequenceMatcher
 from itertools import pairwise
-from typing import Protocol
+from typing import NamedTuple, Protocol
 
 from tutor.question_type import is_choice
 from tutor.retrieval import terms
@@ -24,6 +24,7 @@ COPIED_WORDS_MIN = 2
 _WORD = re.compile(r"[^\W_]+")
 _REST_OF_WORD = re.compile(r"\w*")
 _REST_OF_PHRASE = re.compile(r"(?:[^.,;:!?(–—]|[.,:](?=\d))*")
+_OPEN_END = re.compile(r",?\s+(?:and|or|but)$")
 _COMMON = frozenset(
     _WORD.findall(
         """
@@ -41,12 +42,21 @@ _COMMON = frozenset(
 _ENDINGS = ("", "e", "s", "es", "ed", "ing")
 
 
+class Token(NamedTuple):
+    """Characters `start` to `end` of a text, and the probability that they are part of the answer."""
+
+    start: int
+    end: int
+    probability: float
+
+
 @dataclass(frozen=True, slots=True)
 class Span:
     """Characters `start` to `end` of a text, which answer a question best.
 
     The others are log odds. `score`: that the text answers. `contradicts`: that it contradicts the question.
     `yes`: that the answer is yes rather than no, if the question asks for that.
+    `tokens`: for all tokens of the text, how likely they are part of the answer; may be empty.
     """
 
     start: int
@@ -54,6 +64,7 @@ class Span:
     score: float
     contradicts: float = 0.0
     yes: float = 0.0
+    tokens: tuple[Token, ...] = ()
 
 
 class Finder(Protocol):
@@ -82,7 +93,10 @@ class Evidence:
         """The span is in `text`; the heading only helps to understand it."""
         start = len(str(self)) - len(self.text)
         found = finder.find(question, str(self), start)
-        return found and replace(found, start=max(0, found.start - start), end=found.end - start)
+        if found is None:
+            return None
+        tokens = tuple(Token(each.start - start, each.end - start, each.probability) for each in found.tokens)
+        return replace(found, start=max(0, found.start - start), end=found.end - start, tokens=tokens)
 
     def marked(self, span: Span) -> str:
         """With MARKS around the whole words of `span`."""
@@ -119,6 +133,17 @@ def without_verdict(draft: str) -> str:
     return draft.removeprefix(YES).removeprefix(NO)
 
 
+def term_probabilities(text: str, span: Span) -> dict[str, float]:
+    """For each term of `text`, the probability that it is part of the answer."""
+    tokens = span.tokens or (Token(span.start, span.end, 1.0),)
+    result: dict[str, float] = {}
+    for word in _WORD.finditer(text):
+        parts = [each.probability for each in tokens if each.start < word.end() and each.end > word.start()]
+        for term in terms(word.group()):
+            result[term] = max([result.get(term, 0.0), *parts])
+    return result
+
+
 def first_sentence(text: str) -> str:
     """Empty if `text` has no complete sentence."""
     first = next((each.text for each in sentences(text)), "")
@@ -142,7 +167,8 @@ def completed(draft: str, text: str, span: Span) -> str:
     end = max(span.end, theirs[last.b + last.size - 1].end())
     rest = _REST_OF_PHRASE.match(text, end)
     body = text[theirs[first.b].end() : rest.end() if rest else end]
-    return _one_line(f"{draft[: ours[first.a].end()]}{body.rstrip('.,;: ')}.")
+    body = _OPEN_END.sub("", body.rstrip(".,;: "))
+    return _one_line(f"{draft[: ours[first.a].end()]}{body}.")
 
 
 def is_acceptable(draft: str, question: str, evidence: Evidence) -> bool:

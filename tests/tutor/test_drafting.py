@@ -54,6 +54,7 @@ def test_a_draft_ends_at_its_full_stop(text: str, sentence: str) -> None:
             "up to",
             "It loses up to 4.32 seconds a day.",
         ),
+        ("It was closed.", "The gate was closed and, at night, locked.", "was closed", "It was closed."),
         ("Its successor takes over.", "Its successor takes over; the others are joined.", "are joined", ""),
     ],
 )

@@ -22,7 +22,7 @@ from tokenizers import AddedToken, Tokenizer, decoders, models, pre_tokenizers, 
 
 from tutor.backends.base import ModelUnusable, usable_threads
 from tutor.backends.hub import CONFIG, WEIGHTS, HubModel
-from tutor.drafting import Span
+from tutor.drafting import Span, Token
 
 NAME = "deepset/roberta-base-squad2"
 ANSWER_TOKENS_MAX = 60
@@ -79,12 +79,23 @@ class AnswerFinder:
         possible = np.triu(np.ones_like(scores, dtype=bool)) & ~np.triu(
             np.ones_like(scores, dtype=bool), ANSWER_TOKENS_MAX
         )
-        at, to = np.unravel_index(np.where(possible, scores, -np.inf).argmax(), scores.shape)
+        scores = np.where(possible, scores, -np.inf)
+        at, to = np.unravel_index(scores.argmax(), scores.shape)
         skipped = len(offsets) - len(scores)
         (begin, _), (_, stop) = offsets[skipped + int(at)], offsets[skipped + int(to)]
         # All tokens count, because the borders of a long answer are uncertain.
         score = sum(np.logaddexp.reduce(each[first:last]) - each[0] for each in (starts, ends))
-        return Span(begin, stop, float(score), float(contradicts[0]), float(yes[0]))
+        inside = zip(offsets[skipped:], _inside_probabilities(scores), strict=True)
+        tokens = tuple(Token(*offset, probability) for offset, probability in inside)
+        return Span(begin, stop, float(score), float(contradicts[0]), float(yes[0]), tokens)
+
+
+def _inside_probabilities(scores: Matrix) -> list[float]:
+    """For each token, the probability that it is part of the answer. `scores`: by first and last token."""
+    spans = np.exp(scores - scores.max())
+    spans /= spans.sum()
+    started, ended = spans.sum(1).cumsum(), spans.sum(0).cumsum() - spans.sum(0)
+    return [float(each) for each in np.clip(started - ended, 0.0, 1.0)]
 
 
 def convert(adapter: Path | None, base: Path, out: Path) -> None:

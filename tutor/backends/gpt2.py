@@ -21,7 +21,7 @@ from tutor.drafting import END_OF_TEXT, MARKS, permitted_words, prompt
 
 PROMPT_TOKENS_MAX = 320
 ANSWER_TOKENS_MAX = 56
-DRAFTS = 4
+DRAFTS = 3
 FREE_PROMPT_TOKENS_MAX = 800
 FREE_TOKENS_MAX = 80
 SCORED_TOKENS_MAX = 96
@@ -119,6 +119,7 @@ class CTranslate2Engine:
             max_length=most,
             beam_size=count,
             num_hypotheses=count,
+            length_penalty=0,  # otherwise the search ends with `count` short texts, before the best is complete
             suppress_sequences=[[self._tokens[number]] for number in banned],
             include_prompt_in_result=False,
             return_scores=True,
@@ -128,7 +129,8 @@ class CTranslate2Engine:
             stop.check()
             time.sleep(POLL_SECONDS)
         result = pending.result()
-        return list(zip(result.sequences_ids, result.scores, strict=True))
+        texts = zip(result.sequences_ids, result.scores, strict=True)
+        return [(written, total / (len(written) + 1)) for written, total in texts]  # with the end token
 
     def log_probs(self, ids: Sequence[int]) -> NDArray[np.float32]:
         batch: NDArray[np.float32] = np.asarray(self._generator.forward_batch([ids], return_log_probs=True))

@@ -37,7 +37,7 @@ from tutor.training.student_questions import Case, course_cases
 ANSWERED_SHARE = 0.82
 """Share of the answerable questions above the threshold. The gate is 0.80; the margin is for other
 courses."""
-CONFIRMED_SHARE = 0.9
+CONFIRMED_SHARE = 0.88
 """The same with the answer finder. On held-out courses, the difference to the share of unanswerable questions
 that get a quote is largest here."""
 FALSE_POSITIVE_RATE = 0.01
