@@ -231,8 +231,10 @@ class Pipeline:
 
 
 def allows_short_answer(ranking: Ranking, answer: Answer) -> bool:
-    """`answer`: composed from `ranking`. Corrections and longer answers get no short answer."""
-    is_short = ranking.question_type in (QuestionType.SENTENCE, QuestionType.COMPARISON)
+    """`answer`: composed from `ranking`. Corrections and longer answers get no short answer, nor do
+    comparisons with a quote for each side."""
+    kind = ranking.question_type
+    is_short = kind is QuestionType.SENTENCE or (kind is QuestionType.COMPARISON and len(answer.quotes) == 1)
     return is_short and ranking.contradiction is None and answer.mode is Mode.QUOTED
 
 

@@ -119,7 +119,8 @@ class CTranslate2Engine:
             max_length=most,
             beam_size=count,
             num_hypotheses=count,
-            length_penalty=0,  # otherwise the search ends with `count` short texts, before the best is complete
+            # With a penalty, the search ends at `count` short texts, before the best one is complete.
+            length_penalty=0,
             suppress_sequences=[[self._tokens[number]] for number in banned],
             include_prompt_in_result=False,
             return_scores=True,

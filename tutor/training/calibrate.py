@@ -37,9 +37,9 @@ from tutor.training.student_questions import Case, course_cases
 ANSWERED_SHARE = 0.82
 """Share of the answerable questions above the threshold. The gate is 0.80; the margin is for other
 courses."""
-CONFIRMED_SHARE = 0.88
-"""The same with the answer finder. On held-out courses, the difference to the share of unanswerable questions
-that get a quote is largest here."""
+CONFIRMED_SHARE = 0.83
+"""The same with the answer finder. With more, over a tenth of the demo courses' unanswerable questions get a
+quote."""
 FALSE_POSITIVE_RATE = 0.01
 """Share of students' questions, which rarely have a false premise, in which one is detected."""
 SIGNIFICANCE = 0.05

@@ -32,7 +32,7 @@ from tutor.types import Passage, Question
 QUESTIONS_PER_COURSE = 12
 HARD_NEGATIVES_PER_COURSE = 4
 PRECISION_MIN = 0.89
-"""Share of right answers among those shown. It is about 0.04 higher for the demo courses, whose sentences are
+"""Share of right answers among those shown. It is about 0.03 higher for the demo courses, whose sentences are
 easier."""
 MISLEADING_WEIGHT = 2.0
 """Of a misleading draft, relative to one that is merely useless."""

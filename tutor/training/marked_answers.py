@@ -10,7 +10,8 @@ questions of a sentence ask for its different parts, so that the models learn to
     F Why do drum brakes get stronger downhill?
 
 `A`: a question and its short answer, whose marked words are copied from the sentence. `X`: a near miss,
-which the sentence does not answer. `F`: a question with a false premise.
+which the sentence does not answer. `F`: a question with a false premise. It is followed by the same question
+with a true premise; otherwise the finder learns to doubt every "why" that repeats the sentence.
 """
 
 from __future__ import annotations
