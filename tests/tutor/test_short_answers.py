@@ -292,6 +292,10 @@ def test_finds_the_same_words_as_transformers(prepared_finder: Path, tiny_finder
     ]
     score = sum(np.logaddexp.reduce([each[at] for at in given]) - each[0] for each in (starts, ends))
     assert found.score == pytest.approx(score, abs=0.2)
+    spans = {(at, to): np.exp(starts[at] + ends[to]) for at in given for to in given if at <= to}
+    inside = [sum(weight for (at, to), weight in spans.items() if at <= each <= to) for each in given]
+    expected = [each / sum(spans.values()) for each in inside]
+    assert [token.probability for token in found.tokens] == pytest.approx(expected, abs=0.05)
     best = max(
         starts[first] + ends[last]
         for first in given
