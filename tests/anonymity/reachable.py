@@ -72,6 +72,8 @@ def _filters(course: Course, kind: int) -> list[Filter]:
         "object": ["Q1", "Q2", "ann", "bob"],
         "operator": [True],
         "assignment_id": ["A1", "A9"],
+        "enabled_role": ["ROLE_STUDENT", "ROLE_INSTRUCTOR", "ROLE_ADMINISTRATOR"],
+        "without_team": ["A1", "A9"],
     }
     assert known <= set(values), "a filter that nobody tries"
     one = [_filter(name, value) for name in values for value in values[name]]
