@@ -29,18 +29,18 @@ MEASURES = {
     "per_token": "GPT-2's mean log probability of the draft's tokens",
     "complete": "1 if the draft has all marked words, except those of the question",
     "covered": "share of the answer that the draft has, by each word's probability to be part of the answer",
-    "precise": "the mean of that probability for the draft's words",
+    "precision": "the mean of that probability for the draft's words",
     "joins": "pairs of words in the draft that are not in the quotes",
     "reordered": "words that come earlier in the quotes than the one before them in the draft",
     "repeated": "words that the draft has more often than the quotes",
     "negation_differs": "1 if either the draft or the marked words have a negation, but not both",
     "verdict": "1 if the draft begins with yes or no",
     "expected": "for such a draft: the answer finder's log odds of its yes or no",
-    "agreed": "the same, between -AGREED_MAX and AGREED_MAX",
+    "expected_clipped": "the same, between -EXPECTED_MAX and EXPECTED_MAX",
 }
 """The inputs of the check, as named in check.json."""
 LEAD_MAX = 4.0
-AGREED_MAX = 2.0
+EXPECTED_MAX = 2.0
 
 _NEGATION = re.compile(
     r"\b(?:not|no|never|none|nobody|neither|nor|cannot|only|without|unless|fails?|rather than|fewer|less"
@@ -82,7 +82,7 @@ class Quoted:
             "per_token": log_prob,
             "verdict": abs(verdict),
             "expected": verdict * self.span.yes,
-            "agreed": max(-AGREED_MAX, min(verdict * self.span.yes, AGREED_MAX)),
+            "expected_clipped": max(-EXPECTED_MAX, min(verdict * self.span.yes, EXPECTED_MAX)),
         }
         return Draft(draft, measures | self._compare(without_verdict(draft)))
 
@@ -99,7 +99,7 @@ class Quoted:
         return {
             "complete": float(marked - asked <= used.keys()),
             "covered": sum(needed.get(term, 0.0) for term in used) / (sum(needed.values()) or 1.0),
-            "precise": fmean([likely[term] for term in used if term in likely] or [0.0]),
+            "precision": fmean([likely[term] for term in used if term in likely] or [0.0]),
             "joins": sum(pair not in known_pairs for pair in pairwise(ours[1:])),
             "reordered": sum(later < earlier for earlier, later in pairwise(places)),
             "repeated": sum(max(0, count - max(1, available[term])) for term, count in used.items()),

@@ -326,7 +326,7 @@ class Leader(RoleState):
                 self._handle_append_reply(message)
             case ProposeRequest():
                 self._appender.append_request(message, self._refusal())
-                self._replication.await_commit(message.from_)
+                self._replication.send_commit_at_once(message.from_)
             case ReadIndexRequest():
                 self._read(ReadRequest(message.from_, message.id))
             case InstallSnapshotReply():

@@ -236,7 +236,7 @@ class Replication:
             progress.silent_ticks += 1
             progress.commit_due = max(progress.commit_due, self._core.commit_index)
 
-    def await_commit(self, peer: NodeId) -> None:
+    def send_commit_at_once(self, peer: NodeId) -> None:
         """`peer` has forwarded proposals, and answers its clients only when it has applied them."""
         if (progress := self.peers.get(peer)) is not None:
             progress.commit_due = self._core.log.last_index

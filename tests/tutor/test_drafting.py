@@ -96,8 +96,8 @@ def test_a_method_keeps_its_verb(draft: str, is_accepted: bool) -> None:
     ("draft", "changed"),
     [
         ("No, readers do not block writers.", {}),
-        ("Yes, readers do not block writers.", {"expected": -2.0, "agreed": -2.0}),
-        ("Readers do not block writers.", {"verdict": 0, "expected": 0.0, "agreed": 0.0}),
+        ("Yes, readers do not block writers.", {"expected": -2.0, "expected_clipped": -2.0}),
+        ("Readers do not block writers.", {"verdict": 0, "expected": 0.0, "expected_clipped": 0.0}),
         ("No, readers do block writers.", {"joins": 1, "negation_differs": 1.0}),
         ("No, writers do not block readers.", {"joins": 1, "reordered": 2}),
         ("No, readers do not.", {"complete": 0.0, "covered": 0.0}),
@@ -118,7 +118,7 @@ def test_words_count_by_how_likely_they_are_part_of_the_answer() -> None:
     span = Span(0, 4, 8.0, tokens=(Token(0, 4, 0.9), Token(6, 9, 0.6), Token(13, 17, 0.0)))
     quoted = Quoted("What helps?", text, span, 0.9, 9.0)
     found = [quoted.measure(draft, -0.1).measures for draft in ("Lime.", "Ash or marl.")]
-    assert [[each[name] for name in ("complete", "covered", "precise")] for each in found] == [
+    assert [[each[name] for name in ("complete", "covered", "precision")] for each in found] == [
         pytest.approx([1.0, 0.6, 0.9]),
         pytest.approx([0.0, 0.4, 0.3]),
     ]

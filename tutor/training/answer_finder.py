@@ -54,7 +54,7 @@ RANK = 16
 SCALE = 2.0
 BATCH = 8
 """Groups of examples in a step."""
-REPEATED_GROUPS = 2_000
+BOOK_GROUPS_MAX = 2_000
 """So many groups from books are used when an earlier run is continued, so that they are not forgotten."""
 PAIRS_AT_ONCE = 12
 NEGATIVES = 2
@@ -139,7 +139,7 @@ def tune_finder(
     students = read_student_examples(folder, work, calibration, QUESTIONS_EVERY)
     groups = _book_groups(students, read_hard_negatives(folder), answers)
     if start is not None:
-        groups = random.Random(SEED).sample(groups, min(len(groups), REPEATED_GROUPS))  # noqa: S311
+        groups = random.Random(SEED).sample(groups, min(len(groups), BOOK_GROUPS_MAX))  # noqa: S311
     marked = read_marked(held_out=False)
     groups += [_marked_group(each) for each in marked]
     answers |= dict(_copied_words(marked))

@@ -96,7 +96,7 @@ class Adapter(torch.nn.Module):
         return hashlib.sha256((folder / ADAPTER).read_bytes()).hexdigest()
 
 
-class Written(NamedTuple):
+class WrittenAnswer(NamedTuple):
     """An answer to learn. `span`: the words that it copies, if they are known."""
 
     question: str
@@ -180,19 +180,21 @@ def _load(base: Path) -> Any:
     return model.bfloat16()
 
 
-def _written(data: Path, held_out: bool) -> Iterator[Written]:
+def _written(data: Path, held_out: bool) -> Iterator[WrittenAnswer]:
     for sentence in read_marked(held_out=held_out):
         for each in sentence.answers:
-            yield Written(each.question, sentence.evidence, each.answer, each.span)
+            yield WrittenAnswer(each.question, sentence.evidence, each.answer, each.span)
     about_books = (
-        Written(question, Evidence.parse(text), answer)
+        WrittenAnswer(question, Evidence.parse(text), answer)
         for question, text, answer in read_pairs(data / ANSWERS[held_out])
         if f" {' '.join(words(answer)[OWN_WORDS_MAX:])} " in f"  {' '.join(words(text))} "
     )
     yield from islice(about_books, BOOK_EXAMPLES_MAX)
 
 
-def _examples(written: Iterable[Written], finder: Finder, tokenizer: Tokenizer, cache: Path) -> list[Example]:
+def _examples(
+    written: Iterable[WrittenAnswer], finder: Finder, tokenizer: Tokenizer, cache: Path
+) -> list[Example]:
     """Marking takes minutes, so the prompts are cached."""
     if not cache.exists():
         partial = cache.with_suffix(".partial")
@@ -206,7 +208,7 @@ def _examples(written: Iterable[Written], finder: Finder, tokenizer: Tokenizer, 
     return [each for each in encoded if len(each) <= TOKENS_MAX]
 
 
-def _prompts(written: Iterable[Written], finder: Finder) -> Iterator[tuple[str, str]]:
+def _prompts(written: Iterable[WrittenAnswer], finder: Finder) -> Iterator[tuple[str, str]]:
     """Each with its answer. Skips answers with words that the tutor would not permit."""
     random_source = random.Random(SEED)  # noqa: S311
     for number, (question, evidence, answer, true_span) in enumerate(written, start=1):

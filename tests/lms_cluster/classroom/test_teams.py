@@ -109,7 +109,7 @@ def test_students_without_a_partner_are_found_and_counted(teams: Course) -> None
     assert alone() == (["ann", "cem", "dora"], 3)
 
 
-def test_who_has_no_partner_is_told_only_about_an_assignment_whose_teams_one_may_see(teams: Course) -> None:
+def test_the_filter_without_team_checks_the_role_and_the_assignment(teams: Course) -> None:
     assert teams.refusal("root", KIND_USER, filter={"without_team": "A1"}).reason == "WRONG_ROLE"
     for unknown in ("A999", "nonsense"):
         assert teams.refusal("grace", KIND_USER, filter={"without_team": unknown}).reason == "NO_SUCH_ITEM"
