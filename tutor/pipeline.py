@@ -204,8 +204,9 @@ class Pipeline:
             return ranking
         if ranking.best_probability < FINDER_PROBABILITY_MIN:
             return ranking
-        verified, ranking = ranking.best, reread(shortlist, ranking, self._finder, stop)
-        if ranking.best != verified:
+        best_before = ranking.best
+        ranking = reread(shortlist, ranking, self._finder, stop)
+        if ranking.best != best_before:
             ranking = self._verify(shortlist, ranking, stop)
         if ranking.contradiction is not None:
             return ranking

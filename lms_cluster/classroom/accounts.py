@@ -442,13 +442,12 @@ def find_users(search: Search) -> list[lms.Item]:
         query = query.where(User.username == current_username(search.filter.person))
     words = search.filter.words.casefold().split()
     past_term = search.filter.past_term
-    if search.filter.without_team:
-        visibility(lms.KIND_TEAM, search.principal.roles)
-        past_term = _term_of(search.filter.without_team)
+    if assignment_id := search.filter.without_team:
+        visibility(lms.KIND_TEAM, search.principal.roles)  # raises WRONG_ROLE
+        past_term = _term_of(assignment_id)
+        query = query.where(User.username.not_in(_with_partners(assignment_id, past_term)))
     if role := search.filter.enabled_role:
         query = query.where(_is_enabled(role, past_term))
-    if search.filter.without_team:
-        query = query.where(User.username.not_in(_with_partners(search.filter.without_team, past_term)))
     if past_term:
         query = query.where((User.role != lms.ROLE_STUDENT) | is_in_class(past_term))
     elif search.keys is None and not search.own and not words and not search.filter.person:

@@ -187,9 +187,15 @@ def _written(data: Path, held_out: bool) -> Iterator[WrittenAnswer]:
     about_books = (
         WrittenAnswer(question, Evidence.parse(text), answer)
         for question, text, answer in read_pairs(data / ANSWERS[held_out])
-        if f" {' '.join(words(answer)[OWN_WORDS_MAX:])} " in f"  {' '.join(words(text))} "
+        if _is_copied(answer, text)
     )
     yield from islice(about_books, BOOK_EXAMPLES_MAX)
+
+
+def _is_copied(answer: str, text: str) -> bool:
+    """Whether `text` has all words of `answer` in a row, except the first OWN_WORDS_MAX."""
+    copied = " ".join(words(answer)[OWN_WORDS_MAX:])
+    return not copied or f" {copied} " in f" {' '.join(words(text))} "
 
 
 def _examples(
