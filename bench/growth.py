@@ -114,6 +114,7 @@ LAST_WRITES = (
     ("student-1", "/login student-1 | another long password"),
     ("grace", "/newterm Spring +200d | -7d"),
 )
+"""Sent last, because they need the results of WRITES, or end a session or the term."""
 FILES = {
     "notes.md": "# Elections\n\nA term is a period with at most one leader. A candidate needs a majority.\n",
     "quiz.txt": "1. Who elects a leader?\n* a majority\n- the client\n",
@@ -177,7 +178,7 @@ class TimedAdapter(ScriptAdapter):
 
 
 def write_files(folder: Path) -> None:
-    """Those that the commands send. They are equally small in all classes."""
+    """Writes the files that the commands send. They are equally small in all classes."""
     for name, content in FILES.items():
         (folder / name).write_text(content, encoding="utf-8")
     with ZipFile(folder / "feedback.zip", "w") as archive:

@@ -54,8 +54,8 @@ class Token(NamedTuple):
 class Span:
     """Characters `start` to `end` of a text, which answer a question best.
 
-    The others are log odds. `score`: that the text answers. `contradicts`: that it contradicts the question.
-    `yes`: that the answer is yes rather than no, if the question asks for that.
+    Three fields are log odds. `score`: that the text answers. `contradicts`: that it contradicts the
+    question. `yes`: that the answer is yes rather than no, if the question asks for that.
     `tokens`: for all tokens of the text, how likely they are part of the answer; may be empty.
     """
 

@@ -162,7 +162,7 @@ class SimulatedNode:
 
     @property
     def has_whole_disk(self) -> bool:
-        """Whether it has everything that the node ever acknowledged. The copy of another node's has not."""
+        """Whether its disk has everything that it ever acknowledged. A copy of another disk does not."""
         return self.log.hard_state().synced and self.log.node_id in ("", self.id)
 
     def fail_next_write(self) -> None:

@@ -55,7 +55,7 @@ SCALE = 2.0
 BATCH = 8
 """Groups of examples in a step."""
 BOOK_GROUPS_MAX = 2_000
-"""So many groups from books are used when an earlier run is continued, so that they are not forgotten."""
+"""When an earlier run is continued. They keep the model from forgetting the books."""
 PAIRS_AT_ONCE = 12
 NEGATIVES = 2
 """Sentences of the same course that do not answer, for each that does."""

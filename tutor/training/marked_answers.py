@@ -1,7 +1,7 @@
 """Reads marked_answers.txt.xz: sentences in the style of lecture notes, each with several questions.
 
-Language models wrote them for this project, about 53 subjects other than those of the demo courses. The
-questions of a sentence ask for its different parts, so that the models learn to choose the right clause.
+Language models wrote them for this project. They cover 53 subjects, none of them from the demo courses.
+The questions of a sentence ask for its different parts, so that the models learn to choose the right clause.
 
     ## subject
     # Heading: Drum brakes fade on long descents, because the heat cannot escape.
