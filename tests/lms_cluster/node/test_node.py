@@ -221,6 +221,10 @@ async def test_a_node_that_was_started_too_early_does_not_stop_init(tmp_path: Pa
 async def test_init_keeps_the_state_of_a_node_that_has_lost_its_log(
     cluster: RunningCluster, tmp_path: Path
 ) -> None:
+    async def has_state() -> bool:
+        return (await cluster.admin("n1").GetClusterStatus(GetClusterStatusRequest())).applied_index > 0
+
+    await eventually(has_state)
     own = replace(cluster.config.node("n1"), data=tmp_path / "copy")
     shutil.copytree(cluster.config.node("n1").data, own.data)
     (own.data / LOG_FILE).unlink()
