@@ -43,6 +43,7 @@ OTHER_READS = {
         "/submissions S1",
         "/assignments A1",
         "/stats A1",
+        "/progress student-2",
         "/questions Q2",
         "/faq part",
         "/materials leader",
@@ -63,6 +64,7 @@ WRITES = {
     ),
     "grace": (
         "/grade S5 8 Clear and complete.",
+        f"/grade {TEAMWORK} student-5 9 Well done.",
         "/feedback S2 See my remarks on page 2.",
         "/release A3",
         "/download A4",
@@ -108,13 +110,16 @@ WRITES = {
 """Each is sent once, and confirmed if the bot asks. " | " separates a command from the answer to the bot's
 question."""
 LAST_WRITES = (
+    ("grace/class", "/linkgroup"),
+    ("grace/class", f"/groupquiz {QUIZ}"),
     ("student-1", "/team A8 student-2"),
     ("student-1", f"/password | {PASSWORD} | another long password"),
     ("student-1", "/logout"),
     ("student-1", "/login student-1 | another long password"),
     ("grace", "/newterm Spring +200d | -7d"),
 )
-"""Sent last, because they need the results of WRITES, or end a session or the term."""
+"""Sent last, because they need the results of WRITES, or end a session or the term. "grace/class" speaks in
+a group."""
 FILES = {
     "notes.md": "# Elections\n\nA term is a period with at most one leader. A candidate needs a majority.\n",
     "quiz.txt": "1. Who elects a leader?\n* a majority\n- the client\n",
@@ -152,6 +157,9 @@ class TimedAdapter(ScriptAdapter):
             allowed = [each for each in self._commands.values() if role in {one.value for one in each.roles}]
             for line in (*(f"/{each.name}" for each in allowed if each.aside), *OTHER_READS.get(speaker, ())):
                 await self._measure(speaker, line, RUNS)
+            for each in allowed:  # the first question of each dialog
+                if not each.aside and any(arg.required for arg in each.args):
+                    await self._measure(speaker, f"/{each.name} | /cancel", RUNS)
         for speaker, lines in WRITES.items():
             for line in lines:
                 await self._measure(speaker, line, 1)
@@ -159,17 +167,17 @@ class TimedAdapter(ScriptAdapter):
             await self._measure(speaker, line, 1)
 
     async def _measure(self, speaker: str, line: str, runs: int) -> None:
-        times, cpu_times = [], []
+        times, cpu_times, chat = [], [], speaker.rpartition("/")[2]
         for _ in range(runs):
             start, cpu = time.perf_counter(), self._cpu()
             for message in line.split(" | "):
                 await self.say(speaker, parse_action(message))
-            labels = [button.label for row in self._replies[speaker].buttons for button in row]
+            labels = [button.label for row in self._replies[chat].buttons for button in row]
             if runs == 1 and len(labels) > 1 and "Cancel" in labels:
                 await self.say(speaker, Press(labels[0]))
             times.append(1000 * (time.perf_counter() - start))
             cpu_times.append(1000 * (self._cpu() - cpu))
-        reply = " ".join(self._replies[speaker].text.plain.split())
+        reply = " ".join(self._replies[chat].text.plain.split())
         command = line[line.index("/") :][:LINE_CHARS]
         self.figures[f"{command} ({speaker})"] = Figures(median(times), median(cpu_times), reply)
 

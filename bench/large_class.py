@@ -80,12 +80,12 @@ def commands(students: int, history: int) -> Iterator[Command]:
 
 
 def _quiz_and_teams(names: Sequence[str], now_ms: int) -> Iterator[Command]:
-    """QUIZ, which all but the first student have answered; TEAMWORK, for which they work in pairs; and
+    """QUIZ, which all but the first student have answered; TEAMWORK, which they have submitted in pairs; and
     OVERDUE, which they have submitted before it was due."""
     due = Timestamp(seconds=now_ms // 1000 + 86_400)
     question = lms.QuizQuestion(text="Who elects?", points=1, choices=["a majority", "the client"], right=[0])
     quiz = lms.NewAssignment(
-        title="Quiz", points=1, due=due, cutoff=due, quiz=lms.NewQuiz(questions=[question])
+        title="Quiz", points=1, due=due, cutoff=due, quiz=lms.NewQuiz(questions=[question], practice=True)
     )
     yield _by("grace", "quiz", now_ms, create_assignment=quiz)
     for title, date in (("Teamwork", due), ("Overdue", Timestamp(seconds=now_ms // 1000 + 1))):
@@ -97,6 +97,8 @@ def _quiz_and_teams(names: Sequence[str], now_ms: int) -> Iterator[Command]:
         yield _by(name, "in time", now_ms, submit=lms.NewSubmission(assignment_id=OVERDUE, text="In time."))
     pairs = [lms.NewTeam(members=pair) for pair in zip(names[4::2], names[5::2], strict=False)]
     yield _by("grace", "teams", now_ms, set_teams=lms.NewTeams(assignment_id=TEAMWORK, teams=pairs))
+    for name in names[4::2]:
+        yield _by(name, "together", now_ms, submit=lms.NewSubmission(assignment_id=TEAMWORK, text="Ours."))
 
 
 def _session(username: str) -> Command:

@@ -4380,6 +4380,8 @@ class Filter(_message.Message):
     PAST_TERM_FIELD_NUMBER: _builtins.int
     ENABLED_ROLE_FIELD_NUMBER: _builtins.int
     WITHOUT_TEAM_FIELD_NUMBER: _builtins.int
+    PEOPLE_FIELD_NUMBER: _builtins.int
+    WITHOUT_WORK_FIELD_NUMBER: _builtins.int
     student: _builtins.str
     assignment_id: _builtins.str
     words: _builtins.str
@@ -4398,8 +4400,16 @@ class Filter(_message.Message):
     """Only users with this role who are not disabled."""
     without_team: _builtins.str
     """Only users who have no partner for the assignment with this id."""
+    without_work: _builtins.str
+    """Only users who have neither a submission nor a grade for the assignment with this id."""
     @_builtins.property
     def since(self) -> _timestamp_pb2.Timestamp: ...
+    @_builtins.property
+    def people(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Only the submissions, grades or teams of the students with these usernames. Only users who have one of these as their username, a
+        former one, or sourced_id. At most 100.
+        """
+
     def __init__(
         self,
         *,
@@ -4414,10 +4424,12 @@ class Filter(_message.Message):
         past_term: _builtins.int = ...,
         enabled_role: Global___Role.ValueType = ...,
         without_team: _builtins.str = ...,
+        people: _abc.Iterable[_builtins.str] | None = ...,
+        without_work: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["since", b"since"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "enabled_role", b"enabled_role", "object", b"object", "operator", b"operator", "past_term", b"past_term", "pending", b"pending", "person", b"person", "since", b"since", "student", b"student", "without_team", b"without_team", "words", b"words"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "enabled_role", b"enabled_role", "object", b"object", "operator", b"operator", "past_term", b"past_term", "pending", b"pending", "people", b"people", "person", b"person", "since", b"since", "student", b"student", "without_team", b"without_team", "without_work", b"without_work", "words", b"words"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -4481,7 +4493,7 @@ class GetRequest(_message.Message):
     def filter(self) -> Global___Filter: ...
     @_builtins.property
     def window(self) -> Global___Window:
-        """Instead of page_token. For lists of users, teams and announcements, and without `filter.words` for those of submissions, questions and the FAQ."""
+        """Instead of page_token. For lists of users, teams, regrade requests and announcements, and without `filter.words` for those of submissions, questions and the FAQ."""
 
     def __init__(
         self,

@@ -2,6 +2,7 @@
 
 from bot.client.announcements import Announcement, AnnouncementCalls
 from bot.client.cluster import ClusterCalls, NodeStatus, SavedBackup, TutorWriter
+from bot.client.connection import PAGE_SIZE
 from bot.client.course_total import (
     CourseTotal,
     CourseTotalCalls,
@@ -77,7 +78,7 @@ from bot.client.terms import (
     current_term,
     new_term,
 )
-from bot.client.types import File, ImportCounts, Page, Part, Receipt, TextEdit, Window
+from bot.client.types import FETCHED_PAGES_MAX, File, ImportCounts, Page, Part, Receipt, TextEdit, Window
 from bot.client.users import Audit, LinkCode, RosterRow, Session, User, UserCalls
 from bot.core.errors import LmsError
 
@@ -106,6 +107,8 @@ class LmsClient(
 
 
 __all__ = [
+    "FETCHED_PAGES_MAX",
+    "PAGE_SIZE",
     "UPLOAD_BYTES_MAX",
     "Announcement",
     "Answer",

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Iterable, Mapping
 from random import Random
 from typing import TYPE_CHECKING, TypeVar
 
@@ -17,7 +17,7 @@ import grpc
 from google.protobuf.message import DecodeError
 from google.rpc import error_details_pb2, status_pb2
 
-from bot.client.types import Page, Part, Receipt, Window, from_message, translation
+from bot.client.types import FETCHED_PAGES_MAX, Page, Part, Receipt, Window, from_message, translation
 from bot.core.command import FIRST_SENT, PAST_TERM
 from bot.core.errors import LmsError
 from protos import lms_pb2
@@ -55,6 +55,8 @@ BACKOFF_SECONDS_MIN = 0.05
 BACKOFF_SECONDS_MAX = 0.8
 PAGE_SIZE = 100
 """The most that a node returns."""
+PEOPLE_MAX = 100
+"""The most that a node accepts in a filter."""
 _CHANNEL_OPTIONS = (
     # A connection that was lost silently is noticed within eight seconds.
     ("grpc.keepalive_time_ms", 5_000),
@@ -286,6 +288,32 @@ class Calls:
         request = lms_pb2.GetRequest(kind=kind, filter=wanted, page_size=PAGE_SIZE, page_token=page)
         response = await self._get(token, request)
         return Page(tuple(item_of(value, item) for item in response.items), response.next_page_token)
+
+    async def _list_of(
+        self,
+        token: str,
+        value: type[T],
+        kind: lms_pb2.Kind.ValueType,
+        people: Iterable[str],
+        assignment_id: str = "",
+    ) -> list[T]:
+        """All items of these people. Those of one person are in the order of their ids."""
+        names = sorted(set(people))
+        items: dict[str, lms_pb2.Item] = {}
+        for first in range(0, len(names), PEOPLE_MAX):
+            wanted = lms_pb2.Filter(
+                people=names[first : first + PEOPLE_MAX],
+                assignment_id=assignment_id,
+                past_term=PAST_TERM.get(),
+            )
+            request = lms_pb2.GetRequest(kind=kind, filter=wanted, page_size=PAGE_SIZE)
+            for _page in range(FETCHED_PAGES_MAX):
+                response = await self._get(token, request)
+                items |= {item.id: item for item in response.items}
+                request.page_token = response.next_page_token
+                if not request.page_token:
+                    break
+        return [item_of(value, item) for item in items.values()]
 
     async def _window(
         self, token: str, value: type[T], kind: lms_pb2.Kind.ValueType, wanted: lms_pb2.Filter, part: Part

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import base64
 import hashlib
-from collections.abc import AsyncIterator, Sequence
+from collections.abc import AsyncIterator, Iterable, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import TYPE_CHECKING
@@ -353,6 +353,11 @@ class CourseworkCalls(Calls):
         wanted = lms_pb2.Filter(assignment_id=assignment_id, pending=pending)
         return await self._list(token, Submission, lms_pb2.KIND_SUBMISSION, wanted, page)
 
+    async def submissions_of(
+        self, token: str, assignment_id: str, students: Iterable[str]
+    ) -> list[Submission]:
+        return await self._list_of(token, Submission, lms_pb2.KIND_SUBMISSION, students, assignment_id)
+
     async def submissions_part(
         self,
         token: str,
@@ -368,8 +373,8 @@ class CourseworkCalls(Calls):
     async def submission(self, token: str, submission_id: str) -> Submission:
         return await self._one(token, Submission, lms_pb2.KIND_SUBMISSION, submission_id)
 
-    async def progress(self, token: str, *, page: str = "") -> Page[Progress]:
-        return await self._list(token, Progress, lms_pb2.KIND_PROGRESS, lms_pb2.Filter(), page)
+    async def progress(self, token: str, student: str = "", *, page: str = "") -> Page[Progress]:
+        return await self._list(token, Progress, lms_pb2.KIND_PROGRESS, lms_pb2.Filter(student=student), page)
 
     async def progress_part(self, token: str, part: Part) -> Window[Progress]:
         return await self._window(token, Progress, lms_pb2.KIND_PROGRESS, lms_pb2.Filter(), part)

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
 from bot.client.connection import Calls
-from bot.client.types import File, ImportCounts, Page, Receipt, from_message, to_file
+from bot.client.types import File, ImportCounts, Page, Part, Receipt, Window, from_message, to_file
 from protos import lms_pb2
 from protos.lms_pb2 import PostRequest
 
@@ -170,6 +170,9 @@ class GradingCalls(Calls):
         wanted = lms_pb2.Filter(assignment_id=assignment_id, student=student)
         return await self._list(token, Grade, lms_pb2.KIND_GRADE, wanted, page)
 
+    async def grades_of(self, token: str, assignment_id: str, students: Iterable[str]) -> list[Grade]:
+        return await self._list_of(token, Grade, lms_pb2.KIND_GRADE, students, assignment_id)
+
     async def grade(self, token: str, submission_id: str) -> Grade:
         return await self._one(token, Grade, lms_pb2.KIND_GRADE, submission_id)
 
@@ -324,6 +327,9 @@ class GradingCalls(Calls):
 
     async def regrades(self, token: str, pending: bool = False, *, page: str = "") -> Page[Regrade]:
         return await self._list(token, Regrade, lms_pb2.KIND_REGRADE, lms_pb2.Filter(pending=pending), page)
+
+    async def regrades_part(self, token: str, part: Part, *, pending: bool) -> Window[Regrade]:
+        return await self._window(token, Regrade, lms_pb2.KIND_REGRADE, lms_pb2.Filter(pending=pending), part)
 
     async def regrade(self, token: str, regrade_id: str) -> Regrade:
         return await self._one(token, Regrade, lms_pb2.KIND_REGRADE, regrade_id)

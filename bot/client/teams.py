@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import base64
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from bot.client.connection import Calls, item_of
@@ -57,6 +57,10 @@ class TeamCalls(Calls):
         """For a student: their own ones, and those that they are invited to."""
         wanted = lms_pb2.Filter(assignment_id=assignment_id)
         return await self._list(token, Team, lms_pb2.KIND_TEAM, wanted, page)
+
+    async def teams_of(self, token: str, assignment_id: str, students: Iterable[str]) -> list[Team]:
+        """Those that the students are in, or are invited to."""
+        return await self._list_of(token, Team, lms_pb2.KIND_TEAM, students, assignment_id)
 
     async def teams_part(self, token: str, assignment_id: str, part: Part) -> Window[Team]:
         wanted = lms_pb2.Filter(assignment_id=assignment_id)

@@ -23,6 +23,9 @@ from protos.texts import TEXTS, WORDS
 
 T = TypeVar("T")
 
+FETCHED_PAGES_MAX = 1_000
+"""A bound far above any real course: a hundred thousand items."""
+
 _TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d.*")
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import base64
 import hmac
 import secrets
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
 from hashlib import sha256
@@ -154,6 +154,15 @@ class UserCalls(Calls):
 
     async def users(self, token: str, words: str = "", *, page: str = "") -> Page[User]:
         return await self._list(token, User, lms_pb2.KIND_USER, lms_pb2.Filter(words=words), page)
+
+    async def users_among(self, token: str, people: Iterable[str]) -> list[User]:
+        """Those of `users` whose user name, former user name or school's id is one of `people`."""
+        return await self._list_of(token, User, lms_pb2.KIND_USER, people)
+
+    async def students_without_work(self, token: str, assignment_id: str, *, page: str = "") -> Page[User]:
+        """Those of the class with neither a submission nor a grade."""
+        wanted = lms_pb2.Filter(enabled_role=lms_pb2.ROLE_STUDENT, without_work=assignment_id)
+        return await self._list(token, User, lms_pb2.KIND_USER, wanted, page)
 
     async def users_part(self, token: str, part: Part, words: str = "") -> Window[User]:
         return await self._window(token, User, lms_pb2.KIND_USER, lms_pb2.Filter(words=words), part)

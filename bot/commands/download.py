@@ -11,7 +11,7 @@ from bot.commands.common import csv_files, people
 from bot.commands.common.archives import ArchiveWriter, packed_size
 from bot.commands.common.dates import Calendar
 from bot.commands.common.replies import all_pages, button, card
-from bot.commands.submission_folders import Folder, SubmittedFile, folders_of, load_work, sheet_rows
+from bot.commands.submission_folders import Folder, SubmittedFile, folders_of, sheet_rows, works_of
 from bot.core import phrases
 from bot.core.command import INSTRUCTORS, Arg, BadValue, Command, Conversation, Values
 from bot.core.i18n import N_, _, megabytes, ngettext
@@ -62,7 +62,10 @@ class DownloadCommand:
     async def download(self, conversation: Conversation, values: Values) -> Reply:
         """Sends several messages if there are several archives."""
         assignment = await find_assignment(self._client, self._calendar, conversation, values["assignment"])
-        work = await load_work(self._client, conversation.token, assignment.id)
+        token = conversation.token
+        work = works_of(
+            await all_pages(lambda page: self._client.submissions(token, assignment.id, page=page))
+        )
         if not work:
             raise BadValue(_("Nobody has handed in {assignment} yet.", assignment=assignment.id))
         folders = _after(folders_of(work), values["after"])

@@ -25,7 +25,7 @@ from bot.commands.teams import names_together
 from bot.core import phrases
 from bot.core.command import INSTRUCTORS, Arg, BadValue, Choice, Command, Conversation, Part, Values
 from bot.core.i18n import N_, LazyTimeZone, _, ngettext
-from bot.core.messages import Reply
+from bot.core.messages import Reply, Role
 
 
 @dataclass(frozen=True, slots=True)
@@ -108,6 +108,7 @@ class Extensions:
             N_("Which student? Their user name."),
             parse=people.person_name,
             choices=self._students_as_choices,
+            count_choices=self._count_students,
             check=self._require_student,
         )
         return assignment, student
@@ -338,10 +339,15 @@ class Extensions:
 
     async def _student(self, conversation: Conversation, username: str) -> str:
         """The student's name. Raises BadValue with suggestions if there is no such student."""
-        students = await people.student_names(self._client, conversation.token, username)
+        students = await people.student_names(self._client, conversation.token, [username])
         if username not in students:
             raise people.unknown_student(students, username)
         return students[username]
+
+    async def _count_students(self, conversation: Conversation, values: Values) -> int:
+        return (
+            await self._client.enabled_users(conversation.token, Role.STUDENT.value, ListPart(0, 1))
+        ).total
 
     async def _students_as_choices(self, conversation: Conversation, values: Values) -> list[Choice]:
         students = await people.student_names(self._client, conversation.token)

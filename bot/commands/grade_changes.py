@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from bot.client import Grade, ImportedGrade, LmsClient
 from bot.commands.common.csv_files import Problem
-from bot.commands.grade_files import FoundGrade
+from bot.commands.grade_files import FoundGrade, students_by_assignment
 from bot.commands.gradebook import Gradebook
 from bot.commands.submissions import newest_attempts
 from bot.core.i18n import _
@@ -89,8 +89,8 @@ async def find_changes(
     """The grades that differ from the gradebook."""
     differing = [(place, grade) for place, grade in enumerate(found) if not _is_unchanged(grade, book)]
     newest = {
-        assignment_id: await newest_attempts(client, token, assignment_id)
-        for assignment_id in sorted({grade.assignment_id for _, grade in differing})
+        assignment_id: await newest_attempts(client, token, assignment_id, students)
+        for assignment_id, students in students_by_assignment(grade for _, grade in differing).items()
     }
     changes = []
     for place, grade in differing:

@@ -90,9 +90,7 @@ def find_grade_columns(
     chosen: Mapping[str, str],
 ) -> GradeColumns:
     """`chosen`: the names of columns by their meaning, as the user gave them."""
-    student = find_columns(sheet.columns, PERSON_COLUMNS)
-    if chosen.get(STUDENT) in sheet.columns:
-        student = {"name": sheet.columns.index(chosen[STUDENT])}
+    student = student_columns(sheet, chosen)
     if student.keys() == {"name"}:
         student = {_content(sheet.rows, student["name"], students) or "name": student["name"]}
     places = {name: place for place, name in enumerate(sheet.columns)}
@@ -104,6 +102,15 @@ def find_grade_columns(
     taken = {place for _, place in named}
     others = [place for place in free if place not in taken and not is_about_students(sheet.columns[place])]
     return GradeColumns(student, named, others)
+
+
+def student_columns(sheet: Sheet, chosen: Mapping[str, str]) -> Mapping[str, int]:
+    """The columns about the student, as far as their names tell. `chosen`: as in `find_grade_columns`."""
+    if has_row_per_grade(columns := long_columns(sheet.columns)):
+        return {"username": columns["username"]}
+    if chosen.get(STUDENT) in sheet.columns:
+        return {"name": sheet.columns.index(chosen[STUDENT])}
+    return find_columns(sheet.columns, PERSON_COLUMNS)
 
 
 def is_about_students(name: str) -> bool:

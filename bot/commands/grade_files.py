@@ -70,6 +70,13 @@ class FoundGrades:
     """Skipped columns, and disabled students."""
 
 
+def students_by_assignment(grades: Iterable[FoundGrade]) -> dict[str, list[str]]:
+    students: dict[str, list[str]] = {}
+    for grade in grades:
+        students.setdefault(grade.assignment_id, []).append(grade.student)
+    return students
+
+
 class NoGrades(BadFiles):
     """The file contains no grades."""
 

@@ -9,25 +9,28 @@ from dataclasses import dataclass
 from types import MappingProxyType
 
 from bot.client import (
+    Assignment,
+    Grade,
     GradeImportOutcome,
     ImportCounts,
     ImportedChange,
     LmsClient,
     LmsError,
     Receipt,
+    User,
 )
 from bot.commands.common import csv_files
 from bot.commands.common.arguments import EXCUSED, number_of
 from bot.commands.common.csv_files import BadSheet, Problem, Sheet, row_problems
 from bot.commands.common.dates import Calendar
-from bot.commands.common.people import all_users
 from bot.commands.common.replies import all_pages, button, card, saved_card
+from bot.commands.common.student_rows import users_for
 from bot.commands.common.upgrades import require_upgraded
 from bot.commands.grade_changes import Change, find_changes, parse_selected
-from bot.commands.grade_columns import GuessedColumns, guess_columns, parse_grade_columns
-from bot.commands.grade_files import FoundGrade, NoGrades, read_grades
+from bot.commands.grade_columns import GuessedColumns, guess_columns, parse_grade_columns, student_columns
+from bot.commands.grade_files import FoundGrade, NoGrades, read_grades, students_by_assignment
 from bot.commands.grade_requests import InvalidGrades, dry_run, import_all
-from bot.commands.gradebook import Gradebook, load_without_grades, with_grades
+from bot.commands.gradebook import Gradebook, empty_gradebook, with_grades
 from bot.commands.grades import grade_points, points_after_lateness
 from bot.core import phrases
 from bot.core.command import (
@@ -118,9 +121,14 @@ class GradeImport:
         if not values["file"] or values["columns"]:
             return None
         sheet = csv_files.read(await conversation.fetch(values["file"][0]))
-        token = conversation.token
+        return guess_columns(sheet, *await self._assignments_and_users(conversation.token, sheet, {}))
+
+    async def _assignments_and_users(
+        self, token: str, sheet: Sheet, columns: Mapping[str, str]
+    ) -> tuple[list[Assignment], list[User]]:
+        """Those that the sheet can mean."""
         assignments = await all_pages(lambda page: self._client.assignments(token, page=page))
-        return guess_columns(sheet, assignments, await all_users(self._client, token))
+        return assignments, await users_for(self._client, token, sheet.rows, student_columns(sheet, columns))
 
     async def preview(self, conversation: Conversation, values: Values) -> Card:
         (file,) = values["file"]
@@ -249,10 +257,13 @@ class GradeImport:
     async def _gradebook_for(
         self, conversation: Conversation, sheet: Sheet, columns: Mapping[str, str]
     ) -> Gradebook:
-        """With only the grades of the assignments in the sheet. Raises BadSheet and NoGrades."""
-        book = await load_without_grades(self._client, conversation.token)
-        named = {grade.assignment_id for grade in read_grades(sheet, book, columns).grades}
-        return await with_grades(self._client, conversation.token, book, sorted(named))
+        """With only the grades that the sheet can change. Raises BadSheet and NoGrades."""
+        assignments, users = await self._assignments_and_users(conversation.token, sheet, columns)
+        book = empty_gradebook(users, assignments)
+        grades: list[Grade] = []
+        for id_, students in students_by_assignment(read_grades(sheet, book, columns).grades).items():
+            grades += await self._client.grades_of(conversation.token, id_, students)
+        return with_grades(book, grades)
 
     async def _dry_run(
         self, conversation: Conversation, found: Sequence[FoundGrade], differing: Sequence[Change]

@@ -88,12 +88,12 @@ class Gradebook:
 
 
 async def load_gradebook(client: LmsClient, token: str) -> Gradebook:
-    return await with_grades(client, token, await load_without_grades(client, token))
-
-
-async def load_without_grades(client: LmsClient, token: str) -> Gradebook:
     assignments = await all_pages(lambda page: client.assignments(token, page=page))
-    users = await all_users(client, token)
+    book = empty_gradebook(await all_users(client, token), assignments)
+    return with_grades(book, await all_pages(lambda page: client.grades(token, page=page)))
+
+
+def empty_gradebook(users: Iterable[User], assignments: Sequence[Assignment]) -> Gradebook:
     students = sorted((user for user in users if user.role == "student"), key=lambda user: user.username)
     return Gradebook(
         [user for user in students if not user.disabled],
@@ -104,14 +104,8 @@ async def load_without_grades(client: LmsClient, token: str) -> Gradebook:
     )
 
 
-async def with_grades(
-    client: LmsClient, token: str, book: Gradebook, assignment_ids: Iterable[str] = ("",)
-) -> Gradebook:
-    """With the grades of these assignments; by default of all."""
-    found: list[Grade] = []
-    for id_ in assignment_ids:
-        found += await all_pages(lambda page: client.grades(token, id_, page=page))  # noqa: B023
-    # Sorted by submission: a later attempt overwrites an earlier one.
+def with_grades(book: Gradebook, found: Sequence[Grade]) -> Gradebook:
+    """`found` is sorted by submission: a later attempt overwrites an earlier one."""
     grades = {(grade.student, grade.assignment_id): grade for grade in found}
     return replace(book, grades=grades, attempts={grade.id: grade for grade in found})
 

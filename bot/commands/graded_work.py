@@ -5,10 +5,11 @@ from __future__ import annotations
 import re
 
 from bot.client import Grade, LmsClient, LmsError
+from bot.client import Part as ListPart
 from bot.commands.common import arguments
 from bot.commands.common.people import all_users, find_student, person_name, student_names
 from bot.commands.common.replies import all_pages
-from bot.commands.submissions import SUBMISSION_ID, grade_of, newest_attempts
+from bot.commands.submissions import SUBMISSION_ID, grade_of
 from bot.core import phrases
 from bot.core.command import Arg, BadValue, Choice, Choices, Conversation, Part, Values
 from bot.core.i18n import N_, _
@@ -49,6 +50,7 @@ class WorkArgument:
             parse=parse_work,
             goes_on=_student_follows,
             choices=choices,
+            count_choices=self._count_ungraded,
             parts=self._next_question,
             check=self._with_username,
         )
@@ -67,7 +69,7 @@ class WorkArgument:
         assignment_id, _space, student = work.partition(" ")
         if not student:
             return work
-        names = await student_names(self._client, conversation.token, student)
+        names = await student_names(self._client, conversation.token, [student])
         return f"{assignment_id} {find_student(names, student)}"
 
     async def grade(self, conversation: Conversation, work: str | None) -> Grade | None:
@@ -77,10 +79,15 @@ class WorkArgument:
         assignment_id, _space, student = (await self.resolve(conversation, work)).partition(" ")
         if not student:
             return await grade_of(self._client, conversation, work)
-        grades = await all_pages(
-            lambda page: self._client.grades(conversation.token, assignment_id, page=page)
-        )
+        grades = await self._client.grades_of(conversation.token, assignment_id, [student])
         return next((grade for grade in reversed(grades) if grade.student == student), None)
+
+    async def _count_ungraded(self, conversation: Conversation, values: Values) -> int:
+        """0 if the choices are students."""
+        if not _is_complete(values["submission"]):
+            return 0
+        first = ListPart(0, 1, one_per_team=True)
+        return (await self._client.submissions_part(conversation.token, first, pending=True)).total
 
     async def _next_question(self, conversation: Conversation, values: Values) -> Part | None:
         work = values["submission"]
@@ -90,7 +97,9 @@ class WorkArgument:
         return Part(_("Which student?"), lambda answer: f"{work} {find_student(names, person_name(answer))}")
 
     async def _without_submission(self, conversation: Conversation, assignment_id: str) -> list[Choice]:
-        attempts = await newest_attempts(self._client, conversation.token, assignment_id)
+        token = conversation.token
+        submitted = await all_pages(lambda page: self._client.submissions(token, assignment_id, page=page))
+        attempts = {each.student for each in submitted}
         return [
             Choice(user.username, phrases.name_and_username(user.display_name, user.username))
             for user in await all_users(self._client, conversation.token)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
+from functools import partial
 
 from bot.client import Grade, LmsClient, LmsError, Regrade, RubricLine
 from bot.commands.common import arguments
@@ -19,6 +20,7 @@ from bot.commands.common.replies import (
     file_card,
     menu_button,
     paginate,
+    read_page,
     saved_card,
 )
 from bot.commands.course_total import total_lines
@@ -255,14 +257,12 @@ class Regrades:
             regrade = await self._client.regrade(conversation.token, values["request"])
             return self._thread(regrade, conversation.role)
         instructor = conversation.role is Role.INSTRUCTOR
-        found = await all_pages(
-            lambda page: self._client.regrades(conversation.token, pending=instructor, page=page)
-        )
-        if not found:
+        fetch = partial(self._client.regrades_part, conversation.token, pending=instructor)
+        shown = await read_page(fetch, values["page"], "regrades")
+        if not shown.total:
             return _no_requests(instructor)
-        shown = paginate(found, values["page"], "regrades")
         return card(
-            ngettext("{count} regrade request", "{count} regrade requests", len(found)),
+            ngettext("{count} regrade request", "{count} regrade requests", shown.total),
             *(
                 _regrade_line(
                     each.id,

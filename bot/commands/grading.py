@@ -147,9 +147,8 @@ async def redirect_to_newest(
     if error.code != "FAILED_PRECONDITION" or not submission_id.startswith("S"):
         return None
     refused = await client.submission(conversation.token, submission_id)
-    newest = (await newest_attempts(client, conversation.token, refused.assignment_id)).get(
-        refused.student, refused
-    )
+    attempts = await newest_attempts(client, conversation.token, refused.assignment_id, [refused.student])
+    newest = attempts.get(refused.student, refused)
     if newest.id == refused.id:
         return None
     ways = [

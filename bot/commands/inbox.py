@@ -7,7 +7,7 @@ from dataclasses import replace
 from datetime import datetime
 from functools import partial
 
-from bot.client import LmsClient, LmsError, Query, Rating
+from bot.client import LmsClient, LmsError, Part, Query, Rating
 from bot.commands.answers import answer_text, tutor_draft
 from bot.commands.common import arguments
 from bot.commands.common.dates import Calendar
@@ -61,7 +61,7 @@ class Inbox:
                 self.answer,
                 INSTRUCTORS,
                 (
-                    replace(question, choices=self._waiting_choices),
+                    replace(question, choices=self._waiting_choices, count_choices=self._count_waiting),
                     into_faq,
                     Arg(
                         "text", N_("What is your answer?"), parse=words, rest=True, choices=self._draft_choice
@@ -276,6 +276,9 @@ class Inbox:
         if not waiting:
             raise BadValue(_("No questions are waiting for an answer."))
         return [Choice(query.id, phrases.item_label(query.id, query.text)) for query in waiting]
+
+    async def _count_waiting(self, conversation: Conversation, values: Values) -> int:
+        return (await self._client.waiting_queries(conversation.token, Part(0, 1))).total
 
     async def _draft_choice(self, conversation: Conversation, values: Values) -> list[Choice]:
         query = await self._client.query(conversation.token, values["question"])

@@ -14,11 +14,9 @@ from bot.commands.assignments import (
     require_not_withdrawn,
 )
 from bot.commands.common.dates import Calendar
-from bot.commands.common.people import all_users
 from bot.commands.common.replies import all_pages, card, menu_button, saved_card
 from bot.commands.common.upgrades import require_upgraded
 from bot.commands.grading import count_drafts, release_button
-from bot.commands.submissions import newest_attempts
 from bot.core import phrases
 from bot.core.command import BASIS, INSTRUCTORS, BadValue, Card, Command, Conversation, Values
 from bot.core.i18n import N_, _, ngettext
@@ -110,16 +108,11 @@ class MissingWorkCommand:
 
     async def _missing(self, conversation: Conversation, assignment: Assignment) -> dict[str, str]:
         """The students without a submission and a grade: by user name, as the card shows them."""
-        attempts = await newest_attempts(self._client, conversation.token, assignment.id)
-        grades = await all_pages(
-            lambda page: self._client.grades(conversation.token, assignment.id, page=page)
+        token = conversation.token
+        found = await all_pages(
+            lambda page: self._client.students_without_work(token, assignment.id, page=page)
         )
-        settled = attempts.keys() | {grade.student for grade in grades}
-        return {
-            user.username: phrases.name_and_username(user.display_name, user.username)
-            for user in await all_users(self._client, conversation.token)
-            if user.role == "student" and not user.disabled and user.username not in settled
-        }
+        return {user.username: phrases.name_and_username(user.display_name, user.username) for user in found}
 
 
 def _still_with_time(students: Sequence[str]) -> list[str]:

@@ -5,21 +5,20 @@ from __future__ import annotations
 import asyncio
 import hashlib
 import re
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 
-from bot.client import UPLOAD_BYTES_MAX, Grade, LmsClient, LmsError
+from bot.client import UPLOAD_BYTES_MAX, Grade, LmsClient, LmsError, Submission
 from bot.commands.common.archives import NamesInFolder, PackedFile, ReceivedArchive, portable_name
 from bot.commands.common.arguments import FILES_MAX
-from bot.commands.common.replies import all_pages
-from bot.commands.submission_folders import Work, load_work
+from bot.commands.submission_folders import Work, works_of
 from bot.commands.submissions import original_id
 from bot.core import phrases
 from bot.core.command import Conversation
 from bot.core.i18n import _
 from bot.core.messages import FileRef, file_too_large
 
-_FOLDER = re.compile(r"\([a-z0-9._-]{2,32}\) (S[1-9]\d{0,8})(?!\d)")
+_FOLDER = re.compile(r"\(([a-z0-9._-]{2,32})\) (S[1-9]\d{0,8})(?!\d)")
 """The end of `Folder.name`. Systems append "(2)" or "copy" to the names of copies."""
 _SHEETS = (".csv", ".xlsx")
 
@@ -45,12 +44,15 @@ class Contents:
     """The names of other files outside of these folders."""
     names: dict[str, NamesInFolder] = field(default_factory=dict)
     """Those that are taken, by submission id."""
+    students: set[str] = field(default_factory=set)
+    """The user names in the names of the folders. They may have changed since the download."""
 
     def add(self, place: int, archive: ReceivedArchive) -> None:
         """Reads all files, which takes a while for a large archive. Raises BadFiles."""
         for packed in archive.files:
-            submission_id = _submission_of(packed.folders)
+            student, submission_id = _owner_of(packed.folders)
             if submission_id:
+                self.students.add(student)
                 sha256 = hashlib.sha256(archive.read(packed)).hexdigest()
                 names = self.names.setdefault(submission_id, NamesInFolder())
                 file = FeedbackFile(names.unique(portable_name(packed.name)), sha256, place, packed)
@@ -107,15 +109,15 @@ class Matched:
     """The number of files that were attached before."""
 
 
-def _submission_of(folders: Sequence[str]) -> str:
-    """The id in the name of the outermost folder that has one, or else an empty text."""
-    return next((found[-1] for folder in folders if (found := _FOLDER.findall(folder))), "")
+def _owner_of(folders: Sequence[str]) -> tuple[str, str]:
+    """The user name and the id in the name of the outermost folder that has them, or else empty texts."""
+    return next((found[-1] for folder in folders if (found := _FOLDER.findall(folder))), ("", ""))
 
 
 async def match(client: LmsClient, token: str, contents: Contents, graded: Collection[str]) -> Matched:
     """`graded` are submissions that get a grade before the feedback is attached."""
     result = Matched()
-    known = _Known(client, token)
+    known = _Known(client, token, contents.students)
     for submission_id, files in contents.folders.items():
         works = await known.works(submission_id)
         if not works:
@@ -135,11 +137,14 @@ async def match(client: LmsClient, token: str, contents: Contents, graded: Colle
 
 
 class _Known:
-    """The submissions and grades of the assignments in an archive. Each assignment is read once."""
+    """The submissions and grades of the students in an archive, and of their partners."""
 
-    def __init__(self, client: LmsClient, token: str) -> None:
+    def __init__(self, client: LmsClient, token: str, students: Collection[str]) -> None:
         self._client = client
         self._token = token
+        self._students = students
+        self._read: dict[str, set[str]] = {}
+        """The students whose work was read, by assignment."""
         self._works: dict[str, Work] = {}
         """By submission id, of every attempt."""
         self.grades: dict[str, Grade] = {}
@@ -149,7 +154,7 @@ class _Known:
         """Of the student or the team whose newest attempt is this one, or else of its student. Empty if there
         is no such submission."""
         if submission_id not in self._works:
-            await self._read_assignment(submission_id)
+            await self._read_with_others(submission_id)
         owner = self._works.get(submission_id)
         if owner is None:
             return []
@@ -157,17 +162,29 @@ class _Known:
         everybody = {work.newest.id: work for work in self._works.values()}.values()
         return [work for work in everybody if original_id(work.newest) == original] or [owner]
 
-    async def _read_assignment(self, submission_id: str) -> None:
+    async def _read_with_others(self, submission_id: str) -> None:
         try:
-            assignment_id = (await self._client.submission(self._token, submission_id)).assignment_id
+            submission = await self._client.submission(self._token, submission_id)
         except LmsError as error:
             if error.code != "NOT_FOUND":
                 raise
             return
-        for work in await load_work(self._client, self._token, assignment_id):
+        attempts = await self._read_students(submission.assignment_id, [submission.student, *self._students])
+        partners = [member.username for attempt in attempts for member in attempt.team]
+        await self._read_students(submission.assignment_id, partners)
+
+    async def _read_students(self, assignment_id: str, students: Iterable[str]) -> list[Submission]:
+        """Returns the attempts of those who were not read before."""
+        read = self._read.setdefault(assignment_id, set())
+        new = set(students) - read
+        read |= new
+        attempts = await self._client.submissions_of(self._token, assignment_id, new)
+        for work in works_of(attempts):
             self._works |= dict.fromkeys((attempt.id for attempt in work.attempts), work)
-        found = await all_pages(lambda page: self._client.grades(self._token, assignment_id, page=page))
-        self.grades |= {grade.id: grade for grade in found}
+        self.grades |= {
+            grade.id: grade for grade in await self._client.grades_of(self._token, assignment_id, new)
+        }
+        return attempts
 
 
 def _submitted(work: Work) -> Iterator[str]:

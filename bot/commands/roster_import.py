@@ -8,7 +8,6 @@ from dataclasses import replace
 from bot.client import ImportCounts, LmsClient, LmsError, Receipt
 from bot.commands.common.columns import parse_columns, unknown_column
 from bot.commands.common.csv_files import BadSheet, row_problems
-from bot.commands.common.people import all_users
 from bot.commands.common.replies import button, card, menu_button, saved_card
 from bot.commands.roster_files import Roster, UnknownColumn, find_unknown_column, read_roster
 from bot.core import phrases
@@ -131,10 +130,8 @@ class RosterImport:
             return roster
         # Existing users keep their role. A retry must send the same request, also if an administrator has
         # become an instructor meanwhile.
-        roles = {
-            user.username: Role.ADMINISTRATOR.value if user.administers else user.role
-            for user in await all_users(self._client, conversation.token)
-        }
+        users = await self._client.users_among(conversation.token, [row.username for row in roster.rows])
+        roles = {user.username: Role.ADMINISTRATOR.value if user.administers else user.role for user in users}
         rows = tuple(replace(row, role=roles.get(row.username, row.role)) for row in roster.rows)
         return replace(roster, rows=rows)
 

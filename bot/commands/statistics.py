@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from functools import partial
 
 from bot.charts import Bar, as_lines, bars, histogram, ranges
 from bot.client import LmsClient, Progress
 from bot.commands.assignments import ASSIGNMENT, assignment_choices, find_assignment
 from bot.commands.common.dates import Calendar
-from bot.commands.common.people import STUDENT, find_student, require_instructor
-from bot.commands.common.replies import PAGE, all_pages, button, card, menu_button, paginate
+from bot.commands.common.people import STUDENT, all_users, find_student, require_instructor, unknown_student
+from bot.commands.common.replies import PAGE, button, card, menu_button, read_page
 from bot.commands.course_total import total_lines, total_percent
 from bot.core import phrases
 from bot.core.command import INSTRUCTORS, STUDENTS, Command, Conversation, Values
@@ -111,21 +112,18 @@ class ProgressCommand:
     async def read(self, conversation: Conversation, values: Values) -> Reply:
         if values["student"]:
             require_instructor(conversation, values["student"], EXAMPLE)
-        everyone = await all_pages(lambda page: self._client.progress(conversation.token, page=page))
-        if values["student"]:
-            by_username = {each.student: each for each in everyone}
-            names = {username: each.student_name for username, each in by_username.items()}
-            return await _student_card(by_username[find_student(names, values["student"])])
-        if conversation.role is Role.STUDENT and everyone:
-            (own,) = everyone
+            return await _student_card(await self._progress_of(conversation.token, values["student"]))
+        fetch = partial(self._client.progress_part, conversation.token)
+        shown = await read_page(fetch, values["page"], "progress")
+        if conversation.role is Role.STUDENT and shown.total:
+            (own,) = shown.items
             return card(
                 _("Your progress"),
                 *_lines(own),
                 buttons=[menu_button("grades")],
                 files=await _student_chart(_("Your progress"), own),
             )
-        shown = paginate(everyone, values["page"], "progress")
-        headline = ngettext("{count} student", "{count} students", len(everyone))
+        headline = ngettext("{count} student", "{count} students", shown.total)
         return card(
             headline,
             *(_student_line(each) for each in shown.items),
@@ -134,6 +132,16 @@ class ProgressCommand:
             pager=shown.pager,
             files=await _chart(headline, shown.items),
         )
+
+    async def _progress_of(self, token: str, words: str) -> Progress:
+        """`words`: a user name, or a name. Raises BadValue."""
+        if found := (await self._client.progress(token, words)).items:
+            return found[0]
+        students = [user for user in await all_users(self._client, token) if user.role == Role.STUDENT.value]
+        names = {user.username: user.name for user in students if not user.disabled}
+        if found := (await self._client.progress(token, find_student(names, words))).items:
+            return found[0]
+        raise unknown_student({}, words)  # disabled just now
 
 
 async def _student_card(progress: Progress) -> Reply:

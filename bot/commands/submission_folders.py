@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from bot.client import File, Grade, LmsClient, Submission, User
+from bot.client import File, Grade, Submission, User
 from bot.commands.common.archives import NamesInFolder, portable_name
 from bot.commands.common.arguments import number_of
 from bot.commands.common.dates import Calendar
-from bot.commands.common.replies import all_pages
 from bot.commands.gradebook import GRADE_COLUMNS, SUBMISSION_COLUMNS, grade_cells
 from bot.commands.submissions import original_id
 from bot.core import phrases
@@ -79,10 +78,10 @@ class Folder:
                 yield SubmittedFile(f"{folder}/{names.unique(portable_name(file.name))}", attempt, file)
 
 
-async def load_work(client: LmsClient, token: str, assignment_id: str) -> list[Work]:
-    """The work of all students who have handed in."""
+def works_of(submissions: Iterable[Submission]) -> list[Work]:
+    """`submissions`: for one assignment, the oldest first."""
     attempts: dict[str, list[Submission]] = {}
-    for each in await all_pages(lambda page: client.submissions(token, assignment_id, page=page)):
+    for each in submissions:
         attempts.setdefault(each.student, []).append(each)
     return [Work(student, theirs[-1].student_name, theirs) for student, theirs in attempts.items()]
 

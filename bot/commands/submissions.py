@@ -13,7 +13,6 @@ from bot.commands.common.dates import Calendar
 from bot.commands.common.people import STUDENT, find_student, require_instructor, student_names
 from bot.commands.common.replies import (
     PAGE,
-    all_pages,
     attached_files,
     button,
     card,
@@ -91,7 +90,7 @@ class Submissions:
             await find_assignment(self._client, self._calendar, conversation, wanted)
         if student:
             require_instructor(conversation, student, EXAMPLE)
-            student = find_student(await student_names(self._client, conversation.token, student), student)
+            student = find_student(await student_names(self._client, conversation.token, [student]), student)
         instructor = conversation.role is Role.INSTRUCTOR
         of = [
             *([f"assignment={wanted}"] if wanted else []),
@@ -225,11 +224,12 @@ def student_names_of(submission: Submission, *, usernames: bool = False) -> str:
     return phrases.name_and_username(name, submission.student) if usernames else name
 
 
-async def newest_attempts(client: LmsClient, token: str, assignment_id: str) -> Mapping[str, Submission]:
+async def newest_attempts(
+    client: LmsClient, token: str, assignment_id: str, students: Iterable[str]
+) -> Mapping[str, Submission]:
     """By user name."""
     # Sorted by time: the newest attempt overwrites the others.
-    attempts = await all_pages(lambda page: client.submissions(token, assignment_id, page=page))
-    return {each.student: each for each in attempts}
+    return {each.student: each for each in await client.submissions_of(token, assignment_id, students)}
 
 
 async def grade_of(client: LmsClient, conversation: Conversation, submission_id: str) -> Grade | None:

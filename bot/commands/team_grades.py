@@ -45,7 +45,8 @@ async def team_grades(client: LmsClient, conversation: Conversation, submission_
     if not submission.team:
         return []
     # Without disabled users.
-    newest = await newest_attempts(client, conversation.token, submission.assignment_id)
+    members = [member.username for member in submission.team]
+    newest = await newest_attempts(client, conversation.token, submission.assignment_id, members)
     return [
         MemberGrade(
             member,

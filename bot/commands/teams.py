@@ -5,11 +5,11 @@ from __future__ import annotations
 import re
 import secrets
 import unicodedata
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence, Set
 from dataclasses import replace
 from functools import partial
 
-from bot.client import LmsClient, LmsError, Part, Receipt, Team, TeamMember, User, team_change
+from bot.client import PAGE_SIZE, LmsClient, LmsError, Part, Receipt, Team, TeamMember, team_change
 from bot.commands.assignments import (
     ASSIGNMENT,
     assignment_choices,
@@ -20,11 +20,11 @@ from bot.commands.assignments import (
 )
 from bot.commands.common import arguments, csv_files
 from bot.commands.common.columns import PERSON_COLUMNS, find_columns
-from bot.commands.common.csv_files import BadSheet, Problem
+from bot.commands.common.csv_files import BadSheet, Problem, Sheet
 from bot.commands.common.dates import Calendar
-from bot.commands.common.people import all_users, find_student, student_names
+from bot.commands.common.people import find_student, student_names
 from bot.commands.common.replies import PAGE, all_pages, button, card, menu_button, read_page, saved_card
-from bot.commands.common.student_rows import StudentRows
+from bot.commands.common.student_rows import StudentRows, users_for
 from bot.commands.common.upgrades import require_upgraded
 from bot.core import phrases
 from bot.core.command import (
@@ -180,8 +180,7 @@ class Teams:
     async def preview(self, conversation: Conversation, values: Values) -> Card:
         assignment = await find_assignment(self._client, self._calendar, conversation, values["assignment"])
         require_not_withdrawn(assignment)
-        names = await student_names(self._client, conversation.token)
-        teams, team_max = await self._wanted(conversation, values, names)
+        teams, team_max = await self._wanted(conversation, values)
         basis = team_change(assignment.id, teams, team_max)
         # A new request id each time, so that the dry run is not answered from the first one.
         changed = (await self._set(conversation, secrets.token_hex(16), basis, dry_run=True)).item
@@ -229,14 +228,17 @@ class Teams:
             raise _wrong("\n".join(f"{why}." for why in reasons)) from error
 
     async def _wanted(
-        self, conversation: Conversation, values: Values, names: Mapping[str, str]
+        self, conversation: Conversation, values: Values
     ) -> tuple[Sequence[Sequence[str]], int | None]:
         """The members of each team, or the size up to which students can form teams. Raises LmsError, so that
         the bot asks for the teams again, and BadFiles."""
         if values["file"]:
             content = await conversation.fetch(values["file"][0])
-            everyone = await all_users(self._client, conversation.token)
-            return _teams_from_file(content, [user for user in everyone if user.username in names]), None
+            sheet = csv_files.read(content)
+            columns = find_columns(sheet.columns, PERSON_COLUMNS)
+            users = await users_for(self._client, conversation.token, sheet.rows, columns)
+            students = [user for user in users if user.role == Role.STUDENT.value]
+            return _teams_from_file(sheet, StudentRows(columns, students)), None
         words = (values["teams"] or "").strip()
         if not words:
             raise BadFiles(_("Please type the teams, or send a CSV file."))
@@ -246,8 +248,13 @@ class Teams:
             return (), int(size[1])
         if arguments.is_item_id(assignment_id := arguments.plain_id(words), "A"):
             return await self._like(conversation, assignment_id)
+        teams = [_members(team) for team in _SEPARATOR.split(words) if team]
+        names = await student_names(
+            self._client, conversation.token, [each for team in teams for each in team]
+        )
         try:
-            return [_members(team, names) for team in _SEPARATOR.split(words) if team], None
+            # Both words of a full name lead to the same student.
+            return [list(dict.fromkeys(find_student(names, each) for each in team)) for team in teams], None
         except BadValue as bad:
             raise _wrong(str(bad)) from bad
 
@@ -268,18 +275,25 @@ class Teams:
     ) -> list[str]:
         """A line with the students who would be in no team, or none. `changed` are the new teams."""
         token = conversation.token
-        before = await all_pages(lambda page: self._client.teams(token, assignment_id, page=page))
         members = {member.username for team in changed for member in team.joined}
-        for team in before:
-            staying = {member.username for member in team.joined} - members
-            members |= staying if len(staying) > 1 else set()
-        everyone = await all_users(self._client, token)
-        names = [
-            user.name
-            for user in everyone
-            if user.role == Role.STUDENT.value and not user.disabled and user.username not in members
-        ]
-        return _without_team(names, len(names))
+        partners = [team.joined for team in await self._client.teams_of(token, assignment_id, members)]
+        partners = [team for team in partners if len(team) > 1]
+        staying = [[each for each in team if each.username not in members] for team in partners]
+        abandoned = {team[0].username: team[0].display_name for team in staying if len(team) == 1}
+        newcomers = members - {each.username for team in partners for each in team}
+        names, count = await self._alone(token, assignment_id, newcomers)
+        names |= abandoned
+        return _without_team([names[username] for username in sorted(names)], count + len(abandoned))
+
+    async def _alone(self, token: str, assignment_id: str, but: Set[str]) -> tuple[dict[str, str], int]:
+        """The students without a partner, `but` not these: the names of at least the first NAMES_SHOWN, by
+        user name, and their number."""
+        names: dict[str, str] = {}
+        for skip in range(0, NAMES_SHOWN + len(but), PAGE_SIZE):
+            part = Part(skip, min(PAGE_SIZE, NAMES_SHOWN + len(but) - skip))
+            alone = await self._client.enabled_users(token, Role.STUDENT.value, part, assignment_id)
+            names |= {user.username: user.name for user in alone.items if user.username not in but}
+        return names, alone.total - len(but)
 
     async def _for_teams(self, conversation: Conversation, values: Values) -> list[Choice]:
         """The assignments for which students can form teams."""
@@ -333,23 +347,17 @@ def _wrong(why: str) -> LmsError:
     return LmsError("INVALID_ARGUMENT", "INVALID_FIELD", why, {"teams": why})
 
 
-def _members(words: str, names: Mapping[str, str]) -> list[str]:
-    """Reads "ada linus" and "Ada Lovelace + Linus Torvalds". Without the plus sign, both words of a full name
-    lead to the same student. Raises BadValue."""
+def _members(words: str) -> list[str]:
+    """Splits "ada linus" and "Ada Lovelace + Linus Torvalds"."""
     called = words.split("+") if "+" in words else words.split()
-    found = [find_student(names, each.strip().lower()) for each in called if each.strip()]
-    return list(dict.fromkeys(found))
+    return [each.strip().lower() for each in called if each.strip()]
 
 
-def _teams_from_file(content: bytes, students: Sequence[User]) -> list[list[str]]:
+def _teams_from_file(sheet: Sheet, found: StudentRows) -> list[list[str]]:
     """Raises BadFiles, and BadSheet with all errors."""
-    sheet = csv_files.read(content)
     team = find_columns(sheet.columns, {"team": _TEAM_COLUMNS}).get("team")
-    columns = find_columns(sheet.columns, PERSON_COLUMNS)
-    if team is None or not columns:
+    if team is None or not found.columns:
         raise BadFiles(_("The file needs the columns team and username."))
-    usernames = {each.username for each in students}
-    found = StudentRows(columns, students)
     teams: dict[str, list[str]] = {}
     problems = []
     for row in sheet.rows:
@@ -358,7 +366,7 @@ def _teams_from_file(content: bytes, students: Sequence[User]) -> list[list[str]
             continue
         try:
             username = found.username(row)
-            if username not in usernames:
+            if username not in found.usernames:
                 raise BadValue(_("there is no student {username}", username=phrases.shorten(username)))
         except BadValue as bad:
             problems.append(Problem(row.line, str(bad)))

@@ -200,6 +200,7 @@ class Conversation(Protocol):
 Values = Mapping[str, Any]
 Parse = Callable[[str], Any]
 Choices = Callable[[Conversation, Values], Awaitable[list[Choice]]]
+Count = Callable[[Conversation, Values], Awaitable[int]]
 Parts = Callable[[Conversation, Values], Awaitable[Part | None]]
 RevokeSecret = Callable[[Conversation, str], Awaitable[Reply]]
 """Gets the message. Returns the reply for the group."""
@@ -245,6 +246,8 @@ class Arg:
     choices: Choices | None = None
     """The values to offer as buttons, if there are one to eight. Raises BadValue if there is nothing to
     choose from: that ends the dialog."""
+    count_choices: Count | None = None
+    """For lists that grow with the class: they are not read for buttons if there are too many."""
     parts: Parts | None = None
     """The question for the next part of the value; None if it is complete, or not asked for in parts."""
     after_files: bool = False

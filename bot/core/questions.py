@@ -66,7 +66,10 @@ class Questions:
             return ((done,),) if dialog.files or not arg.required else ()
         if arg.choices is None:
             return ()
-        choices = await arg.choices(self._conversation, steps.values(command, dialog, self._secrets))
+        given = steps.values(command, dialog, self._secrets)
+        if arg.count_choices is not None and await arg.count_choices(self._conversation, given) > CHOICES_MAX:
+            return ()
+        choices = await arg.choices(self._conversation, given)
         if len(choices) > CHOICES_MAX:
             return ()
         start = f"pick:{steps.tag(dialog)}:{command.args.index(arg)}"

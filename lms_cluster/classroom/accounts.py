@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from functools import lru_cache
 from itertools import islice
 
 from peewee import Expression, ModelSelect, fn
@@ -40,13 +41,14 @@ from protos.command_pb2 import (
     SetPassword,
 )
 from protos.texts import search_words, without_umlauts
-from storage.state.connection import PARAMETER, CompiledSelect
+from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models import (
     Assignment,
     CourseGroup,
     FormerUsername,
     LinkCode,
     Session,
+    Submission,
     Team,
     TeamMember,
     TermStudent,
@@ -100,6 +102,16 @@ def is_in_class(past_term: int = 0) -> Expression:
 def class_list(past_term: int = 0) -> ModelSelect[User]:
     """Selects the usernames of the class."""
     return User.select(User.username).where(is_in_class(past_term))
+
+
+def enrolled_among(usernames: Iterable[str], past_term: int = 0) -> dict[str, User]:
+    """The students with these usernames for whom `is_enrolled` holds."""
+    return {user.username: user for user in _enrolled_in(past_term).rows(sorted(usernames))}
+
+
+@lru_cache(maxsize=8)
+def _enrolled_in(past_term: int) -> CompiledSelect[User]:
+    return CompiledSelect(User.select().where(User.username.in_(LIST_PARAMETER) & is_enrolled(past_term)))
 
 
 def create_session(data: CreateSession, context: ApplyContext) -> lms.PostResponse:
@@ -440,12 +452,20 @@ def find_users(search: Search) -> list[lms.Item]:
         query = query.where(User.username > search.after)
     if search.filter.person:
         query = query.where(User.username == current_username(search.filter.person))
+    if search.filter.people:
+        query = query.where(_is_among(list(search.filter.people)))
     words = search.filter.words.casefold().split()
     past_term = search.filter.past_term
     if assignment_id := search.filter.without_team:
         visibility(lms.KIND_TEAM, search.principal.roles)  # raises WRONG_ROLE
         past_term = _term_of(assignment_id)
         query = query.where(User.username.not_in(_with_partners(assignment_id, past_term)))
+    if assignment_id := search.filter.without_work:
+        visibility(lms.KIND_SUBMISSION, search.principal.roles)  # raises WRONG_ROLE
+        past_term = _term_of(assignment_id)
+        # A grade for work that was not handed in here has a submission, too.
+        of_assignment = Submission.assignment == ids.ASSIGNMENT.number(assignment_id)
+        query = query.where(User.username.not_in(Submission.select(Submission.student).where(of_assignment)))
     if role := search.filter.enabled_role:
         query = query.where(_is_enabled(role, past_term))
     if past_term:
@@ -459,6 +479,14 @@ def find_users(search: Search) -> list[lms.Item]:
             # As they were in that term.
             item.user.disabled = item.user.left = False
     return items
+
+
+def _is_among(people: Sequence[str]) -> Expression:
+    """A condition on User: the username, a former one or the school's id is one of `people`."""
+    renamed = FormerUsername.select(FormerUsername.user).where(FormerUsername.name.in_(people))
+    has_id = User.sourced_id.in_(people) & (User.sourced_id != "")
+    condition: Expression = User.username.in_(people) | User.username.in_(renamed) | has_id
+    return condition
 
 
 def _term_of(assignment_id: str) -> int:

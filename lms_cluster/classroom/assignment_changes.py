@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from peewee import fn
+from peewee import ModelSelect, fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.accounts import class_list
@@ -66,10 +66,11 @@ def change_assignment(data: lms.NewAssignmentChange, context: ApplyContext) -> l
     released, drafts = recalculate_grades(old, assignment, context)
     context.detail = ", ".join(fields)
     attempts = _newest_attempts(assignment)
-    was_late, is_late = _late(attempts, old), _late(attempts, assignment)
+    maybe_late = _after(attempts, min(old.due_ms, assignment.due_ms)) if "due" in fields else []
+    was_late, is_late = _late(maybe_late, old), _late(maybe_late, assignment)
     item = assignment_item(
         assignment,
-        submissions=len(attempts),
+        submissions=attempts.count(),
         rubric=after.rubric,
         files=after.files,
         version=version + 1,
@@ -95,7 +96,7 @@ def withdraw_assignment(data: lms.NewAssignmentWithdrawal, context: ApplyContext
     if assignment.announced_ms is not None:
         id_ = ids.ASSIGNMENT.id(assignment.number)
         context.notify(lms.EVENT_KIND_ASSIGNMENT_WITHDRAWN, id_, Audience.STUDENTS, context.author.username)
-    return context.accepted(assignment_item(assignment, submissions=len(_newest_attempts(assignment))))
+    return context.accepted(assignment_item(assignment, submissions=_newest_attempts(assignment).count()))
 
 
 def _checked(
@@ -107,7 +108,7 @@ def _checked(
     check_task(data, fields)
     # A date in the past is allowed: it excuses late work, or restores a date that was changed by mistake.
     check_rules(data, fields.moment("due", data.due), fields)
-    if data.quiz == before.quiz:
+    if data.quiz == before.quiz and (data.points < before.points or data.rubric != before.rubric):
         _check_given_points(data, assignment, fields)
     if len(data.files) > FILES_MAX:
         fields.wrong("files", "TOO_HIGH", max=FILES_MAX, sent=len(data.files))
@@ -210,7 +211,7 @@ def _store(assignment: Assignment, after: lms.NewAssignment, context: ApplyConte
     return notified
 
 
-def _newest_attempts(assignment: Assignment) -> list[Submission]:
+def _newest_attempts(assignment: Assignment) -> ModelSelect[Submission]:
     """One for each student of the class."""
     newest = Submission.select(fn.MAX(Submission.number)).group_by(Submission.student)
     newest = newest.where(
@@ -218,7 +219,11 @@ def _newest_attempts(assignment: Assignment) -> list[Submission]:
         & (Submission.attempt > 0)
         & Submission.student.in_(class_list(assignment.past_term))
     )
-    return list(Submission.select().where(Submission.number.in_(newest)))
+    return Submission.select().where(Submission.number.in_(newest))
+
+
+def _after(attempts: ModelSelect[Submission], due_ms: int) -> list[Submission]:
+    return list(attempts.where(Submission.submitted_ms > due_ms))
 
 
 def _late(attempts: Sequence[Submission], assignment: Assignment) -> set[int]:

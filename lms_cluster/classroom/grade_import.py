@@ -6,12 +6,14 @@ The whole node waits while a command is applied, so the data for all rows is rea
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
+from peewee import Expression
+
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.accounts import is_enrolled
+from lms_cluster.classroom.accounts import enrolled_among
 from lms_cluster.classroom.assignments import Extensions, late_policy
 from lms_cluster.classroom.context import EXACT_GRADES_VERSION, ApplyContext
 from lms_cluster.classroom.grade_versions import is_newest
@@ -96,14 +98,17 @@ class _Check:
         self._assignments = {
             row.number: row for row in Assignment.select().where(Assignment.number.in_(named))
         }
+        usernames = sorted({grade.student for grade in grades})
         self._students = {
-            past_term: {user.username for user in User.select(User.username).where(is_enrolled(past_term))}
+            past_term: enrolled_among(usernames, past_term)
             for past_term in {row.past_term for row in self._assignments.values()}
         }
         """By the number of the term."""
-        self._attempts = _attempts(self._assignments)
+        self._is_named = Submission.assignment.in_(named) & Submission.student.in_(usernames)
+        """A condition on Submission."""
+        self._attempts = _attempts(self._is_named)
         self._newest_attempts = {(row.assignment_id, row.student_id): row for row in self._attempts.values()}
-        self._grades = _newest_versions(self._assignments)
+        self._grades = _newest_versions(self._is_named)
         self._extensions = Extensions(self._assignments)
         self._seen: dict[Key, int] = {}
         self._fields = Fields(VIOLATIONS_MAX)
@@ -176,7 +181,7 @@ class _Check:
     def _earlier_grades(self) -> dict[tuple[int, int], GradeVersion]:
         """By submission number and version. Loaded only if a grade was changed after the export."""
         rows = GradeVersion.select().join(Submission)
-        rows = rows.where(Submission.assignment.in_(list(self._assignments)) & ~is_newest())
+        rows = rows.where(self._is_named & ~is_newest())
         return {(row.submission_id, row.version): row for row in rows}
 
     def _marks(self, grade: lms.ImportedGrade, assignment: Assignment, submission: Submission) -> Marks:
@@ -268,23 +273,22 @@ def _out_of_range(
     return _InvalidRow(".points", reason, max=most, sent=sent, percent=late_percent)
 
 
-def _attempts(assignments: Iterable[int]) -> dict[int, Submission]:
+def _attempts(condition: Expression) -> dict[int, Submission]:
     """By number, without the submitted texts, which could be large."""
     wanted = (Submission.number, Submission.assignment, Submission.student, Submission.attempt)
     rows = Submission.select(*wanted, Submission.submitted_ms)
-    rows = rows.where(Submission.assignment.in_(list(assignments)))
-    rows = rows.order_by(Submission.number)
+    rows = rows.where(condition).order_by(Submission.number)
     return {row.number: row for row in rows}
 
 
-def _newest_versions(assignments: Mapping[int, Assignment]) -> dict[int, GradeVersion]:
+def _newest_versions(condition: Expression) -> dict[int, GradeVersion]:
     """By submission number, joined with their graders."""
     rows = (
         GradeVersion.select(GradeVersion, User)
         .join(User)
         .switch(GradeVersion)
         .join(Submission)
-        .where(Submission.assignment.in_(list(assignments)) & is_newest())
+        .where(condition & is_newest())
     )
     return {row.submission_id: row for row in rows}
 

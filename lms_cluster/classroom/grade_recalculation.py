@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import replace
 
-from lms_cluster.classroom.assignments import Extensions, late_policy
+from lms_cluster.classroom.assignments import Extensions, LatePolicy, late_policy
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.grades import feedback_of, marks_of, release_grade, scores_of, write_draft
 from protos import lms_pb2 as lms
@@ -18,6 +18,8 @@ def recalculate_grades(old: Assignment, new: Assignment, context: ApplyContext) 
 
     Other grades are not touched: their penalty may date from before an extension.
     """
+    if _penalty_rules(old) == _penalty_rules(new):
+        return 0, 0
     extensions = Extensions([new.number])
     drafts = 0
     released: list[tuple[Submission, GradeVersion, bool]] = []
@@ -44,6 +46,12 @@ def recalculate_grades(old: Assignment, new: Assignment, context: ApplyContext) 
         notified = has_new_score and newest_released[submission.student_id] == submission.number
         release_grade(written, submission, context, lms.EVENT_KIND_GRADE_RECALCULATED if notified else None)
     return sum(has_new_score for *_, has_new_score in released), drafts
+
+
+def _penalty_rules(assignment: Assignment) -> tuple[LatePolicy, int, int] | None:
+    """All that the penalties depend on. None if late work costs nothing."""
+    policy = late_policy(assignment)
+    return (policy, assignment.due_ms, assignment.points) if policy.percent else None
 
 
 def _penalty(assignment: Assignment, extensions: Extensions, version: GradeVersion) -> tuple[int, int]:

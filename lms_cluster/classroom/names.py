@@ -10,7 +10,7 @@ from typing import Final
 
 from lms_cluster.classroom.permissions import Principal
 from protos import lms_pb2 as lms
-from storage.state.connection import PARAMETER, CompiledStatement
+from storage.state.connection import PARAMETER, CompiledStatement, bound_database
 from storage.state.models import User
 from storage.state.search import keywords
 
@@ -56,8 +56,13 @@ def students_named_in(text: str) -> list[str]:
     """Students whose full name, first name, last name or username is in the text, such as "Ben Lee (ben)", by
     username. A name that is also a common word, such as Will, is only found in the full name."""
     students = User.select(User.username, User.display_name).where(User.role == lms.ROLE_STUDENT)
-    rows = list(students.order_by(User.username).tuples().iterator())
     typed = _as_words(text)
+    used = set(typed.split())
+    rows = [
+        (username, name)
+        for username, name in bound_database().execute(students.order_by(User.username))
+        if not used.isdisjoint(_WORD.findall(f"{username} {name}".casefold()))
+    ]
     in_full = {name for _, name in rows if _WORD.search(name) and _as_words(name) in typed}
     # "Ben Lee" does not name Ann Lee.
     for name in in_full:

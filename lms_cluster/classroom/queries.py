@@ -50,6 +50,7 @@ WITH_WINDOWS = frozenset(
         lms.KIND_USER,
         lms.KIND_ANNOUNCEMENT,
         lms.KIND_TEAM,
+        lms.KIND_REGRADE,
     }
 )
 """The kinds whose lists have parts by position."""
@@ -156,12 +157,12 @@ COLLECTIONS: Mapping[lms.Kind.ValueType, Collection] = {
     lms.KIND_MATERIAL: _numbered(find_materials, ids.MATERIAL, "words", "since"),
     lms.KIND_ASSIGNMENT: _numbered(find_assignments, ids.ASSIGNMENT, "since"),
     lms.KIND_SUBMISSION: _numbered(
-        find_submissions, ids.SUBMISSION, "student", "assignment_id", "pending", "since"
+        find_submissions, ids.SUBMISSION, "student", "people", "assignment_id", "pending", "since"
     ),
-    lms.KIND_TEAM: _numbered(find_teams, ids.TEAM, "assignment_id"),
+    lms.KIND_TEAM: _numbered(find_teams, ids.TEAM, "people", "assignment_id"),
     lms.KIND_EXTENSION: _numbered(find_extensions, ids.EXTENSION, "student", "assignment_id", "since"),
     lms.KIND_GRADE: Collection(
-        find_grades, "grade", ids.SUBMISSION, frozenset({"student", "assignment_id", "since"})
+        find_grades, "grade", ids.SUBMISSION, frozenset({"student", "people", "assignment_id", "since"})
     ),
     lms.KIND_REGRADE: _numbered(find_regrades, ids.REGRADE, "student", "assignment_id", "pending", "since"),
     lms.KIND_STATISTICS: Collection(
@@ -174,7 +175,9 @@ COLLECTIONS: Mapping[lms.Kind.ValueType, Collection] = {
     lms.KIND_GRADE_WEIGHTS: _named(find_weights, "weights"),
     lms.KIND_ANNOUNCEMENT: _numbered(find_announcements, ids.ANNOUNCEMENT, "since"),
     lms.KIND_TERM: _numbered(find_terms, ids.TERM),
-    lms.KIND_USER: _named(find_users, "user", "words", "person", "enabled_role", "without_team"),
+    lms.KIND_USER: _named(
+        find_users, "user", "words", "person", "people", "enabled_role", "without_team", "without_work"
+    ),
     lms.KIND_PROGRESS: _named(find_progress, "student", "student"),
     lms.KIND_ACCOUNT: _named(find_account, "user"),
     lms.KIND_AUDIT: _numbered(find_audit_records, ids.AUDIT, "person", "object", "operator", "since"),
@@ -224,6 +227,8 @@ def _check_request(request: lms.GetRequest, collection: Collection) -> None:
     if request.page_size > PAGE_SIZE_MAX:
         fields.wrong("page_size", "OUT_OF_RANGE", min=0, max=PAGE_SIZE_MAX, sent=request.page_size)
     fields.text("filter.words", request.filter.words, QUESTION_MAX, optional=True)
+    if len(request.filter.people) > PAGE_SIZE_MAX:
+        fields.wrong("filter.people", "TOO_MANY", max=PAGE_SIZE_MAX, sent=len(request.filter.people))
     if request.HasField("window") and (
         request.kind not in WITH_WINDOWS
         or (request.filter.words and request.kind != lms.KIND_USER)

@@ -7,8 +7,9 @@ were begun.
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Mapping, Sequence
+
+from peewee import fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.accounts import class_list
@@ -19,7 +20,7 @@ from lms_cluster.classroom.assignments import (
     require_changeable,
 )
 from lms_cluster.classroom.audit import record_action
-from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.context import ApplyContext, Search, without_index
 from lms_cluster.classroom.grades import (
     Feedback,
     feedback_of,
@@ -36,6 +37,7 @@ from lms_cluster.classroom.quiz_questions import (
     checked_answer,
     chosen,
     is_right,
+    marking_of,
     points_for,
     quiz_of,
     quizzes_of,
@@ -144,17 +146,24 @@ def regrade_quiz(assignment: Assignment, before: lms.NewQuiz, context: ApplyCont
     change. Returns the number of changed grades. Grades that an instructor has changed stay. Raises LmsError
     INVALID_FIELD if one of these exceeds the new maximum."""
     quiz, changed = quiz_of(assignment), 0
+    points_before = sum(each.points for each in before.questions)
+    has_lower_maximum = assignment.points < points_before
+    if marking_of(quiz) == marking_of(before) and not has_lower_maximum:
+        return 0
     rows = QuizAnswer.select().where(QuizAnswer.assignment == assignment.number)
     answers: dict[int | None, dict[int, str]] = {}
     for row in rows.where(QuizAnswer.submission.is_null(False)).order_by(QuizAnswer.submission):
         answers.setdefault(row.submission_id, {})[row.question] = row.answer
     for number, given in answers.items():
+        earned, earned_before = 100 * _total(quiz, given), 100 * _total(before, given)
+        if earned == earned_before and not has_lower_maximum:
+            continue
         submission = Submission.get_by_id(number)
-        newest, earned = newest_version(submission), 100 * _total(quiz, given)
+        newest = newest_version(submission)
         if newest is None or newest.earned == earned:
             continue
-        if newest.excused or newest.earned != 100 * _total(before, given):
-            if 100 * assignment.points < newest.earned <= 100 * sum(each.points for each in before.questions):
+        if newest.excused or newest.earned != earned_before:
+            if 100 * assignment.points < newest.earned <= 100 * points_before:
                 id_ = ids.SUBMISSION.id(submission.number)
                 raise invalid_field(
                     "points", "POINTS_GIVEN", given=points_text(newest.earned), submission=id_
@@ -259,29 +268,34 @@ def _newest_finished(assignment: Assignment, student: str) -> list[QuizAnswer]:
 
 
 def _for_instructors(assignment: Assignment, quiz: lms.NewQuiz) -> lms.Quiz:
-    rows = QuizAnswer.select().where(QuizAnswer.assignment == assignment.number)
-    rows = rows.where(QuizAnswer.student.in_(class_list(assignment.past_term))).order_by(QuizAnswer.number)
-    newest = {(row.question, row.student_id): row.answer for row in rows}
-    answers: dict[int, list[str]] = {}
-    for (place, _), answer in newest.items():
-        answers.setdefault(place, []).append(answer)
+    newest = QuizAnswer.select(fn.MAX(QuizAnswer.number)).group_by(QuizAnswer.student, QuizAnswer.question)
+    newest = newest.where(QuizAnswer.assignment == assignment.number)
+    newest = newest.where(without_index(QuizAnswer.student).in_(class_list(assignment.past_term)))
+    counted = QuizAnswer.select(QuizAnswer.question, QuizAnswer.answer, fn.COUNT(QuizAnswer.number))
+    counted = counted.where(QuizAnswer.number.in_(newest)).group_by(QuizAnswer.question, QuizAnswer.answer)
+    answers: dict[int, dict[str, int]] = {}
+    for place, answer, count in counted.tuples().iterator():
+        answers.setdefault(place, {})[answer] = count
     return lms.Quiz(
         title=assignment.title,
         practice=quiz.practice,
         right_answers=True,
         questions=quiz.questions,
-        results=[_results(question, answers.get(place, ())) for place, question in enumerate(quiz.questions)],
+        results=[_results(question, answers.get(place, {})) for place, question in enumerate(quiz.questions)],
     )
 
 
-def _results(question: lms.QuizQuestion, answers: Sequence[str]) -> lms.QuestionResults:
-    right = sum(is_right(question, answer) for answer in answers)
-    data = lms.QuestionResults(answers=len(answers), right=right)
+def _results(question: lms.QuizQuestion, answers: Mapping[str, int]) -> lms.QuestionResults:
+    """`answers`: how many students have given each."""
+    right = sum(count for answer, count in answers.items() if is_right(question, answer))
+    data = lms.QuestionResults(answers=sum(answers.values()), right=right)
     if question.choices:
-        counts = Counter(choice for answer in answers for choice in chosen(answer))
-        data.chosen.extend(counts[choice] for choice in range(len(question.choices)))
+        data.chosen.extend(
+            sum(count for answer, count in answers.items() if choice in chosen(answer))
+            for choice in range(len(question.choices))
+        )
     else:
-        frequent = sorted(Counter(answers).items(), key=lambda each: (-each[1], each[0]))
+        frequent = sorted(answers.items(), key=lambda each: (-each[1], each[0]))
         data.numbers.extend(
             lms.NumberCount(number=number, answers=count) for number, count in frequent[:NUMBERS_SHOWN]
         )

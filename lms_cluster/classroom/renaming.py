@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from peewee import Field, ForeignKeyField, fn
 
+from lms_cluster.classroom import ids
 from lms_cluster.classroom.accounts import check_new_username, existing_user, user_item
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.validation import DISPLAY_NAME_MAX, Fields
@@ -71,11 +72,13 @@ def _with_username(user: User, username: str) -> User:
 
 def _rename_in_records(before: str, after: str) -> None:
     """In events and audit records about the user."""
-    about_user = (Event.kind == lms.EVENT_KIND_USER_RENAMED) & (Event.item_id == before)
+    # The user is the recipient of these events, which have the new username already.
+    about_user = (Event.kind == lms.EVENT_KIND_USER_RENAMED) & (Event.username == after)
     Event.update(item_id=after).where(about_user).execute()
     Audit.update(object=after).where((Audit.object == before) & Audit.deed.not_in(_ABOUT_NODES)).execute()
     # Other details can be texts that somebody wrote.
-    has_list = (Audit.object == "") | (Audit.deed == ACTIONS["change_team_membership"])
+    about_team = Audit.object.between(ids.TEAM.id(1), f"{ids.TEAM.letter}:")  # ":" follows the digits
+    has_list = (Audit.object == "") | (about_team & (Audit.deed == ACTIONS["change_team_membership"]))
     among = fn.INSTR(fn.PRINTF(", %s, ", Audit.detail), f", {before}, ") > 0
     for record in list(Audit.select().where(has_list & among)):
         names = [after if name == before else name for name in record.detail.split(", ")]

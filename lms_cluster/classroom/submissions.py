@@ -309,6 +309,8 @@ def of_students(query: ModelSelect[Row], search: Search) -> ModelSelect[Row]:
         query = query.where(without_index(Submission.student).in_(class_list(search.past_term)))
     if search.filter.student:
         query = query.where(Submission.student == search.filter.student)
+    if search.filter.people:
+        query = query.where(Submission.student.in_(list(search.filter.people)))
     if search.filter.assignment_id:
         query = query.where(Submission.assignment == ids.ASSIGNMENT.number(search.filter.assignment_id))
     return query
@@ -355,9 +357,11 @@ def _joined() -> ModelSelect[Submission]:
 
 def awaits_grade(released_only: bool = False) -> Expression:
     """A condition on Submission joined with Assignment."""
-    attempt = Submission.alias()
-    newest = attempt.select(fn.MAX(attempt.number)).group_by(attempt.assignment, attempt.student)
-    condition: Expression = Submission.number.in_(newest) & Submission.number.not_in(_graded(released_only))
+    later = Submission.alias()
+    is_later = (later.assignment == Submission.assignment) & (later.student == Submission.student)
+    is_later &= without_index(later.number) > Submission.number
+    graded = _graded(released_only).where(GradeVersion.submission == Submission.number)
+    condition: Expression = ~fn.EXISTS(graded) & ~fn.EXISTS(later.select(later.number).where(is_later))
     return condition & Assignment.withdrawn_ms.is_null()
 
 

@@ -10,7 +10,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from peewee import ModelSelect, fn
 
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.accounts import is_enrolled, is_in_class
+from lms_cluster.classroom.accounts import enrolled_among, is_in_class
 from lms_cluster.classroom.assignments import existing_assignment, require_changeable
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.names import shown_name
@@ -168,7 +168,7 @@ def _check_teams(data: lms.NewTeams) -> None:
     if len(data.teams) > TEAMS_MAX:
         fields.wrong("teams", "TOO_MANY", max=TEAMS_MAX, sent=len(data.teams))
         fields.done()
-    students = {student.username: student for student in User.select().where(is_enrolled())}
+    students = enrolled_among({username for team in data.teams for username in team.members})
     seen: set[str] = set()
     for place, team in enumerate(data.teams):
         field = f"teams[{place}]"
@@ -257,6 +257,9 @@ def find_teams(search: Search) -> list[lms.Item]:
         query = query.where(Team.number.in_(own))
     if search.keys is None:
         query = query.where(Team.number.in_(_with_several_members()))
+    if search.filter.people:
+        theirs = TeamMember.select(TeamMember.team).where(TeamMember.student.in_(list(search.filter.people)))
+        query = query.where(Team.number.in_(theirs))
     if search.filter.assignment_id:
         query = query.where(Team.assignment == ids.ASSIGNMENT.number(search.filter.assignment_id))
     found = []

@@ -74,6 +74,8 @@ def _filters(course: Course, kind: int) -> list[Filter]:
         "assignment_id": ["A1", "A9"],
         "enabled_role": ["ROLE_STUDENT", "ROLE_INSTRUCTOR", "ROLE_ADMINISTRATOR"],
         "without_team": ["A1", "A9"],
+        "without_work": ["A1", "A9"],
+        "people": [["ann"], ["bob", "cid"]],
     }
     assert known <= set(values), "a filter that nobody tries"
     one = [_filter(name, value) for name in values for value in values[name]]
@@ -84,6 +86,8 @@ def _filter(name: str, value: object) -> Filter:
     wanted = Filter()
     if isinstance(value, Timestamp):
         wanted.since.CopyFrom(value)
+    elif isinstance(value, list):
+        wanted.people.extend(value)
     else:
         setattr(wanted, name, value)
     return wanted

@@ -3,20 +3,18 @@
 from __future__ import annotations
 
 import difflib
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from bot.client import LmsClient, LmsError, User
 from bot.commands.common import arguments
 from bot.commands.common.replies import all_pages
 from bot.core import phrases
-from bot.core.command import PAST_TERM, Arg, BadValue, Check, Conversation, too_many_words
+from bot.core.command import Arg, BadValue, Check, Conversation, too_many_words
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Role
 from protos.texts import search_words, without_umlauts
 
 SUGGESTIONS_MAX = 5
-SINGLE_READS_MAX = 10
-"""For more users, the whole list is faster."""
 _TITLES = frozenset({"dr", "prof", "professor", "mr", "mrs", "ms", "frau", "herr", "herrn"})
 
 _bounded_name = arguments.bounded(arguments.DISPLAY_NAME_CHARACTERS_MAX)
@@ -44,7 +42,7 @@ async def all_users(client: LmsClient, token: str) -> list[User]:
 
 async def named_users(client: LmsClient, token: str, usernames: Collection[str]) -> dict[str, User]:
     """Existing users, by user name; also students of past terms, whom lists leave out."""
-    listed = await all_users(client, token) if len(usernames) > SINGLE_READS_MAX else []
+    listed = await client.users_among(token, usernames)
     users = {user.username: user for user in listed if user.username in usernames}
     for username in usernames:
         if username not in users:
@@ -75,14 +73,16 @@ def user_exists(client: LmsClient) -> Check:
     return check
 
 
-async def student_names(client: LmsClient, token: str, wanted: str = "") -> dict[str, str]:
-    """Names by user name. If `wanted` is the user name of a student of the current term, only that one is
-    read."""
-    is_enough = wanted and not PAST_TERM.get()
-    everyone = list((await named_users(client, token, [wanted])).values()) if is_enough else []
-    if not any(user.role == Role.STUDENT.value and not user.left for user in everyone):
-        everyone = await all_users(client, token)
-    return {user.username: user.name for user in everyone if user.role == Role.STUDENT.value}
+async def student_names(client: LmsClient, token: str, wanted: Collection[str] = ()) -> dict[str, str]:
+    """Names by user name. If all of `wanted` are user names of students, only these are read."""
+    names = _names_of_students(await client.users_among(token, wanted))
+    if not wanted or not names.keys() >= set(wanted):
+        names = _names_of_students(await all_users(client, token))
+    return names
+
+
+def _names_of_students(users: Iterable[User]) -> dict[str, str]:
+    return {user.username: user.name for user in users if user.role == Role.STUDENT.value}
 
 
 def unknown_student(names: Mapping[str, str], words: str) -> BadValue:

@@ -6,7 +6,7 @@ from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Generic, TypeVar
 
-from bot.client import File, LmsClient, LmsError, Page, Part, Receipt, Window
+from bot.client import FETCHED_PAGES_MAX, File, LmsClient, LmsError, Page, Part, Receipt, Window
 from bot.commands.common import arguments
 from bot.core import phrases
 from bot.core.command import Arg, BadValue, Conversation
@@ -15,8 +15,6 @@ from bot.core.messages import Button, FileRef, FileUnavailable, OutgoingFile, Re
 from bot.core.richtext import Text, bold, lines
 from bot.core.richtext import label as as_label
 
-FETCHED_PAGES_MAX = 1_000
-"""A bound far above any real course: a hundred thousand items."""
 BUTTON_BYTES_MAX = 64
 T = TypeVar("T")
 

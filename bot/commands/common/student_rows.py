@@ -4,8 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from bot.client import User
+from bot.client import LmsClient, User
+from bot.commands.common.columns import NAME_CHARACTERS_READ
 from bot.commands.common.csv_files import Row
+from bot.commands.common.people import all_users
 from bot.core import phrases
 from bot.core.command import BadValue
 from bot.core.i18n import _
@@ -17,7 +19,7 @@ class StudentRows:
         """`columns`: the positions by their meaning in PERSON_COLUMNS. Disabled students are found by name
         only if nobody else has the same name."""
         self.columns = columns
-        self._usernames = {each.username for each in students}
+        self.usernames = {each.username for each in students}
         self._by_sourced_id = {each.sourced_id: each.username for each in students if each.sourced_id}
         self._by_name: dict[tuple[str, ...], list[str]] = {}
         for each in sorted(students, key=lambda student: student.disabled):
@@ -41,7 +43,7 @@ class StudentRows:
             return found
         for meaning in ("username", "email"):
             if typed := self.cell(row, meaning).lower():
-                return typed if typed in self._usernames else typed.partition("@")[0]
+                return typed if typed in self.usernames else typed.partition("@")[0]
         names = " ".join(self.cell(row, meaning) for meaning in ("given_name", "family_name"))
         full_name = names.strip() or self.cell(row, "name")
         if not full_name and not sourced_id:
@@ -54,6 +56,21 @@ class StudentRows:
         if not called:
             raise BadValue(_("there is no student {student}", student=who))
         return called[0]
+
+
+async def users_for(
+    client: LmsClient, token: str, rows: Sequence[Row], columns: Mapping[str, int]
+) -> list[User]:
+    """The users among whom `StudentRows` has to search: all, unless each row has a user name or an e-mail
+    address. `columns`: as for `StudentRows`."""
+    cell = StudentRows(columns, ()).cell
+    typed = [(cell(row, "username") or cell(row, "email")).lower() for row in rows]
+    if not all(typed):
+        return await all_users(client, token)
+    usernames = [name for each in typed for name in (each, each.partition("@")[0])]
+    sourced_ids = [cell(row, "sourced_id") for row in rows]
+    people = [each for each in (*usernames, *sourced_ids) if 0 < len(each) <= NAME_CHARACTERS_READ]
+    return await client.users_among(token, people)
 
 
 def _key(name: str) -> tuple[str, ...]:

@@ -109,10 +109,20 @@ def test_students_without_a_partner_are_found_and_counted(teams: Course) -> None
     assert alone() == (["ann", "cem", "dora"], 3)
 
 
-def test_the_filter_without_team_checks_the_role_and_the_assignment(teams: Course) -> None:
-    assert teams.refusal("root", KIND_USER, filter={"without_team": "A1"}).reason == "WRONG_ROLE"
+@pytest.mark.parametrize("name", ["without_team", "without_work"])
+def test_filters_for_users_check_the_role_and_the_assignment(teams: Course, name: str) -> None:
+    assert teams.refusal("root", KIND_USER, filter={name: "A1"}).reason == "WRONG_ROLE"
     for unknown in ("A999", "nonsense"):
-        assert teams.refusal("grace", KIND_USER, filter={"without_team": unknown}).reason == "NO_SUCH_ITEM"
+        assert teams.refusal("grace", KIND_USER, filter={name: unknown}).reason == "NO_SUCH_ITEM"
+
+
+def test_the_filter_people_shows_students_nothing_of_others(teams: Course) -> None:
+    set_team(teams, "ann", "bob")
+    hand_in(teams, "ann")
+    for kind in (KIND_TEAM, KIND_SUBMISSION):
+        assert len(teams.get("grace", kind, filter={"people": ["ann", "cem"]}).items) == 1
+        assert not teams.get("cem", kind, filter={"people": ["ann", "bob"]}).items
+    assert teams.refusal("grace", KIND_USER, filter={"people": ["ann"] * 101}).reason == "INVALID_FIELD"
 
 
 def test_teams_are_read_by_their_position(teams: Course) -> None:

@@ -1,0 +1,157 @@
+"""Commands about a few students read their data, and not that of the whole class."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable
+from datetime import timedelta
+from typing import Any
+
+import pytest
+
+from bot.client import ImportedGrade, LmsClient, LmsError, RosterRow, connection, team_change
+from bot.commands import teams
+from bot.commands.rubric_input import Marks
+from bot.core.command import BASIS, Card
+from tests.bot.commands.chat import Chat
+from tests.bot.commands.conftest import Clock
+from tests.bot.commands.test_feedback_import import packed
+from tests.solo.classroom import SoloClassroom
+
+Chats = Callable[[str], Awaitable[Chat]]
+OTHERS = [f"s{number:02}" for number in range(40)]
+PASSWORD = "correct horse"
+
+
+@pytest.fixture
+async def grace(classroom: SoloClassroom, client: LmsClient, chat: Chats, clock: Clock) -> Chat:
+    """A1 is overdue. Ada and Linus have handed it in as a team (S1, S2), and Edsger has not. The OTHERS work
+    in pairs, and have a grade and a regrade request."""
+    grace = await chat("grace")
+    await grace.run("newassignment", title="Clocks", points=10, due=clock() + timedelta(days=1))
+    for name in OTHERS:
+        classroom.seat(name, f"Student {name}", "student", PASSWORD)
+    pairs = [("ada", "linus"), *zip(OTHERS[::2], OTHERS[1::2], strict=True)]
+    await client.set_teams(grace.token, "teams-for-all", team_change("A1", pairs, None))
+    tokens = {"ada": (await chat("ada")).token}
+    tokens |= {name: (await client.login(name, PASSWORD)).token for name in OTHERS[::2]}
+    for name, token in tokens.items():
+        await client.submit(token, f"handed-in-{name}", "A1", f"Ticks of {name}.", ())
+    grades = [ImportedGrade("A1", name, version=0, earned=700) for name in ("ada", "linus", *OTHERS)]
+    await client.import_grades(grace.token, "grades-for-all", grades, dry_run=False)
+    await grace.run("release", item="A1")
+    for name, token in tokens.items():
+        await client.request_regrade(token, f"regrade-{name}", "A1", "See page 2.")
+    clock.pass_by(timedelta(days=2))
+    return grace
+
+
+@pytest.fixture
+def read(grace: Chat, client: LmsClient, monkeypatch: pytest.MonkeyPatch) -> set[tuple[int, str]]:
+    """The kinds and ids of the items that the bot reads."""
+    items: set[tuple[int, str]] = set()
+    get = client._get
+
+    async def recording(token, request):
+        response = await get(token, request)
+        items.update((request.kind, item.id) for item in response.items)
+        return response
+
+    monkeypatch.setattr(client, "_get", recording)
+    return items
+
+
+async def confirmed(chat: Chat, command: str, **values: Any) -> str:
+    """The text of the card, if the command has one, and of the reply."""
+    for key in ("file", "files"):
+        if key in values:
+            values[key] = (chat.attach(*values[key]),)
+    confirm = chat.command(command).confirm
+    shown = await confirm(chat, chat._complete(command, values)) if confirm else None
+    if not isinstance(shown, Card):
+        return (await chat.run(command, **values)).text.plain
+    reply = await chat.run(command, **values, **{BASIS: shown.basis})
+    return f"{shown.reply.text.plain}\n{reply.text.plain}"
+
+
+async def test_commands_read_only_the_students_that_they_show(
+    grace: Chat, read: set[tuple[int, str]], chat: Chats
+) -> None:
+    root = await chat("root")
+    feedback = packed({"Ada (ada) S1/remarks.md": "Good."})
+    commands = [
+        (grace, "importgrades", {"file": ("a.csv", b"username,A1\nada,8\n")}, "Imported 1 grade"),
+        (grace, "importgrades", {"file": ("b.csv", b"email,A1\nada@example.org,9\n")}, "Imported 1 grade"),
+        (grace, "importgrades", {"file": ("c.csv", b"kennung,aufgabe,punkte\nada,A1,6\n")}, "Imported 1"),
+        (grace, "importfeedback", {"files": ("back.zip", feedback)}, "1 feedback file for 2 students"),
+        (grace, "grade", {"submission": "S1", "points": Marks(500)}, "The team already has grades"),
+        (grace, "grade", {"submission": "A1 linus", "points": Marks(400)}, "This grade is now 7"),
+        (grace, "missing", {"assignment": "A1"}, "Handed in nothing: Edsger (edsger)\n"),
+        (grace, "setteams", {"assignment": "A1", "teams": "ada edsger"}, "Without a team: Linus\n"),
+        (
+            grace,
+            "setteams",
+            {"assignment": "A1", "file": ("t.csv", b"team,user\n1,ada\n1,linus")},
+            "Edsger\n",
+        ),
+        (grace, "setteams", {"assignment": "A1", "teams": "up to 3"}, "Changed the teams"),
+        (grace, "progress", {"student": "ada"}, "Ada (ada)"),
+        (grace, "progress", {}, "43 students"),
+        (grace, "regrades", {}, "regrade requests"),
+        (root, "importusers", {"file": ("u.csv", b"username,name\nada,Ada Byron\n")}, "Changed 1 user"),
+    ]
+    for person, command, values, expected in commands:
+        read.clear()
+        try:
+            said = await confirmed(person, command, **values)
+        except LmsError as refusal:
+            said = refusal.message
+        assert expected in said, command
+        assert 0 < len(read) <= 12, command
+
+
+@pytest.mark.parametrize(
+    "table",
+    [b"username,A1\nlovelace,8", b"username,A1\nada,8", b"id,username,A1\n1815,x,8", b"name,A1\nAda,8"],
+)
+async def test_a_row_finds_its_student_by_any_name(
+    chat: Chats, client: LmsClient, clock: Clock, table: bytes
+) -> None:
+    grace, root = await chat("grace"), await chat("root")
+    await grace.run("newassignment", title="Clocks", points=10, due=clock() + timedelta(days=1))
+    await client.import_roster(
+        root.token, "with-school-id", [RosterRow("ada", "Ada", "student", "1815")], False
+    )
+    await client.rename(root.token, "new-username", "ada", "lovelace")
+    await confirmed(grace, "importgrades", file=("grades.csv", table))
+    assert [(each.student, each.earned) for each in (await client.grades(grace.token)).items] == [
+        ("lovelace", 800)
+    ]
+
+
+async def test_feedback_finds_a_student_who_was_renamed_after_the_download(
+    grace: Chat, client: LmsClient, chat: Chats
+) -> None:
+    await client.rename((await chat("root")).token, "new-username", "ada", "lovelace")
+    archive = packed({"Ada (ada) S1/remarks.md": "Good."})
+    assert "Ada (lovelace): remarks.md" in await confirmed(grace, "importfeedback", files=("a.zip", archive))
+
+
+async def test_more_students_than_fit_into_one_request(
+    grace: Chat, client: LmsClient, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(connection, "PEOPLE_MAX", 7)
+    monkeypatch.setattr(connection, "PAGE_SIZE", 3)
+    assert sorted(each.student for each in await client.grades_of(grace.token, "A1", OTHERS)) == OTHERS
+    # The members of one team are in two requests.
+    assert len(await client.teams_of(grace.token, "A1", OTHERS)) == len(OTHERS) // 2
+
+
+async def test_the_students_without_a_team_are_counted_beyond_those_shown(
+    grace: Chat, clock: Clock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(teams, "PAGE_SIZE", 9)
+    await grace.run("newassignment", title="Logs", points=10, due=clock() + timedelta(days=1))
+    await confirmed(grace, "setteams", assignment="A2", teams="ada s39")
+    shown = await confirmed(grace, "setteams", assignment="A2", teams="s00 s39, s01 s02")
+    names = ", ".join(["Ada", "Edsger", "Linus", *(f"Student {name}" for name in OTHERS[3:20])])
+    assert f"Without a team: {names} … and 19 more" in shown
