@@ -4382,6 +4382,7 @@ class Filter(_message.Message):
     WITHOUT_TEAM_FIELD_NUMBER: _builtins.int
     PEOPLE_FIELD_NUMBER: _builtins.int
     WITHOUT_WORK_FIELD_NUMBER: _builtins.int
+    WITHOUT_COUNTS_FIELD_NUMBER: _builtins.int
     student: _builtins.str
     assignment_id: _builtins.str
     words: _builtins.str
@@ -4402,6 +4403,8 @@ class Filter(_message.Message):
     """Only users who have no partner for the assignment with this id."""
     without_work: _builtins.str
     """Only users who have neither a submission nor a grade for the assignment with this id."""
+    without_counts: _builtins.bool
+    """Assignments without the numbers of the class's submissions and grades, which take time to count."""
     @_builtins.property
     def since(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -4426,10 +4429,11 @@ class Filter(_message.Message):
         without_team: _builtins.str = ...,
         people: _abc.Iterable[_builtins.str] | None = ...,
         without_work: _builtins.str = ...,
+        without_counts: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["since", b"since"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "enabled_role", b"enabled_role", "object", b"object", "operator", b"operator", "past_term", b"past_term", "pending", b"pending", "people", b"people", "person", b"person", "since", b"since", "student", b"student", "without_team", b"without_team", "without_work", b"without_work", "words", b"words"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "enabled_role", b"enabled_role", "object", b"object", "operator", b"operator", "past_term", b"past_term", "pending", b"pending", "people", b"people", "person", b"person", "since", b"since", "student", b"student", "without_counts", b"without_counts", "without_team", b"without_team", "without_work", b"without_work", "words", b"words"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

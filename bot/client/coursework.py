@@ -341,8 +341,10 @@ class CourseworkCalls(Calls):
         new = lms_pb2.NewReading(material_id=material_id)
         await self._post(token, PostRequest(request_id=request_id, reading=new))
 
-    async def assignments(self, token: str, *, page: str = "") -> Page[Assignment]:
-        return await self._list(token, Assignment, lms_pb2.KIND_ASSIGNMENT, lms_pb2.Filter(), page)
+    async def assignments(self, token: str, *, counts: bool = True, page: str = "") -> Page[Assignment]:
+        """Without `counts`, the numbers of the class's submissions and grades are 0."""
+        wanted = lms_pb2.Filter(without_counts=not counts)
+        return await self._list(token, Assignment, lms_pb2.KIND_ASSIGNMENT, wanted, page)
 
     async def assignment(self, token: str, assignment_id: str) -> Assignment:
         return await self._one(token, Assignment, lms_pb2.KIND_ASSIGNMENT, assignment_id)

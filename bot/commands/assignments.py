@@ -417,7 +417,7 @@ def assignment_choices(client: LmsClient) -> Choices:
     """All assignments as choices, without withdrawn ones. Raises BadValue if there are none."""
 
     async def choices(conversation: Conversation, values: Values) -> list[Choice]:
-        found = await all_pages(lambda page: client.assignments(conversation.token, page=page))
+        found = await all_pages(lambda page: client.assignments(conversation.token, counts=False, page=page))
         assignments = [each for each in found if not each.withdrawn]
         if found and not assignments:
             raise BadValue(_("All assignments were withdrawn."))

@@ -190,7 +190,9 @@ class WeightsCommand:
         if values["groups"].lower() in _NONE_WORDS:
             reply = card(_("Remove the course total?"), _("The students are notified."))
             return Card(reply, weights_change([]))
-        assignments = await all_pages(lambda page: self._client.assignments(conversation.token, page=page))
+        assignments = await all_pages(
+            lambda page: self._client.assignments(conversation.token, counts=False, page=page)
+        )
         existing = {each.id for each in assignments if not each.withdrawn}
         change = weights_change(parse_groups(values["groups"], existing))
         # A new request id each time, so that the dry run is not answered from the first one.

@@ -127,7 +127,7 @@ class GradeImport:
         self, token: str, sheet: Sheet, columns: Mapping[str, str]
     ) -> tuple[list[Assignment], list[User]]:
         """Those that the sheet can mean."""
-        assignments = await all_pages(lambda page: self._client.assignments(token, page=page))
+        assignments = await all_pages(lambda page: self._client.assignments(token, counts=False, page=page))
         return assignments, await users_for(self._client, token, sheet.rows, student_columns(sheet, columns))
 
     async def preview(self, conversation: Conversation, values: Values) -> Card:

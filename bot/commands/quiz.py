@@ -211,7 +211,7 @@ class QuizCommand:
 
 async def find_quizzes(client: LmsClient, conversation: Conversation) -> list[Assignment]:
     """By due date, without withdrawn ones."""
-    found = await all_pages(lambda page: client.assignments(conversation.token, page=page))
+    found = await all_pages(lambda page: client.assignments(conversation.token, counts=False, page=page))
     return sorted(
         (each for each in found if each.questions and not each.withdrawn), key=lambda each: each.due
     )

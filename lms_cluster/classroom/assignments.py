@@ -375,8 +375,9 @@ def find_assignments(search: Search) -> list[lms.Item]:
     rows = list(search.page(query, Assignment.number))
     numbers = [row.number for row in rows]
     changes = {} if search.keys is None else changes_of(numbers, student=student)
-    submissions = _submission_counts(rows, search.principal)
-    grades = count_grades(rows) if lms.ROLE_INSTRUCTOR in search.principal.roles else {}
+    counted = [] if search.filter.without_counts and not student else rows
+    submissions = _submission_counts(counted, search.principal)
+    grades = count_grades(counted) if lms.ROLE_INSTRUCTOR in search.principal.roles else {}
     shown = [row.number for row in rows if not (student and search.now_ms < (row.opens_ms or 0))]
     files, rubrics = files_of(AssignmentFile.assignment, shown), rubrics_of(shown)
     quizzes = quizzes_of(numbers)

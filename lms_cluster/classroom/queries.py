@@ -155,7 +155,7 @@ def _named(find: Callable[[Search], list[lms.Item]], noun: str, *filters: str) -
 
 COLLECTIONS: Mapping[lms.Kind.ValueType, Collection] = {
     lms.KIND_MATERIAL: _numbered(find_materials, ids.MATERIAL, "words", "since"),
-    lms.KIND_ASSIGNMENT: _numbered(find_assignments, ids.ASSIGNMENT, "since"),
+    lms.KIND_ASSIGNMENT: _numbered(find_assignments, ids.ASSIGNMENT, "since", "without_counts"),
     lms.KIND_SUBMISSION: _numbered(
         find_submissions, ids.SUBMISSION, "student", "people", "assignment_id", "pending", "since"
     ),

@@ -66,6 +66,7 @@ def _filters(course: Course, kind: int) -> list[Filter]:
     values: dict[str, list[object]] = {
         "words": list(WORDS),
         "pending": [True],
+        "without_counts": [True],
         "since": [at(course.now_ms - 10_000), at(course.now_ms + 1)],
         "student": ["ann", "bob", "cid"],
         "person": ["ann", "bob", "grace", ""],

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from bot.client import ImportedGrade, LmsClient, LmsError, RosterRow, connection, team_change
+from bot.client import ImportedGrade, LmsClient, LmsError, Recipient, RosterRow, connection, team_change
 from bot.commands import teams
 from bot.commands.rubric_input import Marks
 from bot.core.command import BASIS, Card
@@ -155,3 +155,31 @@ async def test_the_students_without_a_team_are_counted_beyond_those_shown(
     shown = await confirmed(grace, "setteams", assignment="A2", teams="s00 s39, s01 s02")
     names = ", ".join(["Ada", "Edsger", "Linus", *(f"Student {name}" for name in OTHERS[3:20])])
     assert f"Without a team: {names} … and 19 more" in shown
+
+
+async def test_only_the_counts_of_the_class_can_be_left_out(
+    grace: Chat, client: LmsClient, chat: Chats
+) -> None:
+    async def counted(person: Chat, counts: bool) -> tuple[int, int]:
+        (assignment,) = (await client.assignments(person.token, counts=counts)).items
+        return assignment.submissions, assignment.graded
+
+    assert [await counted(grace, True), await counted(grace, False)] == [(42, 42), (0, 0)]
+    assert await counted(await chat("ada"), False) == (1, 0)
+
+
+@pytest.mark.parametrize(
+    ("command", "name"), [("grade", "submission"), ("extend", "student"), ("answer", "question")]
+)
+async def test_choices_are_counted_as_they_are_listed(
+    chat: Chats, client: LmsClient, clock: Clock, command: str, name: str
+) -> None:
+    grace = await chat("grace")
+    await grace.run("newassignment", title="Clocks", points=10, due=clock() + timedelta(days=1))
+    for student in map(chat, ("ada", "linus", "edsger")):
+        person = await student
+        await person.run("submit", assignment="A1", text="Ticks.")
+        await client.ask(person.token, "own-question", "What is a tick?", Recipient.INSTRUCTOR)
+    arg = next(each for each in grace.command(command).args if each.name == name)
+    values = {name: None}
+    assert await arg.count_choices(grace, values) == len(await arg.choices(grace, values)) == 3
