@@ -1,15 +1,12 @@
-"""The prompt, the vocabulary and the rules for GPT-2's drafts of a short answer."""
+"""GPT-2's drafts of a short answer: their prompt, their vocabulary, and their completion from the quotes."""
 
 from __future__ import annotations
 
 import re
-from collections import Counter
 from dataclasses import dataclass, replace
 from difflib import SequenceMatcher
-from itertools import pairwise
 from typing import NamedTuple, Protocol
 
-from tutor.question_type import is_choice
 from tutor.retrieval import terms
 from tutor.text import sentences
 
@@ -20,10 +17,13 @@ MARKS = ("«", "»")
 """Around the words that answer. Each is one token of GPT-2."""
 COPIED_WORDS_MIN = 2
 """In a row, for a part of a draft to count as copied."""
+QUALIFIER = r",? (?:but|although|so that|unless|provided)\b"
+"""Begins a part of a sentence without which a definition is incomplete."""
 
 _WORD = re.compile(r"[^\W_]+")
 _REST_OF_WORD = re.compile(r"\w*")
 _REST_OF_PHRASE = re.compile(r"(?:[^.,;:!?(–—]|[.,:](?=\d))*")
+_QUALIFYING_PHRASE = re.compile(QUALIFIER + _REST_OF_PHRASE.pattern)
 _OPEN_END = re.compile(r",?\s+(?:and|or|but)$")
 _COMMON = frozenset(
     _WORD.findall(
@@ -150,10 +150,11 @@ def first_sentence(text: str) -> str:
     return first if first.rstrip(")”\"'").endswith(".") else ""
 
 
-def completed(draft: str, text: str, span: Span) -> str:
+def completed(draft: str, text: str, span: Span, *, is_definition: bool = False) -> str:
     """The draft's own beginning, up to where it starts to copy the marked words of `text`, and from there
     `text` verbatim: at least to the end of `span`. This restores what GPT-2 has dropped, such as a "not" or
-    a condition. Empty if the draft copies none of the marked words."""
+    a condition. A definition also gets the QUALIFIER that follows. Empty if the draft copies none of the
+    marked words."""
     ours, theirs = list(_WORD.finditer(draft)), list(_WORD.finditer(text))
     matcher = SequenceMatcher(None, words(draft), words(text), autojunk=False)
     copied = [
@@ -165,39 +166,7 @@ def completed(draft: str, text: str, span: Span) -> str:
         return ""
     first, last = copied[0], copied[-1]
     end = max(span.end, theirs[last.b + last.size - 1].end())
-    rest = _REST_OF_PHRASE.match(text, end)
-    body = text[theirs[first.b].end() : rest.end() if rest else end]
-    body = _OPEN_END.sub("", body.rstrip(".,;: "))
+    for pattern in (_REST_OF_PHRASE, _QUALIFYING_PHRASE) if is_definition else (_REST_OF_PHRASE,):
+        end = rest.end() if (rest := pattern.match(text, end)) else end
+    body = _OPEN_END.sub("", text[theirs[first.b].end() : end].rstrip(".,;: "))
     return _one_line(f"{draft[: ours[first.a].end()]}{body}.")
-
-
-def is_acceptable(draft: str, question: str, evidence: Evidence) -> bool:
-    """Whether the draft has only permitted words, is no fragment, and repeats neither itself, the question
-    nor the quotes."""
-    used, known = words(draft), _term_pairs(evidence.text)
-    only_echoes = set(terms(draft)) <= set(terms(f"because {question}")) and not is_choice(question)
-    return (
-        bool(used)
-        and permitted_words(question, str(evidence)).issuperset(used)
-        and all(count <= max(1, known[pair]) for pair, count in _term_pairs(draft).items())
-        and (draft.startswith((YES, NO)) or not only_echoes)
-        and used != words(evidence.text)
-        and _is_balanced(draft)
-        and not _lacks_verb(used, evidence.text)
-    )
-
-
-def _lacks_verb(draft: list[str], text: str) -> bool:
-    """Whether the draft begins with the object of a verb such as "by choosing", without that verb."""
-    beginning = " ".join(draft[:COPIED_WORDS_MIN])
-    return re.search(rf"\bby \w+ing {re.escape(beginning)}\b", " ".join(words(text))) is not None
-
-
-def _is_balanced(text: str) -> bool:
-    """Whether every bracket and quotation mark is closed."""
-    count = text.count
-    return count("(") == count(")") and count("“") == count("”") and count('"') % 2 == 0
-
-
-def _term_pairs(text: str) -> Counter[tuple[str, str]]:
-    return Counter(pairwise(terms(text)))

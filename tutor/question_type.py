@@ -63,6 +63,15 @@ _AUXILIARY = (
 )
 _YES_NO = re.compile(rf"(?:^|[,;:.] )\W*(?:(?:so|and|but|then|or) )?{_AUXILIARY}[^,;:.]*\W*$", re.IGNORECASE)
 _CHOICE = re.compile(r"\bor\b(?! not\b)", re.IGNORECASE)
+_ALTERNATIVES = re.compile(
+    rf"(?:^|[,;:.] )\W*(?:{_AUXILIARY}|which\b)(?P<one>.*) or (?!not?\b|nah\b)(?P<other>.*)", re.IGNORECASE
+)
+_ALTERNATIVE_TERMS = 3
+"""On each side of the "or"."""
+_SECOND_QUESTION = re.compile(r"\w,? and (?:when|where|who|why|how|what)\b", re.IGNORECASE)
+_WHAT_IS_TERM = re.compile(
+    r"\W*(?:what(?:['’]?s| (?:exactly )?(?:is|are))|define) (?:[\w'’-]+ ){0,4}[\w'’-]+\W*", re.IGNORECASE
+)
 _WHY = re.compile(r"\bwhy\b|\bhow come\b|\breasons?\b", re.IGNORECASE)
 _ASKS_DEFINITION = re.compile(
     r"^\W*(?:whats?\b|define\b|explain what\b|how (?:is|are)\b.*\bdefined\b)", re.IGNORECASE
@@ -213,6 +222,26 @@ def _subjects(parts: dict[str, str]) -> tuple[str, ...]:
 def is_choice(question: str) -> bool:
     """Whether the question offers alternatives, as in "A or B?"."""
     return _CHOICE.search(question) is not None
+
+
+def alternatives(question: str) -> frozenset[str]:
+    """The terms around the "or" of a question such as "Does it sink or float?"; empty for other questions."""
+    found = _ALTERNATIVES.search(question[-PARSED_CHARS_MAX:])
+    if found is None:
+        return frozenset()
+    return frozenset(
+        [*terms(found["one"])[-_ALTERNATIVE_TERMS:], *terms(found["other"])[:_ALTERNATIVE_TERMS]]
+    )
+
+
+def asks_meaning(question: str) -> bool:
+    """Whether the question is as short as "What is a torn write?"."""
+    return _WHAT_IS_TERM.fullmatch(question) is not None
+
+
+def asks_two_things(question: str) -> bool:
+    """As in "Who defined it, and when?"."""
+    return _SECOND_QUESTION.search(question) is not None
 
 
 def is_yes_no(question: str) -> bool:

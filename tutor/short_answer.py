@@ -13,6 +13,7 @@ from typing import Protocol
 
 from tutor.cancellation import Stop, StopAfter, Stopped
 from tutor.draft_check import Check, Draft, Quoted
+from tutor.draft_rules import is_acceptable
 from tutor.drafting import (
     NO,
     YES,
@@ -20,9 +21,9 @@ from tutor.drafting import (
     Finder,
     completed,
     first_sentence,
-    is_acceptable,
     without_verdict,
 )
+from tutor.question_type import asks_meaning
 from tutor.types import Answer, Question
 
 SECONDS_MAX = 4.0
@@ -73,11 +74,12 @@ class ShortAnswers:
         if span is None:
             return ()
         written = self._writer.draft(question.query, evidence.marked(span), stop)
+        is_definition = asks_meaning(question.query)
         # A text that results from several drafts gets the highest log probability, which comes last.
         log_probs = {
             text: log_prob
             for whole, log_prob in sorted(written.items(), key=itemgetter(1))
-            for version in (whole, completed(whole, evidence.text, span))
+            for version in (whole, completed(whole, evidence.text, span, is_definition=is_definition))
             for text in _with_each_verdict(first_sentence(version))
             if is_acceptable(text, question.query, evidence)
         }

@@ -1,9 +1,9 @@
-"""The prompt of GPT-2, and the rules and measures for its drafts."""
+"""The prompt of GPT-2, and the completion and measures of its drafts."""
 
 import pytest
 
 from tutor.draft_check import MEASURES, Quoted
-from tutor.drafting import Evidence, Span, Token, completed, first_sentence, is_acceptable, permitted_words
+from tutor.drafting import Evidence, Span, Token, completed, first_sentence, permitted_words
 
 
 def span_of(text: str, answer: str, yes: float = 0.0) -> Span:
@@ -62,34 +62,12 @@ def test_completion_restores_what_a_draft_has_dropped(draft: str, text: str, ans
     assert completed(draft, text, span_of(text, answer)) == whole
 
 
-@pytest.mark.parametrize(
-    ("question", "draft", "is_accepted"),
-    [
-        ("Why does clay need lime?", "Because it holds more acid.", True),
-        ("Why does clay need lime?", "Because it holds more sugar.", False),
-        ("Why does clay need lime?", "Because it holds acid and holds acid.", False),
-        ("Why does clay hold acid?", "Because clay holds acid.", False),
-        ("Why does clay need lime?", "A clay needs lime, as it holds more acid (in reserve).", False),
-        ("Why does clay need lime?", "Because it holds more acid (in.", False),
-        ("Why does clay need lime?", "", False),
-        ("Does clay need lime?", "Yes, clay needs lime.", True),
-        ("Does clay or sand need lime?", "Clay needs lime.", True),
-    ],
-)
-def test_drafts_with_other_words_or_repetitions_are_dropped(
-    question: str, draft: str, is_accepted: bool
-) -> None:
-    evidence = Evidence("", "A clay needs lime, as it holds more acid (in reserve).")
-    assert is_acceptable(draft, question, evidence) == is_accepted
-
-
-@pytest.mark.parametrize(
-    ("draft", "is_accepted"),
-    [("Each timeout at random.", False), ("By choosing each timeout at random.", True)],
-)
-def test_a_method_keeps_its_verb(draft: str, is_accepted: bool) -> None:
-    evidence = Evidence("", "Raft makes split votes rare by choosing each timeout at random.")
-    assert is_acceptable(draft, "How does Raft make split votes rare?", evidence) == is_accepted
+def test_only_a_definition_is_completed_with_its_qualifier() -> None:
+    text = "A pledge is a promise of money, but no court enforces it; few are broken."
+    draft, span = "A promise of money.", span_of(text, "a promise of money")
+    assert completed(draft, text, span) == draft
+    whole = "A promise of money, but no court enforces it."
+    assert completed(draft, text, span, is_definition=True) == whole
 
 
 @pytest.mark.parametrize(

@@ -25,7 +25,7 @@ from tutor.backends.gpt2 import Writer, load_prepared
 from tutor.backends.gpt2_weights import ADAPTER, NAME, convert
 from tutor.cancellation import Stop, Stopped
 from tutor.draft_check import CHECK_FILE, Check, load_check
-from tutor.drafting import Span
+from tutor.drafting import Span, prompt
 from tutor.pipeline import Pipeline
 from tutor.service import loading
 from tutor.service.loading import WRITER, WriterLoader, WriterState, load_pipeline, load_short_answers
@@ -258,6 +258,19 @@ def test_drafts_have_only_tokens_of_permitted_words(engines: tuple[Writer, Write
         drafts = writer.draft("Who votes?", "A server.", Stop())
         assert len(drafts) > 1
         assert all(log_prob < 0 and not set("0123456789?«»") & set(text) for text, log_prob in drafts.items())
+
+
+def test_a_long_draft_is_completed_although_short_ones_end_earlier(tiny_model: Path, tmp_path: Path) -> None:
+    from tests.tutor.untrained import write_reciting_gpt2  # noqa: PLC0415 -- takes seconds
+    from tutor.backends.gpt2_transformers import load_gpt2  # noqa: PLC0415 -- takes seconds
+
+    question, long = "Who leads?", "A leader is a server that a majority has elected."
+    beginnings = [" ".join(long.split()[:count]) for count in (2, 4, 5, 7)]
+    answers = [f"{prompt(question, long)} {answer}" for answer in (*[long] * 8, *beginnings)]
+    model = write_reciting_gpt2(tiny_model, answers, tmp_path / "model")
+    convert(None, model, tmp_path)
+    for writer in (load_prepared(tmp_path, "converted"), load_gpt2(str(model))):
+        assert long in writer.draft(question, long, Stop())
 
 
 def test_both_engines_write_alike(engines: tuple[Writer, Writer]) -> None:

@@ -5,6 +5,7 @@ from pathlib import Path
 
 import torch
 from tokenizers import Tokenizer, decoders, models, pre_tokenizers, processors, trainers
+from torch.nn.utils.rnn import pad_sequence
 from transformers import (
     BertConfig,
     BertForSequenceClassification,
@@ -71,6 +72,22 @@ def write_untrained_gpt2(texts: Sequence[str], folder: Path) -> Path:
     )
     GPT2LMHeadModel(configuration).save_pretrained(folder)
     PreTrainedTokenizerFast(tokenizer_object=tokenizer, eos_token=end).save_pretrained(folder)  # type: ignore[no-untyped-call]
+    return folder
+
+
+def write_reciting_gpt2(start: Path, texts: Sequence[str], folder: Path) -> Path:
+    """The GPT-2 in `start`, after it has learned `texts` by heart."""
+    torch.manual_seed(1)
+    model, tokenizer = GPT2LMHeadModel.from_pretrained(start), PreTrainedTokenizerFast.from_pretrained(start)
+    rows = [torch.tensor([*tokenizer.encode(text), 0]) for text in texts]
+    labels = pad_sequence(rows, batch_first=True, padding_value=-100)
+    optimizer = torch.optim.Adam(model.parameters(), lr=0.005)
+    for _ in range(60):
+        model(labels.clamp(min=0), labels=labels).loss.backward()
+        optimizer.step()
+        optimizer.zero_grad()
+    model.save_pretrained(folder)
+    tokenizer.save_pretrained(folder)
     return folder
 
 

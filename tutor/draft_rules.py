@@ -1,0 +1,118 @@
+"""The rules that every draft of a short answer must follow, before the check rates it."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from itertools import pairwise
+
+from tutor.drafting import (
+    COPIED_WORDS_MIN,
+    NO,
+    QUALIFIER,
+    YES,
+    Evidence,
+    permitted_words,
+    without_verdict,
+    words,
+)
+from tutor.question_type import (
+    alternatives,
+    asks_meaning,
+    asks_two_things,
+    is_choice,
+    parse_question,
+    proper_names,
+)
+from tutor.retrieval import terms
+from tutor.types import QuestionType
+
+_REFERENCE = re.compile(
+    r"\b(?:the (?:first|second|third|last|former|latter|reverse|opposite|two|three|four)|to one|none)"
+    r"(?=[.,;]| (?:and|or|is|are|was|were|has|have|do|does|\w+s\.))",
+    re.IGNORECASE,
+)
+"""Without a noun, as in "against the first"."""
+_THESE = re.compile(r"\b(?:these|those) (?!who|that|which|with|of|in)(\w+)", re.IGNORECASE)
+_PERSON = re.compile(r"(?:he|she)\b", re.IGNORECASE)
+_FRAGMENT = re.compile(r"In which\b|(?:With|By|On|At|From|Through) .* and (?!\w+ing )\w+ (?:the|an?) ")
+"""A relative clause, or a phrase that runs on into the next verb of the sentence."""
+_TWO_SENTENCES = re.compile(r"[a-z]{4}\. [a-z]")
+
+
+def is_acceptable(draft: str, question: str, evidence: Evidence) -> bool:
+    statement = without_verdict(draft)
+    return (
+        _is_well_formed(draft, question, evidence)
+        and _says_something_new(draft, question, evidence.text)
+        and not _refers_elsewhere(statement, question)
+        and _answers_whole_question(statement, question, evidence.text)
+    )
+
+
+def _is_well_formed(draft: str, question: str, evidence: Evidence) -> bool:
+    """Whether the draft has only permitted words, and is no fragment."""
+    used = words(draft)
+    return (
+        bool(used)
+        and permitted_words(question, str(evidence)).issuperset(used)
+        and _is_balanced(draft)
+        and not _TWO_SENTENCES.search(draft)
+        and not _lacks_verb(used, evidence.text)
+        and not _FRAGMENT.match(draft)
+    )
+
+
+def _lacks_verb(draft: list[str], text: str) -> bool:
+    """Whether the draft begins with the object of a verb such as "by choosing", without that verb."""
+    beginning = " ".join(draft[:COPIED_WORDS_MIN])
+    return re.search(rf"\bby \w+ing {re.escape(beginning)}\b", " ".join(words(text))) is not None
+
+
+def _is_balanced(text: str) -> bool:
+    """Whether every bracket and quotation mark is closed."""
+    count = text.count
+    return count("(") == count(")") and count("“") == count("”") and count('"') % 2 == 0
+
+
+def _says_something_new(draft: str, question: str, text: str) -> bool:
+    """Whether the draft repeats neither itself, the question nor the quotes."""
+    known = _term_pairs(text)
+    only_echoes = set(terms(draft)) <= set(terms(f"because {question}")) and not is_choice(question)
+    return (
+        all(count <= max(1, known[pair]) for pair, count in _term_pairs(draft).items())
+        and (draft.startswith((YES, NO)) or not only_echoes)
+        and words(draft) != words(text)
+    )
+
+
+def _term_pairs(text: str) -> Counter[tuple[str, str]]:
+    return Counter(pairwise(terms(text)))
+
+
+def _refers_elsewhere(statement: str, question: str) -> bool:
+    """Whether the statement has words such as "the second" or "he", which only other sentences explain."""
+    asked = set(terms(question))
+    return (
+        _REFERENCE.search(statement) is not None
+        or any(asked.isdisjoint(terms(noun)) for noun in _THESE.findall(statement))
+        or (_PERSON.match(statement) is not None and not proper_names(question))
+    )
+
+
+def _answers_whole_question(statement: str, question: str, text: str) -> bool:
+    used, parsed = set(terms(statement)), parse_question(question)
+    if asks_two_things(question):
+        return False
+    if parsed.type is QuestionType.COMPARISON:
+        one, other = (set(terms(subject)) for subject in parsed.subjects)
+        return one ^ other <= used
+    if offered := alternatives(question):
+        return not used.isdisjoint(offered)
+    return not (asks_meaning(question) and _omits_qualifier(statement, text))
+
+
+def _omits_qualifier(statement: str, text: str) -> bool:
+    """Whether the sentence of the quote goes on with "but", for example."""
+    ending = r"\W+".join(words(statement)[-COPIED_WORDS_MIN:])
+    return re.search(rf"\b{ending}{QUALIFIER}", text, re.IGNORECASE) is not None
