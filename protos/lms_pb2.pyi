@@ -4409,8 +4409,8 @@ class Filter(_message.Message):
     def since(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
     def people(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
-        """Only the submissions, grades or teams of the students with these usernames. Only users who have one of these as their username, a
-        former one, or sourced_id. At most 100.
+        """At most 100. For submissions, grades and teams: only those of the students with these usernames. For users: only those who have one
+        of these as their username, a former one, or sourced_id.
         """
 
     def __init__(

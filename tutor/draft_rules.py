@@ -28,14 +28,16 @@ from tutor.retrieval import terms
 from tutor.types import QuestionType
 
 _REFERENCE = re.compile(
-    r"\b(?:the (?:first|second|third|last|former|latter|reverse|opposite|two|three|four)|to one|none)"
+    r"\b(?:the (?:first|second|third|last|former|latter|reverse|opposite|two|three|four)|(?<!up )to one|none)"
     r"(?=[.,;]| (?:and|or|is|are|was|were|has|have|do|does|\w+s\.))",
     re.IGNORECASE,
 )
 """Without a noun, as in "against the first"."""
 _THESE = re.compile(r"\b(?:these|those) (?!who|that|which|with|of|in)(\w+)", re.IGNORECASE)
 _PERSON = re.compile(r"(?:he|she)\b", re.IGNORECASE)
-_FRAGMENT = re.compile(r"In which\b|(?:With|By|On|At|From|Through) .* and (?!\w+ing )\w+ (?:the|an?) ")
+_FRAGMENT = re.compile(
+    r"In which\b|(?:With|By|On|At|From|Through) .* and (?!\w+ing |then |also |not |only )\w+ (?:the|an?) "
+)
 """A relative clause, or a phrase that runs on into the next verb of the sentence."""
 _TWO_SENTENCES = re.compile(r"[a-z]{4}\. [a-z]")
 

@@ -24,7 +24,7 @@ _WORD = re.compile(r"[^\W_]+")
 _REST_OF_WORD = re.compile(r"\w*")
 _REST_OF_PHRASE = re.compile(r"(?:[^.,;:!?(–—]|[.,:](?=\d))*")
 _QUALIFYING_PHRASE = re.compile(QUALIFIER + _REST_OF_PHRASE.pattern)
-_OPEN_END = re.compile(r",?\s+(?:and|or|but)$")
+_OPEN_END = re.compile(r",?\s+(?:and|or|but|although|so that|unless|provided)$")
 _COMMON = frozenset(
     _WORD.findall(
         """

@@ -61,16 +61,21 @@ _AUXILIARY = (
     r"(?:is|are|was|were|am|do|does|did|can|could|will|would|should|may|might|must|has|have|had"
     r"|isn['’]?t|aren['’]?t|don['’]?t|doesn['’]?t|can['’]?t|won['’]?t|shouldn['’]?t)\b"
 )
-_YES_NO = re.compile(rf"(?:^|[,;:.] )\W*(?:(?:so|and|but|then|or) )?{_AUXILIARY}[^,;:.]*\W*$", re.IGNORECASE)
+_YES_NO = re.compile(
+    rf"(?:^|[,;:.] )\W{{0,5}}(?:(?:so|and|but|then|or) )?{_AUXILIARY}[^,;:.]*\W*$", re.IGNORECASE
+)
 _CHOICE = re.compile(r"\bor\b(?! not\b)", re.IGNORECASE)
+_NO_ALTERNATIVE = r"(?:not?|nah|so|something|more|less)\b"
 _ALTERNATIVES = re.compile(
-    rf"(?:^|[,;:.] )\W*(?:{_AUXILIARY}|which\b)(?P<one>.*) or (?!not?\b|nah\b)(?P<other>.*)", re.IGNORECASE
+    rf"(?:^|[,;:.] )\W{{0,5}}(?:{_AUXILIARY}|which\b)(?P<one>.*) or (?!{_NO_ALTERNATIVE})(?P<other>.*)",
+    re.IGNORECASE,
 )
 _ALTERNATIVE_TERMS = 3
 """On each side of the "or"."""
-_SECOND_QUESTION = re.compile(r"\w,? and (?:when|where|who|why|how|what)\b", re.IGNORECASE)
+_QUESTION_WORD = r"(?:when|where|who|why|how|what|which)\b"
+_SECOND_QUESTION = re.compile(rf"\b{_QUESTION_WORD}[^.?!]{{0,200}} and {_QUESTION_WORD}", re.IGNORECASE)
 _WHAT_IS_TERM = re.compile(
-    r"\W*(?:what(?:['’]?s| (?:exactly )?(?:is|are))|define) (?:[\w'’-]+ ){0,4}[\w'’-]+\W*", re.IGNORECASE
+    r"\W*(?:what(?:['’]?s| (?:exactly )?(?:is|are))|define) (?:[\w'’-]+ ){0,4}[\w'’-]++\W*", re.IGNORECASE
 )
 _WHY = re.compile(r"\bwhy\b|\bhow come\b|\breasons?\b", re.IGNORECASE)
 _ASKS_DEFINITION = re.compile(
@@ -235,7 +240,7 @@ def alternatives(question: str) -> frozenset[str]:
 
 
 def asks_meaning(question: str) -> bool:
-    """Whether the question is as short as "What is a torn write?"."""
+    """Whether the question asks only for a definition, as in "What is a torn write?"."""
     return _WHAT_IS_TERM.fullmatch(question) is not None
 
 

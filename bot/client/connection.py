@@ -55,7 +55,7 @@ BACKOFF_SECONDS_MIN = 0.05
 BACKOFF_SECONDS_MAX = 0.8
 PAGE_SIZE = 100
 """The most that a node returns."""
-PEOPLE_MAX = 100
+FILTER_PEOPLE_MAX = 100
 """The most that a node accepts in a filter."""
 _CHANNEL_OPTIONS = (
     # A connection that was lost silently is noticed within eight seconds.
@@ -300,9 +300,9 @@ class Calls:
         """All items of these people. Those of one person are in the order of their ids."""
         names = sorted(set(people))
         items: dict[str, lms_pb2.Item] = {}
-        for first in range(0, len(names), PEOPLE_MAX):
+        for first in range(0, len(names), FILTER_PEOPLE_MAX):
             wanted = lms_pb2.Filter(
-                people=names[first : first + PEOPLE_MAX],
+                people=names[first : first + FILTER_PEOPLE_MAX],
                 assignment_id=assignment_id,
                 past_term=PAST_TERM.get(),
             )

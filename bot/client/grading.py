@@ -325,9 +325,6 @@ class GradingCalls(Calls):
         new = lms_pb2.NewRegradeReply(regrade_id=regrade_id, text=text, resolve=resolve)
         return await self._write(Regrade, token, PostRequest(request_id=request_id, regrade_reply=new))
 
-    async def regrades(self, token: str, pending: bool = False, *, page: str = "") -> Page[Regrade]:
-        return await self._list(token, Regrade, lms_pb2.KIND_REGRADE, lms_pb2.Filter(pending=pending), page)
-
     async def regrades_part(self, token: str, part: Part, *, pending: bool) -> Window[Regrade]:
         return await self._window(token, Regrade, lms_pb2.KIND_REGRADE, lms_pb2.Filter(pending=pending), part)
 

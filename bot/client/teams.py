@@ -59,7 +59,7 @@ class TeamCalls(Calls):
         return await self._list(token, Team, lms_pb2.KIND_TEAM, wanted, page)
 
     async def teams_of(self, token: str, assignment_id: str, students: Iterable[str]) -> list[Team]:
-        """Those that the students are in, or are invited to."""
+        """The teams that the students are in, or are invited to."""
         return await self._list_of(token, Team, lms_pb2.KIND_TEAM, students, assignment_id)
 
     async def teams_part(self, token: str, assignment_id: str, part: Part) -> Window[Team]:

@@ -156,11 +156,11 @@ class UserCalls(Calls):
         return await self._list(token, User, lms_pb2.KIND_USER, lms_pb2.Filter(words=words), page)
 
     async def users_among(self, token: str, people: Iterable[str]) -> list[User]:
-        """Those of `users` whose user name, former user name or school's id is one of `people`."""
+        """The users whose user name, former user name or school's id is one of `people`."""
         return await self._list_of(token, User, lms_pb2.KIND_USER, people)
 
     async def students_without_work(self, token: str, assignment_id: str, *, page: str = "") -> Page[User]:
-        """Those of the class with neither a submission nor a grade."""
+        """The enabled students with neither a submission nor a grade."""
         wanted = lms_pb2.Filter(enabled_role=lms_pb2.ROLE_STUDENT, without_work=assignment_id)
         return await self._list(token, User, lms_pb2.KIND_USER, wanted, page)
 

@@ -17,7 +17,7 @@ from bot.commands.assignments import (
 )
 from bot.commands.common import arguments, people
 from bot.commands.common.dates import Calendar, continues_date
-from bot.commands.common.replies import all_pages, button, card, saved_card
+from bot.commands.common.replies import button, card, saved_card
 from bot.commands.common.upgrades import require_upgraded
 from bot.commands.grades import grade_points
 from bot.commands.submissions import grade_of
@@ -251,9 +251,7 @@ class Extensions:
     ) -> list[str]:
         """The names of the student's team, or that of the student."""
         try:
-            teams = await all_pages(
-                lambda page: self._client.teams(conversation.token, assignment_id, page=page)
-            )
+            teams = await self._client.teams_of(conversation.token, assignment_id, [username])
         except LmsError as error:
             # A node of 0.1.0 knows no teams. It also refuses the attempt, with a better explanation.
             if error.reason != "UNKNOWN_KIND":

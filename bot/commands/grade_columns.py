@@ -105,7 +105,7 @@ def find_grade_columns(
 
 
 def student_columns(sheet: Sheet, chosen: Mapping[str, str]) -> Mapping[str, int]:
-    """The columns about the student, as far as their names tell. `chosen`: as in `find_grade_columns`."""
+    """The columns about the student, identified by their names. `chosen`: as in `find_grade_columns`."""
     if has_row_per_grade(columns := long_columns(sheet.columns)):
         return {"username": columns["username"]}
     if chosen.get(STUDENT) in sheet.columns:

@@ -126,7 +126,7 @@ class GradeImport:
     async def _assignments_and_users(
         self, token: str, sheet: Sheet, columns: Mapping[str, str]
     ) -> tuple[list[Assignment], list[User]]:
-        """Those that the sheet can mean."""
+        """The assignments and users that the sheet can refer to."""
         assignments = await all_pages(lambda page: self._client.assignments(token, counts=False, page=page))
         return assignments, await users_for(self._client, token, sheet.rows, student_columns(sheet, columns))
 

@@ -80,7 +80,7 @@ class WorkArgument:
         if not student:
             return await grade_of(self._client, conversation, work)
         grades = await self._client.grades_of(conversation.token, assignment_id, [student])
-        return next((grade for grade in reversed(grades) if grade.student == student), None)
+        return grades[-1] if grades else None
 
     async def _count_ungraded(self, conversation: Conversation, values: Values) -> int:
         """0 if the choices are students."""

@@ -158,6 +158,8 @@ class _Known:
         owner = self._works.get(submission_id)
         if owner is None:
             return []
+        partners = [member.username for attempt in owner.attempts for member in attempt.team]
+        await self._read_students(owner.newest.assignment_id, partners)
         original = next(original_id(each) for each in owner.attempts if each.id == submission_id)
         everybody = {work.newest.id: work for work in self._works.values()}.values()
         return [work for work in everybody if original_id(work.newest) == original] or [owner]

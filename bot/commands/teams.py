@@ -276,28 +276,31 @@ class Teams:
         """A line with the students who would be in no team, or none. `changed` are the new teams."""
         token = conversation.token
         members = {member.username for team in changed for member in team.joined}
-        partners = [team.joined for team in await self._client.teams_of(token, assignment_id, members)]
-        partners = [team for team in partners if len(team) > 1]
-        staying = [[each for each in team if each.username not in members] for team in partners]
+        found = await self._client.teams_of(token, assignment_id, members)
+        old_teams = [team.joined for team in found if len(team.joined) > 1]
+        staying = [[each for each in team if each.username not in members] for team in old_teams]
         abandoned = {team[0].username: team[0].display_name for team in staying if len(team) == 1}
-        newcomers = members - {each.username for team in partners for each in team}
+        newcomers = members - {each.username for team in old_teams for each in team}
         names, count = await self._alone(token, assignment_id, newcomers)
         names |= abandoned
         return _without_team([names[username] for username in sorted(names)], count + len(abandoned))
 
-    async def _alone(self, token: str, assignment_id: str, but: Set[str]) -> tuple[dict[str, str], int]:
-        """The students without a partner, `but` not these: the names of at least the first NAMES_SHOWN, by
-        user name, and their number."""
+    async def _alone(self, token: str, assignment_id: str, excluded: Set[str]) -> tuple[dict[str, str], int]:
+        """The names of at least the first NAMES_SHOWN students without a partner, by user name, and the
+        number of all. `excluded`: students without a partner who do not count."""
         names: dict[str, str] = {}
-        for skip in range(0, NAMES_SHOWN + len(but), PAGE_SIZE):
-            part = Part(skip, min(PAGE_SIZE, NAMES_SHOWN + len(but) - skip))
+        needed = NAMES_SHOWN + len(excluded)
+        for skip in range(0, needed, PAGE_SIZE):
+            part = Part(skip, min(PAGE_SIZE, needed - skip))
             alone = await self._client.enabled_users(token, Role.STUDENT.value, part, assignment_id)
-            names |= {user.username: user.name for user in alone.items if user.username not in but}
-        return names, alone.total - len(but)
+            names |= {user.username: user.name for user in alone.items if user.username not in excluded}
+        return names, alone.total - len(excluded)
 
     async def _for_teams(self, conversation: Conversation, values: Values) -> list[Choice]:
         """The assignments for which students can form teams."""
-        found = await all_pages(lambda page: self._client.assignments(conversation.token, page=page))
+        found = await all_pages(
+            lambda page: self._client.assignments(conversation.token, counts=False, page=page)
+        )
         allowed = [each for each in found if each.team_max > 1]
         if not allowed:
             raise BadValue(_("There is no assignment for which students can form teams."))

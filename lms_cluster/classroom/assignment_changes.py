@@ -66,7 +66,7 @@ def change_assignment(data: lms.NewAssignmentChange, context: ApplyContext) -> l
     released, drafts = recalculate_grades(old, assignment, context)
     context.detail = ", ".join(fields)
     attempts = _newest_attempts(assignment)
-    maybe_late = _after(attempts, min(old.due_ms, assignment.due_ms)) if "due" in fields else []
+    maybe_late = _submitted_after(attempts, min(old.due_ms, assignment.due_ms)) if "due" in fields else []
     was_late, is_late = _late(maybe_late, old), _late(maybe_late, assignment)
     item = assignment_item(
         assignment,
@@ -222,7 +222,7 @@ def _newest_attempts(assignment: Assignment) -> ModelSelect[Submission]:
     return Submission.select().where(Submission.number.in_(newest))
 
 
-def _after(attempts: ModelSelect[Submission], due_ms: int) -> list[Submission]:
+def _submitted_after(attempts: ModelSelect[Submission], due_ms: int) -> list[Submission]:
     return list(attempts.where(Submission.submitted_ms > due_ms))
 
 

@@ -93,7 +93,12 @@ def test_a_draft_must_be_understood_alone_and_answer_the_whole_question(
 
 
 @pytest.mark.parametrize(
-    ("question", "is_accepted"), [("Who defined it?", True), ("Who defined it and when?", False)]
+    ("question", "is_accepted"),
+    [
+        ("Ok and who defined it?", True),
+        ("Which people defined it or something?", True),
+        ("Who defined it and when?", False),
+    ],
 )
 def test_a_message_with_two_questions_gets_no_short_answer(question: str, is_accepted: bool) -> None:
     evidence = Evidence("", "Herlihy and Wing defined it in 1990.")

@@ -62,6 +62,12 @@ def test_completion_restores_what_a_draft_has_dropped(draft: str, text: str, ans
     assert completed(draft, text, span_of(text, answer)) == whole
 
 
+@pytest.mark.parametrize("rest", [", unless, of course, it expires.", " provided (1) that clocks agree."])
+def test_a_completed_definition_does_not_end_with_a_conjunction(rest: str) -> None:
+    text = f"A lease is a right to lead{rest}"
+    assert completed("A right.", text, span_of(text, "a right"), is_definition=True) == "A right to lead."
+
+
 def test_only_a_definition_is_completed_with_its_qualifier() -> None:
     text = "A pledge is a promise of money, but no court enforces it; few are broken."
     draft, span = "A promise of money.", span_of(text, "a promise of money")

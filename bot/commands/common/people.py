@@ -5,7 +5,7 @@ from __future__ import annotations
 import difflib
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
-from bot.client import LmsClient, LmsError, User
+from bot.client import LmsClient, LmsError, User, current_term
 from bot.commands.common import arguments
 from bot.commands.common.replies import all_pages
 from bot.core import phrases
@@ -42,7 +42,8 @@ async def all_users(client: LmsClient, token: str) -> list[User]:
 
 async def named_users(client: LmsClient, token: str, usernames: Collection[str]) -> dict[str, User]:
     """Existing users, by user name; also students of past terms, whom lists leave out."""
-    listed = await client.users_among(token, usernames)
+    with current_term():
+        listed = await client.users_among(token, usernames)
     users = {user.username: user for user in listed if user.username in usernames}
     for username in usernames:
         if username not in users:

@@ -17,6 +17,7 @@ from bot.client import (
     ImportedGrade,
     LmsClient,
     LmsError,
+    Part,
     RubricScore,
     weights_change,
 )
@@ -143,7 +144,7 @@ class GradingContract:
         assert error.code == "FAILED_PRECONDITION"
         await client.put_grade(grace, fresh_id(), submission, 15, "", 0, release=True)
         regrade = (await client.request_regrade(ada, fresh_id(), assignment, "Page 2.")).item
-        assert regrade in (await client.regrades(grace, pending=True)).items
+        assert regrade in (await client.regrades_part(grace, Part(0, 100), pending=True)).items
         answered = (await client.reply_regrade(grace, fresh_id(), regrade.id, "It stands.", True)).item
         assert [(each.text, each.by_student) for each in answered.messages] == [
             ("Page 2.", True),
@@ -151,7 +152,9 @@ class GradingContract:
         ]
         assert (await client.regrade(ada, regrade.id)) == answered
         assert answered.resolved
-        assert regrade.id not in [each.id for each in (await client.regrades(grace, pending=True)).items]
+        assert regrade.id not in [
+            each.id for each in (await client.regrades_part(grace, Part(0, 100), pending=True)).items
+        ]
         assert (await refusal(client.regrade(linus, regrade.id))).code == "NOT_FOUND"
 
     async def test_statistics_are_of_one_assignment(self, client: LmsClient) -> None:

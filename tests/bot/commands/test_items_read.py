@@ -136,10 +136,24 @@ async def test_feedback_finds_a_student_who_was_renamed_after_the_download(
     assert "Ada (lovelace): remarks.md" in await confirmed(grace, "importfeedback", files=("a.zip", archive))
 
 
+async def test_feedback_reaches_the_new_partner_of_a_renamed_student(
+    chat: Chats, client: LmsClient, clock: Clock
+) -> None:
+    grace = await chat("grace")
+    await grace.run("newassignment", title="Clocks", points=10, due=clock() + timedelta(days=1))
+    for team in (("ada", "linus"), ("linus", "edsger")):
+        await client.set_teams(grace.token, f"team-of-{team[0]}", team_change("A1", [team], None))
+        last = await client.submit((await chat(team[0])).token, "handed-in", "A1", f"By {team}.", ())
+    await confirmed(grace, "importgrades", file=("a.csv", b"username,A1\nada,7\nlinus,7\nedsger,7"))
+    await client.rename((await chat("root")).token, "new-username", "linus", "torvalds")
+    archive = packed({"Ada (ada) S1/a.md": "Good.", f"Linus (linus) {last.item.id}/b.md": "Better."})
+    assert "Edsger (edsger): b.md" in await confirmed(grace, "importfeedback", files=("a.zip", archive))
+
+
 async def test_more_students_than_fit_into_one_request(
     grace: Chat, client: LmsClient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(connection, "PEOPLE_MAX", 7)
+    monkeypatch.setattr(connection, "FILTER_PEOPLE_MAX", 7)
     monkeypatch.setattr(connection, "PAGE_SIZE", 3)
     assert sorted(each.student for each in await client.grades_of(grace.token, "A1", OTHERS)) == OTHERS
     # The members of one team are in two requests.

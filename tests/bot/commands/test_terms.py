@@ -7,8 +7,9 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from bot.client import LmsError
+from bot.client import LmsClient, LmsError, team_change
 from bot.commands.common.dates import Calendar
+from bot.commands.common.people import named_users
 from bot.core.command import BadValue, Card
 from bot.core.i18n import using_time_zone
 from tests.bot.commands.chat import Chat, labels
@@ -107,3 +108,21 @@ async def test_a_term_is_found_by_its_number_or_name(chat: Chats, calendar: Cale
         with pytest.raises(BadValue, match="no past term"):
             await grace.run("term", term=words)
     assert "current term" in (await grace.run("term", term="current")).text.plain
+
+
+async def test_a_past_term_lists_its_own_class_but_changes_go_to_the_current_one(
+    chat: Chats, client: LmsClient, calendar: Calendar
+) -> None:
+    grace, root = await chat("grace"), await chat("root")
+    await assign(grace, "Clocks")
+    await client.set_teams(grace.token, "ada-and-linus", team_change("A1", [["ada", "linus"]], None))
+    await start(grace, await card(grace, calendar, "2027-04-12"))
+    await client.add_user(root.token, "new-student", "barbara", "Barbara", "student", "")
+    await client.set_disabled(root.token, "keep-out-ada", "ada", True)
+    grace.show_term(1, "")
+    assert "Without a team: Edsger" in (await grace.run("teams", assignment="A1")).text.plain
+    assert "Ada (ada)" in (await grace.run("progress", student="ada")).text.plain
+    with pytest.raises(BadValue, match="There is no student barbara"):
+        await grace.run("submissions", student="barbara")
+    assert "(students: 1)" in (await grace.card("announce", text="Welcome.")).text.plain
+    assert (await named_users(client, root.token, ["ada"]))["ada"].disabled
