@@ -11,7 +11,7 @@ from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import ReplaceMaterial
 from storage.state.events import Audience
-from storage.state.models import Event, Material, MaterialText, MaterialVersion
+from storage.state.models import Audit, Event, Material, MaterialText, MaterialVersion
 from storage.state.search import replace_passages
 
 _NOTICES = (lms.EVENT_KIND_MATERIAL_PUBLISHED, lms.EVENT_KIND_MATERIAL_UPDATED)
@@ -24,7 +24,9 @@ def withdraw_material(data: lms.NewMaterialWithdrawal, context: ApplyContext) ->
     material.save()
     mark_withdrawn(material.number)
     id_ = ids.MATERIAL.id(material.number)
-    if Event.select().where(Event.kind.in_(_NOTICES) & (Event.item_id == id_)).exists():
+    # Events have no index by their item, but audit records have.
+    entries = Audit.select(Audit.log_index).where(Audit.object == id_)
+    if Event.select().where(Event.log_index.in_(entries) & Event.kind.in_(_NOTICES)).exists():
         context.notify(lms.EVENT_KIND_MATERIAL_WITHDRAWN, id_, Audience.STUDENTS, context.author.username)
     return context.accepted(material_item(material, material.file.size, shown_name(material.author)))
 
