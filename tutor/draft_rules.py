@@ -20,6 +20,7 @@ from tutor.question_type import (
     alternatives,
     asks_meaning,
     asks_two_things,
+    expected_kinds,
     is_choice,
     parse_question,
     proper_names,
@@ -109,9 +110,18 @@ def _answers_whole_question(statement: str, question: str, text: str) -> bool:
     if parsed.type is QuestionType.COMPARISON:
         one, other = (set(terms(subject)) for subject in parsed.subjects)
         return one ^ other <= used
+    if "reason" in expected_kinds(question) and _only_describes(statement, text):
+        return False
     if offered := alternatives(question):
         return not used.isdisjoint(offered)
     return not (asks_meaning(question) and _omits_qualifier(statement, text))
+
+
+def _only_describes(statement: str, text: str) -> bool:
+    """Whether the statement has the words after "which is", which say what something is, but not why."""
+    used = words(statement.removeprefix("To ").removeprefix("Because "))
+    beginning = re.escape(" ".join(used[:COPIED_WORDS_MIN]))
+    return re.search(rf"\bwhich (?:is|are|was|were) {beginning}\b", " ".join(words(text))) is not None
 
 
 def _omits_qualifier(statement: str, text: str) -> bool:

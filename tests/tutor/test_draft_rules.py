@@ -70,6 +70,12 @@ def test_a_method_keeps_its_verb(draft: str, is_accepted: bool) -> None:
             "A frog has wet skin, and a toad has dry skin.",
         ),
         (
+            "Why does a leader send heartbeats?",
+            "A leader sends heartbeats, which are empty messages, to keep its office.",
+            "To empty messages.",
+            "To keep its office.",
+        ),
+        (
             "Does cork sink or float?",
             "Stones sink to the ground, whereas cork floats on the water.",
             "On the water.",
