@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
 WEIGHTS = Path(__file__).parent / "weights"
 WRITER = WEIGHTS / "writer"
-_M_MMAP_THRESHOLD = -3
+_M_MMAP_THRESHOLD, _M_ARENA_MAX = -3, -8
 """From malloc.h."""
 DEFAULT_DATA = Path("../shared/tutor-data")
 
@@ -278,7 +278,7 @@ def _serve_remote(options: argparse.Namespace) -> int:
 
 
 def _serve_local(options: argparse.Namespace) -> int:
-    _free_large_blocks()
+    _save_memory()
     _avoid_busy_waiting()
     from tutor.backends.base import ModelUnusable
     from tutor.ranking import CalibrationUnreadable
@@ -337,10 +337,16 @@ def _fetch(options: argparse.Namespace) -> int:
     return 0
 
 
-def _free_large_blocks() -> None:
-    """Returns the memory of large arrays to the system at once. glibc would keep hundreds of megabytes."""
-    if sys.platform == "linux" and hasattr(libc := ctypes.CDLL(None), "mallopt"):
+def _save_memory() -> None:
+    """Must run before the models are loaded."""
+    if sys.platform != "linux":
+        return
+    # On Intel's processors CTranslate2 would prefer MKL to oneDNN. With MKL the tutor needs twice the memory.
+    os.environ.setdefault("CT2_USE_MKL", "0")
+    if hasattr(libc := ctypes.CDLL(None), "mallopt"):
+        # Otherwise glibc keeps the memory of large arrays, hundreds of megabytes, and a heap for each thread.
         libc.mallopt(_M_MMAP_THRESHOLD, 4 << 20)
+        libc.mallopt(_M_ARENA_MAX, 1)
 
 
 def _avoid_busy_waiting() -> None:

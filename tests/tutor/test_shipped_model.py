@@ -1,6 +1,8 @@
 """The model in the repository: its files, its size and some answers."""
 
 import hashlib
+import subprocess
+import sys
 from dataclasses import replace
 from pathlib import Path
 
@@ -25,6 +27,27 @@ def test_the_model_cards_have_the_digests_of_the_weights() -> None:
     for weights in (*(WEIGHTS / WRITER).glob("*.safetensors"), *(WEIGHTS / READER).glob("model.bin.*")):
         card = (weights.parent / "MODEL_CARD.md").read_text(encoding="utf-8")
         assert hashlib.sha256(weights.read_bytes()).hexdigest() in card
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="reads /proc")
+def test_the_weights_are_in_memory_only_once() -> None:
+    script = """
+from pathlib import Path
+from tutor.__main__ import WEIGHTS, _save_memory
+_save_memory()
+from tutor.backends.cross_encoder import CrossEncoder
+from tutor.service.loading import READER, load_verifier
+def peak():
+    return 1024 * int(Path("/proc/self/status").read_text().split("VmHWM:")[1].split()[0])
+reranker = CrossEncoder(WEIGHTS / READER)
+before = peak()
+verifier = load_verifier(WEIGHTS)
+print((peak() - before) / sum(file.stat().st_size for file in (WEIGHTS / READER).glob("model.bin.*")))
+"""
+    run = subprocess.run(
+        [sys.executable, "-c", script], capture_output=True, text=True, check=True, timeout=120
+    )
+    assert 0.5 < float(run.stdout) < 1.25
 
 
 def test_no_file_is_large() -> None:

@@ -6,9 +6,12 @@ presupposition of it. CTranslate2 runs them with 8-bit weights, faster than PyTo
 """
 
 import json
+import shutil
 from collections.abc import Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from functools import lru_cache
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
 import ctranslate2
 import numpy as np
@@ -19,6 +22,7 @@ from tutor.cancellation import Stop
 
 OUTPUT_FILE = "output.json"
 """The model's name, and the weights and bias of each output."""
+TOKENIZER_FILE = "tokenizer.json"
 CONTRADICTS = "contradicts"
 """The name of the verifier's second output in that file."""
 TOKENS_MAX = 160
@@ -45,14 +49,10 @@ class CrossEncoder:
             outputs = [output, output[CONTRADICTS]] if CONTRADICTS in output else [output]
             self._weights = np.array([each["weights"] for each in outputs], np.float32)
             self._biases = np.array([each["bias"] for each in outputs], np.float32)
-            self._tokenizer = Tokenizer.from_file(str(files["tokenizer.json"]))
-            self._encoder = ctranslate2.Encoder(
-                str(folder), inter_threads=threads, intra_threads=1, files=_model_files(files)
-            )
+            self._tokenizer = _load_tokenizer(files[TOKENIZER_FILE], files[TOKENIZER_FILE].stat().st_mtime_ns)
+            self._encoder = _load_encoder(files, threads)
         except Exception as error:  # the tokenizer raises plain Exception for a damaged file
             raise ModelUnusable(f"cannot load a cross-encoder from {folder}: {error}") from error
-        self._tokenizer.no_padding()
-        self._tokenizer.no_truncation()
         self._threads = ThreadPoolExecutor(threads, "reranker")
 
     def rerank(self, requests: Sequence[RerankRequest], stop: Stop) -> Sequence[Relevance]:
@@ -87,8 +87,24 @@ def is_cross_encoder(model: str | Path) -> bool:
     return (Path(model) / OUTPUT_FILE).exists()
 
 
-def _model_files(files: Mapping[str, Path]) -> dict[str, bytes]:
-    """The files that CTranslate2 reads, with the shards of the weights joined."""
-    shards = sorted(name for name in files if name.startswith("model.bin."))
-    read = {name: files[name].read_bytes() for name in ("config.json", "vocabulary.json")}
-    return read | {"model.bin": b"".join(files[name].read_bytes() for name in shards)}
+@lru_cache(maxsize=1)
+def _load_tokenizer(file: Path, modified_ns: int) -> Tokenizer:
+    """The reranker and the verifier share theirs, which saves 8 MB. A file that was modified is read again."""
+    tokenizer = Tokenizer.from_file(str(file))
+    tokenizer.no_padding()
+    tokenizer.no_truncation()
+    return tokenizer
+
+
+def _load_encoder(files: Mapping[str, Path], threads: int) -> ctranslate2.Encoder:
+    """Joins the shards of the weights in a temporary folder. From memory, CTranslate2 would keep a copy."""
+    with TemporaryDirectory() as name:
+        folder = Path(name)
+        shutil.copyfile(files["config.json"], folder / "config.json")
+        # It needs this file, but no words: it gets their ids.
+        (folder / "vocabulary.json").write_text('["[UNK]"]', encoding="utf-8")
+        with (folder / "model.bin").open("wb") as joined:
+            for shard in sorted(each for each in files if each.startswith("model.bin.")):
+                with files[shard].open("rb") as part:
+                    shutil.copyfileobj(part, joined)
+        return ctranslate2.Encoder(name, inter_threads=threads, intra_threads=1)

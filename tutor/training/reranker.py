@@ -186,8 +186,7 @@ def pack(model: Any, base: Path, folder: Path) -> dict[str, str]:
         for file in base.glob("tokenizer*.json"):
             shutil.copy(file, original)
         TransformersConverter(str(original)).convert(str(converted), quantization="int8")
-        for name in ("config.json", "vocabulary.json"):
-            shutil.copy(converted / name, folder)
+        shutil.copy(converted / "config.json", folder)
         weights = (converted / "model.bin").read_bytes()
     shutil.copy(base / "tokenizer.json", folder)
     answers, *others = (
