@@ -110,7 +110,7 @@ def _parser() -> argparse.ArgumentParser:
         "--quotes-only",
         action="store_true",
         default=bool(os.environ.get("HOMEROOM_QUOTES_ONLY")),
-        help="write no short answers, which saves 600 MB of memory (also: HOMEROOM_QUOTES_ONLY=1)",
+        help="write no short answers, which saves 400 MB of memory (also: HOMEROOM_QUOTES_ONLY=1)",
     )
     serve.add_argument(
         "--queue", type=_positive, default=32, metavar="N", help="maximum number of waiting questions"

@@ -89,7 +89,7 @@ def is_cross_encoder(model: str | Path) -> bool:
 
 @lru_cache(maxsize=1)
 def _load_tokenizer(file: Path, modified_ns: int) -> Tokenizer:
-    """The reranker and the verifier share theirs, which saves 8 MB. A file that was modified is read again."""
+    """The reranker and the verifier share theirs, which saves 8 MB. A modified file is read again."""
     tokenizer = Tokenizer.from_file(str(file))
     tokenizer.no_padding()
     tokenizer.no_truncation()
