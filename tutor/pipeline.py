@@ -36,6 +36,9 @@ REREAD_GAP_MAX = 3.0
 REREAD_WEIGHT = 0.6
 """Of its score, in the order of these sentences. On held-out courses, anything from 0.35 to 0.8 does as
 well."""
+OTHER_SECTION_PENALTY = 2.0
+"""Log odds, for a sentence under another heading than the best. On held-out courses anything up to 3 does as
+well; the value was chosen with the demo courses."""
 FINDER_PROBABILITY_MIN = 0.02
 """The answer finder does not read sentences that are less likely to answer."""
 SECTION_CANDIDATES_MAX = 200
@@ -250,7 +253,10 @@ def reread(shortlist: Shortlist, ranking: Ranking, finder: Finder, stop: Stop) -
         if ranking.scores[best] - ranking.scores[at] < REREAD_GAP_MAX and (
             found := Evidence(*request.evidence[at]).find_answer(finder, request.query)
         ):
-            totals[at] = ranking.scores[at] + REREAD_WEIGHT * found.score
+            is_elsewhere = request.evidence[at][0] != request.evidence[best][0]
+            totals[at] = (
+                ranking.scores[at] + REREAD_WEIGHT * found.score - OTHER_SECTION_PENALTY * is_elsewhere
+            )
     # The winner gets the best score so far, so that it stays ahead of the sentences that were not read.
     shift = ranking.scores[best] - max(totals.values(), default=0.0)
     scores = (totals[at] + shift if at in totals else score for at, score in enumerate(ranking.scores))

@@ -136,8 +136,13 @@ def test_a_draft_with_foreign_words_is_not_shown(check: Check) -> None:
     assert short_answer(check, "Who holds it?", text, span, "Obviously not Mallory.") == ""
 
 
-@pytest.mark.parametrize(("gap", "is_chosen"), [(1.0, True), (4.0, False)])
-def test_the_answer_finder_chooses_among_close_sentences(check: Check, gap: float, is_chosen: bool) -> None:
+@pytest.mark.parametrize(
+    ("gap", "heading", "is_chosen"), [(1.0, "", True), (4.0, "", False), (1.0, "Other", False)]
+)
+def test_the_answer_finder_chooses_among_close_sentences(
+    check: Check, monkeypatch: pytest.MonkeyPatch, gap: float, heading: str, is_chosen: bool
+) -> None:
+    monkeypatch.setattr("tutor.pipeline.OTHER_SECTION_PENALTY", 100.0)
     first, second = "A Lamport clock is famous.", f"A Lamport clock is {ANSWER}."
 
     class PrefersFirst(WordBackend):
@@ -148,7 +153,8 @@ def test_the_answer_finder_chooses_among_close_sentences(check: Check, gap: floa
 
     calibration = replace(weighted(0.5, relevance=10.0), finder_weight=0.01)
     pipeline = Pipeline(PrefersFirst(), always(calibration), Mode.QUOTED)
-    question = Question(QUESTION.query, tuple(Passage("", "", "", "", text, 1.0) for text in (first, second)))
+    passages = (Passage("", "", "", "", first, 1.0), Passage("", "", "", heading, second, 1.0))
+    question = Question(QUESTION.query, passages)
     assert pipeline.answer(question, Stop()).text == first
     scripted = Scripted(UNLIKELY)
     pipeline.short_answers = ShortAnswers(scripted, scripted, check)
