@@ -253,9 +253,9 @@ def reread(shortlist: Shortlist, ranking: Ranking, finder: Finder, stop: Stop) -
         if ranking.scores[best] - ranking.scores[at] < REREAD_GAP_MAX and (
             found := Evidence(*request.evidence[at]).find_answer(finder, request.query)
         ):
-            is_elsewhere = request.evidence[at][0] != request.evidence[best][0]
+            has_other_heading = request.evidence[at][0] != request.evidence[best][0]
             totals[at] = (
-                ranking.scores[at] + REREAD_WEIGHT * found.score - OTHER_SECTION_PENALTY * is_elsewhere
+                ranking.scores[at] + REREAD_WEIGHT * found.score - OTHER_SECTION_PENALTY * has_other_heading
             )
     # The winner gets the best score so far, so that it stays ahead of the sentences that were not read.
     shift = ranking.scores[best] - max(totals.values(), default=0.0)

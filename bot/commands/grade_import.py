@@ -24,7 +24,7 @@ from bot.commands.common.arguments import EXCUSED, number_of
 from bot.commands.common.csv_files import BadSheet, Problem, Sheet, row_problems
 from bot.commands.common.dates import Calendar
 from bot.commands.common.replies import all_pages, button, card, saved_card
-from bot.commands.common.student_rows import users_for
+from bot.commands.common.student_rows import users_in_rows
 from bot.commands.common.upgrades import require_upgraded
 from bot.commands.grade_changes import Change, find_changes, parse_selected
 from bot.commands.grade_columns import GuessedColumns, guess_columns, parse_grade_columns, student_columns
@@ -128,7 +128,9 @@ class GradeImport:
     ) -> tuple[list[Assignment], list[User]]:
         """The assignments and users that the sheet can refer to."""
         assignments = await all_pages(lambda page: self._client.assignments(token, counts=False, page=page))
-        return assignments, await users_for(self._client, token, sheet.rows, student_columns(sheet, columns))
+        return assignments, await users_in_rows(
+            self._client, token, sheet.rows, student_columns(sheet, columns)
+        )
 
     async def preview(self, conversation: Conversation, values: Values) -> Card:
         (file,) = values["file"]

@@ -10,7 +10,14 @@ from bot.charts import Bar, as_lines, bars, histogram, ranges
 from bot.client import LmsClient, Progress
 from bot.commands.assignments import ASSIGNMENT, assignment_choices, find_assignment
 from bot.commands.common.dates import Calendar
-from bot.commands.common.people import STUDENT, all_users, find_student, require_instructor, unknown_student
+from bot.commands.common.people import (
+    STUDENT,
+    all_users,
+    find_student,
+    names_of_students,
+    require_instructor,
+    unknown_student,
+)
 from bot.commands.common.replies import PAGE, button, card, menu_button, read_page
 from bot.commands.course_total import total_lines, total_percent
 from bot.core import phrases
@@ -137,8 +144,9 @@ class ProgressCommand:
         """`words`: a user name, or a name. Raises BadValue."""
         if found := (await self._client.progress(token, words)).items:
             return found[0]
-        students = [user for user in await all_users(self._client, token) if user.role == Role.STUDENT.value]
-        names = {user.username: user.name for user in students if not user.disabled}
+        names = names_of_students(
+            [user for user in await all_users(self._client, token) if not user.disabled]
+        )
         if found := (await self._client.progress(token, find_student(names, words))).items:
             return found[0]
         raise unknown_student({}, words)  # disabled just now

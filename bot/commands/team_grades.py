@@ -44,8 +44,8 @@ async def team_grades(client: LmsClient, conversation: Conversation, submission_
     submission = await client.submission(conversation.token, submission_id)
     if not submission.team:
         return []
-    # Without disabled users.
     members = [member.username for member in submission.team]
+    # Without disabled users.
     newest = await newest_attempts(client, conversation.token, submission.assignment_id, members)
     return [
         MemberGrade(

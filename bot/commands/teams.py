@@ -24,7 +24,7 @@ from bot.commands.common.csv_files import BadSheet, Problem, Sheet
 from bot.commands.common.dates import Calendar
 from bot.commands.common.people import find_student, student_names
 from bot.commands.common.replies import PAGE, all_pages, button, card, menu_button, read_page, saved_card
-from bot.commands.common.student_rows import StudentRows, users_for
+from bot.commands.common.student_rows import StudentRows, users_in_rows
 from bot.commands.common.upgrades import require_upgraded
 from bot.core import phrases
 from bot.core.command import (
@@ -236,7 +236,7 @@ class Teams:
             content = await conversation.fetch(values["file"][0])
             sheet = csv_files.read(content)
             columns = find_columns(sheet.columns, PERSON_COLUMNS)
-            users = await users_for(self._client, conversation.token, sheet.rows, columns)
+            users = await users_in_rows(self._client, conversation.token, sheet.rows, columns)
             students = [user for user in users if user.role == Role.STUDENT.value]
             return _teams_from_file(sheet, StudentRows(columns, students)), None
         words = (values["teams"] or "").strip()

@@ -247,7 +247,7 @@ class Arg:
     """The values to offer as buttons, if there are one to eight. Raises BadValue if there is nothing to
     choose from: that ends the dialog."""
     count_choices: Count | None = None
-    """Counts the choices, so that a long list is not read for buttons. It may count too few."""
+    """Counts the choices, so that a long list is not read for buttons. Must not exceed their number."""
     parts: Parts | None = None
     """The question for the next part of the value; None if it is complete, or not asked for in parts."""
     after_files: bool = False

@@ -105,7 +105,7 @@ def class_list(past_term: int = 0) -> ModelSelect[User]:
 
 
 def enrolled_among(usernames: Iterable[str], past_term: int = 0) -> dict[str, User]:
-    """The students with these usernames for whom `is_enrolled` holds."""
+    """The enrolled students with these usernames, including disabled ones."""
     return {user.username: user for user in _enrolled_in(past_term).rows(sorted(usernames))}
 
 

@@ -119,7 +119,7 @@ def points_for(question: lms.QuizQuestion, answer: str) -> int:
     return question.points if is_right(question, answer) else 0
 
 
-def marking_of(quiz: lms.NewQuiz) -> list[tuple[int, list[int], bool, str, str]]:
+def answer_key(quiz: lms.NewQuiz) -> list[tuple[int, list[int], bool, str, str]]:
     """All that `points_for` depends on, for each question."""
     return [
         (each.points, list(each.right), each.choose_all, each.number, each.tolerance)

@@ -32,12 +32,12 @@ from lms_cluster.classroom.grades import (
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.points import points_text
 from lms_cluster.classroom.quiz_questions import (
+    answer_key,
     answer_message,
     answers_text,
     checked_answer,
     chosen,
     is_right,
-    marking_of,
     points_for,
     quiz_of,
     quizzes_of,
@@ -148,7 +148,7 @@ def regrade_quiz(assignment: Assignment, before: lms.NewQuiz, context: ApplyCont
     quiz, changed = quiz_of(assignment), 0
     points_before = sum(each.points for each in before.questions)
     has_lower_maximum = assignment.points < points_before
-    if marking_of(quiz) == marking_of(before) and not has_lower_maximum:
+    if answer_key(quiz) == answer_key(before) and not has_lower_maximum:
         return 0
     rows = QuizAnswer.select().where(QuizAnswer.assignment == assignment.number)
     answers: dict[int | None, dict[int, str]] = {}

@@ -101,7 +101,7 @@ def _load_encoder(files: Mapping[str, Path], threads: int) -> ctranslate2.Encode
     with TemporaryDirectory() as name:
         folder = Path(name)
         shutil.copyfile(files["config.json"], folder / "config.json")
-        # It needs this file, but no words: it gets their ids.
+        # CTranslate2 requires a vocabulary, but does not use it: we pass token ids.
         (folder / "vocabulary.json").write_text('["[UNK]"]', encoding="utf-8")
         with (folder / "model.bin").open("wb") as joined:
             for shard in sorted(each for each in files if each.startswith("model.bin.")):

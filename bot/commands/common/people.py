@@ -76,13 +76,13 @@ def user_exists(client: LmsClient) -> Check:
 
 async def student_names(client: LmsClient, token: str, wanted: Collection[str] = ()) -> dict[str, str]:
     """Names by user name. If all of `wanted` are user names of students, only these are read."""
-    names = _names_of_students(await client.users_among(token, wanted))
+    names = names_of_students(await client.users_among(token, wanted))
     if not wanted or not names.keys() >= set(wanted):
-        names = _names_of_students(await all_users(client, token))
+        names = names_of_students(await all_users(client, token))
     return names
 
 
-def _names_of_students(users: Iterable[User]) -> dict[str, str]:
+def names_of_students(users: Iterable[User]) -> dict[str, str]:
     return {user.username: user.name for user in users if user.role == Role.STUDENT.value}
 
 

@@ -58,7 +58,7 @@ class StudentRows:
         return called[0]
 
 
-async def users_for(
+async def users_in_rows(
     client: LmsClient, token: str, rows: Sequence[Row], columns: Mapping[str, int]
 ) -> list[User]:
     """The users among whom `StudentRows` has to search: all, unless each row has a user name or an e-mail
