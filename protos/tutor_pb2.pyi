@@ -49,9 +49,11 @@ class _AnswerModeEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_AnswerMode
     DESCRIPTOR: _descriptor.EnumDescriptor
     ANSWER_MODE_UNSPECIFIED: _AnswerMode.ValueType  # 0
     ANSWER_MODE_QUOTED: _AnswerMode.ValueType  # 1
-    """Quotes sentences of the passages."""
+    """Quotes the sentences, table rows, lists or code that answer."""
     ANSWER_MODE_ABSTAINED: _AnswerMode.ValueType  # 2
-    """The materials have no answer. The source is the closest section, if there is one."""
+    """The tutor has no sure answer. The sources are up to three passages that may help, with POLICY_HINT without their quotes.
+    Without sources, nothing in the passages is related.
+    """
     ANSWER_MODE_FREE: _AnswerMode.ValueType  # 3
     """Written by the model; may be wrong."""
     ANSWER_MODE_HINT: _AnswerMode.ValueType  # 4
@@ -61,9 +63,11 @@ class AnswerMode(_AnswerMode, metaclass=_AnswerModeEnumTypeWrapper): ...
 
 ANSWER_MODE_UNSPECIFIED: AnswerMode.ValueType  # 0
 ANSWER_MODE_QUOTED: AnswerMode.ValueType  # 1
-"""Quotes sentences of the passages."""
+"""Quotes the sentences, table rows, lists or code that answer."""
 ANSWER_MODE_ABSTAINED: AnswerMode.ValueType  # 2
-"""The materials have no answer. The source is the closest section, if there is one."""
+"""The tutor has no sure answer. The sources are up to three passages that may help, with POLICY_HINT without their quotes.
+Without sources, nothing in the passages is related.
+"""
 ANSWER_MODE_FREE: AnswerMode.ValueType  # 3
 """Written by the model; may be wrong."""
 ANSWER_MODE_HINT: AnswerMode.ValueType  # 4
@@ -121,7 +125,7 @@ class Passage(_message.Message):
     heading: _builtins.str
     text: _builtins.str
     score: _builtins.float
-    """Search score. Higher is better; comparable only within one question."""
+    """The score of the search by words; 0 for a passage that it did not find. Higher is better; comparable only within one question."""
     offset: _builtins.int
     """The position of `text` in the material's text, in Unicode code points."""
     endorsed: _builtins.bool
@@ -181,7 +185,7 @@ class Source(_message.Message):
     material_title: _builtins.str
     place: _builtins.str
     quote: _builtins.str
-    """The quoted sentence, verbatim. Empty if nothing is quoted."""
+    """The quote, verbatim. Empty if nothing is quoted."""
     heading: _builtins.str
     """The heading of the passage."""
     start: _builtins.int
@@ -247,6 +251,7 @@ class GetLLMAnswerResponse(_message.Message):
     CONFIDENCE_FIELD_NUMBER: _builtins.int
     SHORT_ANSWER_FIELD_NUMBER: _builtins.int
     WRONG_LANGUAGE_FIELD_NUMBER: _builtins.int
+    PARTS_FIELD_NUMBER: _builtins.int
     query_id: _builtins.str
     answer: _builtins.str
     """For a quoted answer: the short answer, if there is one, an empty line, and the quotes."""
@@ -261,6 +266,12 @@ class GetLLMAnswerResponse(_message.Message):
     """The question is in another language than the materials. `answer` says so in the language of the question."""
     @_builtins.property
     def sources(self) -> _containers.RepeatedCompositeFieldContainer[Global___Source]: ...
+    @_builtins.property
+    def parts(self) -> _containers.RepeatedCompositeFieldContainer[Global___AnswerPart]:
+        """Only for a message with several questions: the answer to each. Then `answer` and `sources` have those of all parts in order,
+        `short_answer` is empty, and `mode` is ABSTAINED only if that of every part is.
+        """
+
     def __init__(
         self,
         *,
@@ -272,14 +283,45 @@ class GetLLMAnswerResponse(_message.Message):
         confidence: _builtins.float = ...,
         short_answer: _builtins.str = ...,
         wrong_language: _builtins.bool = ...,
+        parts: _abc.Iterable[Global___AnswerPart] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer", b"answer", "confidence", b"confidence", "mode", b"mode", "model", b"model", "query_id", b"query_id", "short_answer", b"short_answer", "sources", b"sources", "wrong_language", b"wrong_language"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer", b"answer", "confidence", b"confidence", "mode", b"mode", "model", b"model", "parts", b"parts", "query_id", b"query_id", "short_answer", b"short_answer", "sources", b"sources", "wrong_language", b"wrong_language"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___GetLLMAnswerResponse: _TypeAlias = GetLLMAnswerResponse  # noqa: Y015
+
+@_typing.final
+class AnswerPart(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    QUESTION_FIELD_NUMBER: _builtins.int
+    MODE_FIELD_NUMBER: _builtins.int
+    SHORT_ANSWER_FIELD_NUMBER: _builtins.int
+    SOURCE_COUNT_FIELD_NUMBER: _builtins.int
+    question: _builtins.str
+    """A part of the query."""
+    mode: Global___AnswerMode.ValueType
+    short_answer: _builtins.str
+    source_count: _builtins.int
+    """The number of its sources. They follow those of the part before."""
+    def __init__(
+        self,
+        *,
+        question: _builtins.str = ...,
+        mode: Global___AnswerMode.ValueType = ...,
+        short_answer: _builtins.str = ...,
+        source_count: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["mode", b"mode", "question", b"question", "short_answer", b"short_answer", "source_count", b"source_count"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___AnswerPart: _TypeAlias = AnswerPart  # noqa: Y015
 
 @_typing.final
 class StreamLLMAnswerRequest(_message.Message):
@@ -417,6 +459,7 @@ class GetTutorStatusResponse(_message.Message):
     ANSWERED_FIELD_NUMBER: _builtins.int
     WRITER_FIELD_NUMBER: _builtins.int
     WRITER_PERCENT_FIELD_NUMBER: _builtins.int
+    INDEX_ID_FIELD_NUMBER: _builtins.int
     model: _builtins.str
     """The models in use, separated by ", "."""
     mode: Global___AnswerMode.ValueType
@@ -426,6 +469,8 @@ class GetTutorStatusResponse(_message.Message):
     writer: Global___WriterState.ValueType
     writer_percent: _builtins.int
     """The progress of the download."""
+    index_id: _builtins.str
+    """Changes when the index is lost. Empty while the embedding model is not loaded."""
     def __init__(
         self,
         *,
@@ -436,10 +481,11 @@ class GetTutorStatusResponse(_message.Message):
         answered: _builtins.int = ...,
         writer: Global___WriterState.ValueType = ...,
         writer_percent: _builtins.int = ...,
+        index_id: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answered", b"answered", "mode", b"mode", "model", b"model", "queue_length", b"queue_length", "queue_limit", b"queue_limit", "writer", b"writer", "writer_percent", b"writer_percent"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answered", b"answered", "index_id", b"index_id", "mode", b"mode", "model", b"model", "queue_length", b"queue_length", "queue_limit", b"queue_limit", "writer", b"writer", "writer_percent", b"writer_percent"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -488,3 +534,214 @@ class ScoreTextsResponse(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___ScoreTextsResponse: _TypeAlias = ScoreTextsResponse  # noqa: Y015
+
+@_typing.final
+class IndexPassagesRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    PASSAGES_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def passages(self) -> _containers.RepeatedCompositeFieldContainer[Global___Passage]:
+        """At most 16 of at most 8,000 characters each. Only `heading` and `text` are read."""
+
+    def __init__(
+        self,
+        *,
+        passages: _abc.Iterable[Global___Passage] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["passages", b"passages"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___IndexPassagesRequest: _TypeAlias = IndexPassagesRequest  # noqa: Y015
+
+@_typing.final
+class IndexPassagesResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    def __init__(
+        self,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___IndexPassagesResponse: _TypeAlias = IndexPassagesResponse  # noqa: Y015
+
+@_typing.final
+class SearchPassagesRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    QUERY_FIELD_NUMBER: _builtins.int
+    KEYS_FIELD_NUMBER: _builtins.int
+    LIMIT_FIELD_NUMBER: _builtins.int
+    query: _builtins.str
+    """At most 2,000 characters. If it has several questions, each gets a share of the matches."""
+    limit: _builtins.int
+    """The largest number of matches, 0 to 64."""
+    @_builtins.property
+    def keys(self) -> _containers.RepeatedScalarFieldContainer[_builtins.bytes]:
+        """At most 50,000. A key is the first 16 bytes of the SHA-256 of a passage's heading, a zero byte and its text, in UTF-8."""
+
+    def __init__(
+        self,
+        *,
+        query: _builtins.str = ...,
+        keys: _abc.Iterable[_builtins.bytes] | None = ...,
+        limit: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["keys", b"keys", "limit", b"limit", "query", b"query"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___SearchPassagesRequest: _TypeAlias = SearchPassagesRequest  # noqa: Y015
+
+@_typing.final
+class PassageMatch(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NUMBER_FIELD_NUMBER: _builtins.int
+    RELATED_FIELD_NUMBER: _builtins.int
+    number: _builtins.int
+    """The position in `keys`."""
+    related: _builtins.bool
+    """The passage is close enough to be shown as a search result."""
+    def __init__(
+        self,
+        *,
+        number: _builtins.int = ...,
+        related: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["number", b"number", "related", b"related"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___PassageMatch: _TypeAlias = PassageMatch  # noqa: Y015
+
+@_typing.final
+class SearchPassagesResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    MATCHES_FIELD_NUMBER: _builtins.int
+    MISSING_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def matches(self) -> _containers.RepeatedCompositeFieldContainer[Global___PassageMatch]:
+        """Best first."""
+
+    @_builtins.property
+    def missing(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """The positions of the keys that are not in the index."""
+
+    def __init__(
+        self,
+        *,
+        matches: _abc.Iterable[Global___PassageMatch] | None = ...,
+        missing: _abc.Iterable[_builtins.int] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["matches", b"matches", "missing", b"missing"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___SearchPassagesResponse: _TypeAlias = SearchPassagesResponse  # noqa: Y015
+
+@_typing.final
+class FindSimilarQuestionsRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    QUESTION_FIELD_NUMBER: _builtins.int
+    KNOWN_FIELD_NUMBER: _builtins.int
+    question: _builtins.str
+    """At most 2,000 characters."""
+    @_builtins.property
+    def known(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """At most 1,000 questions of at most 2,000 characters each."""
+
+    def __init__(
+        self,
+        *,
+        question: _builtins.str = ...,
+        known: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["known", b"known", "question", b"question"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___FindSimilarQuestionsRequest: _TypeAlias = FindSimilarQuestionsRequest  # noqa: Y015
+
+@_typing.final
+class FindSimilarQuestionsResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NUMBERS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def numbers(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """The positions in `known` of the questions that ask nearly the same, the most similar first."""
+
+    def __init__(
+        self,
+        *,
+        numbers: _abc.Iterable[_builtins.int] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["numbers", b"numbers"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___FindSimilarQuestionsResponse: _TypeAlias = FindSimilarQuestionsResponse  # noqa: Y015
+
+@_typing.final
+class GroupQuestionsRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    QUESTIONS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def questions(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """At most 1,000 of at most 2,000 characters each."""
+
+    def __init__(
+        self,
+        *,
+        questions: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["questions", b"questions"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___GroupQuestionsRequest: _TypeAlias = GroupQuestionsRequest  # noqa: Y015
+
+@_typing.final
+class GroupQuestionsResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    GROUPS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def groups(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """For each question, the position of the most typical question of its group."""
+
+    def __init__(
+        self,
+        *,
+        groups: _abc.Iterable[_builtins.int] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["groups", b"groups"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___GroupQuestionsResponse: _TypeAlias = GroupQuestionsResponse  # noqa: Y015

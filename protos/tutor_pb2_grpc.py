@@ -54,6 +54,26 @@ class TutorServiceStub:
                 request_serializer=protos_dot_tutor__pb2.ScoreTextsRequest.SerializeToString,
                 response_deserializer=protos_dot_tutor__pb2.ScoreTextsResponse.FromString,
                 _registered_method=True)
+        self.IndexPassages = channel.unary_unary(
+                '/tutor.v1.TutorService/IndexPassages',
+                request_serializer=protos_dot_tutor__pb2.IndexPassagesRequest.SerializeToString,
+                response_deserializer=protos_dot_tutor__pb2.IndexPassagesResponse.FromString,
+                _registered_method=True)
+        self.SearchPassages = channel.unary_unary(
+                '/tutor.v1.TutorService/SearchPassages',
+                request_serializer=protos_dot_tutor__pb2.SearchPassagesRequest.SerializeToString,
+                response_deserializer=protos_dot_tutor__pb2.SearchPassagesResponse.FromString,
+                _registered_method=True)
+        self.FindSimilarQuestions = channel.unary_unary(
+                '/tutor.v1.TutorService/FindSimilarQuestions',
+                request_serializer=protos_dot_tutor__pb2.FindSimilarQuestionsRequest.SerializeToString,
+                response_deserializer=protos_dot_tutor__pb2.FindSimilarQuestionsResponse.FromString,
+                _registered_method=True)
+        self.GroupQuestions = channel.unary_unary(
+                '/tutor.v1.TutorService/GroupQuestions',
+                request_serializer=protos_dot_tutor__pb2.GroupQuestionsRequest.SerializeToString,
+                response_deserializer=protos_dot_tutor__pb2.GroupQuestionsResponse.FromString,
+                _registered_method=True)
 
 
 class TutorServiceServicer:
@@ -85,6 +105,34 @@ class TutorServiceServicer:
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def IndexPassages(self, request, context):
+        """The following calls compare texts by meaning. They fail with FAILED_PRECONDITION while the embedding model is not loaded.
+
+        Adds passages to the index. It is in memory, and has only their keys and vectors. Idempotent.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def SearchPassages(self, request, context):
+        """Searches only the passages that the request names, so the caller decides what may be found.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def FindSimilarQuestions(self, request, context):
+        """Missing associated documentation comment in .proto file."""
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def GroupQuestions(self, request, context):
+        """Missing associated documentation comment in .proto file."""
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
 
 def add_TutorServiceServicer_to_server(servicer, server):
     rpc_method_handlers = {
@@ -107,6 +155,26 @@ def add_TutorServiceServicer_to_server(servicer, server):
                     servicer.ScoreTexts,
                     request_deserializer=protos_dot_tutor__pb2.ScoreTextsRequest.FromString,
                     response_serializer=protos_dot_tutor__pb2.ScoreTextsResponse.SerializeToString,
+            ),
+            'IndexPassages': grpc.unary_unary_rpc_method_handler(
+                    servicer.IndexPassages,
+                    request_deserializer=protos_dot_tutor__pb2.IndexPassagesRequest.FromString,
+                    response_serializer=protos_dot_tutor__pb2.IndexPassagesResponse.SerializeToString,
+            ),
+            'SearchPassages': grpc.unary_unary_rpc_method_handler(
+                    servicer.SearchPassages,
+                    request_deserializer=protos_dot_tutor__pb2.SearchPassagesRequest.FromString,
+                    response_serializer=protos_dot_tutor__pb2.SearchPassagesResponse.SerializeToString,
+            ),
+            'FindSimilarQuestions': grpc.unary_unary_rpc_method_handler(
+                    servicer.FindSimilarQuestions,
+                    request_deserializer=protos_dot_tutor__pb2.FindSimilarQuestionsRequest.FromString,
+                    response_serializer=protos_dot_tutor__pb2.FindSimilarQuestionsResponse.SerializeToString,
+            ),
+            'GroupQuestions': grpc.unary_unary_rpc_method_handler(
+                    servicer.GroupQuestions,
+                    request_deserializer=protos_dot_tutor__pb2.GroupQuestionsRequest.FromString,
+                    response_serializer=protos_dot_tutor__pb2.GroupQuestionsResponse.SerializeToString,
             ),
     }
     generic_handler = grpc.method_handlers_generic_handler(
@@ -217,6 +285,114 @@ class TutorService:
             '/tutor.v1.TutorService/ScoreTexts',
             protos_dot_tutor__pb2.ScoreTextsRequest.SerializeToString,
             protos_dot_tutor__pb2.ScoreTextsResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def IndexPassages(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/tutor.v1.TutorService/IndexPassages',
+            protos_dot_tutor__pb2.IndexPassagesRequest.SerializeToString,
+            protos_dot_tutor__pb2.IndexPassagesResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def SearchPassages(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/tutor.v1.TutorService/SearchPassages',
+            protos_dot_tutor__pb2.SearchPassagesRequest.SerializeToString,
+            protos_dot_tutor__pb2.SearchPassagesResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def FindSimilarQuestions(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/tutor.v1.TutorService/FindSimilarQuestions',
+            protos_dot_tutor__pb2.FindSimilarQuestionsRequest.SerializeToString,
+            protos_dot_tutor__pb2.FindSimilarQuestionsResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def GroupQuestions(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/tutor.v1.TutorService/GroupQuestions',
+            protos_dot_tutor__pb2.GroupQuestionsRequest.SerializeToString,
+            protos_dot_tutor__pb2.GroupQuestionsResponse.FromString,
             options,
             channel_credentials,
             insecure,

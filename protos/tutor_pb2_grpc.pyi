@@ -37,6 +37,15 @@ class TutorServiceStub:
     GetTutorStatus: _grpc.UnaryUnaryMultiCallable[_tutor_pb2.GetTutorStatusRequest, _tutor_pb2.GetTutorStatusResponse]
     ScoreTexts: _grpc.UnaryUnaryMultiCallable[_tutor_pb2.ScoreTextsRequest, _tutor_pb2.ScoreTextsResponse]
     """How likely texts are according to the GPT-2 that writes short answers. FAILED_PRECONDITION while it is not ready."""
+    IndexPassages: _grpc.UnaryUnaryMultiCallable[_tutor_pb2.IndexPassagesRequest, _tutor_pb2.IndexPassagesResponse]
+    """The following calls compare texts by meaning. They fail with FAILED_PRECONDITION while the embedding model is not loaded.
+
+    Adds passages to the index. It is in memory, and has only their keys and vectors. Idempotent.
+    """
+    SearchPassages: _grpc.UnaryUnaryMultiCallable[_tutor_pb2.SearchPassagesRequest, _tutor_pb2.SearchPassagesResponse]
+    """Searches only the passages that the request names, so the caller decides what may be found."""
+    FindSimilarQuestions: _grpc.UnaryUnaryMultiCallable[_tutor_pb2.FindSimilarQuestionsRequest, _tutor_pb2.FindSimilarQuestionsResponse]
+    GroupQuestions: _grpc.UnaryUnaryMultiCallable[_tutor_pb2.GroupQuestionsRequest, _tutor_pb2.GroupQuestionsResponse]
 
 @_typing.type_check_only
 class TutorServiceAsyncStub(TutorServiceStub):
@@ -47,6 +56,15 @@ class TutorServiceAsyncStub(TutorServiceStub):
     GetTutorStatus: _aio.UnaryUnaryMultiCallable[_tutor_pb2.GetTutorStatusRequest, _tutor_pb2.GetTutorStatusResponse]  # type: ignore[assignment]
     ScoreTexts: _aio.UnaryUnaryMultiCallable[_tutor_pb2.ScoreTextsRequest, _tutor_pb2.ScoreTextsResponse]  # type: ignore[assignment]
     """How likely texts are according to the GPT-2 that writes short answers. FAILED_PRECONDITION while it is not ready."""
+    IndexPassages: _aio.UnaryUnaryMultiCallable[_tutor_pb2.IndexPassagesRequest, _tutor_pb2.IndexPassagesResponse]  # type: ignore[assignment]
+    """The following calls compare texts by meaning. They fail with FAILED_PRECONDITION while the embedding model is not loaded.
+
+    Adds passages to the index. It is in memory, and has only their keys and vectors. Idempotent.
+    """
+    SearchPassages: _aio.UnaryUnaryMultiCallable[_tutor_pb2.SearchPassagesRequest, _tutor_pb2.SearchPassagesResponse]  # type: ignore[assignment]
+    """Searches only the passages that the request names, so the caller decides what may be found."""
+    FindSimilarQuestions: _aio.UnaryUnaryMultiCallable[_tutor_pb2.FindSimilarQuestionsRequest, _tutor_pb2.FindSimilarQuestionsResponse]  # type: ignore[assignment]
+    GroupQuestions: _aio.UnaryUnaryMultiCallable[_tutor_pb2.GroupQuestionsRequest, _tutor_pb2.GroupQuestionsResponse]  # type: ignore[assignment]
 
 class TutorServiceServicer(metaclass=_abc_1.ABCMeta):
     @_abc_1.abstractmethod
@@ -78,5 +96,38 @@ class TutorServiceServicer(metaclass=_abc_1.ABCMeta):
         context: _ServicerContext,
     ) -> _typing.Union[_tutor_pb2.ScoreTextsResponse, _abc.Awaitable[_tutor_pb2.ScoreTextsResponse]]:
         """How likely texts are according to the GPT-2 that writes short answers. FAILED_PRECONDITION while it is not ready."""
+
+    @_abc_1.abstractmethod
+    def IndexPassages(
+        self,
+        request: _tutor_pb2.IndexPassagesRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_tutor_pb2.IndexPassagesResponse, _abc.Awaitable[_tutor_pb2.IndexPassagesResponse]]:
+        """The following calls compare texts by meaning. They fail with FAILED_PRECONDITION while the embedding model is not loaded.
+
+        Adds passages to the index. It is in memory, and has only their keys and vectors. Idempotent.
+        """
+
+    @_abc_1.abstractmethod
+    def SearchPassages(
+        self,
+        request: _tutor_pb2.SearchPassagesRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_tutor_pb2.SearchPassagesResponse, _abc.Awaitable[_tutor_pb2.SearchPassagesResponse]]:
+        """Searches only the passages that the request names, so the caller decides what may be found."""
+
+    @_abc_1.abstractmethod
+    def FindSimilarQuestions(
+        self,
+        request: _tutor_pb2.FindSimilarQuestionsRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_tutor_pb2.FindSimilarQuestionsResponse, _abc.Awaitable[_tutor_pb2.FindSimilarQuestionsResponse]]: ...
+
+    @_abc_1.abstractmethod
+    def GroupQuestions(
+        self,
+        request: _tutor_pb2.GroupQuestionsRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_tutor_pb2.GroupQuestionsResponse, _abc.Awaitable[_tutor_pb2.GroupQuestionsResponse]]: ...
 
 def add_TutorServiceServicer_to_server(servicer: TutorServiceServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...

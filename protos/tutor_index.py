@@ -1,0 +1,19 @@
+"""The keys by which nodes name passages in the tutor's index, and the limits of the calls that use it."""
+
+import hashlib
+
+KEY_BYTES = 16
+KEYS_MAX = 50_000
+"""In one search."""
+MATCHES_MAX = 64
+INDEXED_AT_ONCE_MAX = 16
+INDEXED_CHARS_MAX = 8_000
+"""Of a passage's heading and text together."""
+QUESTIONS_MAX = 1_000
+"""To compare or group in one call."""
+QUERY_CHARS_MAX = 2_000
+
+
+def passage_key(heading: str, text: str) -> bytes:
+    """Depends only on the content, so the vector of an old text is never taken for that of a new one."""
+    return hashlib.sha256(f"{heading}\0{text}".encode()).digest()[:KEY_BYTES]
