@@ -12,6 +12,9 @@ from pathlib import PurePath
 
 from protos.errors import FIELD_ERRORS
 
+EXTRACTION_VERSION = 2
+"""Increase it when files give a better text than before: nodes then extract stored materials again."""
+
 TEXT_BYTES_MAX = 2 * 1024 * 1024
 """Of all headings and texts of a file, in UTF-8."""
 
