@@ -205,6 +205,10 @@ ERRORS: Mapping[str, tuple[Code, str]] = {
     "ALREADY_RESOLVED": (Code.FAILED_PRECONDITION, "{item} is resolved already."),
     # Materials
     "MATERIAL_WITHDRAWN": (Code.FAILED_PRECONDITION, "{material} was already withdrawn."),
+    "NOTHING_TO_REEXTRACT": (
+        Code.FAILED_PRECONDITION,
+        "{material} was replaced or already has the newest text.",
+    ),
     # Corrections of announcements, answers and FAQ questions
     "TEXT_CHANGED": (
         Code.ABORTED,
@@ -250,6 +254,10 @@ ERRORS: Mapping[str, tuple[Code, str]] = {
         Code.FAILED_PRECONDITION,
         "The tutor gave no answer to {question}; answer it yourself.",
     ),
+    "PARTLY_ANSWERED": (
+        Code.FAILED_PRECONDITION,
+        "The tutor answered only a part of {question}; answer it yourself.",
+    ),
     "ANSWER_CORRECTED": (
         Code.FAILED_PRECONDITION,
         "The tutor's answer to {question} was corrected, and cannot be endorsed.",
@@ -272,6 +280,11 @@ ERRORS: Mapping[str, tuple[Code, str]] = {
         Code.FAILED_PRECONDITION,
         "{question} was asked privately: classmates never see it, not even without a name, "
         "so it cannot go into the FAQ.",
+    ),
+    "PRIVATE_WORDING": (
+        Code.FAILED_PRECONDITION,
+        "{question} was asked privately, so its words cannot go into the FAQ. Write the question in your own "
+        "words.",
     ),
     # The cluster
     "NO_QUORUM": (Code.UNAVAILABLE, "The course servers are electing a leader; nothing was saved."),
@@ -471,6 +484,7 @@ FIELD_ERRORS: Mapping[str, str] = {
     # Questions
     "UNKNOWN_RECIPIENT": "must be tutor or instructor",
     "UNKNOWN_RATING": "must be helpful or wrong",
+    "NOT_WITH_DISMISSED": "must be left out when questions are dismissed",
     "UNKNOWN_TUTOR_POLICY": "must be quote, hint or off",
     # The cluster
     "NOT_A_VOTER": "must be a voter of the cluster",

@@ -80,6 +80,8 @@ class _KindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Kind.ValueType],
     """For students: their own teams, and those that they are invited to."""
     KIND_TERM: _Kind.ValueType  # 21
     """The terms of the course, oldest first; none before the second one has started. Students see their own."""
+    KIND_GAP: _Kind.ValueType  # 22
+    """Only for instructors: what the materials lack, the largest gap first. The id of any of its questions finds a gap."""
 
 class Kind(_Kind, metaclass=_KindEnumTypeWrapper): ...
 
@@ -112,6 +114,8 @@ KIND_TEAM: Kind.ValueType  # 17
 """For students: their own teams, and those that they are invited to."""
 KIND_TERM: Kind.ValueType  # 21
 """The terms of the course, oldest first; none before the second one has started. Students see their own."""
+KIND_GAP: Kind.ValueType  # 22
+"""Only for instructors: what the materials lack, the largest gap first. The id of any of its questions finds a gap."""
 Global___Kind: _TypeAlias = Kind  # noqa: Y015
 
 class _Consistency:
@@ -1761,13 +1765,14 @@ class Answer(_message.Message):
     NO_ASSIGNMENT_FIELD_NUMBER: _builtins.int
     OUTDATED_FIELD_NUMBER: _builtins.int
     EDITS_FIELD_NUMBER: _builtins.int
+    PARTS_FIELD_NUMBER: _builtins.int
     text: _builtins.str
     author: _builtins.str
     """The instructor's name. Empty for the tutor."""
     by_tutor: _builtins.bool
     model: _builtins.str
     abstained: _builtins.bool
-    """The tutor found no answer in the materials."""
+    """The tutor has no sure answer. The citations are passages that may help; without any, nothing in the materials is related."""
     generated: _builtins.bool
     """Written by the model, not quoted from the materials. With `abstained`: `text` is in the language of the question, and asks for
     another one.
@@ -1792,6 +1797,12 @@ class Answer(_message.Message):
     def edits(self) -> _containers.RepeatedCompositeFieldContainer[Global___TextEdit]:
         """Corrections of an instructor's answer, the newest last."""
 
+    @_builtins.property
+    def parts(self) -> _containers.RepeatedCompositeFieldContainer[Global___AnswerPart]:
+        """Only for a message with several questions: the tutor's answer to each. `text` and `citations` have those of all parts in order,
+        and `abstained` is set only if it is for every part.
+        """
+
     def __init__(
         self,
         *,
@@ -1809,14 +1820,50 @@ class Answer(_message.Message):
         no_assignment: Global___Text | None = ...,
         outdated: Global___Outdated.ValueType = ...,
         edits: _abc.Iterable[Global___TextEdit] | None = ...,
+        parts: _abc.Iterable[Global___AnswerPart] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["answered_at", b"answered_at", "no_assignment", b"no_assignment"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["abstained", b"abstained", "answered_at", b"answered_at", "author", b"author", "by_tutor", b"by_tutor", "citations", b"citations", "correction", b"correction", "edits", b"edits", "endorsed_by", b"endorsed_by", "generated", b"generated", "hint", b"hint", "model", b"model", "no_assignment", b"no_assignment", "outdated", b"outdated", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["abstained", b"abstained", "answered_at", b"answered_at", "author", b"author", "by_tutor", b"by_tutor", "citations", b"citations", "correction", b"correction", "edits", b"edits", "endorsed_by", b"endorsed_by", "generated", b"generated", "hint", b"hint", "model", b"model", "no_assignment", b"no_assignment", "outdated", b"outdated", "parts", b"parts", "text", b"text"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___Answer: _TypeAlias = Answer  # noqa: Y015
+
+@_typing.final
+class AnswerPart(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    QUESTION_FIELD_NUMBER: _builtins.int
+    ABSTAINED_FIELD_NUMBER: _builtins.int
+    HINT_FIELD_NUMBER: _builtins.int
+    SHORT_ANSWER_FIELD_NUMBER: _builtins.int
+    CITATION_COUNT_FIELD_NUMBER: _builtins.int
+    question: _builtins.str
+    """A part of the student's message."""
+    abstained: _builtins.bool
+    """As in Answer."""
+    hint: _builtins.bool
+    short_answer: _builtins.str
+    """One sentence that the tutor wrote from the quotes. May be empty."""
+    citation_count: _builtins.int
+    """The number of its citations. They follow those of the part before."""
+    def __init__(
+        self,
+        *,
+        question: _builtins.str = ...,
+        abstained: _builtins.bool = ...,
+        hint: _builtins.bool = ...,
+        short_answer: _builtins.str = ...,
+        citation_count: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["abstained", b"abstained", "citation_count", b"citation_count", "hint", b"hint", "question", b"question", "short_answer", b"short_answer"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___AnswerPart: _TypeAlias = AnswerPart  # noqa: Y015
 
 @_typing.final
 class FollowUp(_message.Message):
@@ -1925,6 +1972,69 @@ class Query(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___Query: _TypeAlias = Query  # noqa: Y015
+
+@_typing.final
+class Gap(_message.Message):
+    """Questions that ask nearly the same. The tutor had no sure answer, or its answer was rated wrong, and no instructor has answered.
+    Nothing in it depends on who asked.
+    """
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    QUERY_IDS_FIELD_NUMBER: _builtins.int
+    EXAMPLES_FIELD_NUMBER: _builtins.int
+    RATED_WRONG_FIELD_NUMBER: _builtins.int
+    rated_wrong: _builtins.int
+    """The number of questions whose answer was rated wrong."""
+    @_builtins.property
+    def query_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Of all its questions, in the order of `examples`."""
+
+    @_builtins.property
+    def examples(self) -> _containers.RepeatedCompositeFieldContainer[Global___GapQuestion]:
+        """The first few. Questions that are not private come first, and of these the most typical one."""
+
+    def __init__(
+        self,
+        *,
+        query_ids: _abc.Iterable[_builtins.str] | None = ...,
+        examples: _abc.Iterable[Global___GapQuestion] | None = ...,
+        rated_wrong: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["examples", b"examples", "query_ids", b"query_ids", "rated_wrong", b"rated_wrong"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Gap: _TypeAlias = Gap  # noqa: Y015
+
+@_typing.final
+class GapQuestion(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    QUERY_ID_FIELD_NUMBER: _builtins.int
+    TEXT_FIELD_NUMBER: _builtins.int
+    PRIVATE_FIELD_NUMBER: _builtins.int
+    query_id: _builtins.str
+    text: _builtins.str
+    """Of a message with several questions, only those without a sure answer."""
+    private: _builtins.bool
+    """Never shown to classmates."""
+    def __init__(
+        self,
+        *,
+        query_id: _builtins.str = ...,
+        text: _builtins.str = ...,
+        private: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["private", b"private", "query_id", b"query_id", "text", b"text"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___GapQuestion: _TypeAlias = GapQuestion  # noqa: Y015
 
 @_typing.final
 class Tutoring(_message.Message):
@@ -2307,9 +2417,11 @@ class Item(_message.Message):
     QUIZ_FIELD_NUMBER: _builtins.int
     TEAM_FIELD_NUMBER: _builtins.int
     TERM_FIELD_NUMBER: _builtins.int
+    GAP_FIELD_NUMBER: _builtins.int
     id: _builtins.str
     """M1, A1, S1, Q1, N1, E1, R1 or T1. A grade has the id of its submission, users and progress have the username, an FAQ entry has the
     id of its question, statistics that of their assignment, an audit record its log index, a term its number, and the tutor's policy "tutor".
+    A gap has the id of its first question.
     """
     @_builtins.property
     def material(self) -> Global___Material: ...
@@ -2345,6 +2457,8 @@ class Item(_message.Message):
     def team(self) -> Global___Team: ...
     @_builtins.property
     def term(self) -> Global___Term: ...
+    @_builtins.property
+    def gap(self) -> Global___Gap: ...
     def __init__(
         self,
         *,
@@ -2366,12 +2480,13 @@ class Item(_message.Message):
         quiz: Global___Quiz | None = ...,
         team: Global___Team | None = ...,
         term: Global___Term | None = ...,
+        gap: Global___Gap | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "data", b"data", "extension", b"extension", "grade", b"grade", "grade_weights", b"grade_weights", "material", b"material", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "data", b"data", "extension", b"extension", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "material", b"material", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "data", b"data", "extension", b"extension", "grade", b"grade", "grade_weights", b"grade_weights", "id", b"id", "material", b"material", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "data", b"data", "extension", b"extension", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "id", b"id", "material", b"material", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_data) -> _WhichOneofReturnType_data | None: ...
 
@@ -3308,15 +3423,23 @@ class NewResolution(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
     QUERY_ID_FIELD_NUMBER: _builtins.int
+    DISMISSED_IDS_FIELD_NUMBER: _builtins.int
     query_id: _builtins.str
+    @_builtins.property
+    def dismissed_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """By an instructor, instead of query_id: at most 1,000 questions that no longer count as a gap. Their threads do not change, nobody
+        is notified, and the response has no item. Refused with NODES_OUTDATED until all nodes know it.
+        """
+
     def __init__(
         self,
         *,
         query_id: _builtins.str = ...,
+        dismissed_ids: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["query_id", b"query_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["dismissed_ids", b"dismissed_ids", "query_id", b"query_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -3329,21 +3452,33 @@ class NewAnswer(_message.Message):
     QUERY_ID_FIELD_NUMBER: _builtins.int
     TEXT_FIELD_NUMBER: _builtins.int
     PUBLISH_FIELD_NUMBER: _builtins.int
+    SAME_QUERY_IDS_FIELD_NUMBER: _builtins.int
+    WORDING_FIELD_NUMBER: _builtins.int
     query_id: _builtins.str
     text: _builtins.str
     """If empty, `publish` applies to the newest answer of an instructor."""
     publish: _builtins.bool
     """Adds the question and the answer to the FAQ."""
+    wording: _builtins.str
+    """With `publish`: how the FAQ shows the question. A private question can be published only with other words than its own."""
+    @_builtins.property
+    def same_query_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The following fields need a text, and are refused with NODES_OUTDATED until all nodes know them.
+        At most 1,000 further questions that get the same answer. They are not added to the FAQ.
+        """
+
     def __init__(
         self,
         *,
         query_id: _builtins.str = ...,
         text: _builtins.str = ...,
         publish: _builtins.bool = ...,
+        same_query_ids: _abc.Iterable[_builtins.str] | None = ...,
+        wording: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["publish", b"publish", "query_id", b"query_id", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["publish", b"publish", "query_id", b"query_id", "same_query_ids", b"same_query_ids", "text", b"text", "wording", b"wording"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -3417,7 +3552,7 @@ Global___NewCorrection: _TypeAlias = NewCorrection  # noqa: Y015
 
 @_typing.final
 class NewRating(_message.Message):
-    """By the student who asked: rates the tutor's answer."""
+    """By the student who asked: rates the tutor's answer, or the passages that may help."""
 
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -4386,7 +4521,9 @@ class Filter(_message.Message):
     student: _builtins.str
     assignment_id: _builtins.str
     words: _builtins.str
-    """Search words, for materials, questions and the FAQ. For users: part of the username, name or sourced_id, or a role."""
+    """Search words, for materials, questions and the FAQ. While the tutor is available, they also find what means the same.
+    For users: part of the username, name or sourced_id, or a role.
+    """
     pending: _builtins.bool
     """Only items that wait for the caller: ungraded newest attempts, unanswered questions."""
     person: _builtins.str
@@ -4497,7 +4634,7 @@ class GetRequest(_message.Message):
     def filter(self) -> Global___Filter: ...
     @_builtins.property
     def window(self) -> Global___Window:
-        """Instead of page_token. For lists of users, teams, regrade requests and announcements, and without `filter.words` for those of submissions, questions and the FAQ."""
+        """Instead of page_token. For lists of users, teams, regrade requests, gaps and announcements, and without `filter.words` for those of submissions, questions and the FAQ."""
 
     def __init__(
         self,

@@ -103,6 +103,7 @@ ACTIONS: Mapping[str, str] = {
     "publish_material": "publish materials",
     "withdraw_material": "withdraw materials",
     "replace_material": "replace materials",
+    "reextract_material": "read the file of a material again",
     "create_assignment": "set assignments",
     "change_assignment": "change assignments",
     "withdraw_assignment": "withdraw assignments",
@@ -138,6 +139,7 @@ ACTIONS: Mapping[str, str] = {
     "link_group": "link group chats to the course",
     # Other calls
     "watch_raft": "watch the nodes",
+    "dismiss_gap": "dismiss gaps in the materials",
     # By the Kind of a Get
     "KIND_SUBMISSION": "see submissions",
     "KIND_GRADE": "see grades",
@@ -150,6 +152,7 @@ ACTIONS: Mapping[str, str] = {
     "KIND_STATISTICS": "see statistics",
     "KIND_QUIZ": "see quizzes",
     "KIND_AUDIT": "see the audit",
+    "KIND_GAP": "see gaps in the materials",
 }
 
 WORDS: Mapping[str, Mapping[str, str]] = {
@@ -172,6 +175,7 @@ WORDS: Mapping[str, Mapping[str, str]] = {
         "audit": "audit record",
         "extension": "extension",
         "file": "file",
+        "gap": "gap with the question",
         "grade": "grade of",
         "material": "material",
         "question": "question",

@@ -39,6 +39,7 @@ LABELS: Mapping[str, str] = {
     "publish_material": "{author} publishes a material",
     "replace_material": "{author} replaces {material_id}",
     "withdraw_material": "{author} withdraws {material_id}",
+    "reextract_material": "the file of {material_id} is read again",
     "read_material": "somebody reads a material",
     "create_assignment": "{author} creates an assignment",
     "change_assignment": "{author} changes {assignment_id}",

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.context import UNSURE_ANSWERS_VERSION, ApplyContext, Search
+from lms_cluster.classroom.gaps import named_questions
 from lms_cluster.classroom.logistics_answers import LogisticsAnswers
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.outdated_answers import (
@@ -26,8 +29,18 @@ from lms_cluster.classroom.validation import QUESTION_MAX, TEXT_MAX, Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import RecordTutorAnswer, ReportTutorDelay
+from protos.texts import search_words
 from storage.state.events import Audience
-from storage.state.models import Answer, AnswerCitation, Endorsement, FollowUp, KnownAnswer, Query, User
+from storage.state.models import (
+    Answer,
+    AnswerCitation,
+    AnswerPart,
+    Endorsement,
+    FollowUp,
+    KnownAnswer,
+    Query,
+    User,
+)
 from storage.state.search import (
     delete_known_answer,
     is_narrower,
@@ -39,6 +52,7 @@ from storage.state.search import (
 ANSWERS_MAX = 20
 """Per question, so that a thread fits into one message."""
 CITATIONS_MAX = 20
+PARTS_MAX = 10
 QUOTE_MAX = 2_000
 
 FOUND_MAX = 100
@@ -47,6 +61,8 @@ FOUND_MAX = 100
 def answer(data: lms.NewAnswer, context: ApplyContext) -> lms.PostResponse:
     """An instructor's answer. Without a text, publishes the newest answer of an instructor."""
     query = existing_question(data.query_id)
+    if data.same_query_ids or data.wording:
+        return _answer_gap(query, data, context)
     if data.publish and query.private:
         raise lms_error("QUESTION_PRIVATE", question=ids.QUERY.id(query.number))
     if data.publish and not data.text.strip():
@@ -55,6 +71,48 @@ def answer(data: lms.NewAnswer, context: ApplyContext) -> lms.PostResponse:
     if data.publish:
         _add_to_faq(query, given, context, published=True)
     return _answered(query, context, lms.EVENT_KIND_QUERY_ANSWERED)
+
+
+def _answer_gap(query: Query, data: lms.NewAnswer, context: ApplyContext) -> lms.PostResponse:
+    """The same answer to several questions. Only `query` is added to the FAQ."""
+    others = [each for each in named_questions("same_query_ids", data.same_query_ids) if each != query]
+    fields = Fields()
+    fields.text("wording", data.wording, QUESTION_MAX, optional=not data.wording)
+    fields.done()
+    given = _new_answer(query, data.text, context, correction=False)
+    if data.publish:
+        if query.private and not data.wording:
+            raise lms_error("QUESTION_PRIVATE", question=ids.QUERY.id(query.number))
+        wording = data.wording or query.wording or query.text
+        _require_public(wording, [query, *others])
+        _set_wording(query, wording, context)
+        _add_to_faq(query, given, context, published=True)
+    for other in others:
+        _new_answer(other, data.text, context, correction=False)
+        _mark_answered(other, context, lms.EVENT_KIND_QUERY_ANSWERED)
+    context.detail = ", ".join(ids.QUERY.id(other.number) for other in others)
+    return _answered(query, context, lms.EVENT_KIND_QUERY_ANSWERED)
+
+
+def _set_wording(query: Query, wording: str, context: ApplyContext) -> None:
+    before = query.wording or query.text
+    if wording != before:
+        replace_text(ids.QUERY.id(query.number), ITEM, before, wording, context)
+        query.wording = wording
+        reword_citations(query.number, wording)
+
+
+def _require_public(wording: str, queries: Sequence[Query]) -> None:
+    """Raises LmsError PRIVATE_WORDING if only private ones of the questions have this wording."""
+    words = search_words(wording)
+    asked_so = [each for each in queries if words in map(search_words, _wordings(each))]
+    if asked_so and all(each.private for each in asked_so):
+        raise lms_error("PRIVATE_WORDING", question=ids.QUERY.id(asked_so[0].number))
+
+
+def _wordings(query: Query) -> list[str]:
+    """The message, and each question in it."""
+    return [query.text, *(part.question for part in AnswerPart.select().where(AnswerPart.query == query))]
 
 
 def withdraw(data: lms.NewWithdrawal, context: ApplyContext) -> lms.PostResponse:
@@ -94,11 +152,13 @@ def reword_question(data: lms.NewWording, context: ApplyContext) -> lms.PostResp
     """The thread keeps the original question."""
     query = existing_question(data.query_id)
     id_ = ids.QUERY.id(query.number)
-    if query.private:
+    # A private question has a wording only if an instructor wrote one for the FAQ.
+    if query.private and (data.publish or not query.wording):
         raise lms_error("QUESTION_PRIVATE", question=id_)
     fields = Fields()
     fields.text("text", data.text, QUESTION_MAX)
     fields.done()
+    _require_public(data.text, [query])
     replace_text(id_, ITEM, query.wording or query.text, data.text, context)
     query.wording = data.text
     query.save()
@@ -121,6 +181,8 @@ def endorse(data: lms.NewEndorsement, context: ApplyContext) -> lms.PostResponse
     id_ = ids.QUERY.id(query.number)
     if endorsed is None or endorsed.abstained or endorsed.hint:
         raise lms_error("NOTHING_TO_ENDORSE", question=id_)
+    if AnswerPart.select().where((AnswerPart.query == query) & AnswerPart.abstained).exists():
+        raise lms_error("PARTLY_ANSWERED", question=id_)
     if endorsed.outdated:
         raise lms_error("ANSWER_OUTDATED")
     if Answer.select().where((Answer.query == query) & Answer.correction).exists():
@@ -157,7 +219,7 @@ def record_tutor_answer(data: RecordTutorAnswer, context: ApplyContext) -> lms.P
     would leave the question pending for ever."""
     query = existing_question(data.query_id)
     _require_for_tutor(query)
-    _require_policy(data.answer)
+    _require_policy(data.answer, context)
     if _tutor_answer(query) is not None:
         raise lms_error("TUTOR_ANSWER_EXISTS", question=data.query_id)
     if _answer_count(query):
@@ -187,6 +249,16 @@ def record_tutor_answer(data: RecordTutorAnswer, context: ApplyContext) -> lms.P
             heading=citation.heading[:QUOTE_MAX],
             quote_start=citation.start,
             quote_end=citation.end,
+        )
+    for order, part in enumerate(data.answer.parts[:PARTS_MAX]):
+        AnswerPart.create(
+            query=query,
+            place=order,
+            question=part.question[:QUESTION_MAX],
+            abstained=part.abstained,
+            hint=part.hint,
+            short_answer=part.short_answer[:QUOTE_MAX],
+            citation_count=part.citation_count,
         )
     if _handed_over(query):
         _notify_asker(lms.EVENT_KIND_QUERY_ANSWERED, query, context)
@@ -263,13 +335,14 @@ def _require_for_tutor(query: Query) -> None:
         raise lms_error("NOT_ASKED_OF_TUTOR", question=ids.QUERY.id(query.number))
 
 
-def _require_policy(given: lms.Answer) -> None:
+def _require_policy(given: lms.Answer, context: ApplyContext) -> None:
     """The policy may have changed since the tutor was asked. Raises LmsError TUTOR_DISABLED,
     TUTOR_HINTS_ONLY."""
     policy = tutor_policy()
     if policy == lms.TUTOR_POLICY_OFF:
         raise lms_error("TUTOR_DISABLED")
-    if policy == lms.TUTOR_POLICY_HINT and not (given.hint or given.abstained):
+    quotes = context.version >= UNSURE_ANSWERS_VERSION and any(each.quote for each in given.citations)
+    if policy == lms.TUTOR_POLICY_HINT and (quotes or not (given.hint or given.abstained)):
         raise lms_error("TUTOR_HINTS_ONLY")
 
 
@@ -281,10 +354,14 @@ def _next_place(query: Query) -> int:
 
 
 def _answered(query: Query, context: ApplyContext, kind: lms.EventKind.ValueType) -> lms.PostResponse:
+    _mark_answered(query, context, kind)
+    return context.accepted(question_item(query, thread_of(query)))
+
+
+def _mark_answered(query: Query, context: ApplyContext, kind: lms.EventKind.ValueType) -> None:
     query.answered = True
     query.save()
     _notify_asker(kind, query, context)
-    return context.accepted(question_item(query, thread_of(query)))
 
 
 def _reviewed(query: Query, context: ApplyContext) -> lms.PostResponse:

@@ -8,6 +8,7 @@ from typing import Any, Final, TypeVar
 from peewee import SQL, Expression, Model, ModelSelect, NodeList
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.meaning import WORDS_ALONE, Meaning
 from lms_cluster.classroom.permissions import Principal
 from lms_cluster.classroom.times import instant_ms
 from protos import lms_pb2 as lms
@@ -23,6 +24,8 @@ PRIVATE_AUDIT_VERSION: Final = 7
 """The first version of the rules with `has_private_audit`."""
 EXACT_GRADES_VERSION: Final = 8
 """The first version of the rules in which imported grades can have fractions of points."""
+UNSURE_ANSWERS_VERSION: Final = 9
+"""The first version of the rules in which the tutor can reply with passages that may help."""
 
 
 @dataclass(slots=True)
@@ -91,6 +94,8 @@ class Search:
     """Instead of `after`."""
     totals: list[int] = field(default_factory=list)
     """With `window`, `page` adds the number of all items."""
+    meaning: Meaning = WORDS_ALONE
+    """What the tutor has found for this query."""
 
     @property
     def since_ms(self) -> int:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
-from lms_cluster.classroom.materials import checked_file, material_item, sections_of
+from lms_cluster.classroom.materials import checked_file, extraction_of, material_item, sections_of
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.outdated_answers import current_text, mark_replaced, mark_withdrawn
 from lms_cluster.errors import lms_error
@@ -46,6 +46,7 @@ def replace_material(data: ReplaceMaterial, context: ApplyContext) -> lms.PostRe
     material.published_ms = context.now_ms
     material.unquotable = new.unquotable
     material.version += 1
+    material.extraction = extraction_of(context)
     material.passages = replace_passages(material.number, sections_of(data.version))
     material.save()
     mark_replaced(ids.MATERIAL.id(material.number), current_text(material.number))

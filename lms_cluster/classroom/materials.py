@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from functools import reduce
 from operator import and_
+from typing import Final
 
 from peewee import Expression
 
@@ -15,12 +16,14 @@ from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import TITLE_MAX, Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
-from protos.command_pb2 import PublishMaterial
+from protos.command_pb2 import PublishMaterial, ReextractMaterial
 from storage.state.events import Audience
 from storage.state.models import Material, MaterialText, MaterialVersion, Reading, StoredFile, User
 from storage.state.search import Section, add_passages, materials_containing, question_terms
 
 TEXT_BYTES_MAX = 2 * 1024 * 1024
+SECOND_EXTRACTION_VERSION: Final = 9
+"""The first version of the rules whose nodes have version 2 of the text extraction."""
 
 
 def publish_material(data: PublishMaterial, context: ApplyContext) -> lms.PostResponse:
@@ -36,6 +39,7 @@ def publish_material(data: PublishMaterial, context: ApplyContext) -> lms.PostRe
         passages=0,
         published_ms=context.now_ms,
         unquotable=data.material.unquotable,
+        extraction=extraction_of(context),
     )
     material.passages = add_passages(material.number, sections_of(data))
     material.save()
@@ -57,7 +61,12 @@ def checked_file(data: PublishMaterial, context: ApplyContext) -> lms.File:
     return file
 
 
-def sections_of(data: PublishMaterial) -> list[Section]:
+def extraction_of(context: ApplyContext) -> int:
+    """The oldest version of the text extraction that the accepting node can have had."""
+    return 2 if context.version >= SECOND_EXTRACTION_VERSION else 1
+
+
+def sections_of(data: PublishMaterial | ReextractMaterial) -> list[Section]:
     return [Section(section.place, section.heading, section.text) for section in data.sections]
 
 

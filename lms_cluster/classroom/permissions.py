@@ -70,6 +70,7 @@ PERMISSIONS: Mapping[str, Permission] = {
     "announce_opening": Permission(None, once=False),
     "remind_of_due": Permission(None, once=False),
     "close_quiz": Permission(None, once=False),
+    "reextract_material": Permission(None, once=False),
     # Commands of users.
     "end_session": Permission(READERS, once=False),
     "put_file": Permission(EVERYONE, once=False),
@@ -151,6 +152,7 @@ VISIBLE: Mapping[lms.Kind.ValueType, Mapping[lms.Role.ValueType, Visibility]] = 
     lms.KIND_REGRADE: {lms.ROLE_STUDENT: Visibility.OWN, lms.ROLE_INSTRUCTOR: Visibility.ALL},
     lms.KIND_QUIZ: {lms.ROLE_STUDENT: Visibility.OWN, lms.ROLE_INSTRUCTOR: Visibility.ALL},
     lms.KIND_STATISTICS: {lms.ROLE_INSTRUCTOR: Visibility.ALL},
+    lms.KIND_GAP: {lms.ROLE_INSTRUCTOR: Visibility.ALL},
     lms.KIND_FAQ: dict.fromkeys(READERS, Visibility.ALL),
     lms.KIND_TERM: {
         lms.ROLE_STUDENT: Visibility.OWN,

@@ -19,9 +19,11 @@ from lms_cluster.classroom.assignments import find_assignments, find_extensions
 from lms_cluster.classroom.audit import find_audit_records
 from lms_cluster.classroom.context import Key, Search
 from lms_cluster.classroom.course_total import find_weights
+from lms_cluster.classroom.gaps import find_gaps
 from lms_cluster.classroom.grades import find_grades
 from lms_cluster.classroom.ids import IdKind
 from lms_cluster.classroom.materials import find_materials, find_withdrawn
+from lms_cluster.classroom.meaning import WORDS_ALONE, Meaning
 from lms_cluster.classroom.permissions import VISIBLE, Principal, Visibility, visibility
 from lms_cluster.classroom.questions import find_questions
 from lms_cluster.classroom.quizzes import find_quizzes
@@ -51,6 +53,7 @@ WITH_WINDOWS = frozenset(
         lms.KIND_ANNOUNCEMENT,
         lms.KIND_TEAM,
         lms.KIND_REGRADE,
+        lms.KIND_GAP,
     }
 )
 """The kinds whose lists have parts by position."""
@@ -171,6 +174,7 @@ COLLECTIONS: Mapping[lms.Kind.ValueType, Collection] = {
     lms.KIND_QUIZ: _numbered(find_quizzes, ids.ASSIGNMENT),
     lms.KIND_QUERY: _numbered(find_questions, ids.QUERY, "words", "pending", "since"),
     lms.KIND_FAQ: _numbered(find_faq, ids.QUERY, "words", "since"),
+    lms.KIND_GAP: Collection(find_gaps, "gap", ids.QUERY, frozenset()),
     lms.KIND_TUTORING: _named(find_tutoring, "tutoring"),
     lms.KIND_GRADE_WEIGHTS: _named(find_weights, "weights"),
     lms.KIND_ANNOUNCEMENT: _numbered(find_announcements, ids.ANNOUNCEMENT, "since"),
@@ -184,27 +188,25 @@ COLLECTIONS: Mapping[lms.Kind.ValueType, Collection] = {
 }
 
 
-def get(request: lms.GetRequest, principal: Principal, now_ms: int) -> lms.GetResponse:
+def get(
+    request: lms.GetRequest, principal: Principal, now_ms: int, meaning: Meaning = WORDS_ALONE
+) -> lms.GetResponse:
     """One item, or a page of them, as `principal` may see them. Ordered by id; FAQ searches by relevance,
-    audit records newest first. The caller sets `stale`. Raises LmsError UNKNOWN_KIND, WRONG_ROLE,
-    INVALID_FIELD, NO_SUCH_ITEM."""
-    own = visibility(request.kind, principal.roles) is Visibility.OWN
+    gaps by size, audit records newest first. The caller sets `stale`. Raises LmsError as `checked_search`,
+    and NO_SUCH_ITEM."""
+    search = replace(checked_search(request, principal, now_ms), meaning=meaning)
     collection = COLLECTIONS[request.kind]
-    _check_request(request, collection)
     response = lms.GetResponse(applied_index=applied_index())
-    if request.filter.past_term:
-        terms = Search(principal, visibility(lms.KIND_TERM, principal.roles) is Visibility.OWN, now_ms)
-        _single(str(request.filter.past_term), COLLECTIONS[lms.KIND_TERM], terms)
     if request.id:
-        response.items.append(_single(request.id, collection, Search(principal, own, now_ms)))
+        response.items.append(_single(request.id, collection, search))
         return response
     limit = request.page_size or PAGE_SIZE_DEFAULT
     if request.HasField("window"):
-        search = Search(principal, own, now_ms, limit=limit, filter=request.filter, window=request.window)
+        search = replace(search, limit=limit, window=request.window)
         response.items.extend(_fitting_page(collection.find(search)))
         response.total = search.totals[0]
         return response
-    search = Search(principal, own, now_ms, after=page_start(request), limit=limit + 1, filter=request.filter)
+    search = replace(search, after=page_start(request), limit=limit + 1)
     found = collection.find(search)
     page = _fitting_page(found[:limit])
     response.items.extend(page)
@@ -212,6 +214,17 @@ def get(request: lms.GetRequest, principal: Principal, now_ms: int) -> lms.GetRe
         last = collection.key(page[-1].id)
         response.next_page_token = next_page_token(request, last if last is not None else page[-1].id)
     return response
+
+
+def checked_search(request: lms.GetRequest, principal: Principal, now_ms: int) -> Search:
+    """The search of a valid request, without its id and page. Raises LmsError UNKNOWN_KIND, WRONG_ROLE,
+    INVALID_FIELD, and NO_SUCH_ITEM for an unknown term."""
+    own = visibility(request.kind, principal.roles) is Visibility.OWN
+    _check_request(request, COLLECTIONS[request.kind])
+    if request.filter.past_term:
+        terms = Search(principal, visibility(lms.KIND_TERM, principal.roles) is Visibility.OWN, now_ms)
+        _single(str(request.filter.past_term), COLLECTIONS[lms.KIND_TERM], terms)
+    return Search(principal, own, now_ms, filter=lms.Filter() if request.id else request.filter)
 
 
 def _single(id_: str, collection: Collection, search: Search) -> lms.Item:

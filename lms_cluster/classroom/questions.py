@@ -11,7 +11,8 @@ from peewee import JOIN, SQL, Case, Expression, fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.accounts import user_item
-from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.context import UNSURE_ANSWERS_VERSION, ApplyContext, Search
+from lms_cluster.classroom.gaps import dismiss
 from lms_cluster.classroom.logistics_answers import LogisticsAnswers
 from lms_cluster.classroom.names import shown_name, students_named_in
 from lms_cluster.classroom.text_versions import describe_edits, edits_of
@@ -25,6 +26,7 @@ from storage.state.events import Audience
 from storage.state.models import (
     Answer,
     AnswerCitation,
+    AnswerPart,
     AnswerRating,
     Endorsement,
     FollowUp,
@@ -98,6 +100,11 @@ _citations = CompiledSelect(
     .where(AnswerCitation.query.in_(LIST_PARAMETER))
     .order_by(AnswerCitation.query, AnswerCitation.answer_place, AnswerCitation.place)
 )
+_parts = CompiledSelect(
+    AnswerPart.select()
+    .where(AnswerPart.query.in_(LIST_PARAMETER))
+    .order_by(AnswerPart.query, AnswerPart.place)
+)
 _endorsements = CompiledSelect(
     Endorsement.select(Endorsement, User).join(User).where(Endorsement.query.in_(LIST_PARAMETER))
 )
@@ -166,6 +173,9 @@ def _add_answers(threads: Mapping[int, Thread], wanted: list[int]) -> None:
     for citation in _citations.rows(wanted):
         citations[citation.query_id, citation.answer_place].append(citation)
     endorsed_by = {row.query_id: shown_name(row.author) for row in _endorsements.rows(wanted)}
+    parts: dict[int, list[lms.AnswerPart]] = defaultdict(list)
+    for part in _parts.rows(wanted):
+        parts[part.query_id].append(_part_item(part))
     edits = edits_of(map(ids.QUERY.id, wanted))
     for row in _answers.rows(wanted):
         author = None if row.author is None else shown_name(row.author)
@@ -173,7 +183,19 @@ def _add_answers(threads: Mapping[int, Thread], wanted: list[int]) -> None:
         cited = citations[row.query_id, row.place]
         item = _answer_item(row, author, cited, endorser)
         item.edits.extend(edits.get((ids.QUERY.id(row.query_id), row.place), ()))
+        if author is None:
+            item.parts.extend(parts[row.query_id])
         threads[row.query_id].answers.append(item)
+
+
+def _part_item(row: AnswerPart) -> lms.AnswerPart:
+    return lms.AnswerPart(
+        question=row.question,
+        abstained=row.abstained,
+        hint=row.hint,
+        short_answer=row.short_answer,
+        citation_count=row.citation_count,
+    )
 
 
 def _answer_item(
@@ -261,6 +283,8 @@ def follow_up(data: lms.NewFollowUp, context: ApplyContext) -> lms.PostResponse:
 
 def resolve(data: lms.NewResolution, context: ApplyContext) -> lms.PostResponse:
     """The asker can always resolve a question, an instructor only after it has an answer."""
+    if data.dismissed_ids:
+        return dismiss(data, context)
     by_instructor = context.author.role == lms.ROLE_INSTRUCTOR
     query = existing_question(data.query_id) if by_instructor else _own_question(data.query_id, context)
     id_ = ids.QUERY.id(query.number)
@@ -280,8 +304,7 @@ def rate(data: lms.NewRating, context: ApplyContext) -> lms.PostResponse:
     fields = Fields()
     fields.one_of("rating", data.rating, (lms.RATING_HELPFUL, lms.RATING_WRONG), "UNKNOWN_RATING")
     fields.done()
-    rated = (Answer.query == query) & Answer.author.is_null() & ~Answer.abstained
-    if not Answer.select().where(rated).exists():
+    if not _can_be_rated(query, context):
         raise lms_error("NOTHING_TO_RATE", question=ids.QUERY.id(query.number))
     earlier = AnswerRating.get_or_none(AnswerRating.query == query)
     settled = earlier is not None and _settled_since(query, earlier.rated_ms)
@@ -293,11 +316,20 @@ def rate(data: lms.NewRating, context: ApplyContext) -> lms.PostResponse:
             query=query, rating=data.rating, rated_ms=context.now_ms, doubted=wrong or notified
         )
         if wrong:
-            query.resolved = False
+            query.resolved = query.dismissed = False
             query.save()
         if wrong and not notified:
             _notify_instructors(lms.EVENT_KIND_ANSWER_DOUBTED, query, context)
     return context.accepted(question_item(query, thread_of(query), own=True))
+
+
+def _can_be_rated(query: Query, context: ApplyContext) -> bool:
+    """Whether the tutor has answered, or has named passages that may help."""
+    given = Answer.get_or_none((Answer.query == query) & Answer.author.is_null())
+    if given is None or not given.abstained:
+        return given is not None
+    cited = AnswerCitation.select().where(AnswerCitation.query == query)
+    return context.version >= UNSURE_ANSWERS_VERSION and bool(cited.exists())
 
 
 def reveal(data: lms.NewReveal, context: ApplyContext) -> lms.PostResponse:

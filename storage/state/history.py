@@ -20,6 +20,7 @@ from storage.state.models import (
     REPLICATED,
     Announcement,
     Answer,
+    AnswerPart,
     Applied,
     Assignment,
     AssignmentVersion,
@@ -133,9 +134,12 @@ def history_hash_at(index: Index) -> bytes | None:
 
 _dialect = SqliteDatabase(":memory:")
 
-# The state hash leaves out what 0.1.0 does not have, as long as it is not used. So nodes of both releases
-# have the same hash during an upgrade.
-_ADDED_COLUMNS: Mapping[type[BaseModel], tuple[int | str | None, ...]] = {
+_Defaults = Mapping[type[BaseModel], tuple[int | str | None, ...]]
+"""The default values of the columns that a migration added at the end of each table."""
+
+# The state hash leaves out what earlier releases do not have, as long as it is not used. So nodes of two
+# releases have the same hash during an upgrade.
+_ADDED_IN_7: _Defaults = {
     User: (0, 0),
     Announcement: (0,),
     Assignment: (None, 0, 0),
@@ -146,7 +150,10 @@ _ADDED_COLUMNS: Mapping[type[BaseModel], tuple[int | str | None, ...]] = {
     GradeVersion: (0, 0),
     RubricScore: (0,),
 }
-"""The default values of the columns that were added at the end of a table."""
+_ADDED_IN_8: _Defaults = {
+    Material: (1,),
+    Query: (0,),
+}
 _ADDED_TABLES = frozenset(
     {
         AssignmentVersion,
@@ -163,6 +170,7 @@ _ADDED_TABLES = frozenset(
         FormerUsername,
         TextVersion,
         CourseGroup,
+        AnswerPart,
     }
 )
 
@@ -184,10 +192,17 @@ def state_hash() -> str:
 
 def _replicated_rows(model: type[BaseModel]) -> Iterable[tuple[Any, ...]]:
     rows: Iterable[tuple[Any, ...]] = model.raw(_select_replicated(model)).tuples().iterator()
-    if model in _ADDED_COLUMNS:
-        defaults = _ADDED_COLUMNS[model]
-        return (row[: -len(defaults)] if row[-len(defaults) :] == defaults else row for row in rows)
-    return rows
+    added = [columns[model] for columns in (_ADDED_IN_8, _ADDED_IN_7) if model in columns]
+    return (_without_unused(row, added) for row in rows) if added else rows
+
+
+def _without_unused(row: tuple[Any, ...], added: Iterable[tuple[Any, ...]]) -> tuple[Any, ...]:
+    """`added`: the default values of each migration, the newest first."""
+    for defaults in added:
+        if row[-len(defaults) :] != defaults:
+            break
+        row = row[: -len(defaults)]
+    return row
 
 
 @cache

@@ -171,6 +171,8 @@ class Material(BaseModel):
     """Earlier versions are in MaterialVersion."""
     only_term = IntegerField(default=0)
     """The number of the past CourseTerm to which the material belongs. 0 for those of the whole course."""
+    extraction = IntegerField(default=1)
+    """The newest version of the text extraction that has read the file."""
 
 
 class MaterialVersion(BaseModel):
@@ -655,6 +657,8 @@ class Query(BaseModel):
     """The number of the CourseTerm. 0 for the current one."""
     wording = TextField(default="")
     """The question in the FAQ, if an instructor has reworded it."""
+    dismissed = BooleanField(default=False)
+    """An instructor has decided that it is no gap in the materials."""
 
 
 class TextVersion(BaseModel):
@@ -736,6 +740,25 @@ class AnswerCitation(BaseModel):
     class Meta:
         table_name = "answer_citation"
         primary_key = CompositeKey("query", "answer_place", "place")
+
+
+class AnswerPart(BaseModel):
+    """The tutor's answer to one of several questions in a message."""
+
+    query = ForeignKeyField(Query, column_name="query")
+    query_id: int
+    place = IntegerField()
+    """From 0 within the tutor's answer."""
+    question = TextField()
+    abstained = BooleanField()
+    hint = BooleanField()
+    short_answer = TextField()
+    citation_count = IntegerField()
+    """Its citations follow those of the part before."""
+
+    class Meta:
+        table_name = "answer_part"
+        primary_key = CompositeKey("query", "place")
 
 
 class Endorsement(BaseModel):
@@ -905,6 +928,7 @@ REPLICATED: Sequence[type[BaseModel]] = (
     TextVersion,
     GradeWeights,
     CourseGroup,
+    AnswerPart,
 )
 """The tables in `state_hash`, in this order. ChainCheckpoint and the full-text indexes are left out: they are
 derived."""

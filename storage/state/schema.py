@@ -347,4 +347,25 @@ def _migrate_to_7(database: Database) -> None:
     _add_groups(database)
 
 
-SCHEMA: Final = Schema(first_version=6, create=_create_tables, migrations=(_migrate_to_7,))
+def _add_gaps(database: Database) -> None:
+    for statement in (
+        "ALTER TABLE query ADD COLUMN dismissed INTEGER NOT NULL DEFAULT 0",
+        "CREATE TABLE answer_part (query INTEGER NOT NULL REFERENCES query, place INTEGER NOT NULL, "
+        "question TEXT NOT NULL, abstained INTEGER NOT NULL, hint INTEGER NOT NULL, "
+        "short_answer TEXT NOT NULL, citation_count INTEGER NOT NULL, "
+        "PRIMARY KEY (query, place)) WITHOUT ROWID",
+        "CREATE INDEX answer_part_abstained ON answer_part (abstained)",
+    ):
+        database.execute_sql(statement)
+
+
+def _add_extraction_version(database: Database) -> None:
+    database.execute_sql("ALTER TABLE material ADD COLUMN extraction INTEGER NOT NULL DEFAULT 1")
+
+
+def _migrate_to_8(database: Database) -> None:
+    _add_gaps(database)
+    _add_extraction_version(database)
+
+
+SCHEMA: Final = Schema(first_version=6, create=_create_tables, migrations=(_migrate_to_7, _migrate_to_8))

@@ -77,12 +77,7 @@ class PassageMatch:
 
 def add_passages(material: int, sections: Sequence[Section]) -> int:
     """Store the text of a material as passages, index them, and return their number."""
-    rows = []
-    start = 0
-    for section in sections:
-        for offset, passage in split_passages(section.text):
-            rows.append((material, section.place, section.heading, start + offset, passage))
-        start += len(section.text) + len(_SECTION_BORDER)
+    rows = [(material, *passage) for passage in _passages_of(sections)]
     MaterialText.create(material=material, text=_SECTION_BORDER.join(section.text for section in sections))
     fields = [Passage.material, Passage.place, Passage.heading, Passage.offset, Passage.text]
     for at in range(0, len(rows), 1_000):
@@ -91,6 +86,22 @@ def add_passages(material: int, sections: Sequence[Section]) -> int:
     indexed = [PassageIndex.rowid, PassageIndex.heading, PassageIndex.text]
     PassageIndex.insert_from(stored, fields=indexed).execute()
     return len(rows)
+
+
+def _passages_of(sections: Sequence[Section]) -> Iterator[tuple[str, str, int, str]]:
+    """The place, heading, offset and text of each passage."""
+    start = 0
+    for section in sections:
+        for offset, passage in split_passages(section.text):
+            yield section.place, section.heading, start + offset, passage
+        start += len(section.text) + len(_SECTION_BORDER)
+
+
+def has_passages(material: int, sections: Sequence[Section]) -> bool:
+    """Whether the stored passages of the material are those of the sections."""
+    stored = Passage.select(Passage.place, Passage.heading, Passage.offset, Passage.text)
+    stored = stored.where(Passage.material == material).order_by(Passage.number)
+    return list(stored.tuples().iterator()) == list(_passages_of(sections))
 
 
 def replace_passages(material: int, sections: Sequence[Section]) -> int:
@@ -314,17 +325,32 @@ def _unindex(index: type[FTS5Model], rowid: int, indexed: Mapping[str, str]) -> 
     )
 
 
+@dataclass(frozen=True, slots=True)
+class Wording:
+    """The significant words of a text, for comparing it with many others."""
+
+    stems: frozenset[str]
+    assignment_ids: frozenset[str]
+
+    @classmethod
+    def of(cls, text: str) -> Wording:
+        return cls(stems(text), frozenset(_ASSIGNMENT_ID.findall(text.upper())))
+
+    def names_other_assignments(self, other: Wording) -> bool:
+        ours, theirs = self.assignment_ids, other.assignment_ids
+        return bool(ours and theirs) and ours.isdisjoint(theirs)
+
+    def is_mostly_in(self, other: Wording) -> bool:
+        """Whether `other` has enough of these words, and is not about other assignments."""
+        asked, present = self.stems, other.stems
+        enough = max(SIMILAR_SHARE * len(asked), min(SIMILAR_WORDS, len(asked), len(present)))
+        return bool(asked) and len(asked & present) >= enough and not self.names_other_assignments(other)
+
+
 def is_similar(question: str, text: str) -> bool:
     """Whether `text` has enough of the question's significant words, in any form. Questions about different
     assignments are not similar."""
-    ids, others = set(_ASSIGNMENT_ID.findall(question.upper())), set(_ASSIGNMENT_ID.findall(text.upper()))
-    if ids and others and ids.isdisjoint(others):
-        return False
-    asked = {stem(term) for term in question_terms(question)}
-    # All words of the text, not only the first ones as for questions.
-    present = stems(text)
-    enough = max(SIMILAR_SHARE * len(asked), min(SIMILAR_WORDS, len(asked), len(present)))
-    return bool(asked) and len(asked & present) >= enough
+    return Wording.of(question).is_mostly_in(Wording.of(text))
 
 
 def is_narrower(asked: str, question: str) -> bool:

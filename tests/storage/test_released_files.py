@@ -14,7 +14,7 @@ from protos.lms_pb2 import ROLE_ADMINISTRATOR
 from raft import Entry, EntryKind, HardState, Membership, Snapshot
 from storage.log.store import SqliteLogStore
 from storage.state.classroom import Classroom
-from storage.state.models import User
+from storage.state.models import Material, Query, User
 from storage.state.search import search_passages
 
 FIXTURES = Path(__file__).parent / "fixtures"
@@ -22,12 +22,18 @@ FOUNDERS = Membership(voters=("n1", "n2", "n3"))
 LAST = 332
 STATE_HASH = "389abfa879cff2157a477c954a1ef5f2f99de54049b8fc8d16690078c77d3a2e"
 """Of the classroom.db of 0.1.0, as 0.1.0 computes it."""
+SECOND_STATE_HASH = "704f09795bf5cce35e28e4ca651ca66d21994312ba031424ad7b6bb9e9014446"
+"""The same for the second release."""
+
+
+def _unpack(release: str, folder: Path) -> None:
+    for name in ("raft.db", "classroom.db"):
+        (folder / name).write_bytes(gzip.decompress((FIXTURES / release / f"{name}.gz").read_bytes()))
 
 
 @pytest.fixture
 def folder(tmp_path: Path) -> Path:
-    for name in ("raft.db", "classroom.db"):
-        (tmp_path / name).write_bytes(gzip.decompress((FIXTURES / "rules_5" / f"{name}.gz").read_bytes()))
+    _unpack("rules_5", tmp_path)
     return tmp_path
 
 
@@ -74,3 +80,19 @@ def test_a_request_that_the_release_answered_is_not_repeated(folder: Path) -> No
         )
         _, response = classroom.apply([entries[-1], Entry(3, LAST + 1, EntryKind.COMMAND, submitted.data)])
         assert Outcome.FromString(response).accepted.index == submitted.index
+
+
+def test_the_second_release_has_the_same_state_as_its_migrated_files_and_its_replayed_log(
+    tmp_path: Path,
+) -> None:
+    _unpack("rules_8", tmp_path)
+    with (
+        closing(SqliteLogStore(tmp_path / "raft.db")) as log,
+        closing(Classroom(tmp_path / "classroom.db", apply_command)) as classroom,
+        closing(Classroom(tmp_path / "replayed.db", apply_command)) as replayed,
+    ):
+        replayed.apply(log.entries(1, log.last_index() + 1, 1 << 30))
+        assert classroom.state_hash() == replayed.state_hash() == SECOND_STATE_HASH
+        with classroom.reading():
+            assert {material.extraction for material in Material.select()} == {1}
+            assert {query.dismissed for query in Query.select()} == {False}

@@ -15,6 +15,7 @@ from protos.lms_pb2 import (
     KIND_AUDIT,
     KIND_EXTENSION,
     KIND_FAQ,
+    KIND_GAP,
     KIND_GRADE,
     KIND_GRADE_WEIGHTS,
     KIND_MATERIAL,
@@ -61,6 +62,7 @@ EVERYTHING: dict[int, list[str]] = {
     KIND_QUIZ: [],
     KIND_TEAM: ["T1"],
     KIND_TERM: [],
+    KIND_GAP: [],
 }
 OPEN = (KIND_MATERIAL, KIND_ASSIGNMENT, KIND_ANNOUNCEMENT, KIND_FAQ, KIND_TUTORING, KIND_GRADE_WEIGHTS)
 SEEN: dict[str, dict[int, list[str] | None]] = {
@@ -77,6 +79,7 @@ SEEN: dict[str, dict[int, list[str] | None]] = {
         KIND_PROGRESS: ["ann"],
         KIND_REGRADE: ["R1"],
         KIND_STATISTICS: REFUSED,
+        KIND_GAP: REFUSED,
         KIND_QUIZ: [],
         KIND_TERM: [],
         KIND_ACCOUNT: ["ann"],
@@ -92,6 +95,7 @@ SEEN: dict[str, dict[int, list[str] | None]] = {
         KIND_PROGRESS: ["bob"],
         KIND_REGRADE: [],
         KIND_STATISTICS: REFUSED,
+        KIND_GAP: REFUSED,
         KIND_QUIZ: [],
         KIND_TERM: [],
         KIND_ACCOUNT: ["bob"],
@@ -107,6 +111,7 @@ SEEN: dict[str, dict[int, list[str] | None]] = {
         KIND_PROGRESS: REFUSED,
         KIND_REGRADE: REFUSED,
         KIND_STATISTICS: REFUSED,
+        KIND_GAP: REFUSED,
         KIND_QUIZ: REFUSED,
         KIND_TERM: [],
         KIND_ACCOUNT: ["root"],

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import hashlib
 from collections.abc import AsyncIterator, Iterable
 from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass
@@ -17,9 +18,15 @@ from lms_cluster.errors import LmsError
 from lms_cluster.node import clocks
 from lms_cluster.node.clocks import ClockMonitor, seconds_ahead
 from lms_cluster.node.health import Alarms, DiskMonitor
-from lms_cluster.node.replication import FIRST_RULES_VERSION, RULES_VERSION, Proposer
+from lms_cluster.node.replication import (
+    FIRST_RULES_VERSION,
+    NEWEST_FIELDS,
+    RULES_VERSION,
+    SECOND_RULES_VERSION,
+    Proposer,
+)
 from protos.command_pb2 import Command, Outcome
-from protos.lms_pb2 import GetClusterStatusResponse, PostResponse
+from protos.lms_pb2 import GetClusterStatusResponse, NewAnswer, PostResponse
 from raft import Membership, Role
 from raft.runtime.raft_node import RaftNode
 
@@ -38,6 +45,8 @@ class Cluster:
         self.down: set[str] = set()
         self.old: set[str] = set()
         """Nodes of a release that sends no clock."""
+        self.rules_version = RULES_VERSION
+        """Of the other nodes."""
         self.nodes = {node_id: ComparingNode(self, node_id) for node_id in self.ahead}
 
     def clock(self, node_id: str) -> float:
@@ -47,7 +56,7 @@ class Cluster:
         if node_id in self.down:
             return None
         clock_ms = 0 if node_id in self.old else round(self.clock(node_id) * 1000)
-        rules_version = FIRST_RULES_VERSION if node_id in self.old else RULES_VERSION
+        rules_version = FIRST_RULES_VERSION if node_id in self.old else self.rules_version
         return GetClusterStatusResponse(node_id=node_id, clock_ms=clock_ms, rules_version=rules_version)
 
     async def compare(self) -> None:
@@ -281,6 +290,46 @@ async def test_commands_follow_the_first_rules_until_all_nodes_know_the_current_
         await proposer.propose(command, Deadline.after(1))
         cluster.old = set()
     assert versions == [FIRST_RULES_VERSION, RULES_VERSION]
+
+
+async def test_beside_nodes_of_the_second_release_only_what_they_do_not_know_is_refused() -> None:
+    cluster = Cluster()
+    cluster.rules_version = SECOND_RULES_VERSION
+    await cluster.compare()
+    versions = []
+
+    async def propose(data: bytes, timeout: float) -> SimpleNamespace:  # noqa: ASYNC109
+        versions.append(Command.FromString(data).version)
+        return SimpleNamespace(response=Outcome(accepted=PostResponse()).SerializeToString())
+
+    raft_node, disk = SimpleNamespace(propose=propose), SimpleNamespace(require_room=lambda: None)
+    proposer = Proposer(cast(RaftNode, raft_node), cast(DiskMonitor, disk), cluster.nodes["n1"].monitor)
+
+    async def answer(new: NewAnswer) -> None:
+        command = Command(time_ms=round(1000 * cluster.clock("n1")), version=RULES_VERSION, answer=new)
+        await proposer.propose(command, Deadline.after(1))
+
+    await proposer.require_current_nodes()
+    await answer(NewAnswer(query_id="Q1"))
+    with pytest.raises(LmsError, match="n2, n3"):
+        await answer(NewAnswer(query_id="Q1", same_query_ids=["Q2"]))
+    cluster.rules_version = RULES_VERSION
+    await answer(NewAnswer(query_id="Q1", same_query_ids=["Q2"]))
+    assert versions == [SECOND_RULES_VERSION, RULES_VERSION]
+
+
+def test_every_field_of_a_command_is_known_to_the_second_release_or_listed_as_new() -> None:
+    """If this fails, add the new field to NEWEST_FIELDS."""
+    released: set[str] = set()
+    messages = [Command.DESCRIPTOR]
+    while messages:
+        message = messages.pop()
+        for field in message.fields:
+            if f"{message.name}.{field.name}" not in NEWEST_FIELDS and field.full_name not in released:
+                released.add(field.full_name)
+                messages += [field.message_type] if field.message_type else []
+    digest = hashlib.sha256(" ".join(sorted(released)).encode()).hexdigest()
+    assert (len(released), digest[:16]) == (313, "42c7280824e8c81d")
 
 
 async def test_a_node_that_has_just_started_is_asked_again_before_a_request_is_refused(
