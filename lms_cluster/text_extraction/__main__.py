@@ -20,6 +20,7 @@ from lms_cluster.text_extraction import (
     check_content,
 )
 from lms_cluster.text_extraction.packages import read_zip
+from lms_cluster.text_extraction.structure import arrange
 from lms_cluster.text_extraction.text import clean
 
 READERS = {
@@ -42,6 +43,7 @@ READERS = {
     Format.VTT: ("text_formats", "read_subtitles"),
 }
 """A module is imported only for a file of its formats, since some parsers take long to load."""
+MARKDOWN = (Format.MARKDOWN, Format.NOTEBOOK)
 
 
 def limit_resources(cpu_seconds: int, memory_bytes: int) -> None:
@@ -58,13 +60,13 @@ def limit_resources(cpu_seconds: int, memory_bytes: int) -> None:
 def extract(format_: Format, content: bytes) -> list[Section]:
     """The sections with text. Raises ExtractionError."""
     found = _read(format_, content)
-    cleaned = (Section(s.place, clean(s.heading).replace("\n", " "), clean(s.text)) for s in found)
+    cleaned = (Section(s.place, clean(s.heading).replace("\n", " "), clean(arrange(s.text))) for s in found)
     sections = [section for section in cleaned if section.heading or section.text]
     if not sections:
         raise ExtractionError("NO_TEXT")
-    if not any(section.text for section in sections):
-        # Slides with titles only: use the titles as text, so that they can be found.
-        sections = [Section(section.place, section.heading, section.heading) for section in sections]
+    if format_ not in MARKDOWN or not any(section.text for section in sections):
+        # Only text is searched and quoted.
+        sections = [Section(each.place, each.heading, each.text or each.heading) for each in sections]
     if sum(len(s.heading.encode()) + len(s.text.encode()) for s in sections) > TEXT_BYTES_MAX:
         raise ExtractionError("TOO_MUCH_TEXT", max=TEXT_BYTES_MAX // 1024 // 1024)
     return sections

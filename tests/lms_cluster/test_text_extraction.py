@@ -100,7 +100,7 @@ async def test_html_is_what_a_reader_sees(extractor: Extractor) -> None:
         "<style>p{}</style><ul><li>first<li>second</ul>"
     )
     (section,) = await read(extractor, "page.html", page.encode())
-    assert (section.heading, section.text) == ("Failures", "One two\n\n- first\n- second")
+    assert (section.heading, section.text) == ("Failures", "One two\n- first\n- second")
 
 
 async def test_the_rows_of_an_html_table_are_lines_unless_it_lays_out_the_page(
@@ -145,7 +145,7 @@ async def test_a_word_document_is_read_by_its_headings(extractor: Extractor) -> 
     content = course_files.word(("heading", "Quorums"), ("text", "More than half."), ("heading", "Logs"))
     assert await read(extractor, "notes.docx", content) == [
         Section("section 1", "Quorums", "More than half."),
-        Section("section 2", "Logs", ""),
+        Section("section 2", "Logs", "Logs"),
     ]
 
 
