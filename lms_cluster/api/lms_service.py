@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import AsyncIterator
 from contextlib import aclosing
+from dataclasses import replace
 from typing import Any
 
 import grpc
@@ -15,10 +16,16 @@ from lms_cluster.api.files import FileTransfers
 from lms_cluster.api.limits import Admission, Deadline
 from lms_cluster.api.spelling import Spelling
 from lms_cluster.api.writes import Writes
+from lms_cluster.classroom.context import Search
+from lms_cluster.classroom.gaps import open_questions
+from lms_cluster.classroom.meaning import WORDS_ALONE, Meaning
 from lms_cluster.classroom.permissions import principal_of
-from lms_cluster.classroom.queries import get
+from lms_cluster.classroom.queries import checked_search, get
+from lms_cluster.classroom.questions import searched_questions
+from lms_cluster.classroom.tutoring import newest_faq
 from lms_cluster.errors import LmsError, invalid_field
 from lms_cluster.node.replication import Reader
+from lms_cluster.tutor_client.meaning_search import MeaningSearch
 from protos import lms_pb2 as lms
 from protos.lms_pb2_grpc import LmsServiceServicer
 
@@ -36,6 +43,16 @@ CALLS_MAX = 2_000
 
 STALE_AFTER_SECONDS = 0.5
 """A read that may be stale waits this long for a quorum."""
+
+MEANING_SECONDS = 1.5
+"""A search waits this long for the tutor."""
+MEANING_SHARE = 0.7
+"""Of the time until the deadline. The rest is for the query itself."""
+MEANING_AT_ONCE = 16
+"""Further searches use words alone."""
+SUBJECT_WORDS_MAX = 5
+"""So few words without a question mark name a subject. More ask a question."""
+SEARCHED_BY_MEANING = frozenset({lms.KIND_MATERIAL, lms.KIND_FAQ, lms.KIND_QUERY})
 
 
 class LmsService(LmsServiceServicer):
@@ -125,20 +142,56 @@ def _transfer_deadline(context: Context) -> Deadline:
 
 
 class Reads:
-    def __init__(self, reader: Reader) -> None:
+    def __init__(self, reader: Reader, search: MeaningSearch) -> None:
         self._reader = reader
+        self._search = search
+        self._searching = 0
 
     async def get(self, request: lms.GetRequest, token_sha256: bytes, deadline: Deadline) -> lms.GetResponse:
         """Raises LmsError. Without a quorum, only linearizable reads fail."""
         stale = await self._may_be_stale(request, deadline)
+        meaning = await self._meaning(request, token_sha256, deadline)
 
         def view() -> lms.GetResponse:
-            return get(request, principal_of(token_sha256), self._reader.now_ms())
+            return get(request, principal_of(token_sha256), self._reader.now_ms(), meaning)
 
-        one_row = bool(request.id) or request.kind == lms.KIND_ACCOUNT
+        one_row = (bool(request.id) and request.kind != lms.KIND_GAP) or request.kind == lms.KIND_ACCOUNT
         response = self._reader.read_now(view) if one_row else await self._reader.read(view)
         response.stale = stale
         return response
+
+    async def _meaning(self, request: lms.GetRequest, token_sha256: bytes, deadline: Deadline) -> Meaning:
+        """Asks the tutor, if the request is a search that the caller may make. Raises LmsError."""
+        searches = request.kind in SEARCHED_BY_MEANING and request.filter.words.strip() and not request.id
+        can_ask = self._search.is_available and self._searching < MEANING_AT_ONCE
+        if not (can_ask and (searches or request.kind == lms.KIND_GAP)):
+            return WORDS_ALONE
+        now_ms = self._reader.now_ms()
+        search = self._reader.read_now(lambda: checked_search(request, principal_of(token_sha256), now_ms))
+        seconds = MEANING_SHARE * deadline.remaining()
+        self._searching += 1
+        try:
+            if request.kind == lms.KIND_GAP:
+                asked = await self._reader.read(lambda: open_questions(search.past_term))
+                return await self._search.groups([each.text for each in asked], Deadline.after(seconds))
+            return await self._found(request.kind, search, Deadline.after(min(seconds, MEANING_SECONDS)))
+        finally:
+            self._searching -= 1
+
+    async def _found(self, kind: lms.Kind.ValueType, search: Search, deadline: Deadline) -> Meaning:
+        words = search.filter.words
+        if kind == lms.KIND_MATERIAL:
+            return await self._search.related(words, search.now_ms, deadline)
+        if kind == lms.KIND_QUERY:
+            asked = await self._reader.read(lambda: [row.text for row in searched_questions(search)])
+            return await self._search.similar(words, asked, deadline)
+        known = await self._reader.read(lambda: [row.question for row in newest_faq()])
+        similar = await self._search.similar(words, known, deadline)
+        if not known or "?" in words or len(words.split()) > SUBJECT_WORDS_MAX:
+            return similar
+        return replace(
+            await self._search.related(words, search.now_ms, deadline), questions=similar.questions
+        )
 
     async def _may_be_stale(self, request: lms.GetRequest, deadline: Deadline) -> bool:
         """Waits for a read index if the request needs one, or if there is a quorum."""

@@ -11,14 +11,13 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Awaitable, Callable, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cache
 from itertools import chain, islice
 from math import log
 from pathlib import Path
 from threading import Lock
-from typing import Protocol, TypeVar
 
 from peewee import fn
 
@@ -26,7 +25,9 @@ from lms_cluster.api.limits import Deadline, FairAdmission
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.validation import QUESTION_MAX, Fields
 from lms_cluster.node.replication import Reader
+from lms_cluster.text_extraction import EXTRACTION_VERSION
 from lms_cluster.tutor_client.client import TutorClient, TutorUnavailable
+from lms_cluster.tutor_client.meaning_search import Read
 from protos import lms_pb2 as lms
 from storage.state.history import applied_index
 from storage.state.models import (
@@ -39,8 +40,6 @@ from storage.state.models import (
     TextVersion,
 )
 from storage.state.search import keywords
-
-T = TypeVar("T")
 
 WORDS_MAX = 100_000
 """Distinct words, about 10 MB. Beyond this, the rarer half is dropped."""
@@ -241,12 +240,6 @@ class Vocabulary:
         return tuple(found)
 
 
-class Read(Protocol):
-    """Reader.read."""
-
-    def __call__(self, view: Callable[[], T], /) -> Awaitable[T]: ...
-
-
 class SpellingCorrector:
     """Compares corrections with the tutor's GPT-2; without it, by the frequency of words."""
 
@@ -401,6 +394,9 @@ def _changed_texts() -> set[tuple[str, int]]:
     materials = Material.select(Material.number, Material.version)
     materials = materials.where(_HIDDEN | (Material.version > 1))
     changed = {(ids.MATERIAL.id(number), version) for number, version in materials.tuples().iterator()}
+    # A material leaves this set when its file is read again.
+    older = Material.select(Material.number).where(Material.extraction < EXTRACTION_VERSION)
+    changed |= {(ids.MATERIAL.id(number), 0) for (number,) in older.tuples().iterator()}
     corrected = TextVersion.select(TextVersion.item_id, fn.COUNT(TextVersion.version))
     return changed | set(corrected.group_by(TextVersion.item_id).tuples().iterator())
 

@@ -24,7 +24,7 @@ from lms_cluster.classroom.questions import (
     threads_of,
 )
 from lms_cluster.classroom.text_versions import ITEM, replace_text
-from lms_cluster.classroom.tutoring import tutor_policy
+from lms_cluster.classroom.tutoring import faq_meant, newest_faq, tutor_policy
 from lms_cluster.classroom.validation import QUESTION_MAX, TEXT_MAX, Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
@@ -392,13 +392,15 @@ def _faq_page(search: Search) -> list[KnownAnswer]:
 def _matching_faq(search: Search) -> list[KnownAnswer]:
     words = search.filter.words
     is_question = words.rstrip().endswith("?")  # otherwise, all entries on the subject match
-    found = [
+    by_words = [
         row
         for row in search_known_answers(words, FOUND_MAX)
-        if row.known_ms >= search.since_ms
-        and is_similar(words, f"{row.question}\n{row.answer}")
+        if is_similar(words, f"{row.question}\n{row.answer}")
         and not (is_question and is_narrower(words, row.question))
     ]
+    by_meaning = faq_meant(words, search.meaning, newest_faq())
+    both = {row.query_id: row for row in (*by_meaning, *by_words)}
+    found = [row for row in both.values() if row.known_ms >= search.since_ms]
     places = {row.query_id: place for place, row in enumerate(found)}
     after = places.get(search.after, -1) if isinstance(search.after, int) else -1
     return found[after + 1 :][: search.limit]

@@ -86,9 +86,8 @@ def _grouped(questions: Sequence[OpenQuestion], by_meaning: Mapping[str, str]) -
     groups: dict[str, list[OpenQuestion]] = defaultdict(list)
     wordings = {text: Wording.of(text) for text in by_meaning.values()}
     for question in questions:
-        typical = by_meaning.get(question.text)
-        if typical is None:
-            own = Wording.of(question.text)
+        typical, own = by_meaning.get(question.text), Wording.of(question.text)
+        if typical is None or own.names_other_assignments(wordings[typical]):
             alike = (
                 text for text, its in wordings.items() if own.is_mostly_in(its) and its.is_mostly_in(own)
             )

@@ -13,6 +13,7 @@ from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.files import EARLIER_FILES_MAX, attached
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.times import timestamp
+from lms_cluster.classroom.tutoring import passages_meant, unquotable_materials
 from lms_cluster.classroom.validation import TITLE_MAX, Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
@@ -22,6 +23,7 @@ from storage.state.models import Material, MaterialText, MaterialVersion, Readin
 from storage.state.search import Section, add_passages, materials_containing, question_terms
 
 TEXT_BYTES_MAX = 2 * 1024 * 1024
+SEARCH_TERMS_MAX = 32
 SECOND_EXTRACTION_VERSION: Final = 9
 """The first version of the rules whose nodes have version 2 of the text extraction."""
 
@@ -92,7 +94,9 @@ def find_materials(search: Search) -> list[lms.Item]:
     if search.since_ms:
         query = query.where(Material.published_ms >= search.since_ms)
     if search.filter.words:
-        query = query.where(_about(search.filter.words))
+        meant = passages_meant(search.meaning, without=unquotable_materials(search.now_ms))
+        about = _about(search.filter.words) | Material.number.in_([each.material for each in meant])
+        query = query.where(about)
     found = []
     for row in search.page(query, Material.number):
         text = _text(row.number) if search.in_full else ""
@@ -131,7 +135,7 @@ def _earlier_files(material: Material) -> list[lms.EarlierFile]:
 def _about(words: str) -> Expression:
     """Materials that have all significant words in the title, the topic or one passage. Without significant
     words, the title must contain the search text."""
-    terms = question_terms(words)
+    terms = question_terms(words)[:SEARCH_TERMS_MAX]
     if not terms:
         return Material.title.contains(words.strip())
     named = reduce(and_, ((Material.title.contains(term) | Material.topic.contains(term)) for term in terms))

@@ -497,10 +497,19 @@ def _waiting_since() -> Any:
     return Case(None, [(asked, Query.asked_ms)], fn.COALESCE(followed_up, rated, Query.asked_ms))
 
 
-def _similar(search: Search) -> list[int]:
+def searched_questions(search: Search) -> list[Query]:
+    """The numbers and texts of the questions that a search compares."""
     query = Query.select(Query.number, Query.text).where(Query.past_term == search.past_term)
-    query = query.order_by(Query.number.desc()).limit(WORDS_SEARCHED_MAX)
     if search.own:
         query = query.where(Query.asker == search.principal.username)
+    return list(query.order_by(Query.number.desc()).limit(WORDS_SEARCHED_MAX))
+
+
+def _similar(search: Search) -> list[int]:
     words = search.filter.words
-    return [row.number for row in query if is_similar(words, row.text) and not is_narrower(words, row.text)]
+    meant = search.meaning.similar_to(words)
+    return [
+        row.number
+        for row in searched_questions(search)
+        if row.text in meant or (is_similar(words, row.text) and not is_narrower(words, row.text))
+    ]

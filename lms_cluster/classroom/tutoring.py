@@ -2,17 +2,21 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass
 from itertools import islice
+from operator import itemgetter
 
 from peewee import Expression, ModelSelect, fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.meaning import WORDS_ALONE, Meaning, indexed_key
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.times import timestamp, written
 from lms_cluster.classroom.validation import Fields
 from protos import lms_pb2 as lms
+from protos.tutor_index import QUESTIONS_MAX
 from protos.tutor_pb2 import Passage
 from storage.state.events import Audience
 from storage.state.models import (
@@ -29,19 +33,23 @@ from storage.state.models import (
     User,
 )
 from storage.state.search import (
+    PassageMatch,
+    Wording,
     first_passages,
     is_similar,
+    numbered_passages,
     search_known_answers,
     search_passages,
     split_passages,
 )
 
 POLICIES = {lms.TUTOR_POLICY_QUOTE: "quote", lms.TUTOR_POLICY_HINT: "hint", lms.TUTOR_POLICY_OFF: "off"}
-PASSAGES_MAX = 24
-"""24 passages contain the answer to 98 % of the questions about the demo course, 5 passages to 92 %."""
+PASSAGES_BY_WORDS = 20
+PASSAGES_BY_MEANING = 12
 UNRELATED_PASSAGES = 3
 """Passages to send if none matches the question."""
 KNOWN_ANSWERS_MAX = 2
+"""By words, and as many by meaning. The same is true of announcements."""
 KNOWN_ANSWERS_TITLE = "FAQ"
 ANNOUNCEMENTS_MAX = 2
 ANNOUNCEMENTS_SEARCHED = 100
@@ -149,17 +157,18 @@ def _pending() -> Expression:
     return unanswered & without_answer
 
 
-def passages_for(question: str, now_ms: int) -> list[Passage]:
-    """Passages for the tutor, best first: FAQ, announcements, materials. The tutor may quote them to
-    everybody, so there are none of private questions, assignments and unquotable materials. If nothing
-    matches, a few passages show the language of the course."""
+def passages_for(question: str, now_ms: int, meaning: Meaning = WORDS_ALONE) -> list[Passage]:
+    """Passages for the tutor: FAQ, announcements, then materials by words and by meaning, each best first.
+    The tutor may quote them to everybody, so there are none of private questions, assignments and unquotable
+    materials. If nothing matches, a few passages show the language of the course."""
     unquotable = unquotable_materials(now_ms)
-    pages = search_passages(question, PASSAGES_MAX, without=unquotable) or first_passages(
-        UNRELATED_PASSAGES, without=unquotable
-    )
+    pages = search_passages(question, PASSAGES_BY_WORDS, without=unquotable)
+    by_words = {found.number for found in pages}
+    pages += [found for found in passages_meant(meaning, unquotable) if found.number not in by_words]
+    pages = pages or first_passages(UNRELATED_PASSAGES, without=unquotable)
     # Scores of different indexes are not comparable, so instructors' answers get the best score.
     best = max((found.score for found in pages), default=1.0)
-    said = [*_faq_passages(question, best), *_announcement_passages(question, best)]
+    said = [*_faq_passages(question, best, meaning), *_announcement_passages(question, best, meaning)]
     return said + [
         Passage(
             material_id=ids.MATERIAL.id(found.material),
@@ -170,44 +179,85 @@ def passages_for(question: str, now_ms: int) -> list[Passage]:
             score=found.score,
             offset=found.offset,
         )
-        for found in pages[: PASSAGES_MAX - len(said)]
+        for found in pages
     ]
 
 
-def _faq_passages(question: str, score: float) -> list[Passage]:
-    """Without logistics answers, which may be outdated."""
+def passages_meant(meaning: Meaning, without: ModelSelect[Material]) -> list[PassageMatch]:
+    """The passages that were found by meaning, if they still have the same text."""
+    found = numbered_passages(list(meaning.passages), without)
+    return [each for each in found if indexed_key(each.heading, each.text) == meaning.passages[each.number]]
+
+
+def _faq_passages(question: str, score: float, meaning: Meaning) -> list[Passage]:
     out_of_date = {number for (number,) in logistics_faq().tuples().iterator()}
+    by_words = {
+        row.query_id: row
+        for row in search_known_answers(question, KNOWN_ANSWERS_MAX)
+        if row.query_id not in out_of_date and is_similar(question, row.question)
+    }
+    by_meaning = faq_meant(question, meaning, quotable_faq())[:KNOWN_ANSWERS_MAX]
     return [
         Passage(
             material_id=ids.QUERY.id(row.query_id),
             material_title=KNOWN_ANSWERS_TITLE,
             heading=row.question,
             text=row.answer,
-            score=score,
+            score=score if row.query_id in by_words else 0.0,
             endorsed=True,
         )
-        for row in search_known_answers(question, KNOWN_ANSWERS_MAX)
-        if row.query_id not in out_of_date and is_similar(question, row.question)
+        for row in ({row.query_id: row for row in by_meaning} | by_words).values()
     ]
 
 
-def _announcement_passages(question: str, score: float) -> list[Passage]:
-    """Similar passages of the newest announcements."""
-    newest = Announcement.select().where(Announcement.past_term == 0)
-    newest = newest.order_by(Announcement.number.desc()).limit(ANNOUNCEMENTS_SEARCHED)
-    found = (
+def faq_meant(question: str, meaning: Meaning, entries: ModelSelect[KnownAnswer]) -> list[KnownAnswer]:
+    """Those of the entries that ask nearly the same, then those that are related."""
+    if not (meaning.questions or meaning.statements):
+        return []
+    ranks = {each: rank for rank, each in enumerate((*meaning.questions, *meaning.statements))}
+    asked = Wording.of(question)
+    found = []
+    for row in entries:
+        rank = ranks.get(row.question, ranks.get(indexed_key(row.question, row.answer)))
+        if rank is not None and not asked.names_other_assignments(Wording.of(row.question)):
+            found.append((rank, row))
+    return [row for _, row in sorted(found, key=itemgetter(0))]
+
+
+def newest_faq() -> ModelSelect[KnownAnswer]:
+    """Selects the entries that are searched by meaning."""
+    return KnownAnswer.select().order_by(KnownAnswer.query.desc()).limit(QUESTIONS_MAX)
+
+
+def quotable_faq() -> ModelSelect[KnownAnswer]:
+    """Without logistics answers, which may be outdated."""
+    return newest_faq().where(KnownAnswer.query.not_in(logistics_faq()))
+
+
+def _announcement_passages(question: str, score: float, meaning: Meaning) -> list[Passage]:
+    asked, announced = Wording.of(question), list(announced_passages())
+    similar = (each for each in announced if asked.is_mostly_in(Wording.of(each[2])))
+    by_words = list(islice(similar, ANNOUNCEMENTS_MAX))
+    by_key = {indexed_key("", each[2]): each for each in reversed(announced)} if meaning.statements else {}
+    by_meaning = [by_key[key] for key in meaning.statements if key in by_key][:ANNOUNCEMENTS_MAX]
+    return [
         Passage(
             material_id=ids.ANNOUNCEMENT.id(row.number),
             place=written(row.announced_ms),
             text=text,
-            score=score,
+            score=score if (row, offset, text) in by_words else 0.0,
             offset=offset,
         )
-        for row in newest
-        for offset, text in split_passages(row.text)
-        if is_similar(question, text)
-    )
-    return list(islice(found, ANNOUNCEMENTS_MAX))
+        for row, offset, text in dict.fromkeys((*by_words, *by_meaning))
+    ]
+
+
+def announced_passages() -> Iterator[tuple[Announcement, int, str]]:
+    """The passages of the newest announcements with their offsets, newest first."""
+    newest = Announcement.select().where(Announcement.past_term == 0)
+    for row in newest.order_by(Announcement.number.desc()).limit(ANNOUNCEMENTS_SEARCHED):
+        for offset, text in split_passages(row.text):
+            yield row, offset, text
 
 
 def logistics_faq() -> ModelSelect[KnownAnswer]:

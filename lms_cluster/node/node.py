@@ -43,6 +43,7 @@ from lms_cluster.node.health import (
 from lms_cluster.node.incidents import IncidentLog, StatusRecorder
 from lms_cluster.node.membership import ClusterJoin, ForeignDataDetector, JoinRefused, RemovalDetector
 from lms_cluster.node.recovery import HistoryChecker, HistoryDiverged, Scrubber
+from lms_cluster.node.reextractor import Reextractor
 from lms_cluster.node.replication import Proposer, Reader
 from lms_cluster.node.scheduler import ReminderScheduler
 from lms_cluster.node.upload_cleaner import UploadCleaner
@@ -50,6 +51,7 @@ from lms_cluster.operator_client import TRY_SECONDS, OperatorClient
 from lms_cluster.text_extraction.sandbox import Extractor
 from lms_cluster.tutor_client.client import TutorClient
 from lms_cluster.tutor_client.dispatcher import DelayReporter, TutorDispatcher
+from lms_cluster.tutor_client.meaning_search import IndexKeeper, MeaningSearch
 from protos import lms_pb2_grpc, raft_pb2_grpc
 from protos.tls import Certificate, Listening, start_server
 from raft import Config, NodeId, Role
@@ -339,7 +341,8 @@ class Services:
         self._passwords = passwords
         self._extractor = Extractor()
         self._feed = EventFeed(self.reader)
-        self._dispatch = TutorDispatcher(raft_node, self.reader, proposer, tutor)
+        search = MeaningSearch(self.reader.read, tutor)
+        self._dispatch = TutorDispatcher(raft_node, self.reader, proposer, tutor, search)
         delays = DelayReporter(raft_node, self.reader, proposer, tutor, clock)
         reminders = ReminderScheduler(raft_node, self.reader, proposer, clock)
         self._lms = LmsService(
@@ -351,7 +354,7 @@ class Services:
                 self._extractor,
                 hourly.submissions,
             ),
-            Reads(self.reader),
+            Reads(self.reader, search),
             FileTransfers(proposer, self.reader, hourly.upload_mb),
             EventStreams(self.reader, self._feed),
             Spelling(self.reader, tutor),
@@ -371,6 +374,8 @@ class Services:
             "feed": self._feed.run,
             "tutor dispatch": self._dispatch.run,
             "tutor delays": delays.run,
+            "tutor index": IndexKeeper(raft_node, self.reader, tutor, search).run,
+            "reextraction": Reextractor(raft_node, self.reader, proposer).run,
             "reminders": reminders.run,
             "uploads": UploadCleaner(raft_node, self.reader, proposer, clock).run,
         }

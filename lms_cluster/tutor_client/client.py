@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Sequence
-from typing import TYPE_CHECKING
+from collections.abc import Awaitable, Iterable, Sequence
+from typing import TYPE_CHECKING, TypeVar
 
 import grpc
 import structlog
@@ -12,19 +12,26 @@ import structlog
 from protos.tls import Certificate, open_channel
 from protos.tutor_pb2 import (
     Context,
+    FindSimilarQuestionsRequest,
     GetLLMAnswerRequest,
     GetLLMAnswerResponse,
     GetTutorStatusRequest,
     GetTutorStatusResponse,
+    GroupQuestionsRequest,
+    IndexPassagesRequest,
     Passage,
     Policy,
     ScoreTextsRequest,
+    SearchPassagesRequest,
+    SearchPassagesResponse,
 )
 from protos.tutor_pb2_grpc import TutorServiceStub
 from raft.runtime.grpc_transport import KEEPALIVE_OPTIONS
 
 if TYPE_CHECKING:
     from protos.tutor_pb2_grpc import TutorServiceAsyncStub
+
+T = TypeVar("T")
 
 ANSWER_SECONDS = 60.0
 STATUS_SECONDS = 3.0
@@ -54,7 +61,7 @@ class TutorUnavailable(Exception):
 
 
 class TutorFailed(TutorUnavailable):
-    """The tutor failed on this question."""
+    """The tutor failed on this request."""
 
 
 class QuestionRejected(Exception):
@@ -117,13 +124,56 @@ class TutorClient:
 
     async def log_likelihoods(self, texts: Sequence[str], seconds: float) -> Sequence[float]:
         """The log-likelihood of each text by GPT-2. Raises TutorUnavailable."""
-        try:
-            response = await self._stub.ScoreTexts(ScoreTextsRequest(texts=texts), timeout=seconds)
-        except grpc.aio.AioRpcError as error:
-            raise TutorUnavailable(error.code().name) from error
+        response = await _response(self._stub.ScoreTexts(ScoreTextsRequest(texts=texts), timeout=seconds))
         if len(response.log_likelihoods) != len(texts):
             raise TutorUnavailable(f"{len(response.log_likelihoods)} scores for {len(texts)} texts")
         return response.log_likelihoods
 
+    async def index(self, passages: Sequence[Passage], seconds: float) -> None:
+        """Raises TutorUnavailable."""
+        if passages:
+            await _response(
+                self._stub.IndexPassages(IndexPassagesRequest(passages=passages), timeout=seconds)
+            )
+
+    async def search(
+        self, query: str, keys: Sequence[bytes], limit: int, seconds: float
+    ) -> SearchPassagesResponse:
+        """Raises TutorUnavailable."""
+        request = SearchPassagesRequest(query=query, keys=keys, limit=limit)
+        response = await _response(self._stub.SearchPassages(request, timeout=seconds))
+        _require_positions([*(match.number for match in response.matches), *response.missing], keys)
+        return response
+
+    async def similar(self, question: str, known: Sequence[str], seconds: float) -> tuple[str, ...]:
+        """The known questions that ask nearly the same, the most similar first. Raises TutorUnavailable."""
+        request = FindSimilarQuestionsRequest(question=question, known=known)
+        response = await _response(self._stub.FindSimilarQuestions(request, timeout=seconds))
+        _require_positions(response.numbers, known)
+        return tuple(known[number] for number in response.numbers)
+
+    async def group(self, questions: Sequence[str], seconds: float) -> list[str]:
+        """For each question, the most typical one of its group. Raises TutorUnavailable."""
+        request = GroupQuestionsRequest(questions=questions)
+        response = await _response(self._stub.GroupQuestions(request, timeout=seconds))
+        _require_positions(response.groups, questions)
+        if len(response.groups) != len(questions):
+            raise TutorFailed(f"{len(response.groups)} groups for {len(questions)} questions")
+        return [questions[number] for number in response.groups]
+
     async def close(self) -> None:
         await self._channel.close()
+
+
+async def _response(call: Awaitable[T]) -> T:
+    """Raises TutorFailed if the cause is in the request, and TutorUnavailable otherwise."""
+    try:
+        return await call
+    except grpc.aio.AioRpcError as error:
+        failed = error.code() in {*FAILURES, grpc.StatusCode.INVALID_ARGUMENT}
+        raise (TutorFailed if failed else TutorUnavailable)(error.code().name) from error
+
+
+def _require_positions(positions: Iterable[int], sent: Sequence[object]) -> None:
+    if any(position >= len(sent) for position in positions):
+        raise TutorFailed(f"a position beyond the {len(sent)} that were sent")

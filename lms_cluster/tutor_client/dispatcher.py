@@ -15,11 +15,14 @@ from itertools import islice
 import structlog
 
 from lms_cluster.api.limits import Deadline
+from lms_cluster.classroom.context import UNSURE_ANSWERS_VERSION
 from lms_cluster.classroom.logistics_answers import answer_logistics
+from lms_cluster.classroom.meaning import WORDS_ALONE
 from lms_cluster.classroom.tutoring import PendingQuery, passages_for, pending_tutor_queries, tutor_policy
 from lms_cluster.errors import LmsError
 from lms_cluster.node.replication import Proposer, Reader, new_command
 from lms_cluster.tutor_client.client import QuestionRejected, TutorClient, TutorFailed, TutorUnavailable
+from lms_cluster.tutor_client.meaning_search import QUESTION_SECONDS, MeaningSearch
 from protos import lms_pb2 as lms
 from protos.command_pb2 import RecordTutorAnswer, ReportTutorDelay
 from protos.tutor_pb2 import (
@@ -58,11 +61,19 @@ POLL_SECONDS = 1.0
 
 
 class TutorDispatcher:
-    def __init__(self, raft_node: RaftNode, reader: Reader, proposer: Proposer, tutor: TutorClient) -> None:
+    def __init__(
+        self,
+        raft_node: RaftNode,
+        reader: Reader,
+        proposer: Proposer,
+        tutor: TutorClient,
+        search: MeaningSearch,
+    ) -> None:
         self._raft_node = raft_node
         self._reader = reader
         self._proposer = proposer
         self._tutor = tutor
+        self._search = search
         self._wake = asyncio.Event()
         self._asking: dict[str, asyncio.Task[None]] = {}
         self._for_tutor: set[str] = set()
@@ -159,10 +170,14 @@ class TutorDispatcher:
 
     async def _ask(self, query: PendingQuery) -> lms.Answer | None:
         """Uses the current passages and policy. None if an instructor has answered in the meantime."""
+        meaning = WORDS_ALONE
+        if self._search.is_available:
+            deadline = Deadline.after(QUESTION_SECONDS)
+            meaning = await self._search.for_question(query.text, self._reader.now_ms(), deadline)
 
         def view() -> tuple[bool, list[Passage], lms.TutorPolicy.ValueType]:
             waits = any(each.query_id == query.query_id for each in pending_tutor_queries())
-            passages = passages_for(query.text, self._reader.now_ms()) if waits else []
+            passages = passages_for(query.text, self._reader.now_ms(), meaning) if waits else []
             return waits, passages, tutor_policy()
 
         waits, passages, policy = await self._reader.read(view)
@@ -171,9 +186,13 @@ class TutorDispatcher:
         hint = policy == lms.TUTOR_POLICY_HINT
         allowed = POLICY_HINT if hint else POLICY_QUOTE
         response = await self._tutor.answer(query.query_id, query.text, passages, allowed)
-        if hint and response.mode not in (ANSWER_MODE_HINT, ANSWER_MODE_ABSTAINED):
+        quotes = any(source.quote for source in response.sources)
+        if hint and (quotes or response.mode not in (ANSWER_MODE_HINT, ANSWER_MODE_ABSTAINED)):
             raise TutorFailed("it quoted where it may give hints only")
-        return _answer(response)
+        answer = _answer(response)
+        if self._proposer.rules_version() < UNSURE_ANSWERS_VERSION:
+            del answer.parts[:]  # older nodes cannot store them; the text has all parts
+        return answer
 
     async def _pause_asking(self, seconds: float) -> None:
         """Ends early when the tutor becomes reachable."""
@@ -214,6 +233,16 @@ def _answer(response: GetLLMAnswerResponse) -> lms.Answer:
         abstained=response.mode == ANSWER_MODE_ABSTAINED,
         generated=response.mode == ANSWER_MODE_FREE or response.wrong_language,
         hint=response.mode == ANSWER_MODE_HINT,
+        parts=[
+            lms.AnswerPart(
+                question=part.question,
+                abstained=part.mode == ANSWER_MODE_ABSTAINED,
+                hint=part.mode == ANSWER_MODE_HINT,
+                short_answer=part.short_answer,
+                citation_count=part.source_count,
+            )
+            for part in response.parts
+        ],
     )
 
 

@@ -17,7 +17,8 @@ PASSAGE_WORDS = 120
 many."""
 PASSAGE_CHARACTERS_MAX = 2_000
 """Also for text without paragraphs, sentences or words."""
-QUESTION_TERMS_MAX = 32
+QUESTION_TERMS_MAX = 400
+"""More than the longest message has: a pasted error often comes last. BM25 gives rare terms most weight."""
 DEFINITION_TERMS_MAX = 2
 """Questions of at most so many keywords are taken to ask for a definition."""
 DEFINITIONS_MAX = 4
@@ -64,6 +65,7 @@ class Section:
 
 @dataclass(frozen=True, slots=True)
 class PassageMatch:
+    number: int
     material: int
     material_title: str
     place: str
@@ -179,6 +181,16 @@ def first_passages(limit: int, without: ModelSelect[Material]) -> list[PassageMa
     return [_match(row, 0.0) for row in rows]
 
 
+def numbered_passages(numbers: Sequence[int], without: ModelSelect[Material]) -> list[PassageMatch]:
+    """Those that exist, in the same order and with a score of 0."""
+    if not numbers:
+        return []
+    rows = Passage.select(Passage, Material).join(Material)
+    rows = rows.where(Passage.number.in_(numbers) & Material.number.not_in(without))
+    passages = {row.number: row for row in rows}
+    return [_match(passages[number], 0.0) for number in numbers if number in passages]
+
+
 def _definition_of(term: str) -> str:
     """An FTS5 query for sentences that start with a definition of the term."""
     return match_any([f"{term} {verb}" for verb in ("is", "are", "means")])
@@ -186,7 +198,7 @@ def _definition_of(term: str) -> str:
 
 def _match(row: Passage, score: float) -> PassageMatch:
     return PassageMatch(
-        row.material_id, row.material.title, row.place, row.heading, row.text, row.offset, score
+        row.number, row.material_id, row.material.title, row.place, row.heading, row.text, row.offset, score
     )
 
 

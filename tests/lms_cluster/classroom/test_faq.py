@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from lms_cluster.classroom.tutoring import PASSAGES_MAX, passages_for
+from lms_cluster.classroom.tutoring import PASSAGES_BY_WORDS, passages_for
 from protos.command_pb2 import RecordTutorAnswer
 from protos.lms_pb2 import (
     EVENT_KIND_ANSWER_REVIEWED,
@@ -258,11 +258,13 @@ def test_a_corrected_answer_of_the_tutors_is_never_given_to_it_again(course: Cou
 
 
 def test_known_answers_to_other_questions_keep_no_page_away(course: Course) -> None:
-    course.material("Raft", *(f"A leader of kind {number} is elected." for number in range(PASSAGES_MAX)))
+    course.material(
+        "Raft", *(f"A leader of kind {number} is elected." for number in range(2 * PASSAGES_BY_WORDS))
+    )
     publish(course, "On Friday, by the elected leader.", "When does the course end?")
     for number in range(4):
         course.now_ms += 3_600_000
         publish(course, f"By a majority, {number}.", f"How is a leader elected, {number}?")
     found = [passage.material_id for passage in retrieved(course)]
-    assert found == [*found[:2], *["M1"] * (PASSAGES_MAX - 2)]
+    assert found == [*found[:2], *["M1"] * PASSAGES_BY_WORDS]
     assert {"M1", "Q1"}.isdisjoint(found[:2])

@@ -156,6 +156,14 @@ def test_no_question_raises(question: str) -> None:
         list(materials_containing(terms).tuples().iterator())
 
 
+def test_an_error_at_the_end_of_the_longest_message_counts() -> None:
+    material(
+        "Setup", Section("page 1", "", "Ports."), Section("page 2", "", "ECONNREFUSED: start the server.")
+    )
+    background = " ".join(f"w{number}" for number in range(390))
+    assert [found.place for found in search_passages(f"{background} ECONNREFUSED", 5)] == ["page 2"]
+
+
 def test_a_very_long_question_is_answered_from_its_first_words() -> None:
     material("Raft", Section("page 1", "", "A leader."))
     assert len(search_passages("leader " + words(5_000), 5)) == 1

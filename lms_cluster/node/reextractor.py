@@ -1,0 +1,86 @@
+"""Reads the files of stored materials again, after a release has improved the text extraction."""
+
+from __future__ import annotations
+
+import asyncio
+from functools import partial
+
+import structlog
+
+from lms_cluster.api.limits import Deadline
+from lms_cluster.classroom.materials import SECOND_EXTRACTION_VERSION
+from lms_cluster.classroom.reextraction import StoredMaterial, next_to_reextract
+from lms_cluster.errors import LmsError
+from lms_cluster.node.replication import Proposer, Reader, new_command
+from lms_cluster.text_extraction import EXTRACTION_VERSION, ExtractionError
+from lms_cluster.text_extraction.sandbox import TOO_SLOW, Extractor
+from protos.command_pb2 import ReextractMaterial, Section
+from raft import Role
+from raft.runtime.raft_node import RaftNode
+from storage.state import blobs
+
+POLL_SECONDS = 5.0
+PROPOSE_SECONDS = 10.0
+SLOW_ATTEMPTS_MAX = 3
+"""A file can take too long only because the machine is busy."""
+
+_log = structlog.get_logger(__name__)
+
+
+class Reextractor:
+    """The leader reads one file at a time. The state is the queue, so a new leader needs no hand-over."""
+
+    def __init__(self, raft_node: RaftNode, reader: Reader, proposer: Proposer) -> None:
+        self._raft_node = raft_node
+        self._reader = reader
+        self._proposer = proposer
+
+    async def run(self) -> None:
+        """Until cancelled."""
+        while True:
+            await asyncio.sleep(POLL_SECONDS)
+            while (material := await self._next()) is not None:
+                if not await self._record(material, await self._sections(material)):
+                    break
+
+    async def _next(self) -> StoredMaterial | None:
+        leads = self._raft_node.status().role is Role.LEADER
+        if not leads or self._proposer.rules_version() < SECOND_EXTRACTION_VERSION:
+            return None
+        return await self._reader.read(partial(next_to_reextract, EXTRACTION_VERSION))
+
+    async def _sections(self, material: StoredMaterial) -> list[Section]:
+        """Empty if the file cannot be read."""
+        content = partial(self._reader.read, lambda: b"".join(blobs.read_file(material.sha256)))
+        for _ in range(SLOW_ATTEMPTS_MAX):
+            extractor = Extractor()  # not that of uploads, which must not wait, and remembers failures
+            try:
+                sections = await extractor.sections(material.file_name, material.sha256, content)
+            except ExtractionError as error:
+                _log.warning("file not read again", material=material.material_id, reason=error.reason)
+                if error.reason != TOO_SLOW:
+                    break
+            else:
+                return [Section(place=each.place, heading=each.heading, text=each.text) for each in sections]
+            finally:
+                await extractor.close()
+        return []
+
+    async def _record(self, material: StoredMaterial, sections: list[Section]) -> bool:
+        command = new_command("", b"")
+        command.reextract_material.CopyFrom(
+            ReextractMaterial(
+                material_id=material.material_id,
+                version=material.version,
+                extraction=EXTRACTION_VERSION,
+                sections=sections,
+            )
+        )
+        try:
+            await self._proposer.propose(command, Deadline.after(PROPOSE_SECONDS))
+        except LmsError as error:
+            # Replaced in the meantime. Without a quorum, it is retried.
+            _log.info("new text not recorded", material=material.material_id, reason=error.reason)
+            return False
+        _log.info("file read again", material=material.material_id, sections=len(sections))
+        return True

@@ -1,0 +1,210 @@
+"""Search by meaning: the leader keeps the tutor's index complete, and nothing hidden is ever found."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import AsyncIterator, Callable
+from pathlib import Path
+from typing import TypeVar
+
+import grpc
+import pytest
+
+from lms_cluster.api.limits import Deadline
+from lms_cluster.classroom import indexed_texts
+from lms_cluster.dev_cluster.process import free_ports
+from lms_cluster.tutor_client import client, meaning_search
+from lms_cluster.tutor_client.client import TutorClient
+from lms_cluster.tutor_client.meaning_search import MeaningSearch
+from protos import lms_pb2 as lms
+from protos.command_pb2 import PublishMaterial, ReplaceMaterial, Section
+from protos.tutor_pb2 import ANSWER_MODE_ABSTAINED, GetLLMAnswerResponse
+from tests.lms_cluster.cluster import Person, RunningCluster, eventually
+from tests.lms_cluster.course import Course
+from tests.lms_cluster.test_tutor_dispatcher import answered, ask
+from tests.lms_cluster.tutor import SmallTutor
+
+T = TypeVar("T")
+
+PARKING = "An automobile may stand behind the library."
+QUESTION = "Where do I leave my car?"
+
+
+@pytest.fixture
+async def tutor() -> AsyncIterator[SmallTutor]:
+    tutor = SmallTutor(f"127.0.0.1:{free_ports(1)[0]}")
+    tutor.load_embedder()
+    await tutor.start()
+    yield tutor
+    await tutor.stop()
+
+
+@pytest.fixture
+async def search(course: Course, tutor: SmallTutor) -> AsyncIterator[MeaningSearch]:
+    async def read(view: Callable[[], T]) -> T:
+        with course.classroom.reading():
+            return view()
+
+    connection = TutorClient(tutor.address)
+    yield MeaningSearch(read, connection)
+    await connection.close()
+
+
+async def found(search: MeaningSearch, course: Course, question: str = QUESTION) -> list[str]:
+    return [passage.text for passage in await search.passages(question, course.now_ms)]
+
+
+async def until(condition: Callable[[], object]) -> None:
+    async def probe() -> object:
+        return condition()
+
+    await eventually(probe)
+
+
+def version(course: Course, text: str, *, unquotable: bool = False) -> PublishMaterial:
+    new = lms.NewMaterial(title="Notes", file=course.upload("grace", text.encode()), unquotable=unquotable)
+    return PublishMaterial(material=new, sections=[Section(text=text)])
+
+
+async def test_the_tutor_gets_the_best_passages_by_words_and_by_meaning_once_each(
+    course: Course, search: MeaningSearch
+) -> None:
+    course.material("Notes", *(f"Leave number {number}." for number in range(40)), PARKING, "Leave the car.")
+    assert await search.complete_index(course.now_ms) == 42
+    assert await search.complete_index(course.now_ms) == 0
+    scores = [(each.text, each.score) for each in await search.passages(QUESTION, course.now_ms)]
+    assert len(scores) == len(dict(scores))
+    assert dict(scores)[PARKING] == 0 < dict(scores)["Leave the car."]
+    assert sum(score > 0 for _, score in scores) == 20
+
+
+async def test_the_faq_and_announcements_are_found_by_meaning(course: Course, search: MeaningSearch) -> None:
+    course.announcement("No vehicle fits into the yard this week.")
+    course.announcement("Bring a pencil.")
+    for question, answer in (
+        ("Can my automobile stay overnight?", "Yes."),
+        ("How do I get here?", "By vehicle. " + "Or on foot. " * 1_000),
+        ("Is there lunch?", "No."),
+    ):
+        new = lms.NewAnswer(query_id=course.question("ann", text=question), text=answer, publish=True)
+        course.accepted("grace", answer=new)
+    await search.complete_index(course.now_ms)
+    assert [each.material_id for each in await search.passages(QUESTION, course.now_ms)] == ["Q1", "Q2", "N1"]
+
+
+async def test_a_similar_question_about_another_assignment_is_not_similar(
+    course: Course, search: MeaningSearch
+) -> None:
+    query = course.question("ann", text="Is there a fee for A1?")
+    course.accepted("grace", answer=lms.NewAnswer(query_id=query, text="No.", publish=True))
+    await search.complete_index(course.now_ms)
+    assert await found(search, course, "What does A1 cost?") == ["No."]
+    assert await found(search, course, "What does A2 cost?") == []
+
+
+async def test_the_index_gets_nothing_that_the_tutor_may_not_quote(
+    course: Course, search: MeaningSearch, tutor: SmallTutor
+) -> None:
+    course.accepted("grace", publish_material=version(course, "The car is the solution.", unquotable=True))
+    withdrawn = lms.NewMaterialWithdrawal(material_id=course.material("Old", "An old car."))
+    course.accepted("grace", withdraw_material=withdrawn)
+    private = course.question("ann", text="My car broke down.", private=True)
+    course.accepted("grace", answer=lms.NewAnswer(query_id=private, text="Take the bus."))
+    course.material("Notes", PARKING)
+    await search.complete_index(course.now_ms)
+    assert await found(search, course) == tutor.indexed == [PARKING]
+    assert not tutor.compared
+
+
+@pytest.mark.parametrize("change", ["withdrawn", "replaced", "marked"])
+async def test_a_text_that_changes_while_the_tutor_searches_is_not_served(
+    course: Course, search: MeaningSearch, tutor: SmallTutor, change: str
+) -> None:
+    course.material("Other", "Leave early.")
+    course.accepted("grace", publish_material=version(course, PARKING))
+    await search.complete_index(course.now_ms)
+    assert PARKING in await found(search, course)
+    tutor.may_search.clear()
+    running = asyncio.create_task(found(search, course))
+    await until(lambda: tutor.searching == 2)
+    if change == "withdrawn":
+        course.accepted("grace", withdraw_material=lms.NewMaterialWithdrawal(material_id="M2"))
+    elif change == "replaced":  # the new passage gets the number of the old one
+        new = ReplaceMaterial(material_id="M2", version=version(course, "Bring a pencil."))
+        course.accepted("grace", replace_material=new)
+    else:
+        course.accepted("grace", publish_material=version(course, PARKING, unquotable=True))
+    tutor.may_search.set()
+    assert await running == await found(search, course) == ["Leave early."]
+
+
+@pytest.mark.parametrize("failure", ["UNIMPLEMENTED", "FAILED_PRECONDITION", "INTERNAL", "away", "slow"])
+async def test_words_alone_remain_whatever_fails(
+    course: Course, search: MeaningSearch, tutor: SmallTutor, failure: str
+) -> None:
+    course.material("Notes", PARKING, "Leave early.")
+    await search.complete_index(course.now_ms)
+    if failure == "away":
+        await tutor.stop()
+    elif failure == "slow":
+        tutor.may_search.clear()
+    else:
+        tutor.failure = grpc.StatusCode[failure]
+    assert [each.text for each in await search.passages(QUESTION, course.now_ms, 0.2)] == ["Leave early."]
+
+
+async def test_a_question_hashes_no_material_that_has_not_changed(
+    course: Course, search: MeaningSearch, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    course.material("Notes", PARKING)
+    await search.complete_index(course.now_ms)
+    course.material("More", "A fee is due.")
+    hashed: list[int] = []
+    keys_of = indexed_texts._keys_of
+    monkeypatch.setattr(indexed_texts, "_keys_of", lambda number: (hashed.append(number), keys_of(number))[1])  # type: ignore[func-returns-value]
+    for _ in range(2):
+        await search.related("car", course.now_ms, Deadline.after(10))
+    assert hashed == [2]
+
+
+async def test_a_cluster_rebuilds_a_lost_index_and_every_node_searches_it(
+    tmp_path: Path, tutor: SmallTutor, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(client, "POLL_SECONDS", 0.05)
+    monkeypatch.setattr(meaning_search, "POLL_SECONDS", 0.05)
+    cluster = RunningCluster(tmp_path, tutor.address)
+    await cluster.start()
+    try:
+        people = await cluster.populate()
+        grace, ada = people["grace"], people["ada"]
+        other = next(person for name, person in people.items() if name not in {"grace", "ada", "root"})
+
+        async def ids(person: Person, kind: int, words: str = "", node_id: str = "n1") -> list[str]:
+            response = await person.get(node_id, kind=kind, filter=lms.Filter(words=words))
+            return [item.id for item in response.items]
+
+        for text in (PARKING, "Bring a pencil."):
+            file = await grace.upload(text.encode(), name="notes.txt")
+            await grace.post(material=lms.NewMaterial(title="Notes", file=file))
+        await until(lambda: len(tutor.index) == 2)
+        tutor.load_embedder()
+        await until(lambda: len(tutor.index) == 2)
+        assert len(tutor.indexed) == 4
+        for node_id in cluster.nodes:
+            assert await ids(ada, lms.KIND_MATERIAL, "car", node_id) == ["M1"]
+        assert (await answered(ada, await ask(ada, QUESTION), "n2")).answers[0].text == PARKING
+
+        tutor.reply = GetLLMAnswerResponse(model="small", mode=ANSWER_MODE_ABSTAINED)
+        for text in ("What is the fee?", "What does it cost?", "Who am I?"):
+            await answered(ada, await ask(ada, text), "n1")
+        assert await ids(ada, lms.KIND_QUERY, "And the price?") == ["Q2", "Q3"]
+        tutor.compared.clear()
+        assert await ids(other, lms.KIND_QUERY, "And the price?") == tutor.compared == []
+        gaps = (await grace.get("n3", kind=lms.KIND_GAP)).items
+        assert [list(each.gap.query_ids) for each in gaps] == [["Q2", "Q3"], ["Q4"]]
+        await grace.post(
+            answer=lms.NewAnswer(query_id="Q2", same_query_ids=["Q3"], text="Nil.", publish=True)
+        )
+        assert await ids(other, lms.KIND_FAQ, "And the price?", "n2") == ["Q2"]
+    finally:
+        await cluster.stop()
