@@ -90,6 +90,8 @@ CREATE TABLE overview (
     PRIMARY KEY (adapter, chat)
 ) WITHOUT ROWID;
 """,
+    # Only the documents have new fields, which earlier releases cannot read.
+    "",
 )
 """The first one upgrades a file from _SCHEMA_VERSION to the next version, and so on."""
 
@@ -387,7 +389,8 @@ def _dialog(document: dict[str, Any] | None) -> Dialog | None:
         return None
     files = tuple(FileRef(**file) for file in document["files"])
     texts = tuple(TextPart(**part) for part in document.get("texts", ()))
-    return Dialog(**{**document, "files": files, "texts": texts})
+    doubtful = tuple(document.get("doubtful", ()))
+    return Dialog(**{**document, "files": files, "texts": texts, "doubtful": doubtful})
 
 
 def _settings(document: dict[str, Any]) -> Settings:

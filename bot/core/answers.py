@@ -5,13 +5,14 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.core import dialog as steps
-from bot.core import parser
+from bot.core import parser, unknown_options
 from bot.core.chat_state import Dialog
-from bot.core.command import BadValue, Command, Registry
+from bot.core.command import Arg, BadValue, Command, Registry
 from bot.core.conversation import ChatConversation
 from bot.core.dialog_runner import DialogRunner
 from bot.core.drafts import Drafts, without_last
 from bot.core.i18n import N_, _
+from bot.core.phrases import shorten
 from bot.core.vocabulary import CONFIRM_WORDS, DONE_WORDS, cancels, is_thanks
 
 _FILE_WANTED = N_("Please send a file.")
@@ -23,18 +24,30 @@ OLD_BUTTON = N_("This button no longer works. Use a newer message, or enter the 
 class AnswerHandler:
     """Handles answers to the open dialog."""
 
-    def __init__(self, registry: Registry, conversation: ChatConversation, runner: DialogRunner) -> None:
+    def __init__(
+        self,
+        registry: Registry,
+        conversation: ChatConversation,
+        runner: DialogRunner,
+        secrets: dict[str, str],
+    ) -> None:
         self._commands = registry.commands
         self._conversation = conversation
         self._incoming = conversation.incoming
         self._runner = runner
+        self._secrets = secrets
 
     async def handle(self, dialog: Dialog, line: str) -> None:
         command = self._commands[dialog.command]
         files_before = dialog.files
         dialog, error = await self.add_files(command, dialog, bool(line))
         asked = next((arg for arg in command.args if arg.name == dialog.asking), None)
-        if self._incoming.unreadable:
+        if dialog.doubtful and cancels(line):
+            await self._runner.cancel(dialog)
+        elif dialog.doubtful:
+            # "Yes" could mean either.
+            await self._runner.advance(dialog, error or (_("Please choose a button first.") if line else ""))
+        elif self._incoming.unreadable:
             await self._runner.advance(dialog, UNREADABLE, asked)
         elif asked is None and not self._incoming.files:
             await self._answer_card(dialog, line)
@@ -52,16 +65,41 @@ class AnswerHandler:
         else:
             await self._runner.advance(dialog)
 
+    async def fill(self, command: Command, dialog: Dialog, words: dict[str, str]) -> None:
+        """Use the words and files that came with the command, and ask again for invalid ones."""
+        errors: list[tuple[str, Arg | None]] = []
+        given = []
+        for arg in command.args:
+            if arg.name in words:
+                try:
+                    word = steps.without_formatting(arg, words[arg.name], self._incoming)
+                    dialog = steps.fill(dialog, arg, word, self._secrets, self._incoming.message)
+                    given.append(arg)
+                except BadValue as bad:
+                    errors.append((str(bad), None if arg.secret else arg))
+        dialog, file_error = await self.add_files(command, dialog, bool(words))
+        if file_error:
+            errors.append((file_error, None))
+        error = "\n".join(dict.fromkeys(why for why, _arg in errors))
+        again = errors[0][1] if errors else None
+        text = next((dialog.words.get(arg.name) for arg in command.args if arg.rest), None)
+        if again is not None and not (again.named or again.rest) and text:
+            # The invalid word may have been the first one of the text.
+            error += "\n" + _("Without it, your text is “{text}”.", text=shorten(text))
+        await self._runner.advance(dialog, error, again, given)
+
     async def press(self, dialog: Dialog, kind: str, rest: str) -> None:
         """`rest` is the data of the button after its kind and tag."""
-        if kind == "pick":
+        if kind == "pick" and dialog.doubtful:
+            await self._answer_about_options(dialog, rest)
+        elif kind == "pick":
             place, _colon, value = rest.partition(":")
             await self.pick(dialog, place, value)
         elif kind == "done":
             await self.files_done(dialog)
         elif kind == "remove":
             await self._runner.advance(without_last(self._commands[dialog.command], dialog, rest))
-        elif dialog.asking:
+        elif dialog.asking or dialog.doubtful:
             # Something was added after the card was shown: there will be a new card.
             await self._runner.refuse_press(OLD_BUTTON)
         else:
@@ -133,6 +171,15 @@ class AnswerHandler:
             await self._runner.advance(dialog, _FILE_WANTED, steps.files_arg(command))
         else:
             await self._runner.advance(dialog, error)
+
+    async def _answer_about_options(self, dialog: Dialog, answer: str) -> None:
+        command = self._commands[dialog.command]
+        if answer == unknown_options.KEEP:
+            await self._runner.advance(replace(dialog, doubtful=()))
+        elif answer == unknown_options.LEAVE_OUT:
+            await self.fill(command, *unknown_options.left_out(command, dialog))
+        else:
+            await self._runner.refuse_press(OLD_BUTTON)
 
     async def _answer_card(self, dialog: Dialog, line: str) -> None:
         if line.lower() in CONFIRM_WORDS:

@@ -79,6 +79,8 @@ class Dialog:
     """The number of the user's messages below the card."""
     reminded: bool = False
     """The user was reminded of the draft."""
+    doubtful: tuple[str, ...] = ()
+    """Words that look like options, until the user has said whether they are text."""
 
 
 @dataclass(frozen=True, slots=True)

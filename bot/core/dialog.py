@@ -19,6 +19,9 @@ from bot.core.messages import FileRef, Incoming, file_too_large
 LIFETIME_SECONDS = 600.0
 INVALID_ANSWERS_MAX = 3
 
+_MARKERS = "*_|~`"
+_UNFORMATTED = " unformatted"
+
 
 def request_id_of(incoming: Incoming) -> str:
     """The request id of a command: the same when its message is delivered again."""
@@ -74,6 +77,30 @@ def fill(dialog: Dialog, arg: Arg, word: str, secrets: dict[str, str], message: 
     kept = arg.canonical(value) if arg.canonical is not None else word
     filled = replace(dialog, words={**dialog.words, arg.name: kept}, message=message or dialog.message)
     return replace(filled, texts=(TextPart(message, len(kept)),)) if arg.rest else filled
+
+
+def without_formatting(arg: Arg, word: str, incoming: Incoming) -> str:
+    """A value that is invalid only because it is bold or code, as it is when it was copied from another
+    message. Any other `word` stays as it is."""
+    bare = word.strip(_MARKERS)
+    return bare if incoming.unformatted and not (arg.rest or arg.takes(word)) and arg.takes(bare) else word
+
+
+def keep_unformatted(arg: Arg, incoming: Incoming, secrets: dict[str, str]) -> None:
+    """For `use_unformatted`. `incoming` is the message with the secret."""
+    secrets[f"{arg.name}{_UNFORMATTED}"] = incoming.unformatted.strip()
+
+
+def use_unformatted(arg: Arg, secrets: dict[str, str]) -> bool:
+    """Replace a rejected password by its form without markers. Returns False if it has none.
+
+    It may have been pasted with its formatting, or set by a release that did not restore the markers.
+    """
+    unformatted = secrets.pop(f"{arg.name}{_UNFORMATTED}", "")
+    if not (unformatted and arg.takes(unformatted)):
+        return False
+    secrets[arg.name] = unformatted
+    return True
 
 
 def append_paragraph(dialog: Dialog, arg: Arg, line: str, message: str = "") -> Dialog:

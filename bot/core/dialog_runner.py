@@ -7,6 +7,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from bot.core import dialog as steps
+from bot.core import unknown_options
 from bot.core.chat_state import Dialog, count_wrong_password
 from bot.core.command import (
     BASIS,
@@ -36,6 +37,10 @@ from bot.core.suspended_dialog import SuspendedDialog
 log = logging.getLogger(__name__)
 
 SESSION_ENDED = N_("Your session ended. Please /login again.")
+_FORMATTED_PASSWORD = N_(
+    "That password has formatting, so I read it with the characters that Telegram hides: ** around bold, __ "
+    "around italics, || around a spoiler, ~~ around strikethrough and ` around code."
+)
 
 # After these errors the same request can be sent again.
 _MAY_BE_SAVED = frozenset({"UNAVAILABLE", "UNKNOWN", "UNAUTHENTICATED"})
@@ -101,6 +106,11 @@ class DialogRunner:
                 if rejection:
                     dialog = steps.without(dialog, filled)
                     error, arg = (error, arg) if arg is not None else (rejection, filled)
+            typed, roles = self._conversation.incoming.text, self._conversation.roles
+            doubtful = (*dialog.doubtful, *unknown_options.find(command, dialog, given, typed, roles))
+            if doubtful:
+                await self._ask_about_options(command, replace(dialog, doubtful=doubtful), error)
+                return
             dialog, left_out = self._drafts.continue_earlier(command, dialog, self._now)
             error = error or left_out
             self._conversation.running = dialog
@@ -135,6 +145,9 @@ class DialogRunner:
         if arg.secret:
             # If it is rejected, the user may type another one at any time.
             self.expect_secrets(steps.LIFETIME_SECONDS)
+            steps.keep_unformatted(arg, self._conversation.incoming, self._secrets)
+            if self._conversation.incoming.unformatted and not signs_in(command):
+                await self.send(_FORMATTED_PASSWORD)
         try:
             meant, word = await self._questions.resolve(command, dialog, arg, word)
             part = await self._questions.part(command, dialog, meant)
@@ -207,6 +220,13 @@ class DialogRunner:
         await self.suspended.drop()
         reply = Reply(question, buttons, secret_next=arg.secret, free_text=arg.rest, refused=bool(error))
         self._store(await self._show(dialog, reply))
+
+    async def _ask_about_options(self, command: Command, dialog: Dialog, error: AnyText) -> None:
+        question = unknown_options.question(command, dialog)
+        if error:
+            question = replace(question, text=lines(error, question.text), refused=True)
+        await self.suspended.drop()
+        self._store(await self._show(replace(dialog, asking=""), question))
 
     async def _ask_for_files(
         self, command: Command, dialog: Dialog, error: AnyText, *, repeats_question: bool = True
@@ -390,6 +410,8 @@ class DialogRunner:
             await self.refuse(sign_in_first(command))
         elif with_code:  # Codes are too long to be guessed, so wrong ones are not counted.
             await self.refuse(error.message)
+        elif any(steps.use_unformatted(arg, self._secrets) for arg in command.args if signs_in(command)):
+            await self.advance(dialog)
         elif signs_in(command):
             conversation.state = count_wrong_password(conversation.state, self._now)
             if self._now < conversation.state.locked_until:
@@ -420,6 +442,8 @@ class DialogRunner:
         elif arg.files:
             dialog = steps.without_files(dialog)
             await self._ask_for_files(command, dialog, reason, repeats_question=not sentences)
+        elif steps.use_unformatted(arg, self._secrets):
+            await self.advance(steps.new_request(dialog))
         else:
             self._secrets.pop(arg.name, None)
             await self.advance(steps.ask_again(dialog, arg), reason, arg)

@@ -11,14 +11,13 @@ from bot.core import dialog as steps
 from bot.core import parser
 from bot.core.answers import OLD_BUTTON, UNREADABLE, YOU_ARE_WELCOME, AnswerHandler
 from bot.core.chat_state import Dialog
-from bot.core.command import Arg, BadValue, Command, Registry
+from bot.core.command import BadValue, Command, Registry
 from bot.core.conversation import ChatConversation
 from bot.core.dialog_runner import SESSION_ENDED, DialogRunner, buttons_for
 from bot.core.drafts import Drafts, draft_with, with_edited_text
 from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.messages import AMBIGUOUS, NOTIFICATION_MARK, Button, Role
 from bot.core.parser import BadLine, Call
-from bot.core.phrases import shorten
 from bot.core.suggestions import suggest
 from bot.core.vocabulary import HELP_WORDS, is_thanks
 
@@ -73,7 +72,7 @@ class Dispatcher:
         self._on_reply = on_reply
         self._expected = expected
         self._runner = DialogRunner(registry, conversation, secrets, now)
-        self._answers = AnswerHandler(registry, conversation, self._runner)
+        self._answers = AnswerHandler(registry, conversation, self._runner, secrets)
 
     async def dispatch(self) -> None:
         asked_secret = self._asks_secret()
@@ -193,7 +192,7 @@ class Dispatcher:
 
     def _question(self, line: str) -> Call | None:
         """The call for a question in plain words."""
-        if " " not in line or not line.endswith("?"):
+        if " " not in line or not (self._incoming.unformatted or line).endswith("?"):
             return None
         answered = self._registry.answers(line)
         if answered and self._conversation.state.session is not None:
@@ -275,7 +274,7 @@ class Dispatcher:
             dialog = replace(dialog, origin=dialog.request_id)
         if any(arg.replaces_message and arg.name in given.words for arg in command.args):
             self._conversation.replaces = self._incoming.pressed_on
-        await self._fill(command, dialog, given.words)
+        await self._answers.fill(command, dialog, given.words)
         await self._resume_dialog()
 
     async def _start_linked(self, call: Call, expired: Dialog | None) -> None:
@@ -296,29 +295,6 @@ class Dispatcher:
         )
         self._conversation.state = replace(state, waiting=waiting)
         await self._start(Call(_LOGIN, ""), expired)
-
-    async def _fill(self, command: Command, dialog: Dialog, words: dict[str, str]) -> None:
-        """Use the words and files that came with the command, and ask again for invalid ones."""
-        errors: list[tuple[str, Arg | None]] = []
-        given = []
-        for arg in command.args:
-            if arg.name in words:
-                try:
-                    message = self._incoming.message
-                    dialog = steps.fill(dialog, arg, words[arg.name], self._secrets, message)
-                    given.append(arg)
-                except BadValue as bad:
-                    errors.append((str(bad), None if arg.secret else arg))
-        dialog, file_error = await self._answers.add_files(command, dialog, bool(words))
-        if file_error:
-            errors.append((file_error, None))
-        error = "\n".join(dict.fromkeys(why for why, _arg in errors))
-        again = errors[0][1] if errors else None
-        text = next((dialog.words.get(arg.name) for arg in command.args if arg.rest), None)
-        if again is not None and not (again.named or again.rest) and text:
-            # The invalid word may have been the first one of the text.
-            error += "\n" + _("Without it, your text is “{text}”.", text=shorten(text))
-        await self._runner.advance(dialog, error, again, given)
 
     async def _unknown_command(self, name: str, words: Sequence[str]) -> None:
         found = suggest(name, self._registry.for_roles(self._conversation.roles))

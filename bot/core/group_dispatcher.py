@@ -75,7 +75,7 @@ class GroupDispatcher:
 
     def _question(self, line: str) -> Call | None:
         """A question that names the bot, or replies to an answer of the tutor."""
-        if not line.endswith("?"):
+        if not (line.endswith("?") or self._incoming.unformatted.endswith("?")):
             return None
         if self._on_reply.partition(":")[0] in self._commands:
             return parser.parse_reply(self._on_reply, line)

@@ -93,6 +93,9 @@ class Incoming:
     """The request ids of the messages that were joined into this one."""
     language: str = ""
     """The user's language in the chat service, as an IETF tag; may be empty."""
+    unformatted: str = ""
+    """The text without markers such as `**`, if the service shows it with formatting instead of them. They
+    may not have been typed: pasted text keeps its formatting."""
 
 
 class Opens(Enum):

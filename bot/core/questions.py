@@ -84,6 +84,7 @@ class Questions:
         """
         if arg.secret:
             return arg, line
+        line = steps.without_formatting(arg, line, self._conversation.incoming)
         try:
             arg.parse(line)
         except BadValue as bad:

@@ -12,7 +12,6 @@ from collections import Counter
 from collections.abc import Callable, Coroutine, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from itertools import pairwise
 from string import ascii_lowercase
 from typing import Any
 
@@ -23,7 +22,6 @@ from telegram import (
     Chat,
     Document,
     Message,
-    MessageEntity,
     PhotoSize,
     PollAnswer,
     Update,
@@ -36,6 +34,7 @@ from telegram.constants import ChatType
 
 from bot.adapters.telegram.api_calls import Place, sendable
 from bot.adapters.telegram.replies import MESSAGE_UNITS_MAX, poll_key
+from bot.adapters.telegram.typed_text import shown_text, typed_text
 from bot.core.messages import FileRef, Incoming
 from bot.core.richtext import units
 
@@ -75,7 +74,9 @@ def incoming_of(updates: Sequence[Update], adapter: str, username: str) -> Incom
         return _moved(updates[0], messages[0], adapter)
     # A caption can contain a command.
     worded = next((message for message in messages if message.text or message.caption), messages[0])
-    text = _joined(messages) if worded.text else _written(worded)
+    pieces = messages if worded.text else [worded]
+    text, shown = typed_text(pieces), shown_text(pieces)
+    unformatted = shown if shown != text else ""
     answered = _answered(worded, username)
     private = worded.chat.type == ChatType.PRIVATE
     mention = None if private else re.search(rf"(?<!\S)@{re.escape(username)}\b[:,]?", text, re.IGNORECASE)
@@ -92,6 +93,7 @@ def incoming_of(updates: Sequence[Update], adapter: str, username: str) -> Incom
         str(worded.chat.id),
         str(updates[0].update_id),
         text=text,
+        unformatted=unformatted,
         files=files,
         unreadable=not (text or files or mention),
         message=str(worded.message_id),
@@ -148,13 +150,13 @@ def edited_in(update: Update, adapter: str) -> Incoming | None:
     """The message that was edited, unless it has no text: Telegram also reports each move of a live
     location."""
     message = update.edited_message
-    if message is None or message.chat.type != ChatType.PRIVATE or not _written(message):
+    if message is None or message.chat.type != ChatType.PRIVATE or not shown_text([message]):
         return None
     return Incoming(
         adapter,
         str(message.chat.id),
         str(update.update_id),
-        text=_written(message),
+        text=typed_text([message]),
         edited=True,
         message=str(message.message_id),
         language=_language(message.from_user),
@@ -173,32 +175,6 @@ def _voted(update: Update, vote: PollAnswer, adapter: str) -> Incoming | None:
         reply_to=poll_key(vote.poll_id),
         language=_language(vote.user),
     )
-
-
-def _joined(pieces: Sequence[Message]) -> str:
-    """Join the pieces of a text that Telegram's app has split.
-
-    The app removes white space at the split, so this adds a line break. Only a piece of the maximum length
-    can end within a word.
-    """
-    text = _written(pieces[0])
-    for before, piece in pairwise(pieces):
-        cut = before.text or ""
-        in_a_word = units(cut) == MESSAGE_UNITS_MAX and cut[-1].isalnum()
-        text += ("" if in_a_word else "\n") + _written(piece)
-    return text
-
-
-def _written(message: Message) -> str:
-    """The text or caption. The URLs of links are added after their labels."""
-    text = message.text or message.caption or ""
-    # Telegram counts in UTF-16 units.
-    written = text.encode("utf-16-le", "surrogatepass")
-    for entity in reversed(message.entities or message.caption_entities):
-        if entity.type == MessageEntity.TEXT_LINK and entity.url:
-            end = 2 * (entity.offset + entity.length)
-            written = written[:end] + f" ({entity.url})".encode("utf-16-le", "surrogatepass") + written[end:]
-    return written.decode("utf-16-le", "surrogatepass")
 
 
 def _is_for_another(text: str, username: str) -> bool:

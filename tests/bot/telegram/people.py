@@ -5,6 +5,7 @@ from __future__ import annotations
 from itertools import count
 
 from bot.core.richtext import units
+from tests.bot.telegram.apps import App, android, delivered
 from tests.bot.telegram.protocol import BOT, BotMessage, Json, chat_json
 from tests.bot.telegram.server import BotApiServer
 
@@ -21,6 +22,7 @@ class Person:
         self.chat = group or number
         self.thread = 0
         """The topic of the group in which this person writes; 0 outside of topics."""
+        self.app: App = android
         self._last: Json = {}
         self._read = 0
 
@@ -30,14 +32,11 @@ class Person:
         self, text: str, reply_to: BotMessage | None = None, forwarded: bool = False, later: int = 0
     ) -> Json:
         """`later` by so many seconds than what was said before, as Telegram dates it."""
-        message = self._message(text=text)
+        message = self._message(**self._typed("text", text))
         message["date"] += later
         if forwarded:
             sender = {"type": "hidden_user", "date": 1_700_000_000, "sender_user_name": "Somebody"}
             message["forward_origin"] = sender
-        if text.startswith("/"):
-            word = text.split(maxsplit=1)[0]
-            message["entities"] = [{"type": "bot_command", "offset": 0, "length": len(word)}]
         if reply_to is not None:
             message["reply_to_message"] = {
                 "message_id": reply_to.id,
@@ -165,7 +164,8 @@ class Person:
     def edit(self, update: Json, text: str) -> Json:
         """Change what was said in `update`: its text or, of a file, its caption."""
         changed = "text" if "text" in update["message"] else "caption"
-        message = {**update["message"], changed: text, "edit_date": 1_800_000_100}
+        kept = {name: value for name, value in update["message"].items() if not name.endswith("entities")}
+        message = {**kept, **self._typed(changed, text), "edit_date": 1_800_000_100}
         return self._deliver({"edited_message": message})
 
     def redeliver(self) -> Json:
@@ -226,10 +226,16 @@ class Person:
             **content,
         }
 
+    def _typed(self, field: str, typed: str) -> Json:
+        """The fields of a "text" or a "caption"."""
+        text, entities = delivered(typed, self.app)
+        name = "entities" if field == "text" else "caption_entities"
+        return {field: text, **({name: entities} if entities else {})}
+
     def _captioned(self, caption: str, album: str, **content: object) -> Json:
         message = self._message(**content)
         if caption:
-            message["caption"] = caption
+            message |= self._typed("caption", caption)
         if album:
             message["media_group_id"] = album
         return message

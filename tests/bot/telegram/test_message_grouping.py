@@ -111,7 +111,7 @@ async def test_what_was_said_after_a_long_text_is_no_part_of_it(
 
 @pytest.mark.parametrize(
     "following",
-    ["done", "/answer Q2 " + "Get well. " * 300],
+    ["done", "/answer Q2" + " Get well." * 300],
     ids=["what would have fitted into the same message", "a command"],
 )
 async def test_what_is_no_piece_of_a_text_is_heard_by_itself(
