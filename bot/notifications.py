@@ -57,6 +57,7 @@ _TOPICS = {
     EventKind.TEAM_CHANGED: "assignments",
     EventKind.TEAM_SIZE_CHANGED: "assignments",
     EventKind.TEAM_SUBMITTED: "assignments",
+    EventKind.SENT_TIME_ACCEPTED: "assignments",
     EventKind.GRADE_RELEASED: "grades",
     EventKind.GRADE_RECALCULATED: "grades",
     EventKind.GRADE_WEIGHTS_CHANGED: "grades",
@@ -122,8 +123,8 @@ def notification(event: Event, calendar: Calendar) -> Reply | None:
             content = _weights(weights)
         case Assignment() as assignment if event.kind is EventKind.TEAM_SIZE_CHANGED:
             content = _team_size(assignment)
-        case Submission() as submission if event.kind is EventKind.TEAM_SUBMITTED:
-            content = _submitted_for_team(submission)
+        case Submission() as submission:
+            content = _work(event, submission, calendar)
         case _:
             content = _course(event, calendar)
     if content is None:
@@ -200,7 +201,7 @@ def _course(event: Event, calendar: Calendar) -> _Content | None:  # noqa: PLR09
                 points=format_points(grade.score_hundredths),
                 points_max=grade.points_max,
             )
-            details = _("The late penalty has changed, because the assignment was changed.")
+            details = _("The late penalty was recalculated.")
             return _Content(headline, plain(details), Button(_("Grades"), f"grades:{grade.assignment_id}"))
         case EventKind.GRADE_RELEASED, Grade(excused=True) as grade:
             headline = _("You are excused from {title}", title=grade.assignment_title)
@@ -219,8 +220,6 @@ def _course(event: Event, calendar: Calendar) -> _Content | None:  # noqa: PLR09
             headline = _("Your name in this course is now {name}", name=user.display_name)
             details = _("Your user name is {username}. Use it when you sign in.", username=user.username)
             return _Content(headline, plain(details))
-        case EventKind.SUBMISSION_RECEIVED, Submission() as submission:
-            return _submission(submission)
         case EventKind.EXTENSION_GRANTED, Extension() as extension:
             headline = _("Your due date for {assignment} has changed", assignment=extension.assignment_id)
             details = _("Due {when}", when=calendar.due(extension.due))
@@ -292,6 +291,22 @@ def _team(team: Team) -> _Content:
     shared = len(team.joined) > 1 or team.invited
     details = _("What one of you hands in counts for all.") if shared else ""
     return _Content(headline, plain(details), buttons=tuple((each,) for each in team_buttons(team)))
+
+
+def _work(event: Event, submission: Submission, calendar: Calendar) -> _Content | None:
+    match event.kind:
+        case EventKind.SUBMISSION_RECEIVED:
+            return _submission(submission)
+        case EventKind.TEAM_SUBMITTED:
+            return _submitted_for_team(submission)
+        case EventKind.SENT_TIME_ACCEPTED:
+            headline = _(
+                "Your work for {assignment} counts as handed in when it was sent",
+                assignment=submission.assignment_id,
+            )
+            details = calendar.absolute(submission.submitted_at)
+            return _Content(headline, plain(details), _open("submissions", submission.id))
+    return None
 
 
 def _submitted_for_team(submission: Submission) -> _Content:

@@ -124,6 +124,14 @@ ERRORS: Mapping[str, tuple[Code, str]] = {
         Code.ABORTED,
         "Nothing was handed in yet: by now {assignment} would be later than you were shown.",
     ),
+    "NOT_SENT_EARLIER": (
+        Code.FAILED_PRECONDITION,
+        "The time at which {submission} was sent is already accepted, or makes no difference.",
+    ),
+    "SUBMISSION_HELD": (
+        Code.FAILED_PRECONDITION,
+        "{submission} arrived after the cut-off. It can be graded when its time of sending is accepted.",
+    ),
     "ASSIGNMENT_CHANGED": (
         Code.ABORTED,
         "{assignment} was changed by somebody else in the meantime. Nothing was changed.",

@@ -275,7 +275,7 @@ class _EventKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_EventKind.V
     """AssignmentChange.changed_at is the time of the event."""
     EVENT_KIND_ASSIGNMENT_WITHDRAWN: _EventKind.ValueType  # 19
     EVENT_KIND_GRADE_RECALCULATED: _EventKind.ValueType  # 20
-    """The late penalty of a released grade has changed with the assignment."""
+    """The late penalty of a released grade has changed."""
     EVENT_KIND_GRADE_WEIGHTS_CHANGED: _EventKind.ValueType  # 25
     EVENT_KIND_MATERIAL_WITHDRAWN: _EventKind.ValueType  # 23
     """The item has only the id and the title of the material."""
@@ -296,6 +296,8 @@ class _EventKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_EventKind.V
     EVENT_KIND_ANSWER_EDITED: _EventKind.ValueType  # 33
     EVENT_KIND_USER_RENAMED: _EventKind.ValueType  # 34
     """An administrator has changed the receiver's username or display name."""
+    EVENT_KIND_SENT_TIME_ACCEPTED: _EventKind.ValueType  # 38
+    """An instructor has accepted the time at which the receiver's work was sent."""
 
 class EventKind(_EventKind, metaclass=_EventKindEnumTypeWrapper):
     """--- events ---"""
@@ -328,7 +330,7 @@ EVENT_KIND_ASSIGNMENT_CHANGED: EventKind.ValueType  # 18
 """AssignmentChange.changed_at is the time of the event."""
 EVENT_KIND_ASSIGNMENT_WITHDRAWN: EventKind.ValueType  # 19
 EVENT_KIND_GRADE_RECALCULATED: EventKind.ValueType  # 20
-"""The late penalty of a released grade has changed with the assignment."""
+"""The late penalty of a released grade has changed."""
 EVENT_KIND_GRADE_WEIGHTS_CHANGED: EventKind.ValueType  # 25
 EVENT_KIND_MATERIAL_WITHDRAWN: EventKind.ValueType  # 23
 """The item has only the id and the title of the material."""
@@ -349,6 +351,8 @@ EVENT_KIND_ANNOUNCEMENT_EDITED: EventKind.ValueType  # 32
 EVENT_KIND_ANSWER_EDITED: EventKind.ValueType  # 33
 EVENT_KIND_USER_RENAMED: EventKind.ValueType  # 34
 """An administrator has changed the receiver's username or display name."""
+EVENT_KIND_SENT_TIME_ACCEPTED: EventKind.ValueType  # 38
+"""An instructor has accepted the time at which the receiver's work was sent."""
 Global___EventKind: _TypeAlias = EventKind  # noqa: Y015
 
 class _NodeRole:
@@ -1249,6 +1253,10 @@ class Submission(_message.Message):
     LATE_PERCENT_FIELD_NUMBER: _builtins.int
     RECORDED_FIELD_NUMBER: _builtins.int
     TEAM_FIELD_NUMBER: _builtins.int
+    SENT_AT_FIELD_NUMBER: _builtins.int
+    SENT_ACCEPTED_FIELD_NUMBER: _builtins.int
+    IF_ACCEPTED_FIELD_NUMBER: _builtins.int
+    HELD_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     student: _builtins.str
     student_name: _builtins.str
@@ -1265,6 +1273,12 @@ class Submission(_message.Message):
     """The late penalty in percent of the maximum points."""
     recorded: _builtins.bool
     """Not handed in here: an instructor has graded it as oral work, on paper or as missing. It is no attempt, and not in lists."""
+    sent_accepted: _builtins.bool
+    """An instructor has accepted `sent_at`. Unless the submission is held, `submitted_at` is now that time."""
+    held: _builtins.bool
+    """It arrived after the cut-off, but `sent_at` is before it. It is no attempt and cannot be graded. Only lists with
+    Filter.sent_earlier have it. Accepting it creates an attempt with the same content and another id.
+    """
     @_builtins.property
     def files(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]: ...
     @_builtins.property
@@ -1278,6 +1292,14 @@ class Submission(_message.Message):
         """If it was handed in for a team: everybody who got it, first the one who handed it in. Each member has a submission of their own
         with the same content, and a grade of their own.
         """
+
+    @_builtins.property
+    def sent_at(self) -> _timestamp_pb2.Timestamp:
+        """When the student's client says that the work was sent. It changes nothing until an instructor accepts it."""
+
+    @_builtins.property
+    def if_accepted(self) -> Global___Lateness:
+        """The lateness at `sent_at`. Only present if accepting that time would make the work less late, or make held work count."""
 
     def __init__(
         self,
@@ -1298,10 +1320,14 @@ class Submission(_message.Message):
         late_percent: _builtins.int = ...,
         recorded: _builtins.bool = ...,
         team: _abc.Iterable[Global___TeamMember] | None = ...,
+        sent_at: _timestamp_pb2.Timestamp | None = ...,
+        sent_accepted: _builtins.bool = ...,
+        if_accepted: Global___Lateness | None = ...,
+        held: _builtins.bool = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["submitted_at", b"submitted_at"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["if_accepted", b"if_accepted", "sent_at", b"sent_at", "submitted_at", b"submitted_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "attempt", b"attempt", "files", b"files", "graded", b"graded", "index", b"index", "late", b"late", "late_percent", b"late_percent", "recorded", b"recorded", "same_files_as", b"same_files_as", "sha256", b"sha256", "student", b"student", "student_name", b"student_name", "submitted_at", b"submitted_at", "team", b"team", "term", b"term", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "attempt", b"attempt", "files", b"files", "graded", b"graded", "held", b"held", "if_accepted", b"if_accepted", "index", b"index", "late", b"late", "late_percent", b"late_percent", "recorded", b"recorded", "same_files_as", b"same_files_as", "sent_accepted", b"sent_accepted", "sent_at", b"sent_at", "sha256", b"sha256", "student", b"student", "student_name", b"student_name", "submitted_at", b"submitted_at", "team", b"team", "term", b"term", "text", b"text"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2886,6 +2912,7 @@ class NewSubmission(_message.Message):
     FILES_FIELD_NUMBER: _builtins.int
     SHOWN_FIELD_NUMBER: _builtins.int
     MEMBERS_FIELD_NUMBER: _builtins.int
+    SENT_AT_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     text: _builtins.str
     @_builtins.property
@@ -2900,6 +2927,12 @@ class NewSubmission(_message.Message):
         they have changed since. Empty: the submission is for the caller's team as it is.
         """
 
+    @_builtins.property
+    def sent_at(self) -> _timestamp_pb2.Timestamp:
+        """When the work was sent, if that was earlier, for example because the client was down. See Submission.sent_at and Submission.held.
+        Ignored if it is in the future, more than 7 days ago or before the assignment opened, and until all nodes know it.
+        """
+
     def __init__(
         self,
         *,
@@ -2908,14 +2941,38 @@ class NewSubmission(_message.Message):
         files: _abc.Iterable[Global___File] | None = ...,
         shown: Global___Lateness | None = ...,
         members: _abc.Iterable[_builtins.str] | None = ...,
+        sent_at: _timestamp_pb2.Timestamp | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["shown", b"shown"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["sent_at", b"sent_at", "shown", b"shown"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "files", b"files", "members", b"members", "shown", b"shown", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "files", b"files", "members", b"members", "sent_at", b"sent_at", "shown", b"shown", "text", b"text"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___NewSubmission: _TypeAlias = NewSubmission  # noqa: Y015
+
+@_typing.final
+class NewSentTimeAcceptance(_message.Message):
+    """By an instructor: the work counts as handed in at Submission.sent_at, for all members of the team. Late penalties of existing grades
+    are recalculated. The response has the submission that counts.
+    """
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SUBMISSION_ID_FIELD_NUMBER: _builtins.int
+    submission_id: _builtins.str
+    def __init__(
+        self,
+        *,
+        submission_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["submission_id", b"submission_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewSentTimeAcceptance: _TypeAlias = NewSentTimeAcceptance  # noqa: Y015
 
 @_typing.final
 class NewTeamMembership(_message.Message):
@@ -4081,6 +4138,7 @@ class PostRequest(_message.Message):
     GRADE_WEIGHTS_FIELD_NUMBER: _builtins.int
     PASSWORD_REPLACEMENT_FIELD_NUMBER: _builtins.int
     GROUP_FIELD_NUMBER: _builtins.int
+    SENT_TIME_ACCEPTANCE_FIELD_NUMBER: _builtins.int
     FIRST_SENT_FIELD_NUMBER: _builtins.int
     request_id: _builtins.str
     """8 to 64 characters, the same for every attempt. A repeated post changes nothing and returns the first response."""
@@ -4211,6 +4269,10 @@ class PostRequest(_message.Message):
         """As `teaching`. The response has the group as a user."""
 
     @_builtins.property
+    def sent_time_acceptance(self) -> Global___NewSentTimeAcceptance:
+        """As `teaching`."""
+
+    @_builtins.property
     def first_sent(self) -> _timestamp_pb2.Timestamp:
         """For a retry long after the first attempt: when that was. Outcomes are not kept for ever, and without this time the retry of a
         request whose outcome is deleted would have a second effect. With it, the retry is refused with REQUEST_TOO_OLD.
@@ -4269,13 +4331,14 @@ class PostRequest(_message.Message):
         grade_weights: Global___NewGradeWeights | None = ...,
         password_replacement: Global___NewPasswordReplacement | None = ...,
         group: Global___NewGroup | None = ...,
+        sent_time_acceptance: Global___NewSentTimeAcceptance | None = ...,
         first_sent: _timestamp_pb2.Timestamp | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "correction", b"correction", "data", b"data", "disabling", b"disabling", "endorsement", b"endorsement", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "link_codes", b"link_codes", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "rating", b"rating", "reading", b"reading", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "submission", b"submission", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "correction", b"correction", "data", b"data", "disabling", b"disabling", "endorsement", b"endorsement", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "link_codes", b"link_codes", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "rating", b"rating", "reading", b"reading", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "sent_time_acceptance", b"sent_time_acceptance", "submission", b"submission", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "correction", b"correction", "data", b"data", "disabling", b"disabling", "endorsement", b"endorsement", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "link_codes", b"link_codes", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "rating", b"rating", "reading", b"reading", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "request_id", b"request_id", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "submission", b"submission", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "correction", b"correction", "data", b"data", "disabling", b"disabling", "endorsement", b"endorsement", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "link_codes", b"link_codes", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "rating", b"rating", "reading", b"reading", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "request_id", b"request_id", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "sent_time_acceptance", b"sent_time_acceptance", "submission", b"submission", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "grade_import", "regrade", "regrade_reply", "follow_up", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "team_submission", "team_grade", "team_membership", "teams", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "group"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "grade_import", "regrade", "regrade_reply", "follow_up", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "team_submission", "team_grade", "team_membership", "teams", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "group", "sent_time_acceptance"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_data) -> _WhichOneofReturnType_data | None: ...
 
@@ -4518,6 +4581,7 @@ class Filter(_message.Message):
     PEOPLE_FIELD_NUMBER: _builtins.int
     WITHOUT_WORK_FIELD_NUMBER: _builtins.int
     WITHOUT_COUNTS_FIELD_NUMBER: _builtins.int
+    SENT_EARLIER_FIELD_NUMBER: _builtins.int
     student: _builtins.str
     assignment_id: _builtins.str
     words: _builtins.str
@@ -4542,6 +4606,8 @@ class Filter(_message.Message):
     """Only users who have neither a submission nor a grade for the assignment with this id."""
     without_counts: _builtins.bool
     """Assignments without the numbers of the class's submissions and grades, which take time to count."""
+    sent_earlier: _builtins.bool
+    """Only submissions with Submission.if_accepted."""
     @_builtins.property
     def since(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -4567,10 +4633,11 @@ class Filter(_message.Message):
         people: _abc.Iterable[_builtins.str] | None = ...,
         without_work: _builtins.str = ...,
         without_counts: _builtins.bool = ...,
+        sent_earlier: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["since", b"since"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "enabled_role", b"enabled_role", "object", b"object", "operator", b"operator", "past_term", b"past_term", "pending", b"pending", "people", b"people", "person", b"person", "since", b"since", "student", b"student", "without_counts", b"without_counts", "without_team", b"without_team", "without_work", b"without_work", "words", b"words"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "enabled_role", b"enabled_role", "object", b"object", "operator", b"operator", "past_term", b"past_term", "pending", b"pending", "people", b"people", "person", b"person", "sent_earlier", b"sent_earlier", "since", b"since", "student", b"student", "without_counts", b"without_counts", "without_team", b"without_team", "without_work", b"without_work", "words", b"words"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

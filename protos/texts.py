@@ -113,6 +113,7 @@ ACTIONS: Mapping[str, str] = {
     "release": "release grades",
     "grant_extension": "grant extensions",
     "allow_attempt": "allow another attempt",
+    "accept_sent_time": "accept the time at which work was sent",
     "import_grades": "import grades",
     "set_grade_weights": "define the course total",
     "reply_regrade": "answer regrade requests",

@@ -2,7 +2,7 @@
 
 from bot.client.announcements import Announcement, AnnouncementCalls
 from bot.client.cluster import ClusterCalls, NodeStatus, SavedBackup, TutorWriter
-from bot.client.connection import PAGE_SIZE
+from bot.client.connection import PAGE_SIZE, has_unknown_field
 from bot.client.course_total import (
     CourseTotal,
     CourseTotalCalls,
@@ -184,6 +184,7 @@ __all__ = [
     "Window",
     "assignment_change",
     "current_term",
+    "has_unknown_field",
     "new_term",
     "quiz_change",
     "team_change",

@@ -349,6 +349,11 @@ class Calls:
         return Receipt(item_of(value, response.item), response.index, response.term)
 
 
+def has_unknown_field(error: LmsError) -> bool:
+    """Whether a node of an earlier release has refused the request. It names the field by its number."""
+    return any("field " in name for name in error.violations)
+
+
 def bearer(token: str) -> tuple[tuple[str, str], ...]:
     return (("authorization", f"Bearer {token}"),)
 

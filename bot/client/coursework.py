@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import TYPE_CHECKING
 
-from bot.client.connection import Calls, bearer, item_of
+from bot.client.connection import Calls, bearer, has_unknown_field, item_of
 from bot.client.course_total import CourseTotal
 from bot.client.teams import TeamMember
 from bot.client.types import (
@@ -242,6 +242,14 @@ class Submission:
     """Everybody who got the work, first the one who handed it in. Empty if that is one student."""
     recorded: bool = False
     """Not handed in here: an instructor has graded oral work, work on paper or missing work."""
+    sent_at: datetime | None = None
+    """When the student's client says that it was sent. It counts only if an instructor accepts it."""
+    sent_accepted: bool = False
+    """Unless it is held, `submitted_at` is then that time."""
+    if_accepted: Lateness | None = None
+    """The lateness at `sent_at`. None if accepting that time would change nothing."""
+    held: bool = False
+    """Sent before the cut-off and arrived after it: no attempt until an instructor accepts it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -368,8 +376,12 @@ class CourseworkCalls(Calls):
         student: str = "",
         *,
         pending: bool = False,
+        sent_earlier: bool = False,
     ) -> Window[Submission]:
-        wanted = lms_pb2.Filter(assignment_id=assignment_id, student=student, pending=pending)
+        """`sent_earlier`: only those with `if_accepted`, also held ones."""
+        wanted = lms_pb2.Filter(
+            assignment_id=assignment_id, student=student, pending=pending, sent_earlier=sent_earlier
+        )
         return await self._window(token, Submission, lms_pb2.KIND_SUBMISSION, wanted, part)
 
     async def submission(self, token: str, submission_id: str) -> Submission:
@@ -440,6 +452,7 @@ class CourseworkCalls(Calls):
         files: tuple[File, ...],
         shown: Lateness | None = None,
         members: Sequence[str] = (),
+        sent_at: datetime | None = None,
     ) -> Receipt[Submission]:
         """`members`: the user names of the team's members who get the work. Raises LmsError ABORTED if these
         have changed, or if the late penalty is now higher than the one `shown` to the student."""
@@ -449,10 +462,27 @@ class CourseworkCalls(Calls):
             files=[to_file(file) for file in files],
             shown=None if shown is None else lms_pb2.Lateness(late=shown.late, percent=shown.percent),
             members=members,
+            sent_at=to_timestamp(sent_at),
         )
+        try:
+            return await self._submit(token, request_id, new)
+        except LmsError as error:
+            # A node of an earlier release refuses the field.
+            if sent_at is None or not has_unknown_field(error):
+                raise
+        new.ClearField("sent_at")
+        return await self._submit(token, request_id, new)
+
+    async def _submit(self, token: str, request_id: str, new: lms_pb2.NewSubmission) -> Receipt[Submission]:
         request = PostRequest(request_id=request_id, submission=new)
-        if members:
+        if new.members:
             request = PostRequest(request_id=request_id, team_submission=new)
+        return await self._write(Submission, token, request)
+
+    async def accept_sent_time(self, token: str, request_id: str, submission_id: str) -> Receipt[Submission]:
+        """For the whole team. Returns the submission that counts, which has a new id if the work was held."""
+        new = lms_pb2.NewSentTimeAcceptance(submission_id=submission_id)
+        request = PostRequest(request_id=request_id, sent_time_acceptance=new)
         return await self._write(Submission, token, request)
 
 

@@ -54,6 +54,7 @@ LABELS: Mapping[str, str] = {
     "set_teams": "teams are set",
     "grant_extension": "an extension is granted",
     "allow_attempt": "another attempt is allowed",
+    "accept_sent_time": "the time at which work was sent is accepted",
     "grade": "a submission is graded",
     "grade_team": "a team is graded",
     "release": "grades are released",

@@ -20,7 +20,7 @@ from lms_cluster.classroom.sign_in_links import links_in_force, users_without_ac
 from lms_cluster.classroom.submissions import has_unlimited_attempts, submission_times
 from lms_cluster.classroom.validation import LINK_CODES_MAX, Fields
 from lms_cluster.errors import invalid_field, lms_error
-from lms_cluster.node.replication import Proposer, Reader
+from lms_cluster.node.replication import RULES_VERSION, Proposer, Reader
 from lms_cluster.text_extraction import ExtractionError, Section
 from lms_cluster.text_extraction.sandbox import Extractor, ExtractorBusy
 from protos import lms_pb2 as lms
@@ -85,6 +85,7 @@ REPLICATED_AS_POSTED: Mapping[str, str] = {
     "exact_grade_import": "import_grades",
     "grade_weights": "set_grade_weights",
     "group": "link_group",
+    "sent_time_acceptance": "accept_sent_time",
 }
 """Field of PostRequest → field of Command, for requests that are replicated unchanged."""
 
@@ -134,6 +135,7 @@ WITH_LATENESS = frozenset(
         "grade_import",
         "exact_grade_import",
         "assignment_change",
+        "sent_time_acceptance",
     }
 )
 """Fields of PostRequest for which late penalties are calculated."""
@@ -176,6 +178,9 @@ class Writes:
             await self._replace(request.material_version, command, deadline)
         else:
             await self._require_session(token_sha256, deadline)
+            if REPLICATED_AS_POSTED[kind] == "submit" and self._proposer.rules_version() < RULES_VERSION:
+                # Work must not be refused during an upgrade.
+                getattr(request, kind).ClearField("sent_at")
             getattr(command, REPLICATED_AS_POSTED[kind]).CopyFrom(getattr(request, kind))
             if not self._proposer.all_nodes_know_the_rules() and has_newer_fields(request):
                 await self._proposer.require_current_nodes()

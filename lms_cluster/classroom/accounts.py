@@ -465,6 +465,7 @@ def find_users(search: Search) -> list[lms.Item]:
         past_term = _term_of(assignment_id)
         # A grade for work that was not handed in here has a submission, too.
         of_assignment = Submission.assignment == ids.ASSIGNMENT.number(assignment_id)
+        of_assignment &= Submission.attempt >= 0
         query = query.where(User.username.not_in(Submission.select(Submission.student).where(of_assignment)))
     if role := search.filter.enabled_role:
         query = query.where(_is_enabled(role, past_term))

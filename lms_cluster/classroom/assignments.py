@@ -99,6 +99,9 @@ class DueDates:
     def is_late(self, submitted_ms: int) -> bool:
         return submitted_ms > self.due_ms
 
+    def is_closed(self, time_ms: int) -> bool:
+        return self.cutoff_ms is not None and time_ms > self.cutoff_ms
+
 
 class Extensions:
     """The newest extensions and extra attempts for these assignments, of all students or one."""

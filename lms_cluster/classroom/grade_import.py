@@ -277,7 +277,7 @@ def _attempts(condition: Expression) -> dict[int, Submission]:
     """By number, without the submitted texts, which could be large."""
     wanted = (Submission.number, Submission.assignment, Submission.student, Submission.attempt)
     rows = Submission.select(*wanted, Submission.submitted_ms)
-    rows = rows.where(condition).order_by(Submission.number)
+    rows = rows.where(condition & (Submission.attempt >= 0)).order_by(Submission.number)
     return {row.number: row for row in rows}
 
 

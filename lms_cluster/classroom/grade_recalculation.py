@@ -1,15 +1,20 @@
-"""New late penalties for existing grades, after their assignment has changed."""
+"""New late penalties for existing grades, after the assignment or the time of submission has changed."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
+
+from peewee import Expression
 
 from lms_cluster.classroom.assignments import Extensions, LatePolicy, late_policy
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.grades import feedback_of, marks_of, release_grade, scores_of, write_draft
 from protos import lms_pb2 as lms
 from storage.state.models import Assignment, GradeVersion, Submission
+
+Penalty = Callable[[GradeVersion], tuple[int, int]]
+"""As `_penalty`."""
 
 
 def recalculate_grades(old: Assignment, new: Assignment, context: ApplyContext) -> tuple[int, int]:
@@ -21,19 +26,41 @@ def recalculate_grades(old: Assignment, new: Assignment, context: ApplyContext) 
     if _penalty_rules(old) == _penalty_rules(new):
         return 0, 0
     extensions = Extensions([new.number])
+    return _recalculate(
+        Submission.assignment == new.number,
+        lambda version: _penalty(old, extensions, version),
+        lambda version: _penalty(new, extensions, version),
+        context,
+    )
+
+
+def recalculate_grades_of(submissions: Sequence[Submission], context: ApplyContext) -> tuple[int, int]:
+    """As `recalculate_grades`, for submissions of one assignment that have another time now."""
+    assignment = submissions[0].assignment
+    extensions = Extensions([assignment.number])
+    return _recalculate(
+        Submission.number.in_([row.number for row in submissions]),
+        lambda version: (version.late_percent, version.deducted_hundredths),
+        lambda version: (0, 0) if version.excused else _penalty(assignment, extensions, version),
+        context,
+    )
+
+
+def _recalculate(condition: Expression, old: Penalty, new: Penalty, context: ApplyContext) -> tuple[int, int]:
+    """`condition`: on Submission."""
     drafts = 0
     released: list[tuple[Submission, GradeVersion, bool]] = []
     newest_released: dict[str, int] = {}
-    for submission, versions in _graded(new):
+    for submission, versions in _graded(condition):
         visible = [version for version in versions if version.released_ms is not None]
         if visible:
             newest_released[submission.student_id] = submission.number
         # A draft stays the newest version, so it is written again after the released one.
         current = [*visible[-1:], *(version for version in versions[-1:] if version.released_ms is None)]
-        while current and _penalty(old, extensions, current[0]) == _penalty(new, extensions, current[0]):
+        while current and old(current[0]) == new(current[0]):
             current.pop(0)
         for number, version in enumerate(current, start=versions[-1].version + 1):
-            percent, deducted = _penalty(new, extensions, version)
+            percent, deducted = new(version)
             marks = replace(marks_of(version), late_percent=percent, deducted_hundredths=deducted)
             written = write_draft(submission, number, marks, scores_of(version), feedback_of(version))
             has_new_score = deducted != version.deducted_hundredths
@@ -62,12 +89,12 @@ def _penalty(assignment: Assignment, extensions: Extensions, version: GradeVersi
     return percent, policy.deducted_hundredths(version.earned, assignment.points, percent)
 
 
-def _graded(assignment: Assignment) -> Iterable[tuple[Submission, list[GradeVersion]]]:
+def _graded(condition: Expression) -> Iterable[tuple[Submission, list[GradeVersion]]]:
     """In the order of their numbers, with all versions of the grade."""
     rows = (
         GradeVersion.select(GradeVersion, Submission)
         .join(Submission)
-        .where(Submission.assignment == assignment.number)
+        .where(condition)
         .order_by(GradeVersion.submission, GradeVersion.version)
     )
     graded: dict[int, tuple[Submission, list[GradeVersion]]] = {}

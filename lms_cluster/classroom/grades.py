@@ -195,7 +195,9 @@ def grade_changed(submission: Submission, newest: GradeVersion | None, based_on:
 
 
 def require_newest_attempt(submission: Submission) -> None:
-    """Raises LmsError EARLIER_ATTEMPT."""
+    """Raises LmsError SUBMISSION_HELD, EARLIER_ATTEMPT."""
+    if submission.is_held:
+        raise lms_error("SUBMISSION_HELD", submission=ids.SUBMISSION.id(submission.number))
     newest = newest_submission(submission.assignment, submission.student_id)
     if newest is not None and newest != submission:
         old, new = ids.SUBMISSION.id(submission.number), ids.SUBMISSION.id(newest.number)
@@ -419,7 +421,7 @@ def _require_newest_graded(submission: Submission) -> None:
 def _student_count(assignment: Assignment) -> int:
     """The number of students with a submission."""
     query = Submission.select(Submission.student).where(Submission.assignment == assignment).distinct()
-    return int(query.count())
+    return int(query.where(Submission.attempt >= 0).count())
 
 
 def grade_item(

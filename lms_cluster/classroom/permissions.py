@@ -98,6 +98,7 @@ PERMISSIONS: Mapping[str, Permission] = {
     "release": _permission(INSTRUCTOR),
     "grant_extension": _permission(INSTRUCTOR),
     "allow_attempt": _permission(INSTRUCTOR),
+    "accept_sent_time": _permission(INSTRUCTOR),
     "import_grades": _permission(INSTRUCTOR),
     "set_grade_weights": _permission(INSTRUCTOR),
     "reply_regrade": _permission(INSTRUCTOR),

@@ -92,6 +92,7 @@ _EVENT_ITEMS: Mapping[lms.EventKind.ValueType, lms.Kind.ValueType] = {
     lms.EVENT_KIND_TEAM_CHANGED: lms.KIND_TEAM,
     lms.EVENT_KIND_TEAM_SIZE_CHANGED: lms.KIND_ASSIGNMENT,
     lms.EVENT_KIND_TEAM_SUBMITTED: lms.KIND_SUBMISSION,
+    lms.EVENT_KIND_SENT_TIME_ACCEPTED: lms.KIND_SUBMISSION,
     lms.EVENT_KIND_TERM_ENDED: lms.KIND_TERM,
     lms.EVENT_KIND_TERM_STARTED: lms.KIND_TERM,
     lms.EVENT_KIND_ANNOUNCEMENT_EDITED: lms.KIND_ANNOUNCEMENT,
@@ -160,7 +161,14 @@ COLLECTIONS: Mapping[lms.Kind.ValueType, Collection] = {
     lms.KIND_MATERIAL: _numbered(find_materials, ids.MATERIAL, "words", "since"),
     lms.KIND_ASSIGNMENT: _numbered(find_assignments, ids.ASSIGNMENT, "since", "without_counts"),
     lms.KIND_SUBMISSION: _numbered(
-        find_submissions, ids.SUBMISSION, "student", "people", "assignment_id", "pending", "since"
+        find_submissions,
+        ids.SUBMISSION,
+        "student",
+        "people",
+        "assignment_id",
+        "pending",
+        "since",
+        "sent_earlier",
     ),
     lms.KIND_TEAM: _numbered(find_teams, ids.TEAM, "people", "assignment_id"),
     lms.KIND_EXTENSION: _numbered(find_extensions, ids.EXTENSION, "student", "assignment_id", "since"),

@@ -28,6 +28,7 @@ from lms_cluster.classroom import (
     reextraction,
     regrades,
     renaming,
+    sent_times,
     team_submissions,
     teams,
     terms,
@@ -83,6 +84,7 @@ _HANDLERS: Mapping[str, Callable[[Any, ApplyContext], lms.PostResponse]] = {
     "answer_quiz": quizzes.answer_quiz,
     "close_quiz": quizzes.close_quiz,
     "submit": team_submissions.submit_for_team,
+    "accept_sent_time": sent_times.accept_sent_time,
     "change_team_membership": teams.change_membership,
     "set_teams": teams.set_teams,
     "grade": grades.grade,
@@ -216,6 +218,9 @@ def _fingerprint(kind: str, data: Message) -> bytes:
     elif isinstance(data, CreateLinkCodes):
         usernames = [] if data.newcomers else [code.username for code in data.codes]
         request = lms.NewLinkCodes(usernames=usernames, newcomers=data.newcomers)
+    elif isinstance(data, lms.NewSubmission):
+        request = lms.NewSubmission.FromString(data.SerializeToString())
+        request.ClearField("sent_at")
     elif isinstance(data, SetPassword):
         request = SetPassword()
     elif isinstance(data, ResetPassword):

@@ -1,4 +1,8 @@
-"""Submissions. Every attempt is kept; late ones are marked and accepted until the cut-off."""
+"""Submissions. Every attempt is kept; late ones are marked and accepted until the cut-off.
+
+A client can say that work was sent before it arrived. That changes nothing until an instructor accepts it.
+Work that was sent before the cut-off and arrives after it is held: it is stored, but it is no attempt.
+"""
 
 from __future__ import annotations
 
@@ -24,7 +28,7 @@ from lms_cluster.classroom.context import ApplyContext, Row, Search, without_ind
 from lms_cluster.classroom.files import all_attached, files_of
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.quiz_questions import quizzes_of
-from lms_cluster.classroom.times import timestamp, utc
+from lms_cluster.classroom.times import DAY_MS, instant_ms, timestamp, utc
 from lms_cluster.classroom.validation import TEXT_MAX, Fields
 from lms_cluster.errors import LmsError, lms_error
 from protos import lms_pb2 as lms
@@ -41,6 +45,8 @@ from storage.state.models import (
 )
 
 SAME_FILES_MAX = 20
+SENT_AGO_MAX_MS = 7 * DAY_MS
+"""Earlier times of sending are ignored."""
 
 _team_submissions = CompiledSelect(
     Submission.select(Submission.number, Submission.team_submission, User)
@@ -67,7 +73,7 @@ _with_file = CompiledSelect(
         Submission.student,
     )
     .join(Submission)
-    .where(SubmissionFile.file.in_(LIST_PARAMETER))
+    .where(SubmissionFile.file.in_(LIST_PARAMETER) & (Submission.attempt >= 0))
 )
 
 
@@ -109,12 +115,13 @@ def submit(data: lms.NewSubmission, context: ApplyContext) -> lms.PostResponse:
     student = context.author.username
     dates = due_dates(assignment, student)
     attempt = 1 + attempt_count(assignment, student)
-    require_open(assignment, dates, attempt, context.now_ms)
-    lateness = lms.Lateness(
-        late=dates.is_late(context.now_ms),
-        percent=late_policy(assignment).percent_lost(context.now_ms, dates.due_ms),
-    )
-    if data.HasField("shown"):
+    sent_ms = _sent_ms(data, assignment, context.now_ms)
+    held = bool(sent_ms) and not dates.is_closed(sent_ms) and dates.is_closed(context.now_ms)
+    require_open(assignment, dates, attempt, sent_ms if held else context.now_ms)
+    lateness = lateness_at(assignment, dates, context.now_ms)
+    if held:
+        attempt = _next_held(assignment, student)
+    elif data.HasField("shown"):
         _require_as_shown(assignment, lateness, data.shown)
     fields = Fields()
     fields.text("text", data.text, TEXT_MAX, optional=bool(data.files))
@@ -127,12 +134,40 @@ def submit(data: lms.NewSubmission, context: ApplyContext) -> lms.PostResponse:
         files,
         late=lateness.late,
         submitted_ms=context.now_ms,
+        sent_ms=sent_ms,
         context=context,
     )
     id_ = ids.SUBMISSION.id(submission.number)
     context.notify(lms.EVENT_KIND_SUBMISSION_RECEIVED, id_, Audience.INSTRUCTORS, student)
-    status = SubmissionStatus(late=lateness.late, late_percent=lateness.percent, receipt=receipt)
+    status = SubmissionStatus(
+        lateness.late, lateness.percent, receipt=receipt, if_accepted=if_accepted(submission, dates)
+    )
     return context.accepted(submission_item(submission, shown_name(context.author), files, status))
+
+
+def _sent_ms(data: lms.NewSubmission, assignment: Assignment, now_ms: int) -> int:
+    """0 if the time is impossible. The work is not refused then: the client's clock may be wrong."""
+    sent_ms = instant_ms(data.sent_at) or 0
+    earliest_ms = max(assignment.created_ms, assignment.opens_ms or 0, now_ms - SENT_AGO_MAX_MS)
+    return sent_ms if earliest_ms <= sent_ms < now_ms else 0
+
+
+def _next_held(assignment: Assignment, student: str) -> int:
+    own = (Submission.assignment == assignment.number) & (Submission.student == student)
+    return min(0, int(Submission.select(fn.MIN(Submission.attempt)).where(own).scalar() or 0)) - 1
+
+
+def lateness_at(assignment: Assignment, dates: DueDates, time_ms: int) -> lms.Lateness:
+    percent = late_policy(assignment).percent_lost(time_ms, dates.due_ms)
+    return lms.Lateness(late=dates.is_late(time_ms), percent=percent)
+
+
+def if_accepted(row: Submission, dates: DueDates) -> lms.Lateness | None:
+    """The lateness at the time of sending. None if accepting that time would change nothing."""
+    if not row.sent_ms or row.arrived_ms:
+        return None
+    then = lateness_at(row.assignment, dates, row.sent_ms)
+    return then if row.is_held or then != lateness_at(row.assignment, dates, row.submitted_ms) else None
 
 
 def create_submission(
@@ -144,6 +179,7 @@ def create_submission(
     *,
     late: bool,
     submitted_ms: int,
+    sent_ms: int = 0,
     context: ApplyContext,
 ) -> tuple[Submission, SubmissionReceipt]:
     submission = Submission.create(
@@ -153,6 +189,7 @@ def create_submission(
         text=text,
         late=late,
         submitted_ms=submitted_ms,
+        sent_ms=sent_ms,
     )
     for place, file in enumerate(files):
         SubmissionFile.create(
@@ -170,6 +207,7 @@ def create_submission(
 def newest_submission(assignment: Assignment, student: str) -> Submission | None:
     """None if the student has handed in nothing, and none was recorded."""
     own = (Submission.assignment == assignment.number) & (Submission.student == student)
+    own &= Submission.attempt >= 0
     newest: Submission | None = Submission.select().where(own).order_by(Submission.attempt.desc()).first()
     return newest
 
@@ -192,8 +230,8 @@ def require_open(assignment: Assignment, dates: DueDates, attempt: int, now_ms: 
     id_ = ids.ASSIGNMENT.id(assignment.number)
     if assignment.opens_ms is not None and now_ms < assignment.opens_ms:
         raise lms_error("NOT_OPEN", assignment=id_, opens=utc(assignment.opens_ms))
-    if dates.cutoff_ms is not None and now_ms > dates.cutoff_ms:
-        raise lms_error("CLOSED", assignment=id_, cutoff=utc(dates.cutoff_ms))
+    if dates.is_closed(now_ms):
+        raise lms_error("CLOSED", assignment=id_, cutoff=utc(dates.cutoff_ms or 0))
     if dates.attempts_max and attempt > dates.attempts_max:
         error = lms_error("ATTEMPTS_USED", assignment=id_, max=dates.attempts_max)
         if dates.attempts_max == 1:
@@ -220,16 +258,40 @@ def can_submit(assignment: Assignment, student: str, now_ms: int) -> bool:
 
 
 def copy_submission(original: Submission, student: str, submitted_ms: int) -> Submission:
-    """The next attempt of another member of the team, with the same content."""
-    copy = Submission.create(
-        assignment=original.assignment_id,
+    """The next attempt of another member of the team, with the same content. Held work stays held."""
+    assignment = original.assignment
+    attempt = _next_held(assignment, student) if original.is_held else 1 + attempt_count(assignment, student)
+    # Somebody who was invited later has sent nothing earlier.
+    same_time = submitted_ms == original.submitted_ms
+    return _copy(
+        original,
         student=student,
-        attempt=1 + attempt_count(original.assignment, student),
-        text=original.text,
-        late=due_dates(original.assignment, student).is_late(submitted_ms),
+        attempt=attempt,
+        late=due_dates(assignment, student).is_late(submitted_ms),
         submitted_ms=submitted_ms,
         team_submission=original,
+        sent_ms=original.sent_ms if same_time else 0,
+        arrived_ms=original.arrived_ms if same_time else 0,
     )
+
+
+def attempt_from_held(held: Submission, team_submission: Submission | None) -> Submission:
+    """The student's next attempt, at the time of sending."""
+    return _copy(
+        held,
+        student=held.student_id,
+        attempt=1 + attempt_count(held.assignment, held.student_id),
+        late=due_dates(held.assignment, held.student_id).is_late(held.sent_ms),
+        submitted_ms=held.sent_ms,
+        team_submission=team_submission,
+        sent_ms=held.sent_ms,
+        arrived_ms=held.submitted_ms,
+    )
+
+
+def _copy(original: Submission, **columns: object) -> Submission:
+    """With the same text, files and receipt."""
+    copy = Submission.create(assignment=original.assignment_id, text=original.text, **columns)
     for file in list(SubmissionFile.select().where(SubmissionFile.submission == original.number)):
         SubmissionFile.create(
             submission=copy, place=file.place, file=file.file_id, name=file.name, media_type=file.media_type
@@ -240,6 +302,13 @@ def copy_submission(original: Submission, student: str, submitted_ms: int) -> Su
             submission=copy, sha256=receipt.sha256, log_index=receipt.log_index, term=receipt.term
         )
     return copy
+
+
+def with_same_work(submission: Submission) -> list[Submission]:
+    """The submissions of all who got this work, first that of the one who handed it in."""
+    original = submission.team_submission_id or submission.number
+    same = (Submission.number == original) | (Submission.team_submission == original)
+    return list(Submission.select().where(same).order_by(Submission.number))
 
 
 def members_of(submissions: Sequence[Submission]) -> Mapping[int, list[lms.TeamMember]]:
@@ -327,9 +396,11 @@ def _statuses(rows: Sequence[Submission], own: bool) -> dict[int, SubmissionStat
     statuses = {}
     for row in rows:
         dates = extensions.dates(row.assignment, row.student_id)
+        lateness = lateness_at(row.assignment, dates, row.submitted_ms)
         statuses[row.number] = SubmissionStatus(
-            late=dates.is_late(row.submitted_ms),
-            late_percent=late_policy(row.assignment).percent_lost(row.submitted_ms, dates.due_ms),
+            late=lateness.late,
+            late_percent=lateness.percent,
+            if_accepted=if_accepted(row, dates),
             graded=row.number in graded,
             receipt=receipts.get(row.number),
             same_files_as=same[row.number],
@@ -342,13 +413,36 @@ def _matching(search: Search) -> ModelSelect[Submission]:
     """`pending`: newest attempts without a grade; for students, without a released one. Without those of
     withdrawn assignments. Recorded submissions are found only by their id."""
     query = of_students(_joined(), search)
-    if search.keys is None:
+    if search.filter.sent_earlier:
+        query = query.where(Submission.number.in_(_sent_earlier(search.matching(query, Submission.number))))
+    elif search.keys is None:
         query = query.where(Submission.attempt > 0)
     if search.since_ms:
         query = query.where(Submission.submitted_ms >= search.since_ms)
     if search.filter.pending:
         query = query.where(awaits_grade(search.own))
     return query
+
+
+def _sent_earlier(query: ModelSelect[Submission]) -> list[int]:
+    """The numbers of those whose time of sending is worth accepting, unless a later attempt replaces them."""
+    open_claim = (Submission.sent_ms > 0) & (Submission.arrived_ms == 0) & Assignment.withdrawn_ms.is_null()
+    rows = list(query.where(open_claim & (Submission.submitted_ms > Assignment.due_ms)))
+    extensions = Extensions({row.assignment_id for row in rows})
+    return [
+        row.number
+        for row in rows
+        if if_accepted(row, extensions.dates(row.assignment, row.student_id)) is not None
+        and later_attempt(row) is None
+    ]
+
+
+def later_attempt(row: Submission) -> Submission | None:
+    """The student's newest attempt, if it replaces this work."""
+    newest = newest_submission(row.assignment, row.student_id)
+    if newest is None or newest == row:
+        return None
+    return None if row.is_held and (newest.sent_ms or newest.submitted_ms) <= row.sent_ms else newest
 
 
 def _joined() -> ModelSelect[Submission]:
@@ -359,9 +453,10 @@ def awaits_grade(released_only: bool = False) -> Expression:
     """A condition on Submission joined with Assignment."""
     later = Submission.alias()
     is_later = (later.assignment == Submission.assignment) & (later.student == Submission.student)
-    is_later &= without_index(later.number) > Submission.number
+    is_later &= (without_index(later.number) > Submission.number) & (without_index(later.attempt) >= 0)
     graded = _graded(released_only).where(GradeVersion.submission == Submission.number)
     condition: Expression = ~fn.EXISTS(graded) & ~fn.EXISTS(later.select(later.number).where(is_later))
+    condition &= without_index(Submission.attempt) >= 0
     return condition & Assignment.withdrawn_ms.is_null()
 
 
@@ -419,6 +514,7 @@ class SubmissionStatus:
     same_files_as: Sequence[int] = ()
     """Numbers of submissions."""
     team: Sequence[lms.TeamMember] = ()
+    if_accepted: lms.Lateness | None = None
 
 
 def submission_item(
@@ -430,7 +526,7 @@ def submission_item(
         student_name=student_name,
         text=row.text,
         files=files,
-        attempt=row.attempt,
+        attempt=max(0, row.attempt),
         late=status.late,
         submitted_at=None if not row.attempt else timestamp(row.submitted_ms),
         graded=status.graded,
@@ -438,6 +534,10 @@ def submission_item(
         late_percent=status.late_percent,
         team=status.team,
         recorded=not row.attempt,
+        sent_at=timestamp(row.sent_ms) if row.sent_ms else None,
+        sent_accepted=bool(row.arrived_ms),
+        if_accepted=status.if_accepted,
+        held=row.is_held,
     )
     if status.receipt is not None:
         data.sha256 = status.receipt.sha256

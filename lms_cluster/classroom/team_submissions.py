@@ -39,14 +39,17 @@ def submit_for_team(data: lms.NewSubmission, context: ApplyContext) -> lms.PostR
     assignment = existing_assignment(data.assignment_id)
     team = team_of(assignment, author)
     others = [] if team is None else [student for student in joined_members(team) if student != author]
-    others = [student for student in others if can_submit(assignment, student, context.now_ms)]
-    if data.members and sorted(data.members) != sorted([author, *others]):
-        raise lms_error("MEMBERS_CHANGED", assignment=ids.ASSIGNMENT.id(assignment.number))
     submission = existing_submission(accepted.item.id)
+    time_ms = submission.sent_ms if submission.is_held else context.now_ms
+    others = [student for student in others if can_submit(assignment, student, time_ms)]
+    # After the cut-off, the student was shown that no member can hand in.
+    if data.members and not submission.is_held and sorted(data.members) != sorted([author, *others]):
+        raise lms_error("MEMBERS_CHANGED", assignment=ids.ASSIGNMENT.id(assignment.number))
     for student in others:
         copy = copy_submission(submission, student, submission.submitted_ms)
         id_ = ids.SUBMISSION.id(copy.number)
-        context.notify(lms.EVENT_KIND_TEAM_SUBMITTED, id_, Audience.PERSON, student)
+        if not copy.is_held:
+            context.notify(lms.EVENT_KIND_TEAM_SUBMITTED, id_, Audience.PERSON, student)
     accepted.item.submission.team.extend(members_of([submission]).get(submission.number, ()))
     return accepted
 
@@ -100,7 +103,7 @@ def _replaced_versions(data: lms.NewTeamGrade, submission: Submission) -> Mappin
     if data.replaces:
         return {replaced.submission_id: replaced.version for replaced in data.replaces}
     newest = Submission.select(fn.MAX(Submission.number)).group_by(Submission.student)
-    newest = newest.where(Submission.assignment == submission.assignment_id)
+    newest = newest.where((Submission.assignment == submission.assignment_id) & (Submission.attempt >= 0))
     numbers = {submission.number, *(number for (number,) in newest.tuples().iterator())}
     current = [ids.SUBMISSION.id(number) for number in sorted(numbers)]
     return {id_: 0 for id_ in current if id_ in members}

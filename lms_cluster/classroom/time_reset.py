@@ -65,6 +65,8 @@ PAST = (
     RegradeMessage.written_ms,
     Reminder.reminded_ms,
     Session.started_ms,
+    Submission.arrived_ms,
+    Submission.sent_ms,
     Submission.submitted_ms,
     TeamMember.since_ms,
     TextVersion.replaced_ms,

@@ -41,6 +41,8 @@ when all nodes know it."""
 NEWEST_FIELDS = frozenset(
     {
         "Command.reextract_material",
+        "Command.accept_sent_time",
+        "NewSubmission.sent_at",
         "Answer.parts",
         "NewAnswer.same_query_ids",
         "NewAnswer.wording",

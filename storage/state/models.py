@@ -1,4 +1,4 @@
-"""The tables of classroom.db, as Peewee models. Submissions and grade versions are never changed or deleted.
+"""The tables of classroom.db, as Peewee models. Handed-in work and grade versions never change.
 
 Only `Query.asker` contains who asked a question; no view shows it.
 """
@@ -446,14 +446,22 @@ class Submission(BaseModel):
     student_id: str
     attempt = IntegerField()
     """From 1 for each student and assignment. 0 if an instructor has recorded the submission, to grade oral
-    work, work on paper or missing work."""
+    work, work on paper or missing work. Negative for held work, which arrived after the cut-off."""
     text = TextField()
     late = BooleanField()
     submitted_ms = BigIntegerField()
-    """0 for a recorded submission, which is never late."""
+    """The time by which lateness is judged. 0 for a recorded submission, which is never late."""
     team_submission = ForeignKeyField("self", column_name="team_submission", null=True)
     """For a member of a team: the submission of the member who handed in. Null for that submission itself."""
     team_submission_id: int | None
+    sent_ms = BigIntegerField(default=0)
+    """When the student's client says that the work was sent; 0 if it says nothing."""
+    arrived_ms = BigIntegerField(default=0)
+    """If an instructor has accepted `sent_ms`: when the work arrived. Otherwise 0."""
+
+    @property
+    def is_held(self) -> bool:
+        return bool(self.attempt < 0)
 
 
 class Team(BaseModel):

@@ -363,9 +363,15 @@ def _add_extraction_version(database: Database) -> None:
     database.execute_sql("ALTER TABLE material ADD COLUMN extraction INTEGER NOT NULL DEFAULT 1")
 
 
+def _add_sent_times(database: Database) -> None:
+    database.execute_sql("ALTER TABLE submission ADD COLUMN sent_ms INTEGER NOT NULL DEFAULT 0")
+    database.execute_sql("ALTER TABLE submission ADD COLUMN arrived_ms INTEGER NOT NULL DEFAULT 0")
+
+
 def _migrate_to_8(database: Database) -> None:
     _add_gaps(database)
     _add_extraction_version(database)
+    _add_sent_times(database)
 
 
 SCHEMA: Final = Schema(first_version=6, create=_create_tables, migrations=(_migrate_to_7, _migrate_to_8))

@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-from bot.client import LmsError
+from bot.client import LmsError, has_unknown_field
 from bot.core.command import BadValue
 from bot.core.i18n import _
 
 
 def require_upgraded(error: LmsError, command: str) -> None:
     """Raises BadValue if a request was refused because a node runs an older release."""
-    # A node of 0.1.0 that gets the request itself reports an unknown field by its number, such as "field 30".
-    if error.reason == "NODES_OUTDATED" or any(name.startswith("field ") for name in error.violations):
+    if error.reason == "NODES_OUTDATED" or has_unknown_field(error):
         raise BadValue(
             _(
                 "Not yet: some course servers run an older release. Ask the operator to upgrade them, "

@@ -27,6 +27,7 @@ from protos.lms_pb2 import (
     NewQuery,
     NewReading,
     NewRelease,
+    NewSentTimeAcceptance,
     NewSubmission,
 )
 from tests.lms_cluster.course import HASH, PEOPLE, Course, at
@@ -46,6 +47,7 @@ POSTS: dict[str, Any] = {
     "create_assignment": NewAssignment(title="Elections", points=20, due=FAR),
     "grant_extension": NewExtension(assignment_id="A1", student="ann", due=FAR),
     "allow_attempt": NewExtraAttempt(assignment_id="A1", student="ann"),
+    "accept_sent_time": NewSentTimeAcceptance(submission_id="S1"),
     "grade": NewGrade(submission_id="S1", points=1),
     "release": NewRelease(assignment_id="A1"),
     "answer": NewAnswer(query_id="Q1", text="Because."),
