@@ -104,8 +104,7 @@ OF_TUTOR = Answer("Of old.", "", True, (), "small", False, False)
         (
             EventKind.GRADE_RECALCULATED,
             Grade("S1", "A1", "Elections", "ada", "Ada", 18, 20, "Good.", 2, True, "grace", NOW, 150),
-            "🔔 Your score for Elections is now 16.5 of 20 The late penalty has changed, because the "
-            "assignment was changed. [Grades]",
+            "🔔 Your score for Elections is now 16.5 of 20 The late penalty was recalculated. [Grades]",
         ),
         (
             EventKind.GRADE_RELEASED,
