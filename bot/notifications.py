@@ -199,7 +199,7 @@ def _course(event: Event, calendar: Calendar) -> _Content | None:  # noqa: PLR09
                 "Your score for {title} is now {points} of {points_max}",
                 title=grade.assignment_title,
                 points=format_points(grade.score_hundredths),
-                points_max=grade.points_max,
+                points_max=format_points(grade.maximum),
             )
             details = _("The late penalty was recalculated.")
             return _Content(headline, plain(details), Button(_("Grades"), f"grades:{grade.assignment_id}"))
@@ -212,7 +212,7 @@ def _course(event: Event, calendar: Calendar) -> _Content | None:  # noqa: PLR09
                 "{title} was graded: {points} of {points_max}",
                 title=grade.assignment_title,
                 points=format_points(grade.score_hundredths),
-                points_max=grade.points_max,
+                points_max=format_points(grade.maximum),
             )
             button = Button(_("Grades"), f"grades:{grade.assignment_id}")
             return _Content(headline, _excerpt(grade.feedback), button)
@@ -261,7 +261,7 @@ def _quiz(event: Event, quiz: Assignment, calendar: Calendar) -> _Content | None
 
 def _worth(assignment: Assignment) -> str:
     return ngettext(
-        "{title}, {count} point", "{title}, {count} points", assignment.points, title=assignment.title
+        "{title}, {count} point", "{title}, {count} points", assignment.maximum / 100, title=assignment.title
     )
 
 

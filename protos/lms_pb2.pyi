@@ -801,6 +801,7 @@ class Assignment(_message.Message):
     EARLIER_FILES_FIELD_NUMBER: _builtins.int
     DRAFTS_FIELD_NUMBER: _builtins.int
     GRADED_FIELD_NUMBER: _builtins.int
+    HUNDREDTHS_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     instructions: _builtins.str
     points: _builtins.int
@@ -822,6 +823,8 @@ class Assignment(_message.Message):
     """For instructors: the number of students whose newest grade is not released."""
     graded: _builtins.int
     """For instructors: the number of students with a grade, without those who are excused."""
+    hundredths: _builtins.int
+    """0 to 99, in addition to `points`. Only a quiz has them."""
     @_builtins.property
     def due(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -886,10 +889,11 @@ class Assignment(_message.Message):
         earlier_files: _abc.Iterable[Global___EarlierFile] | None = ...,
         drafts: _builtins.int = ...,
         graded: _builtins.int = ...,
+        hundredths: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["created_at", b"created_at", "cutoff", b"cutoff", "due", b"due", "extended_due", b"extended_due", "late", b"late", "opens", b"opens"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["attempts_max", b"attempts_max", "changes", b"changes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "files", b"files", "graded", b"graded", "instructions", b"instructions", "late", b"late", "opens", b"opens", "past_term", b"past_term", "points", b"points", "questions", b"questions", "rubric", b"rubric", "submissions", b"submissions", "team_max", b"team_max", "title", b"title", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["attempts_max", b"attempts_max", "changes", b"changes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "files", b"files", "graded", b"graded", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "opens", b"opens", "past_term", b"past_term", "points", b"points", "questions", b"questions", "rubric", b"rubric", "submissions", b"submissions", "team_max", b"team_max", "title", b"title", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -935,6 +939,7 @@ class QuizQuestion(_message.Message):
     TOLERANCE_FIELD_NUMBER: _builtins.int
     CHOOSE_ALL_FIELD_NUMBER: _builtins.int
     EXPLANATION_FIELD_NUMBER: _builtins.int
+    HUNDREDTHS_FIELD_NUMBER: _builtins.int
     text: _builtins.str
     points: _builtins.int
     number: _builtins.str
@@ -944,6 +949,8 @@ class QuizQuestion(_message.Message):
     """Students have to choose all right choices, and no other. False: they choose one."""
     explanation: _builtins.str
     """Why the answer is right, or where it is in the materials. May be empty."""
+    hundredths: _builtins.int
+    """0 to 99, in addition to `points`: half a point is 0 and 50."""
     @_builtins.property
     def choices(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """At least two, or none if the answer is a number."""
@@ -963,10 +970,11 @@ class QuizQuestion(_message.Message):
         tolerance: _builtins.str = ...,
         choose_all: _builtins.bool = ...,
         explanation: _builtins.str = ...,
+        hundredths: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["choices", b"choices", "choose_all", b"choose_all", "explanation", b"explanation", "number", b"number", "points", b"points", "right", b"right", "text", b"text", "tolerance", b"tolerance"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["choices", b"choices", "choose_all", b"choose_all", "explanation", b"explanation", "hundredths", b"hundredths", "number", b"number", "points", b"points", "right", b"right", "text", b"text", "tolerance", b"tolerance"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1430,6 +1438,7 @@ class Grade(_message.Message):
     HUNDREDTHS_FIELD_NUMBER: _builtins.int
     EXCUSED_FIELD_NUMBER: _builtins.int
     RECORDED_FIELD_NUMBER: _builtins.int
+    HUNDREDTHS_MAX_FIELD_NUMBER: _builtins.int
     submission_id: _builtins.str
     assignment_id: _builtins.str
     assignment_title: _builtins.str
@@ -1456,6 +1465,8 @@ class Grade(_message.Message):
     """The student need not do this assignment. There are no points."""
     recorded: _builtins.bool
     """As in Submission."""
+    hundredths_max: _builtins.int
+    """0 to 99, in addition to `points_max`."""
     @_builtins.property
     def graded_at(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -1488,10 +1499,11 @@ class Grade(_message.Message):
         hundredths: _builtins.int = ...,
         excused: _builtins.bool = ...,
         recorded: _builtins.bool = ...,
+        hundredths_max: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["graded_at", b"graded_at", "released_at", b"released_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "assignment_title", b"assignment_title", "deducted_hundredths", b"deducted_hundredths", "excused", b"excused", "feedback", b"feedback", "files", b"files", "graded_at", b"graded_at", "grader", b"grader", "hundredths", b"hundredths", "late_percent", b"late_percent", "points", b"points", "points_max", b"points_max", "recorded", b"recorded", "released", b"released", "released_at", b"released_at", "rubric", b"rubric", "student", b"student", "student_name", b"student_name", "submission_id", b"submission_id", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "assignment_title", b"assignment_title", "deducted_hundredths", b"deducted_hundredths", "excused", b"excused", "feedback", b"feedback", "files", b"files", "graded_at", b"graded_at", "grader", b"grader", "hundredths", b"hundredths", "hundredths_max", b"hundredths_max", "late_percent", b"late_percent", "points", b"points", "points_max", b"points_max", "recorded", b"recorded", "released", b"released", "released_at", b"released_at", "rubric", b"rubric", "student", b"student", "student_name", b"student_name", "submission_id", b"submission_id", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1592,6 +1604,7 @@ class Statistics(_message.Message):
     LOWER_QUARTILE_HUNDREDTHS_FIELD_NUMBER: _builtins.int
     UPPER_QUARTILE_HUNDREDTHS_FIELD_NUMBER: _builtins.int
     EXCUSED_FIELD_NUMBER: _builtins.int
+    HUNDREDTHS_MAX_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     assignment_title: _builtins.str
     points_max: _builtins.int
@@ -1608,6 +1621,8 @@ class Statistics(_message.Message):
     upper_quartile_hundredths: _builtins.int
     excused: _builtins.int
     """Not among those submitted, missing or graded."""
+    hundredths_max: _builtins.int
+    """0 to 99, in addition to `points_max`."""
     @_builtins.property
     def scores_hundredths(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
         """Sorted. Empty for students."""
@@ -1630,10 +1645,11 @@ class Statistics(_message.Message):
         lower_quartile_hundredths: _builtins.int = ...,
         upper_quartile_hundredths: _builtins.int = ...,
         excused: _builtins.int = ...,
+        hundredths_max: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "assignment_title", b"assignment_title", "excused", b"excused", "graded", b"graded", "late", b"late", "lower_quartile_hundredths", b"lower_quartile_hundredths", "mean_hundredths", b"mean_hundredths", "median_hundredths", b"median_hundredths", "missing", b"missing", "points_max", b"points_max", "released", b"released", "scores_hundredths", b"scores_hundredths", "students", b"students", "submitted", b"submitted", "upper_quartile_hundredths", b"upper_quartile_hundredths"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "assignment_title", b"assignment_title", "excused", b"excused", "graded", b"graded", "hundredths_max", b"hundredths_max", "late", b"late", "lower_quartile_hundredths", b"lower_quartile_hundredths", "mean_hundredths", b"mean_hundredths", "median_hundredths", b"median_hundredths", "missing", b"missing", "points_max", b"points_max", "released", b"released", "scores_hundredths", b"scores_hundredths", "students", b"students", "submitted", b"submitted", "upper_quartile_hundredths", b"upper_quartile_hundredths"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2177,6 +2193,7 @@ class Progress(_message.Message):
     SCORE_HUNDREDTHS_FIELD_NUMBER: _builtins.int
     TOTAL_FIELD_NUMBER: _builtins.int
     DRAFT_TOTAL_FIELD_NUMBER: _builtins.int
+    HUNDREDTHS_MAX_FIELD_NUMBER: _builtins.int
     student: _builtins.str
     student_name: _builtins.str
     materials: _builtins.int
@@ -2188,6 +2205,8 @@ class Progress(_message.Message):
     """Released grades only. The late penalty is included only in score_hundredths."""
     points_max: _builtins.int
     score_hundredths: _builtins.int
+    hundredths_max: _builtins.int
+    """0 to 99, in addition to `points_max`."""
     @_builtins.property
     def total(self) -> Global___CourseTotal:
         """Absent if the instructors have not defined it."""
@@ -2211,10 +2230,11 @@ class Progress(_message.Message):
         score_hundredths: _builtins.int = ...,
         total: Global___CourseTotal | None = ...,
         draft_total: Global___CourseTotal | None = ...,
+        hundredths_max: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["draft_total", b"draft_total", "total", b"total"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignments", b"assignments", "assignments_graded", b"assignments_graded", "assignments_submitted", b"assignments_submitted", "draft_total", b"draft_total", "materials", b"materials", "materials_read", b"materials_read", "points", b"points", "points_max", b"points_max", "score_hundredths", b"score_hundredths", "student", b"student", "student_name", b"student_name", "total", b"total"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignments", b"assignments", "assignments_graded", b"assignments_graded", "assignments_submitted", b"assignments_submitted", "draft_total", b"draft_total", "hundredths_max", b"hundredths_max", "materials", b"materials", "materials_read", b"materials_read", "points", b"points", "points_max", b"points_max", "score_hundredths", b"score_hundredths", "student", b"student", "student_name", b"student_name", "total", b"total"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2328,11 +2348,14 @@ class GroupTotal(_message.Message):
     SCORE_HUNDREDTHS_FIELD_NUMBER: _builtins.int
     POINTS_MAX_FIELD_NUMBER: _builtins.int
     DROPPED_FIELD_NUMBER: _builtins.int
+    HUNDREDTHS_MAX_FIELD_NUMBER: _builtins.int
     name: _builtins.str
     weight: _builtins.int
     score_hundredths: _builtins.int
     """The sums of the grades that count. Scores are in hundredths of a point, after the late penalty."""
     points_max: _builtins.int
+    hundredths_max: _builtins.int
+    """0 to 99, in addition to `points_max`."""
     @_builtins.property
     def dropped(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The assignments whose grades were the lowest."""
@@ -2345,10 +2368,11 @@ class GroupTotal(_message.Message):
         score_hundredths: _builtins.int = ...,
         points_max: _builtins.int = ...,
         dropped: _abc.Iterable[_builtins.str] | None = ...,
+        hundredths_max: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["dropped", b"dropped", "name", b"name", "points_max", b"points_max", "score_hundredths", b"score_hundredths", "weight", b"weight"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["dropped", b"dropped", "hundredths_max", b"hundredths_max", "name", b"name", "points_max", b"points_max", "score_hundredths", b"score_hundredths", "weight", b"weight"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2615,10 +2639,13 @@ class NewAssignment(_message.Message):
     RUBRIC_FIELD_NUMBER: _builtins.int
     FILES_FIELD_NUMBER: _builtins.int
     QUIZ_FIELD_NUMBER: _builtins.int
+    HUNDREDTHS_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     instructions: _builtins.str
     points: _builtins.int
     attempts_max: _builtins.int
+    hundredths: _builtins.int
+    """As in Assignment. Ignored in a change without `quiz`."""
     @_builtins.property
     def due(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -2649,10 +2676,11 @@ class NewAssignment(_message.Message):
         rubric: _abc.Iterable[Global___RubricLine] | None = ...,
         files: _abc.Iterable[Global___File] | None = ...,
         quiz: Global___NewQuiz | None = ...,
+        hundredths: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["cutoff", b"cutoff", "due", b"due", "late", b"late", "opens", b"opens", "quiz", b"quiz"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["attempts_max", b"attempts_max", "cutoff", b"cutoff", "due", b"due", "files", b"files", "instructions", b"instructions", "late", b"late", "opens", b"opens", "points", b"points", "quiz", b"quiz", "rubric", b"rubric", "title", b"title"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["attempts_max", b"attempts_max", "cutoff", b"cutoff", "due", b"due", "files", b"files", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "opens", b"opens", "points", b"points", "quiz", b"quiz", "rubric", b"rubric", "title", b"title"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -44,6 +44,13 @@ class GroupTotal:
     """0 if no grade counts yet."""
     dropped: tuple[str, ...]
     """The assignments with the lowest grades."""
+    hundredths_max: int = 0
+    """0 to 99, in addition to `points_max`."""
+
+    @property
+    def maximum(self) -> int:
+        """In hundredths of a point."""
+        return 100 * self.points_max + self.hundredths_max
 
 
 @dataclass(frozen=True, slots=True)

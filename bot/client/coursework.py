@@ -128,6 +128,13 @@ class Assignment:
     """For instructors: the number of students whose newest grade is not released."""
     graded: int = 0
     """For instructors: the number of students with a grade, without those who are excused."""
+    hundredths: int = 0
+    """0 to 99, in addition to `points`."""
+
+    @property
+    def maximum(self) -> int:
+        """In hundredths of a point."""
+        return 100 * self.points + self.hundredths
 
     @property
     def due(self) -> datetime:
@@ -158,6 +165,13 @@ class AssignmentContent:
     points: int
     due: datetime
     rules: AssignmentRules
+    hundredths: int = 0
+    """0 to 99, in addition to `points`."""
+
+    @property
+    def maximum(self) -> int:
+        """In hundredths of a point."""
+        return 100 * self.points + self.hundredths
 
 
 @dataclass(frozen=True, slots=True)
@@ -276,6 +290,13 @@ class Progress:
     """None if the instructors have not defined it."""
     draft_total: CourseTotal | None = None
     """With drafts. Only for instructors."""
+    hundredths_max: int = 0
+    """0 to 99, in addition to `points_max`."""
+
+    @property
+    def maximum(self) -> int:
+        """In hundredths of a point."""
+        return 100 * self.points_max + self.hundredths_max
 
 
 class CourseworkCalls(Calls):

@@ -56,6 +56,13 @@ class Grade:
     """The student need not do the assignment: there are neither points nor a maximum."""
     recorded: bool = False
     """For work that was not handed in here."""
+    hundredths_max: int = 0
+    """0 to 99, in addition to `points_max`."""
+
+    @property
+    def maximum(self) -> int:
+        """In hundredths of a point."""
+        return 100 * self.points_max + self.hundredths_max
 
     @property
     def earned(self) -> int:
@@ -113,6 +120,13 @@ class Statistics:
     upper_quartile_hundredths: int
     excused: int = 0
     """Not counted above."""
+    hundredths_max: int = 0
+    """0 to 99, in addition to `points_max`."""
+
+    @property
+    def maximum(self) -> int:
+        """In hundredths of a point."""
+        return 100 * self.points_max + self.hundredths_max
 
 
 @dataclass(frozen=True, slots=True)

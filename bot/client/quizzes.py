@@ -28,6 +28,13 @@ class QuizQuestion:
     """All right choices have to be chosen, instead of one."""
     explanation: str = ""
     """Hidden with the right answer."""
+    hundredths: int = 0
+    """0 to 99, in addition to `points`."""
+
+    @property
+    def maximum(self) -> int:
+        """In hundredths of a point."""
+        return 100 * self.points + self.hundredths
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,8 +109,9 @@ class QuizCalls(Calls):
         practice: bool = False,
     ) -> Receipt[Assignment]:
         """The points are those of the questions."""
-        points = sum(question.points for question in questions)
+        points, hundredths = divmod(sum(question.maximum for question in questions), 100)
         new = new_assignment(title, instructions, points, closes, rules)
+        new.hundredths = hundredths
         new.quiz.CopyFrom(new_quiz(questions, practice=practice))
         return await self._write(Assignment, token, PostRequest(request_id=request_id, quiz=new))
 
@@ -128,10 +136,11 @@ class QuizCalls(Calls):
 
 def quiz_change(assignment: Assignment, questions: Sequence[QuizQuestion], *, practice: bool) -> str:
     """A request for `change_assignment` with other questions, as a text that a dialog can store."""
-    points = sum(question.points for question in questions)
+    points, hundredths = divmod(sum(question.maximum for question in questions), 100)
     new = new_assignment(
         assignment.title, assignment.instructions, points, assignment.everybodys_due, assignment.rules
     )
+    new.hundredths = hundredths
     new.quiz.CopyFrom(new_quiz(questions, practice=practice))
     return encoded_change(assignment.id, assignment.version, new)
 
@@ -142,6 +151,7 @@ def new_quiz(questions: Sequence[QuizQuestion], *, practice: bool) -> lms_pb2.Ne
             lms_pb2.QuizQuestion(
                 text=question.text,
                 points=question.points,
+                hundredths=question.hundredths,
                 choices=question.choices,
                 right=question.right,
                 number=question.number,

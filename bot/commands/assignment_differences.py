@@ -57,7 +57,7 @@ def _value(name: str, content: AssignmentContent, calendar: Calendar) -> str:  #
             words = " ".join(content.instructions.split())
             return f"“{phrases.excerpt(words, EXCERPT_CHARACTERS_MAX)}”" if words else _("none")
         case "points":
-            return str(content.points)
+            return phrases.format_points(content.maximum)
         case "due":
             return calendar.absolute(content.due)
         case "opens":

@@ -259,7 +259,7 @@ class Assignments:
             ngettext(
                 "{count} point, due {due}",
                 "{count} points, due {due}",
-                assignment.points,
+                assignment.maximum / 100,
                 due=self._calendar.due(assignment.due),
             ),
             *_questions(assignment),

@@ -232,7 +232,12 @@ class ChangeAssignment:
             raise BadFiles(_("Only files and instructions can be changed with a file."))
         rules, none = assignment.rules, words.strip().lower() in _NONE_WORDS
         now = AssignmentContent(
-            assignment.title, assignment.instructions, assignment.points, assignment.everybodys_due, rules
+            assignment.title,
+            assignment.instructions,
+            assignment.points,
+            assignment.everybodys_due,
+            rules,
+            assignment.hundredths,
         )
         match field:
             case "title":

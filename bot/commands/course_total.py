@@ -68,7 +68,7 @@ def total_lines(total: CourseTotal) -> list[str]:
     """The total, its groups, and the formula with the student's numbers."""
     if total.percent_hundredths is None:
         return [_("Course total: no grades yet")]
-    counted = [group for group in total.groups if group.points_max]
+    counted = [group for group in total.groups if group.maximum]
     return [
         _("Course total: {percent}", percent=total_percent(total)),
         *map(_group_line, total.groups),
@@ -85,11 +85,11 @@ def total_percent(total: CourseTotal) -> str:
 
 def _group_line(group: GroupTotal) -> str:
     values = {"group": group.name, "weight": percentage(group.weight)}
-    if not group.points_max:
+    if not group.maximum:
         return _("{group} ({weight}): no grades yet", **values)
     values |= {
         "points": phrases.format_points(group.score_hundredths),
-        "points_max": phrases.format_points(100 * group.points_max),
+        "points_max": phrases.format_points(group.maximum),
     }
     if group.dropped:
         return _(
@@ -102,7 +102,10 @@ def _group_line(group: GroupTotal) -> str:
 
 def _formula(groups: Sequence[GroupTotal]) -> str:
     """ "(40 × 45/60 + 60 × 18/20) / 100"."""
-    shares = [f"{phrases.format_points(group.score_hundredths)}/{group.points_max}" for group in groups]
+    shares = [
+        f"{phrases.format_points(group.score_hundredths)}/{phrases.format_points(group.maximum)}"
+        for group in groups
+    ]
     if len(groups) == 1:
         return shares[0]
     terms = " + ".join(f"{group.weight} × {share}" for group, share in zip(groups, shares, strict=True))

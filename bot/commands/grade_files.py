@@ -242,7 +242,7 @@ def _read_row(row: Row, student: str, given: Mapping[str, str], reading: GradeRe
         points_max = reading.assignments[id_].points
         score = reading.hundredths(row.line, id_, words, points_max)
         if score is not None:
-            bonus = score > 100 * points_max
+            bonus = score > reading.assignments[id_].maximum
             reading.add(FoundGrade(row.line, student, id_, score_hundredths=score, bonus=bonus))
 
 
@@ -291,7 +291,7 @@ def _grade(row: Row, columns: Mapping[str, int], reading: GradeReader) -> FoundG
         id_,
         earned=earned,
         excused=excused,
-        bonus=earned > 100 * reading.assignments[id_].points,
+        bonus=earned > reading.assignments[id_].maximum,
         version=int(whole[1]) if whole else None,
         submission=cell(row, columns, "submission").upper(),
         feedback=feedback,

@@ -304,9 +304,9 @@ class GradeImport:
     def _describe(self, change: Change, outcome: ImportedChange, book: Gradebook) -> str:
         found, before = change.found, change.before
         name = next(each.name for each in book.students if each.username == found.student)
-        points_max = next(each.points for each in book.assignments if each.id == found.assignment_id)
+        maximum = next(each.maximum for each in book.assignments if each.id == found.assignment_id)
         points = points_after_lateness(
-            outcome.earned, points_max, outcome.late_percent, outcome.deducted_hundredths
+            outcome.earned, maximum, outcome.late_percent, outcome.deducted_hundredths
         )
         if found.excused:
             points = str(EXCUSED)

@@ -84,7 +84,7 @@ class Gradebook:
     def total_hundredths(self, student: str) -> tuple[int, int]:
         """Score and maximum over all graded assignments, in hundredths of a point."""
         own = [grade for (whose, _), grade in self.grades.items() if whose == student]
-        return sum(grade.score_hundredths for grade in own), 100 * sum(grade.points_max for grade in own)
+        return sum(grade.score_hundredths for grade in own), sum(grade.maximum for grade in own)
 
 
 async def load_gradebook(client: LmsClient, token: str) -> Gradebook:
@@ -121,7 +121,7 @@ def without_withdrawn(book: Gradebook) -> Gradebook:
 
 def canvas_rows(book: Gradebook) -> list[list[str]]:
     titles = [f"{each.title} ({each.id})" for each in book.assignments]
-    possible = [str(each.points) for each in book.assignments]
+    possible = [phrases.plain_points(each.maximum) for each in book.assignments]
     last = [CANVAS_TOTAL] if book.totals else []
     rows = [
         [*CANVAS_COLUMNS, *titles, *last],
@@ -184,7 +184,7 @@ def grade_cells(grade: Grade) -> list[str]:
         grade.assignment_title,
         grade.id,
         "excused" if grade.excused else phrases.plain_points(grade.earned),
-        str(grade.points_max),
+        phrases.plain_points(grade.maximum),
         str(grade.late_percent),
         phrases.plain_points(grade.deducted_hundredths),
         "" if grade.excused else phrases.plain_points(grade.score_hundredths),
@@ -342,7 +342,7 @@ def _assignment_line(assignment: Assignment) -> str:
     values = {
         "label": phrases.item_label(assignment.id, assignment.title),
         "graded": assignment.graded,
-        "points_max": assignment.points,
+        "points_max": phrases.format_points(assignment.maximum),
     }
     if assignment.drafts:
         return _(

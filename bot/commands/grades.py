@@ -129,7 +129,7 @@ def _points_so_far(grades: Iterable[Grade]) -> list[str]:
         _(
             "{points} of {points_max} points so far",
             points=phrases.format_points(sum(grade.score_hundredths for grade in counted)),
-            points_max=sum(grade.points_max for grade in counted),
+            points_max=phrases.format_points(sum(grade.maximum for grade in counted)),
         )
     ]
 
@@ -138,14 +138,12 @@ def grade_points(grade: Grade) -> str:
     """ "18 / 20", with the late penalty if there is one, or "excused"."""
     if grade.excused:
         return str(EXCUSED)
-    return points_after_lateness(
-        grade.earned, grade.points_max, grade.late_percent, grade.deducted_hundredths
-    )
+    return points_after_lateness(grade.earned, grade.maximum, grade.late_percent, grade.deducted_hundredths)
 
 
-def points_after_lateness(earned: int, points_max: int, late_percent: int, deducted_hundredths: int) -> str:
-    """`earned`: in hundredths of a point."""
-    points = phrases.format_points(earned)
+def points_after_lateness(earned: int, maximum: int, late_percent: int, deducted_hundredths: int) -> str:
+    """`earned` and `maximum` are in hundredths of a point."""
+    points, points_max = phrases.format_points(earned), phrases.format_points(maximum)
     if not deducted_hundredths:
         return f"{points} / {points_max}"
     score_hundredths = earned - deducted_hundredths

@@ -171,7 +171,9 @@ class NewAssignment:
             template.rules.cutoff, template.everybodys_due, due, self._calendar.zone
         )
         rules = replace(template.rules, opens=values["opens"], cutoff=cutoff, files=())
-        return AssignmentContent(values["title"], template.instructions, template.points, due, rules)
+        return AssignmentContent(
+            values["title"], template.instructions, template.points, due, rules, template.hundredths
+        )
 
     def _preview(self, content: AssignmentContent, files: Sequence[File | FileRef]) -> Reply:
         if content.instructions:
@@ -183,7 +185,7 @@ class NewAssignment:
             ngettext(
                 "{count} point, due {due}",
                 "{count} points, due {due}",
-                content.points,
+                content.maximum / 100,
                 due=self._calendar.due(content.due),
             ),
             *self._described(content.rules, content.due),
@@ -213,7 +215,7 @@ class NewAssignment:
             ngettext(
                 "{count} point, due {due}",
                 "{count} points, due {due}",
-                assignment.points,
+                assignment.maximum / 100,
                 due=self._calendar.due(assignment.due),
             ),
             *self._described(assignment.rules, assignment.due),

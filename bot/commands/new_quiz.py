@@ -261,7 +261,7 @@ class NewQuizCommand:
             )
         attempts = _attempts(values)
         count = ngettext("{count} question", "{count} questions", len(questions))
-        points = ngettext("{count} point", "{count} points", sum(each.points for each in questions))
+        points = ngettext("{count} point", "{count} points", sum(each.maximum for each in questions) / 100)
         return [
             f"{count}, {points}",
             *([_("Opens {when}", when=self._calendar.due(opens))] if opens else []),

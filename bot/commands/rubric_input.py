@@ -113,11 +113,11 @@ def _points(word: str) -> int:
     return sum(map(arguments.points, word.split("+", 1)))
 
 
-def _written(hundredths: int, points_max: int) -> str:
+def _written(hundredths: int, maximum: int) -> str:
     """As `_points` reads it, with the part above the maximum as a bonus."""
-    if hundredths <= 100 * points_max:
+    if hundredths <= maximum:
         return phrases.plain_points(hundredths)
-    return f"{points_max}+{phrases.plain_points(hundredths - 100 * points_max)}"
+    return f"{phrases.plain_points(maximum)}+{phrases.plain_points(hundredths - maximum)}"
 
 
 def split_by_rubric(rubric: Sequence[RubricLine], marks: Marks) -> Marks:
@@ -224,7 +224,7 @@ def next_criterion(marks: Marks | None, rubric: Sequence[RubricLine]) -> Part | 
             raise BadValue(_line_out_of_range(line, points))
         scores = [*(points for _, points in given), points]
         return "".join(
-            f"{_written(score, line.points)}," for score, line in zip(scores, rubric, strict=False)
+            f"{_written(score, 100 * line.points)}," for score, line in zip(scores, rubric, strict=False)
         )
 
     return Part(
@@ -296,7 +296,7 @@ def _line_out_of_range(line: RubricLine, hundredths: int) -> str:
         criterion=line.criterion,
         points_max=line.points,
         points=phrases.format_points(hundredths),
-        example=_written(hundredths, line.points),
+        example=_written(hundredths, 100 * line.points),
     )
 
 
@@ -341,12 +341,12 @@ class RubricInput:
         assignment = await self._assignment(conversation, work)
         given = split_by_rubric(assignment.rules.rubric, given)
         try:
-            if given.out_of not in {None, assignment.points}:
+            if given.out_of not in {None, assignment.maximum / 100}:
                 raise BadValue(
                     _(
                         "{assignment} has {points_max} points, not {sent}.",
                         assignment=assignment.id,
-                        points_max=assignment.points,
+                        points_max=phrases.format_points(assignment.maximum),
                         sent=given.out_of,
                     )
                 )
@@ -385,12 +385,12 @@ class RubricInput:
             require_upgraded(error, "grade")
             if "points" not in error.violations:
                 raise
-            points_max = (await self._assignment(conversation, work)).points
+            maximum = (await self._assignment(conversation, work)).maximum
             why = _(
                 "The maximum is {points_max}, you sent {points}. For a bonus, type {example}.",
-                points_max=points_max,
+                points_max=phrases.format_points(maximum),
                 points=phrases.format_points(given.earned),
-                example=_written(given.earned, points_max),
+                example=_written(given.earned, maximum),
             )
             raise LmsError("INVALID_ARGUMENT", error.reason, why, {"points": why}) from error
 
@@ -402,7 +402,10 @@ class RubricInput:
         rubric = assignment.rules.rubric
         if given is None and not rubric:
             return Part(
-                _("How many points, 0 to {points_max}?", points_max=assignment.points),
+                _(
+                    "How many points, 0 to {points_max}?",
+                    points_max=phrases.format_points(assignment.maximum),
+                ),
                 parse_points,
                 whole=True,
                 text_follows=True,

@@ -74,7 +74,7 @@ class StatisticsCommand:
         if not scores:
             return card(headline, *details, _("Nothing is graded yet."), buttons=buttons)
         # A bonus can exceed the maximum.
-        counted = ranges(scores, max(found.points_max, -(-scores[-1] // 100)))
+        counted = ranges(scores, -(-max(found.maximum, scores[-1]) // 100))
         return card(
             headline,
             *details,
@@ -82,7 +82,7 @@ class StatisticsCommand:
                 "Mean {mean}, median {median}, of {points_max}",
                 mean=phrases.format_points(found.mean_hundredths),
                 median=phrases.format_points(found.median_hundredths),
-                points_max=found.points_max,
+                points_max=phrases.format_points(found.maximum),
             ),
             _(
                 "Quartiles {lower} and {upper}, lowest {least}, highest {most}",
@@ -179,7 +179,7 @@ def _lines(progress: Progress) -> list[str]:
         ngettext(
             "Graded {graded}: {points} of {count} point",
             "Graded {graded}: {points} of {count} points",
-            progress.points_max,
+            progress.maximum / 100,
             graded=progress.assignments_graded,
             points=score,
         )
@@ -219,7 +219,7 @@ def _student_line(progress: Progress) -> str:
 def _shares(progress: Progress) -> list[tuple[str, float]]:
     """Materials read, assignments handed in, and points, each as "2/3" and as a fraction."""
     score = phrases.format_points(progress.score_hundredths)
-    points = f"{score}/{progress.points_max}" if progress.assignments_graded else "–"
+    points = f"{score}/{phrases.format_points(progress.maximum)}" if progress.assignments_graded else "–"
     return [
         (
             f"{progress.materials_read}/{progress.materials}",
@@ -229,7 +229,7 @@ def _shares(progress: Progress) -> list[tuple[str, float]]:
             f"{progress.assignments_submitted}/{progress.assignments}",
             _share(progress.assignments_submitted, progress.assignments),
         ),
-        (points, _share(progress.score_hundredths, 100 * progress.points_max)),
+        (points, _share(progress.score_hundredths, progress.maximum)),
     ]
 
 

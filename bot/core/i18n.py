@@ -63,9 +63,12 @@ def _(message: str, **values: object) -> str:
     return _catalog(_language.get()).gettext(message).format(**values)
 
 
-def ngettext(singular: str, plural: str, count: int, **values: object) -> str:
-    """The form that fits `count`, which is also the value of the placeholder `{count}`."""
-    return _catalog(_language.get()).ngettext(singular, plural, count).format(count=count, **values)
+def ngettext(singular: str, plural: str, count: float, **values: object) -> str:
+    """The form that fits `count`, which is also the value of the placeholder `{count}`. A fraction takes the
+    plural."""
+    whole = int(count)
+    form, shown = (whole, whole) if whole == count else (2, decimal(str(count)))
+    return _catalog(_language.get()).ngettext(singular, plural, form).format(count=shown, **values)
 
 
 def current_language() -> str:

@@ -107,7 +107,7 @@ def _checked(
     data = _with_quiz(data, before, assignment, fields)
     check_task(data, fields)
     # A date in the past is allowed: it excuses late work, or restores a date that was changed by mistake.
-    check_rules(data, fields.moment("due", data.due), fields)
+    check_rules(data, fields.moment("due", data.due), fields, context)
     if data.quiz == before.quiz and (data.points < before.points or data.rubric != before.rubric):
         _check_given_points(data, assignment, fields)
     if len(data.files) > FILES_MAX:
@@ -135,6 +135,7 @@ def _with_quiz(
     elif before.HasField("quiz"):
         data = lms.NewAssignment.FromString(data.SerializeToString())
         data.quiz.CopyFrom(before.quiz)
+        data.hundredths = before.hundredths
     return data
 
 
@@ -143,7 +144,7 @@ def _check_given_points(data: lms.NewAssignment, assignment: Assignment, fields:
     current = (Submission.assignment == assignment.number) & (is_newest() | is_newest(released=True))
     earned = 100 * GradeVersion.points + GradeVersion.hundredths
     grades = GradeVersion.select(earned, GradeVersion.submission).join(Submission).where(current)
-    grades = grades.where(earned <= 100 * assignment.points)
+    grades = grades.where(earned <= assignment.maximum)
     highest, number = max(grades.tuples().iterator(), default=(0, 0))
     if 100 * data.points < highest:
         submission = ids.SUBMISSION.id(number)

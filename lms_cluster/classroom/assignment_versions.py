@@ -22,7 +22,8 @@ from storage.state.models import (
     User,
 )
 
-_FIELDS = tuple(lms.NewAssignment.DESCRIPTOR.fields_by_name)
+_FIELDS = tuple(name for name in lms.NewAssignment.DESCRIPTOR.fields_by_name if name != "hundredths")
+"""The hundredths count as part of "points"."""
 _TEXTS = frozenset({"instructions", "files", "quiz"})
 """Fields whose values students do not get: an earlier version may contain a mistake such as the solution."""
 
@@ -60,6 +61,7 @@ def current_version(assignment: Assignment) -> lms.NewAssignment:
         title=assignment.title,
         instructions=assignment.instructions,
         points=assignment.points,
+        hundredths=assignment.hundredths,
         due=timestamp(assignment.due_ms),
         opens=None if assignment.opens_ms is None else timestamp(assignment.opens_ms),
         cutoff=None if assignment.cutoff_ms is None else timestamp(assignment.cutoff_ms),
@@ -161,4 +163,6 @@ def _only(content: lms.NewAssignment, fields: Iterable[str]) -> lms.NewAssignmen
     kept.CopyFrom(content)
     for name in set(_FIELDS).difference(fields):
         kept.ClearField(name)  # type: ignore[arg-type]  # the stubs accept literals only
+        if name == "points":
+            kept.ClearField("hundredths")
     return kept

@@ -67,21 +67,21 @@ class LatePolicy:
         begun = -(-late_ms // self.interval_ms)
         return min(100 - self.minimum_percent, self.percent * begun)
 
-    def deducted_hundredths(self, earned: int, points_max: int, percent_lost: int) -> int:
-        """The deduction. Work below the minimum loses nothing. `earned` and the result are in hundredths of a
-        point."""
-        minimum = self.minimum_percent * points_max
-        return max(0, min(percent_lost * points_max, earned - minimum, earned))
+    def deducted_hundredths(self, earned: int, maximum: int, percent_lost: int) -> int:
+        """The deduction. Work below the minimum loses nothing. `earned`, `maximum` and the result are in
+        hundredths of a point."""
+        minimum = -(-self.minimum_percent * maximum // 100)
+        return max(0, min(percent_lost * maximum // 100, earned - minimum, earned))
 
     def earned_for_score(
-        self, score: int, points_max: int, percent_lost: int, *, whole_points: bool = False
+        self, score: int, maximum: int, percent_lost: int, *, whole_points: bool = False
     ) -> int | None:
         """The least that gives this score after the deduction, all in hundredths of a point. None if only a
         fraction does, but `whole_points` are needed."""
         step = 100 if whole_points else 1
         # The score itself if the minimum limits the deduction, or else the score before the full deduction.
-        for earned in (-(-score // step) * step, score + percent_lost * points_max):
-            deducted = self.deducted_hundredths(earned, points_max, percent_lost)
+        for earned in (-(-score // step) * step, score + percent_lost * maximum // 100):
+            deducted = self.deducted_hundredths(earned, maximum, percent_lost)
             if earned % step == 0 and earned - deducted == score:
                 return earned
         return None
@@ -226,7 +226,7 @@ def create_assignment(data: lms.NewAssignment, context: ApplyContext) -> lms.Pos
     fields = Fields()
     check_task(data, fields)
     due_ms = fields.future("due", data.due, context.now_ms)
-    check_rules(data, due_ms, fields)
+    check_rules(data, due_ms, fields, context)
     files = all_attached(data.files, context, fields)
     assignment = add_assignment(data, files, context)
     id_ = ids.ASSIGNMENT.id(assignment.number)
@@ -263,9 +263,12 @@ def check_task(data: lms.NewAssignment, fields: Fields) -> None:
     fields.line("title", data.title, TITLE_MAX)
     fields.text("instructions", data.instructions, TEXT_MAX, optional=True)
     fields.points("points", data.points, POINTS_MAX)
+    fields.points(
+        "hundredths", data.hundredths, 99 if data.HasField("quiz") and data.points < POINTS_MAX else 0
+    )
 
 
-def check_rules(data: lms.NewAssignment, due_ms: int | None, fields: Fields) -> None:
+def check_rules(data: lms.NewAssignment, due_ms: int | None, fields: Fields, context: ApplyContext) -> None:
     """`due_ms` is None if the due date is invalid."""
     opens_ms = fields.moment("opens", data.opens) if data.HasField("opens") else None
     cutoff_ms = fields.moment("cutoff", data.cutoff) if data.HasField("cutoff") else None
@@ -279,7 +282,7 @@ def check_rules(data: lms.NewAssignment, due_ms: int | None, fields: Fields) -> 
         _check_late(data.late, fields)
     _check_rubric(data, fields)
     if data.HasField("quiz"):
-        check_quiz(data, fields)
+        check_quiz(data, fields, context.version)
 
 
 def columns_of(data: lms.NewAssignment) -> dict[str, Any]:
@@ -288,6 +291,7 @@ def columns_of(data: lms.NewAssignment) -> dict[str, Any]:
         "title": data.title,
         "instructions": data.instructions,
         "points": data.points,
+        "hundredths": data.hundredths,
         "due_ms": instant_ms(data.due),
         "opens_ms": instant_ms(data.opens) if data.HasField("opens") else None,
         "cutoff_ms": instant_ms(data.cutoff) if data.HasField("cutoff") else None,
@@ -472,6 +476,7 @@ def assignment_item(
         title=row.title,
         instructions=row.instructions,
         points=row.points,
+        hundredths=row.hundredths,
         due=timestamp(row.due_ms),
         created_at=timestamp(row.created_ms),
         submissions=submissions,

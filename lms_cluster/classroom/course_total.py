@@ -25,11 +25,11 @@ GROUP_NAME_MAX = 50
 
 
 class Result(NamedTuple):
-    """The grade that counts for an assignment. `earned` and `deducted` are in hundredths of a point."""
+    """The grade that counts for an assignment. The numbers are in hundredths of a point."""
 
     earned: int
     deducted: int
-    points_max: int
+    maximum: int
     excused: bool
 
     @property
@@ -41,14 +41,17 @@ class Result(NamedTuple):
 def course_total(groups: Sequence[lms.GradeGroup], results: Mapping[int, Result]) -> lms.CourseTotal:
     """`results`: by assignment number, without withdrawn ones."""
     total = lms.CourseTotal(groups=[_group_total(group, results) for group in groups])
-    counted = [group for group in total.groups if group.points_max]
+    counted = [group for group in total.groups if _maximum(group)]
     if counted:
-        shares = (
-            Fraction(group.weight * group.score_hundredths, 100 * group.points_max) for group in counted
-        )
+        shares = (Fraction(group.weight * group.score_hundredths, _maximum(group)) for group in counted)
         share = sum(shares, Fraction()) / sum(group.weight for group in counted)
         total.percent_hundredths = int(10_000 * share + Fraction(1, 2))
     return total
+
+
+def _maximum(group: lms.GroupTotal) -> int:
+    """In hundredths of a point."""
+    return 100 * group.points_max + group.hundredths_max
 
 
 def _group_total(group: lms.GradeGroup, results: Mapping[int, Result]) -> lms.GroupTotal:
@@ -57,17 +60,19 @@ def _group_total(group: lms.GradeGroup, results: Mapping[int, Result]) -> lms.Gr
     counted = {number: result for number, result in counted.items() if not result.excused}
     # Of equal percentages, the one with more points. An assignment without points has no percentage.
     lowest_first = sorted(
-        (Fraction(result.score, result.points_max), -result.points_max, number)
+        (Fraction(result.score, result.maximum), -result.maximum, number)
         for number, result in counted.items()
-        if result.points_max
+        if result.maximum
     )
     dropped = sorted(number for _, _, number in lowest_first[:-1][: group.drop_lowest])
     kept = [result for number, result in counted.items() if number not in dropped]
+    points_max, hundredths_max = divmod(sum(result.maximum for result in kept), 100)
     return lms.GroupTotal(
         name=group.name,
         weight=group.weight,
         score_hundredths=sum(result.score for result in kept),
-        points_max=sum(result.points_max for result in kept),
+        points_max=points_max,
+        hundredths_max=hundredths_max,
         dropped=map(ids.ASSIGNMENT.id, dropped),
     )
 

@@ -195,12 +195,12 @@ class _Check:
         whole_points = self._context.version < EXACT_GRADES_VERSION
         if grade.HasField("score_hundredths"):
             earned = policy.earned_for_score(
-                grade.score_hundredths, assignment.points, late_percent, whole_points=whole_points
+                grade.score_hundredths, assignment.maximum, late_percent, whole_points=whole_points
             )
-        most = POINTS_MAX if grade.bonus else assignment.points
-        if earned is None or grade.hundredths > 99 or earned > 100 * most:
-            raise _out_of_range(grade, most, late_percent, whole_points=whole_points)
-        deducted_hundredths = policy.deducted_hundredths(earned, assignment.points, late_percent)
+        most = 100 * POINTS_MAX if grade.bonus else assignment.maximum
+        if earned is None or grade.hundredths > 99 or earned > most:
+            raise _out_of_range(grade, points_text(most), late_percent, whole_points=whole_points)
+        deducted_hundredths = policy.deducted_hundredths(earned, assignment.maximum, late_percent)
         return Marks(earned, author, now_ms, late_percent, deducted_hundredths)
 
     def _target(self, place: int, grade: lms.ImportedGrade) -> tuple[Assignment, Submission]:
@@ -260,7 +260,7 @@ def _has_the_same_points(grade: lms.ImportedGrade, version: GradeVersion) -> boo
 
 
 def _out_of_range(
-    grade: lms.ImportedGrade, most: int, late_percent: int, *, whole_points: bool
+    grade: lms.ImportedGrade, most: str, late_percent: int, *, whole_points: bool
 ) -> _InvalidRow:
     if not grade.HasField("score_hundredths"):
         sent = points_text(hundredths_of(grade))

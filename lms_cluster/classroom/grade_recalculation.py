@@ -78,7 +78,7 @@ def _recalculate(condition: Expression, old: Penalty, new: Penalty, context: App
 def _penalty_rules(assignment: Assignment) -> tuple[LatePolicy, int, int] | None:
     """All that the penalties depend on. None if late work costs nothing."""
     policy = late_policy(assignment)
-    return (policy, assignment.due_ms, assignment.points) if policy.percent else None
+    return (policy, assignment.due_ms, assignment.maximum) if policy.percent else None
 
 
 def _penalty(assignment: Assignment, extensions: Extensions, version: GradeVersion) -> tuple[int, int]:
@@ -86,7 +86,7 @@ def _penalty(assignment: Assignment, extensions: Extensions, version: GradeVersi
     policy, submission = late_policy(assignment), version.submission
     due_ms = extensions.dates(assignment, submission.student_id).due_ms
     percent = policy.percent_lost(submission.submitted_ms, due_ms)
-    return percent, policy.deducted_hundredths(version.earned, assignment.points, percent)
+    return percent, policy.deducted_hundredths(version.earned, assignment.maximum, percent)
 
 
 def _graded(condition: Expression) -> Iterable[tuple[Submission, list[GradeVersion]]]:

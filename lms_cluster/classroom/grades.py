@@ -142,7 +142,7 @@ def marks_now(earned: int, submission: Submission, context: ApplyContext, grader
     policy = late_policy(assignment)
     due_ms = due_ms_for(assignment, submission.student_id)
     late_percent = policy.percent_lost(submission.submitted_ms, due_ms)
-    deducted_hundredths = policy.deducted_hundredths(earned, assignment.points, late_percent)
+    deducted_hundredths = policy.deducted_hundredths(earned, assignment.maximum, late_percent)
     grader = grader or context.author.username
     return Marks(earned, grader, context.now_ms, late_percent, deducted_hundredths)
 
@@ -442,6 +442,7 @@ def grade_item(
         points=row.points,
         hundredths=row.hundredths,
         points_max=0 if row.excused else assignment.points,
+        hundredths_max=0 if row.excused else assignment.hundredths,
         excused=row.excused,
         recorded=not submission.attempt,
         feedback=row.feedback,

@@ -19,6 +19,7 @@ from lms_cluster.classroom.assignment_versions import rubrics_of
 from lms_cluster.classroom.assignments import DueDates, Extensions
 from lms_cluster.classroom.logistics_questions import AssignmentQuestion, Candidate, Fact, parse_question
 from lms_cluster.classroom.permissions import Principal
+from lms_cluster.classroom.points import points_text
 from lms_cluster.classroom.times import utc, written
 from lms_cluster.classroom.tutoring import LOGISTICS_MODEL, logistics_faq, tutor_policy
 from lms_cluster.errors import translatable
@@ -365,8 +366,8 @@ class AssignmentFacts:
             yield translatable("PENALTY_MINIMUM", minimum=minimum)
 
     def _points(self) -> Iterator[lms.Text]:
-        points = self.assignment.points
-        yield translatable("POINT") if points == 1 else translatable("POINTS", points=points)
+        points = points_text(self.assignment.maximum)
+        yield translatable("POINT") if points == "1" else translatable("POINTS", points=points)
 
     def _rubric(self) -> Iterator[lms.Text]:
         criteria = ", ".join(f"{line.criterion} {line.points}" for line in self.rubric)

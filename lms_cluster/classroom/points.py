@@ -12,7 +12,9 @@ Scores = Sequence[tuple[int, int]]
 """(place of the rubric line, hundredths of a point); empty without a rubric."""
 
 
-def hundredths_of(data: lms.NewGrade | lms.ImportedGrade | lms.RubricScore) -> int:
+def hundredths_of(
+    data: lms.NewGrade | lms.ImportedGrade | lms.RubricScore | lms.NewAssignment | lms.QuizQuestion,
+) -> int:
     """The points in a request, in hundredths of a point."""
     return 100 * data.points + data.hundredths
 
@@ -24,13 +26,15 @@ def points_text(hundredths: int) -> str:
 
 
 def _check_points(
-    data: lms.NewGrade | lms.RubricScore, points_max: int, fields: Fields, field: str, *, bonus: bool
+    data: lms.NewGrade | lms.RubricScore, maximum: int, fields: Fields, field: str, *, bonus: bool
 ) -> None:
     if data.hundredths > 99:
         fields.wrong("hundredths", "OUT_OF_RANGE", min=0, max=99, sent=data.hundredths)
-    most = POINTS_MAX if bonus else points_max
-    if hundredths_of(data) > 100 * most:
-        fields.wrong(field, "OUT_OF_RANGE", min=0, max=most, sent=points_text(hundredths_of(data)))
+    most = 100 * POINTS_MAX if bonus else maximum
+    if hundredths_of(data) > most:
+        fields.wrong(
+            field, "OUT_OF_RANGE", min=0, max=points_text(most), sent=points_text(hundredths_of(data))
+        )
 
 
 def checked_points(data: lms.NewGrade, assignment: Assignment, fields: Fields) -> Scores:
@@ -40,7 +44,7 @@ def checked_points(data: lms.NewGrade, assignment: Assignment, fields: Fields) -
             reason = "POINTS_WITH_FEEDBACK_ONLY" if data.feedback_only else "POINTS_WITH_EXCUSED"
             fields.wrong("points", reason)
         return []
-    _check_points(data, assignment.points, fields, "points", bonus=data.bonus)
+    _check_points(data, assignment.maximum, fields, "points", bonus=data.bonus)
     if not data.rubric:
         return []
     rubric = list(
@@ -60,7 +64,7 @@ def _checked_scores(data: lms.NewGrade, rubric: Sequence[RubricLine], fields: Fi
     given = {score.criterion: score for score in data.rubric}
     for line in rubric:
         _check_points(
-            given[line.criterion], line.points, fields, f"rubric.{line.criterion}", bonus=data.bonus
+            given[line.criterion], 100 * line.points, fields, f"rubric.{line.criterion}", bonus=data.bonus
         )
     total, sent = sum(map(hundredths_of, data.rubric)), hundredths_of(data)
     if sent != total:

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from decimal import Decimal
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.points import hundredths_of, points_text
 from lms_cluster.classroom.validation import POINTS_MAX, Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
@@ -18,39 +19,43 @@ QUESTION_TEXT_MAX = 1_000
 CHOICES_MIN, CHOICES_MAX = 2, 12
 CHOICE_TEXT_MAX = 200
 EXPLANATION_MAX = 1_000
+CODE_CHOICES_VERSION = 9
+"""From these rules on, a choice can have several lines."""
 
 _NUMBER = re.compile(r"-?\d{1,12}(\.\d{1,9})?", re.ASCII)
 """Few enough digits for exact calculations with Decimal."""
 
 
-def check_quiz(data: lms.NewAssignment, fields: Fields) -> None:
+def check_quiz(data: lms.NewAssignment, fields: Fields, version: int) -> None:
     questions = data.quiz.questions
     if not 1 <= len(questions) <= QUESTIONS_MAX:
         fields.wrong("quiz.questions", "COUNT_OUT_OF_RANGE", min=1, max=QUESTIONS_MAX, sent=len(questions))
         return
     for place, question in enumerate(questions):
-        _check_question(f"quiz.questions[{place}]", question, fields)
-    total = sum(question.points for question in questions)
-    if total != data.points:
-        fields.wrong("points", "QUIZ_TOTAL", points=total, sent=data.points)
+        _check_question(f"quiz.questions[{place}]", question, fields, version)
+    total = sum(map(hundredths_of, questions))
+    if divmod(total, 100) != (data.points, data.hundredths):
+        fields.wrong("points", "QUIZ_TOTAL", points=points_text(total), sent=points_text(hundredths_of(data)))
     if data.rubric:
         fields.wrong("rubric", "QUIZ_WITH_RUBRIC")
     if not data.HasField("cutoff"):
         fields.wrong("cutoff", "QUIZ_WITHOUT_CUTOFF")
 
 
-def _check_question(field: str, question: lms.QuizQuestion, fields: Fields) -> None:
+def _check_question(field: str, question: lms.QuizQuestion, fields: Fields, version: int) -> None:
     fields.text(f"{field}.text", question.text, QUESTION_TEXT_MAX)
     fields.text(f"{field}.explanation", question.explanation, EXPLANATION_MAX, optional=True)
     fields.points(f"{field}.points", question.points, POINTS_MAX)
+    fields.points(f"{field}.hundredths", question.hundredths, 99)
     if not question.choices:
         if not _NUMBER.fullmatch(question.number):
             fields.wrong(f"{field}.number", "QUIZ_NUMBER")
         if question.tolerance and not _NUMBER.fullmatch(question.tolerance):
             fields.wrong(f"{field}.tolerance", "QUIZ_NUMBER")
         return
+    check_choice = fields.text if version >= CODE_CHOICES_VERSION else fields.line
     for choice in question.choices:
-        fields.line(f"{field}.choices", choice, CHOICE_TEXT_MAX)
+        check_choice(f"{field}.choices", choice, CHOICE_TEXT_MAX)
     right = list(question.right)
     different = len(set(question.choices)) == len(question.choices)
     in_order = right == sorted(set(right)) and right and right[-1] < len(question.choices)
@@ -115,14 +120,14 @@ def is_right(question: lms.QuizQuestion, answer: str) -> bool:
 
 
 def points_for(question: lms.QuizQuestion, answer: str) -> int:
-    """All or nothing."""
-    return question.points if is_right(question, answer) else 0
+    """All or nothing, in hundredths of a point."""
+    return hundredths_of(question) if is_right(question, answer) else 0
 
 
 def answer_key(quiz: lms.NewQuiz) -> list[tuple[int, list[int], bool, str, str]]:
     """All that `points_for` depends on, for each question."""
     return [
-        (each.points, list(each.right), each.choose_all, each.number, each.tolerance)
+        (hundredths_of(each), list(each.right), each.choose_all, each.number, each.tolerance)
         for each in quiz.questions
     ]
 
@@ -153,6 +158,7 @@ def without_right_answers(question: lms.QuizQuestion) -> lms.QuizQuestion:
     return lms.QuizQuestion(
         text=question.text,
         points=question.points,
+        hundredths=question.hundredths,
         choices=question.choices,
         choose_all=question.choose_all,
     )

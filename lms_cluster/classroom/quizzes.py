@@ -30,7 +30,7 @@ from lms_cluster.classroom.grades import (
     write_draft,
 )
 from lms_cluster.classroom.names import shown_name
-from lms_cluster.classroom.points import points_text
+from lms_cluster.classroom.points import hundredths_of, points_text
 from lms_cluster.classroom.quiz_questions import (
     answer_key,
     answer_message,
@@ -131,13 +131,14 @@ def _finish(
     )
     numbers = [row.number for row in answers]
     QuizAnswer.update(submission=submission.number).where(QuizAnswer.number.in_(numbers)).execute()
-    marks = marks_now(100 * _total(quiz, given), submission, context, grader=assignment.author_id)
+    marks = marks_now(_total(quiz, given), submission, context, grader=assignment.author_id)
     draft = write_draft(submission, 1, marks, scores=(), feedback=Feedback("", ()))
     release_grade(draft, submission, context, event)
     return submission, receipt
 
 
 def _total(quiz: lms.NewQuiz, answers: Mapping[int, str]) -> int:
+    """In hundredths of a point."""
     return sum(points_for(quiz.questions[place], answer) for place, answer in answers.items())
 
 
@@ -146,8 +147,8 @@ def regrade_quiz(assignment: Assignment, before: lms.NewQuiz, context: ApplyCont
     change. Returns the number of changed grades. Grades that an instructor has changed stay. Raises LmsError
     INVALID_FIELD if one of these exceeds the new maximum."""
     quiz, changed = quiz_of(assignment), 0
-    points_before = sum(each.points for each in before.questions)
-    has_lower_maximum = assignment.points < points_before
+    points_before = sum(map(hundredths_of, before.questions))
+    has_lower_maximum = assignment.maximum < points_before
     if answer_key(quiz) == answer_key(before) and not has_lower_maximum:
         return 0
     rows = QuizAnswer.select().where(QuizAnswer.assignment == assignment.number)
@@ -155,7 +156,7 @@ def regrade_quiz(assignment: Assignment, before: lms.NewQuiz, context: ApplyCont
     for row in rows.where(QuizAnswer.submission.is_null(False)).order_by(QuizAnswer.submission):
         answers.setdefault(row.submission_id, {})[row.question] = row.answer
     for number, given in answers.items():
-        earned, earned_before = 100 * _total(quiz, given), 100 * _total(before, given)
+        earned, earned_before = _total(quiz, given), _total(before, given)
         if earned == earned_before and not has_lower_maximum:
             continue
         submission = Submission.get_by_id(number)
@@ -163,7 +164,7 @@ def regrade_quiz(assignment: Assignment, before: lms.NewQuiz, context: ApplyCont
         if newest is None or newest.earned == earned:
             continue
         if newest.excused or newest.earned != earned_before:
-            if 100 * assignment.points < newest.earned <= 100 * points_before:
+            if assignment.maximum < newest.earned <= points_before:
                 id_ = ids.SUBMISSION.id(submission.number)
                 raise invalid_field(
                     "points", "POINTS_GIVEN", given=points_text(newest.earned), submission=id_

@@ -63,6 +63,7 @@ def _statistics(assignment: Assignment, students: set[str], now_ms: int) -> lms.
         assignment_id=ids.ASSIGNMENT.id(assignment.number),
         assignment_title=assignment.title,
         points_max=assignment.points,
+        hundredths_max=assignment.hundredths,
         students=len(students),
         submitted=len(newest),
         late=sum(due[student].is_late(row.submitted_ms) for student, row in newest.items()),
@@ -124,6 +125,7 @@ def _progress(students: Sequence[User], past_term: int, *, with_drafts: bool) ->
     items = []
     for student in students:
         results = [each for each in released[student.username].values() if not each.excused]
+        points_max, hundredths_max = divmod(sum(each.maximum for each in results), 100)
         data = lms.Progress(
             student=student.username,
             student_name=shown_name(student),
@@ -133,7 +135,8 @@ def _progress(students: Sequence[User], past_term: int, *, with_drafts: bool) ->
             assignments_submitted=submitted.get(student.username, 0),
             assignments_graded=len(results),
             points=sum(each.earned for each in results) // 100,
-            points_max=sum(each.points_max for each in results),
+            points_max=points_max,
+            hundredths_max=hundredths_max,
             score_hundredths=sum(each.score for each in results),
             total=course_total(groups, released[student.username]) if groups else None,
             draft_total=course_total(groups, drafts[student.username]) if drafts else None,
@@ -155,7 +158,7 @@ def _results(usernames: Sequence[str], counts: Expression) -> dict[str, dict[int
             Submission.assignment,
             100 * GradeVersion.points + GradeVersion.hundredths,
             GradeVersion.deducted_hundredths,
-            Assignment.points,
+            100 * Assignment.points + Assignment.hundredths,
             GradeVersion.excused,
         )
         .join(Submission)

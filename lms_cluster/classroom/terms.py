@@ -56,7 +56,9 @@ def start_term(data: lms.NewTerm, context: ApplyContext) -> lms.PostResponse:
     fields.line("name", data.name, TITLE_MAX)
     fields.line("ended_name", data.ended_name, TITLE_MAX, optional=True)
     starts_ms = fields.moment("starts", data.starts)
-    copies = [_with_dates(assignment, dates[assignment.number], fields) for assignment in assignments]
+    copies = [
+        _with_dates(assignment, dates[assignment.number], fields, context) for assignment in assignments
+    ]
     fields.done()
     response = context.accepted()
     students = [username for (username,) in class_list().order_by(User.username).tuples().iterator()]
@@ -78,14 +80,16 @@ def start_term(data: lms.NewTerm, context: ApplyContext) -> lms.PostResponse:
     return response
 
 
-def _with_dates(assignment: Assignment, dates: lms.CopiedAssignment, fields: Fields) -> lms.NewAssignment:
+def _with_dates(
+    assignment: Assignment, dates: lms.CopiedAssignment, fields: Fields, context: ApplyContext
+) -> lms.NewAssignment:
     copy = current_version(assignment)
     copy.due.CopyFrom(dates.due)
     for name in ("opens", "cutoff"):
         copy.ClearField(name)
         if dates.HasField(name):
             getattr(copy, name).CopyFrom(getattr(dates, name))
-    check_rules(copy, fields.moment("due", copy.due), fields)
+    check_rules(copy, fields.moment("due", copy.due), fields, context)
     return copy
 
 

@@ -44,6 +44,8 @@ NEWEST_FIELDS = frozenset(
         "Command.accept_sent_time",
         "NewSubmission.sent_at",
         "Answer.parts",
+        "NewAssignment.hundredths",
+        "QuizQuestion.hundredths",
         "NewAnswer.same_query_ids",
         "NewAnswer.wording",
         "NewResolution.dismissed_ids",

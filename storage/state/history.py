@@ -151,6 +151,7 @@ _ADDED_IN_7: _Defaults = {
     RubricScore: (0,),
 }
 _ADDED_IN_8: _Defaults = {
+    Assignment: (0,),
     Material: (1,),
     Query: (0,),
     Submission: (0, 0),

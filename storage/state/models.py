@@ -317,6 +317,13 @@ class Assignment(BaseModel):
     """The number of the CourseTerm. 0 for the current one."""
     team_max = IntegerField(default=0)
     """Students can form teams of up to this size. 0 or 1: they cannot."""
+    hundredths = IntegerField(default=0)
+    """In addition to `points`. Only a quiz has them."""
+
+    @property
+    def maximum(self) -> int:
+        """In hundredths of a point."""
+        return 100 * self.points + self.hundredths
 
 
 class AssignmentVersion(BaseModel):

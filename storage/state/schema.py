@@ -368,10 +368,15 @@ def _add_sent_times(database: Database) -> None:
     database.execute_sql("ALTER TABLE submission ADD COLUMN arrived_ms INTEGER NOT NULL DEFAULT 0")
 
 
+def _add_fractions_of_quizzes(database: Database) -> None:
+    database.execute_sql("ALTER TABLE assignment ADD COLUMN hundredths INTEGER NOT NULL DEFAULT 0")
+
+
 def _migrate_to_8(database: Database) -> None:
     _add_gaps(database)
     _add_extraction_version(database)
     _add_sent_times(database)
+    _add_fractions_of_quizzes(database)
 
 
 SCHEMA: Final = Schema(first_version=6, create=_create_tables, migrations=(_migrate_to_7, _migrate_to_8))

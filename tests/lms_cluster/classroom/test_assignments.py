@@ -163,24 +163,24 @@ def test_without_a_policy_late_work_loses_nothing() -> None:
 
 
 def test_a_percentage_of_odd_points_is_exact() -> None:
-    assert LatePolicy(7, DAY).deducted_hundredths(1_300, 13, 7) == 91
+    assert LatePolicy(7, DAY).deducted_hundredths(1_300, 1_300, 7) == 91
 
 
 def test_a_grade_never_falls_below_the_minimum() -> None:
     policy = LatePolicy(10, DAY, minimum_percent=50)
-    assert policy.deducted_hundredths(1_800, 20, 100) == 800
+    assert policy.deducted_hundredths(1_800, 2_000, 100) == 800
 
 
 def test_what_earned_less_than_the_minimum_keeps_all_of_it() -> None:
     policy = LatePolicy(10, DAY, minimum_percent=50)
-    assert policy.deducted_hundredths(900, 20, 30) == 0
+    assert policy.deducted_hundredths(900, 2_000, 30) == 0
 
 
 @given(st.integers(0, 100_000), st.integers(0, 1_000), st.integers(0, 100), st.integers(0, 100))
 def test_a_score_is_never_negative_nor_above_what_was_earned(
     earned: int, points_max: int, percent: int, minimum: int
 ) -> None:
-    deducted = LatePolicy(10, DAY, minimum).deducted_hundredths(earned, points_max, percent)
+    deducted = LatePolicy(10, DAY, minimum).deducted_hundredths(earned, 100 * points_max, percent)
     assert 0 <= deducted <= earned
 
 
@@ -192,8 +192,8 @@ def test_the_minimum_bounds_what_is_told_and_changes_no_deduction(
     policy = LatePolicy(percent, DAY, minimum)
     unbounded = min(100, days * percent)
     told = policy.percent_lost(days * DAY, 0)
-    assert policy.deducted_hundredths(earned, points_max, told) == policy.deducted_hundredths(
-        earned, points_max, unbounded
+    assert policy.deducted_hundredths(earned, 100 * points_max, told) == policy.deducted_hundredths(
+        earned, 100 * points_max, unbounded
     )
 
 
@@ -211,8 +211,8 @@ def test_a_score_leads_back_to_the_fewest_points_that_leave_it(
     leaving = (
         earned
         for earned in range(0, score + percent * points_max + 1, step)
-        if earned - policy.deducted_hundredths(earned, points_max, percent) == score
+        if earned - policy.deducted_hundredths(earned, 100 * points_max, percent) == score
     )
-    assert policy.earned_for_score(score, points_max, percent, whole_points=step == 100) == next(
+    assert policy.earned_for_score(score, 100 * points_max, percent, whole_points=step == 100) == next(
         leaving, None
     )

@@ -27,7 +27,7 @@ def group(name: str, weight: int, *assignments: str, drop: int = 0) -> GradeGrou
 
 
 def result(score: int, points_max: int = 20, *, excused: bool = False) -> Result:
-    return Result(score, 0, points_max, excused)
+    return Result(score, 0, 100 * points_max, excused)
 
 
 HOMEWORK, EXAM = group("Homework", 40, "A1", "A2", "A3", drop=1), group("Exam", 60, "A4")

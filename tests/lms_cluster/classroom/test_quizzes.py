@@ -312,3 +312,11 @@ def test_other_assignments_do_not_become_quizzes(course: Course) -> None:
     course.assignment(points=4)
     error = course.refused("grace", change_assignment=change(course))
     assert [each.reason for each in error.violations] == ["QUIZ_FIXED"]
+
+
+def test_a_choice_can_have_several_lines_since_rules_9(course: Course) -> None:
+    code = QuizQuestion(text="Which?", points=4, choices=["if x:\n\ty()", "pass"], right=[0])
+    data = new(quiz=NewQuiz(questions=[code]))
+    assert course.refused("grace", create_assignment=data, version=8).reason == "INVALID_FIELD"
+    course.accepted("grace", create_assignment=data)
+    assert list(seen(course, "grace").questions) == [code]
