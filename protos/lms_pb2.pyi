@@ -4388,6 +4388,8 @@ class PostResponse(_message.Message):
     EFFECTS_FIELD_NUMBER: _builtins.int
     ITEMS_FIELD_NUMBER: _builtins.int
     TERM_EFFECTS_FIELD_NUMBER: _builtins.int
+    SKIPPED_FILES_FIELD_NUMBER: _builtins.int
+    SKIPPED_COUNT_FIELD_NUMBER: _builtins.int
     index: _builtins.int
     """The log entry of the post."""
     term: _builtins.int
@@ -4397,6 +4399,7 @@ class PostResponse(_message.Message):
     """For an import: the number of rows that were new, changed something, or changed nothing."""
     changed: _builtins.int
     unchanged: _builtins.int
+    skipped_count: _builtins.int
     @_builtins.property
     def item(self) -> Global___Item:
         """The item after this post."""
@@ -4421,6 +4424,10 @@ class PostResponse(_message.Message):
     def term_effects(self) -> Global___TermEffects:
         """For a new term."""
 
+    @_builtins.property
+    def skipped_files(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """For a material that is a zip archive: the first 50 of its files whose text was not read, and how many there are."""
+
     def __init__(
         self,
         *,
@@ -4436,10 +4443,12 @@ class PostResponse(_message.Message):
         effects: Global___AssignmentEffects | None = ...,
         items: _abc.Iterable[Global___Item] | None = ...,
         term_effects: Global___TermEffects | None = ...,
+        skipped_files: _abc.Iterable[_builtins.str] | None = ...,
+        skipped_count: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["effects", b"effects", "item", b"item", "term_effects", b"term_effects"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["added", b"added", "changed", b"changed", "changes", b"changes", "effects", b"effects", "index", b"index", "item", b"item", "items", b"items", "link_codes", b"link_codes", "released", b"released", "term", b"term", "term_effects", b"term_effects", "unchanged", b"unchanged"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["added", b"added", "changed", b"changed", "changes", b"changes", "effects", b"effects", "index", b"index", "item", b"item", "items", b"items", "link_codes", b"link_codes", "released", b"released", "skipped_count", b"skipped_count", "skipped_files", b"skipped_files", "term", b"term", "term_effects", b"term_effects", "unchanged", b"unchanged"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
