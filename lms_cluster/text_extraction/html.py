@@ -3,11 +3,19 @@
 from __future__ import annotations
 
 import re
+from dataclasses import dataclass, field
 
 from lxml import etree, html
 
 from lms_cluster.text_extraction import Section, latex
 from lms_cluster.text_extraction.formulas import formula_text, index_text
+from lms_cluster.text_extraction.structure import (
+    CELL_BORDER,
+    HEADER,
+    carries_fact,
+    heading_path,
+    is_labelled_fact,
+)
 from lms_cluster.text_extraction.text import COLOUR_CODE, code, decode
 
 UNSEEN = (
@@ -37,10 +45,15 @@ INLINE = frozenset(
     | {"wbr"}
 )
 """Elements that do not start a new line."""
-OF_TABLES = frozenset(
-    {"caption", "colgroup", "col", "thead", "tbody", "tfoot", "tr", "th", "td", "p", "br", "ul", "ol", "li"}
-)
-"""Elements in tables with data; other tables are for layout."""
+NOT_IN_DATA = ("table", "pre", *HEADINGS)
+"""A table with one of these elements is for layout."""
+BOLD = ("b", "strong")
+BOLD_HEADING = "h7"
+"""A short paragraph in bold, which many authors use instead of a heading."""
+HEADING_WORDS_MAX = 12
+CELL_WORDS_MAX = 300
+REPEATED_WORDS_MAX = 10
+"""A short cell that spans several rows is repeated in each."""
 
 _MATHJAX = re.compile(r"\\\((.{1,2000}?)\\\)|\\\[(.{1,2000}?)\\\]", re.DOTALL)
 _NOT_IN_XML = re.compile(
@@ -75,11 +88,14 @@ def sections_of(text: str) -> list[Section]:
             element.drop_tree()
     for element in root.iter("sup", "sub"):
         _write_index(element)
-    for table in list(root.iter("table")):
-        _join_cells(table)
     for items in root.iter("ul", "ol"):
         _mark_items(items)
-    return _sections(root)
+    for table in [table for table in root.iter("table") if _has_data(table)]:
+        _join_cells(table)
+    for paragraph in root.iter("p"):
+        if _is_bold_heading(paragraph):
+            paragraph.tag = BOLD_HEADING
+    return _sections(_parts(root))
 
 
 def _write_formulas(root: html.HtmlElement) -> None:
@@ -120,56 +136,118 @@ def _mark_items(items: html.HtmlElement) -> None:
     start = items.get("start", "1")
     first = int(start) if re.fullmatch("[0-9]{1,6}", start) else 1
     for number, item in enumerate(items.iterchildren("li"), first):
-        starts_with_paragraph = len(item) and item[0].tag == "p" and not (item.text or "").strip()
-        place = item[0] if starts_with_paragraph else item
+        place = item
+        while len(place) and place[0].tag in ("p", "div") and not (place.text or "").strip():
+            place = place[0]
         place.text = f"{'-' if items.tag == 'ul' else f'{number}.'} {(place.text or '').lstrip()}"
+
+
+def _has_data(table: html.HtmlElement) -> bool:
+    if next(table.iterdescendants(*NOT_IN_DATA), None) is not None:
+        return False
+    has_columns = any(len(row) > 1 for row in table.iter("tr"))
+    return has_columns and all(
+        len(cell.text_content().split()) <= CELL_WORDS_MAX for cell in table.iter("td")
+    )
 
 
 def _join_cells(table: html.HtmlElement) -> None:
     """Puts each row of a data table on one line."""
-    if any(element.tag not in OF_TABLES | INLINE for element in table.iterdescendants()):
-        return
     lines = [" ".join(caption.text_content().split()) + "\n" for caption in table.iter("caption")]
-    for row in table.iter("tr"):
-        lines.append(" | ".join(_cell_text(cell) for cell in row.iter("td", "th")))
+    rows = [list(row.iter("td", "th")) for row in table.iter("tr")]
+    marked = [all(cell.tag == "th" or _is_bold(cell) for cell in row) for row in rows]
+    spanning: dict[int, tuple[int, str]] = {}  # by column: the row after the cell, and its text
+    for number, row in enumerate(rows):
+        texts: list[str] = []
+        for cell in row:
+            while spanning.get(len(texts), (0, ""))[0] > number:
+                texts.append(spanning[len(texts)][1])
+            text, span = _cell_text(cell), cell.get("rowspan", "")
+            if re.fullmatch("[0-9]{1,4}", span):
+                spanning[len(texts)] = (
+                    number + int(span),
+                    text if len(text.split()) <= REPEATED_WORDS_MAX else "",
+                )
+            texts.append(text)
+        if any(texts):
+            is_header = number == 0 and marked[0] and not all(marked)
+            lines.append(HEADER * is_header + CELL_BORDER.join(texts).rstrip(" |"))
     for child in list(table):
         table.remove(child)
     table.text = "\n".join(lines)
 
 
 def _cell_text(cell: html.HtmlElement) -> str:
-    for block in cell.iter("p", "li", "br"):
-        block.text = f" {block.text or ''}"
-        block.tail = f" {block.tail or ''}"
+    for block in cell.iterdescendants():
+        if block.tag not in INLINE:
+            block.text = f" {block.text or ''}"
+            block.tail = f" {block.tail or ''}"
     return " ".join(cell.text_content().split())
 
 
-def _sections(root: html.HtmlElement) -> list[Section]:
-    found: list[tuple[list[str], list[str]]] = [([], [])]
+def _is_bold(element: html.HtmlElement) -> bool:
+    bold = "".join(part.text_content() for part in element.iter(*BOLD))
+    return "".join(bold.split()).rstrip(":") == "".join(element.text_content().split()).rstrip(":")
+
+
+def _is_bold_heading(paragraph: html.HtmlElement) -> bool:
+    text = " ".join(paragraph.text_content().split())
+    return (
+        0 < len(text.split()) <= HEADING_WORDS_MAX
+        and _is_bold(paragraph)
+        and paragraph.find(".//br") is None
+        and not text.endswith((".", "!", ",", ";"))
+        and not is_labelled_fact(text)
+        and next(paragraph.iterancestors("li", "blockquote"), None) is None
+    )
+
+
+@dataclass
+class _Part:
+    level: str
+    heading: list[str] = field(default_factory=list)
+    text: list[str] = field(default_factory=list)
+
+
+def _parts(root: html.HtmlElement) -> list[_Part]:
+    found = [_Part("")]
     in_heading = False
     in_code = 0
     for event, element in etree.iterwalk(root, events=("start", "end")):
-        if event == "start":
-            if element.tag in HEADINGS:
-                found.append(([], []))
-                in_heading = True
-            elif element.tag not in INLINE:
-                found[-1][0 if in_heading else 1].append("\n")
-            in_code += element.tag == "pre"
-            words = element.text
-        else:
-            if element.tag in HEADINGS:
-                in_heading = False
-            elif element.tag not in INLINE and element.tag not in {"br", "li"}:
-                found[-1][0 if in_heading else 1].append("\n")
-            in_code -= element.tag == "pre"
-            words = element.tail
-        if words:
-            if in_code:
-                words = code(words)
-            elif element.tag != "table" or event == "end":
-                words = _SPACES.sub(" ", words)
-            found[-1][0 if in_heading else 1].append(words)
-    kept = [(" ".join("".join(heading).split()), "".join(body)) for heading, body in found]
-    kept = [(heading, body) for heading, body in kept if heading or body.strip()]
-    return [Section(f"section {number}", heading, body) for number, (heading, body) in enumerate(kept, 1)]
+        is_start = event == "start"
+        is_heading = element.tag in HEADINGS or element.tag == BOLD_HEADING
+        if is_heading:
+            in_heading = is_start
+            found += [_Part(element.tag)] if is_start else []
+        pieces = found[-1].heading if in_heading else found[-1].text
+        if not is_heading and element.tag not in INLINE and (is_start or element.tag not in {"br", "li"}):
+            pieces.append("\n\n" if element.tag == "table" else "\n")
+        if element.tag == "pre":
+            in_code += 1 if is_start else -1
+        if words := element.text if is_start else element.tail:
+            is_rows = element.tag == "table" and is_start
+            pieces.append(code(words) if in_code else words if is_rows else _SPACES.sub(" ", words))
+    return found
+
+
+def _sections(parts: list[_Part]) -> list[Section]:
+    """A heading without text is joined to the first heading below it, or else is text."""
+    found: list[tuple[str, str]] = []
+    parents: list[str] = []
+    for part, following in zip(parts, [*parts[1:], _Part("")], strict=True):
+        heading, text = " ".join("".join(part.heading).split()), "".join(part.text)
+        if heading and not text.strip() and following.level > part.level:
+            parents.append(heading)
+        elif heading or text.strip() or parents:
+            own = [*parents, heading] if heading else parents
+            name = heading_path(own) if parents else heading
+            quoted = [
+                each
+                for each in own
+                if each.rstrip(": ") not in name
+                or is_labelled_fact(each)
+                or (part.level == BOLD_HEADING and carries_fact(each))
+            ]
+            found.append((name, "\n".join([*quoted, text.lstrip("\n")])))
+            parents = []
+    return [Section(f"section {number}", heading, text) for number, (heading, text) in enumerate(found, 1)]

@@ -3,41 +3,36 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator, Sequence
 
-from lms_cluster.text_extraction import Section
+from markdown_it import MarkdownIt, rules_block
+from markdown_it.rules_block import StateBlock
+from markdown_it.rules_inline import StateInline
+from markdown_it.token import Token
+
+from lms_cluster.text_extraction import ExtractionError, Section
 from lms_cluster.text_extraction.latex import formula_text
+from lms_cluster.text_extraction.structure import CELL_BORDER, HEADER, unwrapped
 from lms_cluster.text_extraction.text import code, decode
 from protos import text_files
 
-HEADING = re.compile(r" {0,3}(#{1,6})[ \t]+(.*?)(?:[ \t]+#+)?[ \t]*")
-UNDERLINE = re.compile(r" {0,3}(=+|-{2,})[ \t]*")
-FENCE = re.compile(r" {0,3}(`{3,}|~{3,})(.*)")
+NESTING_MAX = 60
 TITLE = re.compile(r"^title:[ \t]*(?P<quote>[\"']?)(.*?)(?P=quote)[ \t]*$", re.MULTILINE)
-RULE = re.compile(r" {0,3}([-*_])([ \t]*\1){2,}[ \t]*")
-QUOTE = re.compile(r"^ {0,3}> ?")
-LINK = re.compile(r"!?\[([^\[\]\n]{0,500})\]\([^()\s]{0,2000}(?: \"[^\"\n]{0,500}\")?\)")
-EMPHASIS = re.compile(r"(?<!\w)(\*{1,3}|_{1,3}|~~)(?=\S)([^*_~\n]{1,1000}?)(?<=\S)\1(?!\w)")
-CODE = re.compile(r"`([^`\n]{1,1000})`")
-COMMENT = re.compile(r"<!--.*?-->|^ {0,3}<!--.*", re.DOTALL | re.MULTILINE)
-"""An unclosed comment at the start of a line hides the rest."""
-REFERENCE = re.compile(
-    r"^ {0,3}\[(?!\^)[^\[\]\n]{1,500}\]:[ \t]*\n?[ \t]*(?:<[^<>\n]{0,2000}>|\S{1,2000})"
-    r"(?:\s[ \t]*(?:\"[^\"]{0,1000}\"|'[^']{0,1000}'|\([^()]{0,1000}\)))?[ \t]*$",
-    re.MULTILINE,
+FORMULA = re.compile(
+    r"\$\$(?P<block>[^$`]{1,2000})\$\$|(?<![$\w])\$(?=[^\s$])(?P<inline>[^$`\n]{1,500})(?<=[^\s\\])\$(?![\w$])"
 )
-"""Link definitions. `[//]: # (words)` is a hidden remark."""
-MARKUP = re.compile(
-    r"(?P<code>^ {0,3}(?P<fence>`{3,}|~{3,}).*?(?:^ {0,3}(?P=fence)|\Z)|`[^`\n]{1,1000}`)"
-    r"|\$\$(?P<block>[^$`]{1,2000})\$\$"
-    r"|(?<![\\$\w])\$(?=[^\s$])(?P<inline>[^$`\n]{1,500})(?<=[^\s\\])\$(?![\w$])"
-    r"|<(?P<index>su[pb])>"
-    r"|</?(?:a|abbr|b|big|blockquote|br|center|code|dd|del|details|div|dl|dt|em|figcaption|figure|font|h[1-6]|hr|i"
-    r"|iframe|img|ins|kbd|li|mark|ol|p|pre|q|s|samp|small|span|strike|strong|su[bp]|summary|table|tbody|td|tfoot"
-    r"|th|thead|tr|tt|u|ul|var|video)(?:\s[^<>=]{1,200}=[^<>]{0,2000}|\sopen)?\s*/?>",
-    re.DOTALL | re.MULTILINE | re.IGNORECASE,
-)
-"""Code, which stays, formulas and HTML."""
 IN_FORMULAS = re.compile(r"[\\_^{}=<>+*]")
+TAG = re.compile(
+    r"<(/?)(a|abbr|b|big|blockquote|br|center|code|dd|del|details|div|dl|dt|em|figcaption|figure|font|h[1-6]|hr"
+    r"|i|iframe|img|ins|kbd|li|mark|ol|p|pre|q|s|samp|small|span|strike|strong|su[bp]|summary|table|tbody|td"
+    r"|tfoot|th|thead|tr|tt|u|ul|var|video)(?:\s[^<>=]{1,200}=[^<>]{0,2000}|\sopen)?\s*/?>",
+    re.IGNORECASE,
+)
+"""Other words in angle brackets are text, such as List<String>."""
+HARD_BREAK = "\v"
+SHOWN_TAGS = {"sup": "^", "sub": "_", "br": HARD_BREAK, "li": "- "}
+UNSEEN_BLOCK = re.compile(r"\s*<(?:script|style)\b", re.IGNORECASE)
+COMMENT_START, COMMENT_END = "<!--", "-->"
 
 
 def read_markdown(content: bytes) -> list[Section]:
@@ -45,58 +40,173 @@ def read_markdown(content: bytes) -> list[Section]:
     return markdown_sections(decode(content))
 
 
-def markdown_sections(text: str) -> list[Section]:
-    sections: list[Section] = []
-    heading = ""
-    body: list[str] = []
-    if settings := text_files.MARKDOWN_SETTINGS.match(text):
-        text = text[settings.end() :]
-        if named := TITLE.search(settings[0]):
-            heading = named[2]
-
-    def close() -> None:
-        if heading or any(line.strip() for line in body):
-            sections.append(Section(f"section {len(sections) + 1}", heading, "\n".join(body)))
-
-    fence = ""
-    text = MARKUP.sub(_as_shown, REFERENCE.sub("", COMMENT.sub("", text)))
-    for line in text.splitlines():
-        if mark := FENCE.fullmatch(line):
-            if not fence:
-                fence = mark[1]
-                continue
-            if mark[1].startswith(fence) and not mark[2].strip():
-                fence = ""
-                continue
-        if fence:
-            body.append(code(line))
-        elif found := HEADING.fullmatch(line):
-            close()
-            heading, body = _plain_words(found[2]), []
-        elif UNDERLINE.fullmatch(line) and body and body[-1].strip():
-            title = body.pop()
-            close()
-            heading, body = title, []
-        elif not RULE.fullmatch(line):
-            body.append(_plain_words(QUOTE.sub("", line)))
-    close()
-    return sections
+def markdown_sections(*texts: str) -> list[Section]:
+    """Several texts are the cells of a notebook: markup that is left open ends with its cell. Raises
+    ExtractionError."""
+    writer = _Writer()
+    for number, text in enumerate(texts):
+        settings = None if number else text_files.MARKDOWN_SETTINGS.match(text)
+        if settings and (named := TITLE.search(settings[0])):
+            writer.parts[0] = (named[2], [])
+        writer.write(text[settings.end() if settings else 0 :])
+    parts = [(heading, "".join(body)) for heading, body in writer.parts]
+    parts = [(heading, body) for heading, body in parts if heading or body.strip()]
+    return [Section(f"section {number}", heading, body) for number, (heading, body) in enumerate(parts, 1)]
 
 
-def _as_shown(markup: re.Match[str]) -> str:
-    """Formulas as text, and no HTML."""
-    if markup["code"]:
-        return markup[0]
-    if markup["index"]:
-        return "^" if markup["index"].lower() == "sup" else "_"
-    formula = markup["block"] or markup["inline"]
-    if formula is None:
-        return ""
-    is_price = markup["inline"] and " " in formula and not IN_FORMULAS.search(formula)
-    return markup[0] if is_price else formula_text(formula)
+class _Writer:
+    def __init__(self) -> None:
+        self.parts: list[tuple[str, list[str]]] = [("", [])]
+        self._in_comment = False
+        self._comment_ends = 0
+        """How many are still to come. A comment also hides the blocks up to its end."""
+
+    def write(self, source: str) -> None:
+        self._in_comment, self._comment_ends = False, source.count(COMMENT_END)
+        references: dict[str, object] = {}
+        marker = opened = ""
+        cells: list[str] = []
+        for token in _PARSER.parse(source, references):
+            body = self.parts[-1][1]
+            text = ""
+            if token.level >= NESTING_MAX - 1:  # the parser leaves out what is deeper
+                raise ExtractionError("NESTED_TOO_DEEPLY")
+            if token.type == "list_item_open":
+                marker = f"{token.info}{token.markup} " if token.info else "- "
+            elif token.type == "list_item_close":
+                marker = ""
+            elif token.type == "tr_close":
+                body.append(
+                    f"\n{HEADER * (opened == 'th')}{CELL_BORDER.join(cells).rstrip(' |')}"
+                    if any(cells)
+                    else ""
+                )
+                cells = []
+            elif token.type == "table_open":
+                body.append("\n")
+            elif token.nesting == 1:
+                opened = token.tag
+            elif token.type == "inline" and opened in ("th", "td"):
+                cells.append(" ".join(self._inline(token.children or []).split()))
+            elif token.type == "inline" and opened != "p":
+                if heading := " ".join(self._inline(token.children or []).split()):
+                    self.parts.append((heading, []))
+            else:
+                text = self._block(token, references, is_item=bool(marker))
+            if text.strip():
+                body.append(f"\n\n{marker}{text}")
+                marker = ""
+
+    def _block(self, token: Token, references: dict[str, object], *, is_item: bool) -> str:
+        if token.type == "inline":
+            lines = self._inline(token.children or []).split(HARD_BREAK)
+            if is_item:
+                return "\n".join(line.replace("\n", " ") for line in lines)
+            return "\n".join(joined for line in lines for joined in unwrapped(line.split("\n")))
+        if token.type == "html_block" and not UNSEEN_BLOCK.match(token.content):
+            shown = self._uncommented(token.content, starts_block=True)
+            inline = _PARSER.parseInline(shown, references)[0].children or []
+            return _Writer()._inline(inline).replace(HARD_BREAK, "\n")  # its comments are already handled
+        if token.type in ("fence", "code_block"):
+            return code(self._literal(token.content)).rstrip("\n")
+        return self._literal(token.content) if token.type == "formula" else ""
+
+    def _inline(self, tokens: Sequence[Token]) -> str:
+        pieces = [""]
+        kept_marks: list[str] = []
+        for token in tokens:
+            if token.type == "text":
+                piece = self._uncommented(token.content)
+            elif token.type == "html_inline":
+                piece = TAG.sub(_tag_shown, self._uncommented(token.content))
+            elif token.type == "image":
+                piece = self._inline(token.children or [])
+            elif token.type in ("em_open", "strong_open"):
+                # Stars inside a word are arithmetic, as in 2*3*4.
+                is_arithmetic = pieces[-1][-1:].isalnum() and pieces[-1][-1:].isascii()
+                kept_marks.append(token.markup if is_arithmetic else "")
+                piece = self._literal(kept_marks[-1])
+            elif token.type in ("em_close", "strong_close"):
+                piece = self._literal(kept_marks.pop())
+            else:
+                piece = self._literal(
+                    {"softbreak": "\n", "hardbreak": HARD_BREAK}.get(token.type, token.content)
+                )
+            if piece:
+                pieces.append(piece)
+        return "".join(pieces)
+
+    def _literal(self, text: str) -> str:
+        """Code can end a comment, but not start one."""
+        self._comment_ends -= text.count(COMMENT_END)
+        if self._in_comment:
+            _, end, text = text.partition(COMMENT_END)
+            self._in_comment = not end
+        return text
+
+    def _uncommented(self, text: str, *, starts_block: bool = False) -> str:
+        return "".join(self._outside_comments(text, starts_block))
+
+    def _outside_comments(self, text: str, starts_block: bool) -> Iterator[str]:
+        """A comment without an end hides the rest only if it is in a block of HTML."""
+        first, *others = text.split(COMMENT_START)
+        yield self._literal(first)
+        for other in others:
+            if not (self._in_comment or starts_block or self._comment_ends > 0):
+                yield COMMENT_START + other
+            else:
+                self._in_comment = True
+                yield self._literal(other)
 
 
-def _plain_words(line: str) -> str:
-    line = LINK.sub(r"\1", line)
-    line = EMPHASIS.sub(r"\2", line)
-    return CODE.sub(r"\1", line)
+def _tag_shown(tag: re.Match[str]) -> str:
+    name = tag[2].lower()
+    if tag[1]:
+        return " " if name in ("td", "th") else ""
+    return SHOWN_TAGS.get(name, "")
+
+
+def _inline_formula(state: StateInline, silent: bool) -> bool:
+    found = FORMULA.match(state.src, state.pos, state.posMax)
+    if not found or COMMENT_START in found[0] or COMMENT_END in found[0]:
+        return False
+    if found["inline"] and " " in found["inline"] and not IN_FORMULAS.search(found["inline"]):
+        return False  # two prices
+    if not silent:
+        state.push("formula", "", 0).content = formula_text(found["block"] or found["inline"])
+    state.pos = found.end()
+    return True
+
+
+def _block_formula(state: StateBlock, line: int, end: int, silent: bool) -> bool:
+    """Its lines may look like list items or like the underline of a heading."""
+    found = FORMULA.match(state.src, state.bMarks[line] + state.tShift[line])
+    if not found or not found["block"] or COMMENT_START in found[0] or state.is_code_block(line):
+        return False
+    last = line + found[0].count("\n")
+    if last >= end or state.src[found.end() : state.eMarks[last]].strip():
+        return False
+    if not silent:
+        source = state.getLines(line, last + 1, state.blkIndent, False).strip()
+        state.push("formula", "", 0).content = formula_text(source.strip("$"))
+        state.line = last + 1
+    return True
+
+
+def _reference(state: StateBlock, line: int, end: int, silent: bool) -> bool:
+    """A footnote of one word is not the definition of a link."""
+    is_footnote = state.src.startswith("[^", state.bMarks[line] + state.tShift[line])
+    return not is_footnote and rules_block.reference(state, line, end, silent)
+
+
+def _parser() -> MarkdownIt:
+    parser = MarkdownIt("commonmark", {"maxNesting": NESTING_MAX}).enable(["table", "strikethrough"])
+    parser.disable("text_join")  # so that an escaped < starts no comment
+    parser.validateLink = lambda url: True  # type: ignore[method-assign]  # addresses are not shown
+    parser.inline.ruler.before("escape", "formula", _inline_formula)
+    parser.block.ruler.before("fence", "formula", _block_formula, {"alt": ["paragraph"]})
+    parser.block.ruler.at("reference", _reference)
+    return parser
+
+
+_PARSER = _parser()

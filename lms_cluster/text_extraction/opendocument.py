@@ -20,6 +20,7 @@ _DRAW = "{urn:oasis:names:tc:opendocument:xmlns:drawing:1.0}"
 _TABLE = "{urn:oasis:names:tc:opendocument:xmlns:table:1.0}"
 _PRESENTATION = "{urn:oasis:names:tc:opendocument:xmlns:presentation:1.0}"
 _STYLE = "{urn:oasis:names:tc:opendocument:xmlns:style:1.0}"
+_FORMAT = "{urn:oasis:names:tc:opendocument:xmlns:xsl-fo-compatible:1.0}"
 _HREF = "{http://www.w3.org/1999/xlink}href"
 
 _HTML = {
@@ -29,6 +30,8 @@ _HTML = {
     f"{_TABLE}table": "table",
     f"{_TABLE}table-row": "tr",
     f"{_TABLE}table-cell": "td",
+    "ol": "ol",
+    "b": "b",
     "sup": "sup",
     "sub": "sub",
 }
@@ -72,20 +75,34 @@ def _read(content: bytes, sections: Callable[[etree._Element, Member], list[Sect
         styles = [root]
         if "styles.xml" in archive.namelist():
             styles.append(member("styles.xml"))
-        _mark_indexes(root, styles)
+        _mark_styles(root, styles)
         return sections(root.find(f"{_OFFICE}body"), member)
 
 
-def _mark_indexes(root: etree._Element, styles: Sequence[etree._Element]) -> None:
-    """Gives raised and lowered texts the names of HTML."""
+def _mark_styles(root: etree._Element, styles: Sequence[etree._Element]) -> None:
+    """Gives raised, lowered and bold texts and numbered lists the names of HTML."""
     names = {}
     for style in (style for part in styles for style in part.iter(f"{_STYLE}style")):
         for properties in style.iterfind(f"{_STYLE}text-properties"):
             position = properties.get(f"{_STYLE}text-position", "0%").split()[0]
+            if properties.get(f"{_FORMAT}font-weight") == "bold":
+                names[style.get(f"{_STYLE}name")] = "b"
             if position.strip("0%"):
                 names[style.get(f"{_STYLE}name")] = "sub" if position.startswith(("sub", "-")) else "sup"
     for span in root.iter(f"{_TEXT}span"):
         span.tag = names.get(span.get(f"{_TEXT}style-name"), span.tag)
+    numbered = {
+        style.get(f"{_STYLE}name")
+        for part in styles
+        for style in part.iter(f"{_TEXT}list-style")
+        if len(style) and style[0].tag == f"{_TEXT}list-level-style-number"
+    }
+    for items in list(root.iter(f"{_TEXT}list")):
+        if items.get(f"{_TEXT}style-name") in numbered:
+            items.tag = "ol"
+    for paragraph in list(root.iter(f"{_TEXT}p")):
+        if names.get(paragraph.get(f"{_TEXT}style-name")) == "b" and not len(paragraph):
+            etree.SubElement(paragraph, "b").text, paragraph.text = paragraph.text, None
 
 
 def _slides(body: etree._Element, member: Member) -> list[Section]:
@@ -99,7 +116,8 @@ def _slides(body: etree._Element, member: Member) -> list[Section]:
             if frame.get(f"{_PRESENTATION}class") == "title" and not heading:
                 heading = " ".join("".join(frame.itertext()).split())
                 frame.getparent().remove(frame)
-        texts = [f"{section.heading}\n{section.text}" for section in sections_of(_page(page, member))]
+        parts = sections_of(_page(page, member))
+        texts = [part.text if part.heading in part.text else f"{part.heading}\n{part.text}" for part in parts]
         found.append(Section(f"slide {number}", heading, "\n".join(texts)))
     return found
 
@@ -128,6 +146,10 @@ def _as_html(element: etree._Element, member: Member) -> str:
         name = "span"
     elif name == "p" and element.get(f"{_TEXT}style-name") == "Title":
         name = "h1"
+    elif name == "td":
+        rows = escape(element.get(f"{_TABLE}number-rows-spanned", "1"))
+        is_header = element.getparent().getparent().tag == f"{_TABLE}table-header-rows"
+        return f"<th>{inner}</th>" if is_header else f'<td rowspan="{rows}">{inner}</td>'
     return f"<{name}>{inner}</{name}>" if name else inner
 
 

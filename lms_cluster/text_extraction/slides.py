@@ -8,13 +8,16 @@ from typing import Any
 
 import pptx
 from lxml import etree
+from pptx.enum.shapes import PP_PLACEHOLDER
 
 from lms_cluster.text_extraction import ExtractionError, Section
 from lms_cluster.text_extraction.archives import check_archive
 from lms_cluster.text_extraction.formulas import OFFICE_MATH, formula_text, index_text
+from lms_cluster.text_extraction.structure import CELL_BORDER, HEADER
 
 SLIDES_MAX = 1000
 GROUPS_DEEP_MAX = 20
+BODIES = (PP_PLACEHOLDER.BODY, PP_PLACEHOLDER.OBJECT)
 COMPATIBILITY = "{http://schemas.openxmlformats.org/markup-compatibility/2006}"
 DRAWING = "{http://schemas.openxmlformats.org/drawingml/2006/main}"
 DIAGRAM = "{http://schemas.openxmlformats.org/drawingml/2006/diagram}"
@@ -69,14 +72,34 @@ def _write_indexes(part: etree._Element) -> None:
 def _texts(shapes: Iterable[Any], depth: int) -> Iterator[str]:
     for shape in shapes:
         if shape.has_text_frame:
-            yield shape.text_frame.text
+            yield "\n".join(_paragraphs(shape)) + "\n"
         elif getattr(shape, "has_table", False):
-            for row in shape.table.rows:
-                yield " | ".join(" ".join(cell.text.split()) for cell in row.cells)
+            rows = (
+                CELL_BORDER.join(" ".join(cell.text.split()) for cell in row.cells)
+                for row in shape.table.rows
+            )
+            yield HEADER * shape.table.first_row + "\n".join(rows) + "\n"
         elif hasattr(shape, "shapes") and depth:
             yield from _texts(shape.shapes, depth - 1)
         else:
             yield from _diagram_texts(shape)
+
+
+def _paragraphs(shape: Any) -> Iterator[str]:
+    """With their bullets. The body of a slide inherits them, and one paragraph alone is no list."""
+    paragraphs = [paragraph for paragraph in shape.text_frame.paragraphs if paragraph.text.strip()]
+    is_list = shape.is_placeholder and shape.placeholder_format.type in BODIES and len(paragraphs) > 1
+    number = 0
+    for paragraph in paragraphs:
+        marks = {mark.tag.removeprefix(DRAWING) for mark in paragraph._p.iterfind(f"{DRAWING}pPr/*")}
+        if "buAutoNum" in marks:
+            number += 1
+            yield f"{number}. {' '.join(paragraph.text.split())}"
+        elif "buChar" in marks or (is_list and "buNone" not in marks):
+            yield f"- {' '.join(paragraph.text.split())}"
+        else:
+            number = 0
+            yield paragraph.text
 
 
 def _diagram_texts(shape: Any) -> Iterator[str]:

@@ -7,14 +7,18 @@ directly. Long lists and tables are divided, because a passage of the search con
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 PARAGRAPH_WORDS = 120
 UNDIVIDED_WORDS_MAX = 140
 """Dividing would leave a part that is too short to be understood."""
 HEADING_CHARACTERS_MAX = 120
 INTRODUCTION_WORDS_MAX = 25
+FACT_WORDS_MAX = 15
+FACTS_MAX = 12
 HEADER_CELL_WORDS_MAX = 6
+WRAPPED_CHARACTERS_MIN = 55
+WRAPPED_WORDS_MIN = 4
 
 HEADER = "\ufdd0"
 """Marks the start of a line as the header of a table."""
@@ -33,6 +37,8 @@ _NUMBERING = re.compile(
 _NUMBERED = re.compile(
     r"\d{1,2}[.)]? (?:[a-z]|(?:Credits?|Units?|Jan|Feb|Mar|Apr|May|Ju[nl]|Aug|Sep|Oct|Nov|Dec)\b)"
 )
+_LABEL = re.compile(r"[A-Z][\w'’/&-]*(?: [\w'’/&()-]+){0,3}:(?: |$)")
+_PROSE = re.compile(r"[\w(\"'“‘]")
 _LABELLED = re.compile(r"[^\d:]{2,40}: .*[\d@<]")
 
 
@@ -46,6 +52,31 @@ def carries_fact(heading: str) -> bool:
 def is_labelled_fact(line: str) -> bool:
     """As "Office hours: Wed 4-5"."""
     return bool(_LABELLED.match(line))
+
+
+def is_labelled(line: str) -> bool:
+    """As "Office: Main Hall"."""
+    return bool(_LABEL.match(line))
+
+
+def unwrapped(lines: Iterable[str]) -> list[str]:
+    """Joins the lines of typed text that were broken only because they were long."""
+    result: list[list[str]] = []
+    above = ""
+    for line in lines:
+        text = line.strip()
+        words = len(above.split())
+        is_full = len(above) >= WRAPPED_CHARACTERS_MIN and words >= 2 * WRAPPED_WORDS_MIN
+        is_open = (
+            words >= WRAPPED_WORDS_MIN and text[:1].islower() and (above[-1].isalpha() or above[-1] == ",")
+        )
+        starts_anew = _ITEM.match(text) or is_labelled(text) or CELL_BORDER in above + text
+        if (is_full or is_open) and _PROSE.match(text) and not starts_anew:
+            result[-1].append(text)
+        else:
+            result.append([line.rstrip()])
+        above = text
+    return [" ".join(parts) for parts in result]
 
 
 def heading_path(headings: Sequence[str]) -> str:
@@ -75,7 +106,7 @@ def arrange(text: str) -> str:
     paragraphs: list[list[str]] = []
     for paragraph in _BLANK_LINES.split(text):
         lines = [_with_dash(line.strip(" \t")) for line in paragraph.split("\n") if line.strip()]
-        if lines and paragraphs and _ITEM.match(lines[0]) and _leads_to_item(paragraphs[-1][-1]):
+        if lines and paragraphs and _belong_together(paragraphs[-1], lines[0]):
             paragraphs[-1] += lines
         elif lines:
             paragraphs.append(lines)
@@ -88,9 +119,14 @@ def _with_dash(line: str) -> str:
     return f"- {line[1:].lstrip()}" if line[0] in BULLETS and line[1:2].isspace() else line
 
 
-def _leads_to_item(line: str) -> bool:
-    is_short = len(line.split()) <= INTRODUCTION_WORDS_MAX and CELL_BORDER not in line
-    return is_short or line.endswith(":") or bool(_ITEM.match(line))
+def _belong_together(paragraph: list[str], line: str) -> bool:
+    """Whether the line is an item below its introduction or list, or one of several short facts."""
+    above = paragraph[-1]
+    if _ITEM.match(line):
+        is_short = len(above.split()) <= INTRODUCTION_WORDS_MAX and CELL_BORDER not in above
+        return is_short or above.endswith(":") or bool(_ITEM.match(above))
+    are_facts = all(is_labelled(each) and len(each.split()) <= FACT_WORDS_MAX for each in (above, line))
+    return are_facts and len(paragraph) < FACTS_MAX and not line.endswith(":")
 
 
 def _words(line: str) -> int:
@@ -102,22 +138,21 @@ def _divided(lines: list[str]) -> Iterator[list[str]]:
     if sum(map(_words, lines)) <= UNDIVIDED_WORDS_MAX:
         yield lines
         return
-    start = next((at for at, line in enumerate(lines) if CELL_BORDER in line or HEADER in line), None)
-    if start is not None and HEADER not in lines[start]:
-        rows = [line.split(CELL_BORDER) for line in lines[start:] if CELL_BORDER in line]
-        start = start if has_header(rows) else None
+    start = next((at for at, line in enumerate(lines) if HEADER in line), None)
+    rows = {at: line.split(CELL_BORDER) for at, line in enumerate(lines) if CELL_BORDER in line}
+    if start is None and rows and has_header(list(rows.values())):
+        start = min(rows)
+    header = [] if start is None or _words(lines[start]) > PARAGRAPH_WORDS / 2 else [lines[start]]
+    last_row = max(rows, default=len(lines))
     part: list[str] = []
     words, has_entry = 0, False
     for at, line in enumerate(lines):
         count = _words(line)
-        is_row = CELL_BORDER in line and at != start
+        is_row = at in rows if start is None else start < at <= last_row
         is_entry = is_row or bool(_ITEM.match(line))
         if words + count > PARAGRAPH_WORDS and has_entry and is_entry:
             yield part
-            repeats = (
-                is_row and start is not None and start < at and _words(lines[start]) < PARAGRAPH_WORDS / 2
-            )
-            part = [lines[start]] if repeats and start is not None else []
+            part = [*header] if is_row else []
             words = sum(map(_words, part))
         part.append(line)
         words += count

@@ -8,6 +8,7 @@ from collections.abc import Iterable, Sequence
 
 from lms_cluster.text_extraction import Section
 from lms_cluster.text_extraction.archives import check_archive
+from lms_cluster.text_extraction.structure import HEADER
 from lms_cluster.text_extraction.text import decode, plain_sections
 from protos import text_files
 
@@ -36,4 +37,8 @@ def _sections(table: Iterable[Sequence[str]]) -> list[Section]:
     rows = [[" ".join(cell.split()) for cell in row] for row in table]
     rows = [row for row in rows if any(row)]
     lines = [" | ".join(row).rstrip(" |") for row in rows]
-    return plain_sections(lines, header=lines[text_files.header_row(rows)] if len(lines) > 1 else "")
+    if len(lines) < 2:
+        return plain_sections(lines)
+    header = text_files.header_row(rows)
+    lines[header] = HEADER + lines[header]
+    return plain_sections(lines, header=lines[header])

@@ -7,6 +7,7 @@ import unicodedata
 from collections.abc import Sequence
 
 from lms_cluster.text_extraction import ExtractionError, Section
+from lms_cluster.text_extraction.structure import unwrapped
 from protos import text_files
 
 COLOUR_CODE = re.compile(r"\x1b\[[0-9;?]*[A-Za-z]")
@@ -72,7 +73,8 @@ def clean(text: str) -> str:
 
 def read_plain(content: bytes) -> list[Section]:
     """Raises ExtractionError."""
-    return plain_sections(decode(content).splitlines())
+    sections = plain_sections(decode(content).splitlines())
+    return [Section(each.place, "", "\n".join(unwrapped(each.text.split("\n")))) for each in sections]
 
 
 def plain_sections(lines: Sequence[str], header: str = "") -> list[Section]:

@@ -47,7 +47,7 @@ def read_notebook(content: bytes) -> list[Section]:
     """Text and code of a Jupyter notebook, without the results. Raises ExtractionError."""
     notebook = json.loads(decode(content))
     cells = notebook["cells"] if "cells" in notebook else notebook["worksheets"][0]["cells"]
-    return markdown_sections("\n\n".join(_cells(cells)))
+    return markdown_sections(*_cells(cells))
 
 
 def _cells(cells: list[dict[str, object]]) -> Iterator[str]:

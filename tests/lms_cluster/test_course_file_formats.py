@@ -162,7 +162,7 @@ def test_markdown_settings_are_no_text_and_code_stays_as_written() -> None:
     page = f"{settings}The quiz.\n# Loops in C#\n````py\n```\n  x = 1\n````\nEnd.\n"
     assert extract(Format.MARKDOWN, page.encode()) == [
         Section("section 1", "Week 3", "The quiz."),
-        Section("section 2", "Loops in C#", "```\n  x = 1\nEnd."),
+        Section("section 2", "Loops in C#", "```\n  x = 1\n\nEnd."),
     ]
 
 

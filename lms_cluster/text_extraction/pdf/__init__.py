@@ -1,8 +1,8 @@
 """PDF: a section for each page and heading.
 
-A PDF has only characters and lines at positions. The structure is recovered in steps: `characters` (words and
-rules), `grids` (ruled tables), `margins` (running headers), `columns` (reading order), `tabs` (tables made by
-alignment), `paragraphs`, `headings` and `hyphens`.
+A PDF has only characters and shapes at positions. The structure is recovered in steps: `characters` and
+`shapes`, `grids` and `open_grids` (tables), `margins` (running headers), `columns` (reading order), `tabs`
+(tables made by alignment), `paragraphs`, `headings` and `hyphens`.
 """
 
 from __future__ import annotations

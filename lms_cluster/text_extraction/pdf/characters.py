@@ -12,10 +12,11 @@ from itertools import groupby, islice, pairwise
 from statistics import median_low
 from typing import Any, NamedTuple
 
-from pypdfium2 import PdfDocument, PdfiumError, PdfMatrix, PdfPage, raw
+from pypdfium2 import PdfDocument, PdfiumError, raw
 
 from lms_cluster.text_extraction.formulas import index_text
 from lms_cluster.text_extraction.pdf.layout import DIVIDED, SAME_LINE, Page, Rule, Style, Word, lines_of
+from lms_cluster.text_extraction.pdf.shapes import Box, rules_and_dots
 from lms_cluster.text_extraction.structure import BULLETS
 
 WORD_GAP = 0.1
@@ -25,11 +26,8 @@ INDEX_SIZE = 0.85
 INDEX_RISE = 0.1
 COLOUR_MIN = 40
 """The difference between red, green and blue, of 255."""
-RULE_WIDTH_MAX = 3.2
-OBJECTS_MAX = 20_000
-SEGMENTS_MAX = 4_000
-"""Of the paths of a page. More are a drawing."""
-FORMS_DEEP_MAX = 4
+DOTS_MAX = 150
+"""More are a drawing."""
 OUTLINE_MAX = 5_000
 
 _BOLD = re.compile(
@@ -72,12 +70,17 @@ def read_page(document: PdfDocument, index: int) -> Page | None:
     except PdfiumError:
         return None
     words: dict[int, list[Word]] = defaultdict(list)
+    frames = [_turned(page.get_bbox(), turns) for turns in range(4)]
     for order, characters in enumerate(_words(text.raw)):
-        words[characters[0][3].turns].append(_word(characters, order))
+        word, turns = _word(characters, order), characters[0][3].turns
+        left, top, right, bottom = frames[turns]
+        if word.right > left and word.left < right and top < word.height < bottom:  # the rest is cropped
+            words[turns].append(word)
     turns = max(words, key=lambda each: len(words[each]), default=0)
-    left, top, right, bottom = _turned(page.get_bbox(), turns)
+    left, top, right, bottom = frames[turns]
     horizontals, verticals = [], []
-    for box in _rules(page):
+    rules, dots = rules_and_dots(page)
+    for box in rules:
         x0, y0, x1, y1 = _turned(box, turns)
         if x1 - x0 > y1 - y0:
             horizontals.append(Rule((y0 + y1) / 2 - top, x0 - left, x1 - left))
@@ -85,6 +88,7 @@ def read_page(document: PdfDocument, index: int) -> Page | None:
             verticals.append(Rule((x0 + x1) / 2 - left, y0 - top, y1 - top))
     page.close()
     upright = words.pop(turns, [])
+    upright += _drawn_bullets([_turned(box, turns) for box in dots], upright)
     for word in upright:
         word.left, word.right, word.baseline = word.left - left, word.right - left, word.baseline - top
     horizontals.sort()
@@ -108,7 +112,7 @@ def read_outline(document: PdfDocument) -> list[tuple[int, str]]:
     return found
 
 
-def _turned(box: tuple[float, float, float, float], turns: int) -> tuple[float, float, float, float]:
+def _turned(box: Box, turns: int) -> Box:
     """Left, top, right and bottom, as a reader of the turned text sees them."""
     x0, y0, x1, y1 = box
     return ((x0, -y1, x1, -y0), (y0, x0, y1, x1), (-x1, y0, -x0, y1), (-y1, -x1, -y0, -x0))[turns]
@@ -260,47 +264,19 @@ def _mark_underlined(words: list[Word], horizontals: list[Rule]) -> None:
             word.style = word.style._replace(underlined=True)
 
 
-def _rules(page: PdfPage) -> Iterator[tuple[float, float, float, float]]:
-    """The boxes of thin shapes and of straight strokes."""
-    segments_left = SEGMENTS_MAX
-    fill, stroke = ctypes.c_int(), ctypes.c_int()
-    objects = (raw.FPDFPage_GetObject(page.raw, at) for at in range(raw.FPDFPage_CountObjects(page.raw)))
-    for path, matrix in islice(_paths(objects, PdfMatrix(), FORMS_DEEP_MAX), OBJECTS_MAX):
-        segments_left -= raw.FPDFPath_CountSegments(path)
-        if segments_left < 0:
-            return
-        raw.FPDFPath_GetDrawMode(path, fill, stroke)
-        for points in _outlines(path, matrix):
-            for shape in pairwise(points) if stroke.value else [points]:
-                xs, ys = zip(*shape, strict=True)
-                thin, long = sorted((max(xs) - min(xs), max(ys) - min(ys)))
-                if thin <= RULE_WIDTH_MAX < long:
-                    yield min(xs), min(ys), max(xs), max(ys)
-
-
-def _paths(objects: Iterator[Any], outer: PdfMatrix, depth: int) -> Iterator[tuple[Any, PdfMatrix]]:
-    own = raw.FS_MATRIX()
-    for each in objects:
-        kind = raw.FPDFPageObj_GetType(each)
-        if kind in (raw.FPDF_PAGEOBJ_PATH, raw.FPDF_PAGEOBJ_FORM) and raw.FPDFPageObj_GetMatrix(each, own):
-            matrix = PdfMatrix.from_raw(own).multiply(outer)
-            if kind == raw.FPDF_PAGEOBJ_PATH:
-                yield each, matrix
-            elif depth:
-                inner = (
-                    raw.FPDFFormObj_GetObject(each, at) for at in range(raw.FPDFFormObj_CountObjects(each))
-                )
-                yield from _paths(inner, matrix, depth - 1)
-
-
-def _outlines(path: Any, matrix: PdfMatrix) -> list[list[tuple[float, float]]]:
-    """The corners of each part of a path. A curve ends a part."""
-    x, y = ctypes.c_float(), ctypes.c_float()
-    parts: list[list[tuple[float, float]]] = []
-    for at in range(raw.FPDFPath_CountSegments(path)):
-        segment = raw.FPDFPath_GetPathSegment(path, at)
-        raw.FPDFPathSegment_GetPoint(segment, x, y)
-        if not parts or raw.FPDFPathSegment_GetType(segment) != raw.FPDF_SEGMENT_LINETO:
-            parts.append([])
-        parts[-1].append(matrix.on_point(x.value, y.value))
-    return parts
+def _drawn_bullets(dots: list[Box], words: list[Word]) -> list[Word]:
+    """Browsers and slides draw bullets as shapes, left of the first word of the item."""
+    bullets = {}
+    for left, top, right, bottom in dots if len(dots) <= DOTS_MAX else ():
+        middle = (top + bottom) / 2
+        near = [
+            word
+            for word in words
+            if 0.1 < (word.baseline - middle) / word.style.size < 0.6 and word.right > left - word.style.size
+        ]
+        if near:
+            first = min(near, key=lambda word: word.left)
+            size = first.style.size
+            if 0.15 * size < first.left - right < 2 * size and right - left < 0.8 * size:
+                bullets[first.order] = Word("•", left, right, first.baseline, first.style, first.order)
+    return list(bullets.values())

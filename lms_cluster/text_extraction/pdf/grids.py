@@ -1,4 +1,4 @@
-"""Tables whose cells have borders."""
+"""Tables whose cells have borders, drawn or implied."""
 
 from __future__ import annotations
 
@@ -8,7 +8,8 @@ from collections.abc import Iterator
 from itertools import pairwise
 
 from lms_cluster.text_extraction.pdf.layout import (
-    NARROW_CELL_GAP,
+    TOUCH,
+    Grid,
     Line,
     Page,
     Rule,
@@ -18,21 +19,17 @@ from lms_cluster.text_extraction.pdf.layout import (
     joined,
     lines_of,
 )
+from lms_cluster.text_extraction.pdf.open_grids import stacked_grids, staggered_grids
 
-TOUCH = 3.0
-"""Rules that are this many points apart touch."""
 PADDING = 14.0
 """On both sides of the text of a cell together."""
 RULES_MAX = 400
 """In each direction. More are a drawing."""
-STACKED_ROWS_MIN = 3
 CELL_WORDS_MAX = 150
-"""A box with more words is a frame around ordinary text."""
+"""A box with more words, and most words of its grid, is a frame around ordinary text."""
 REPEATED_WORDS_MAX = 10
 """A short cell that spans several rows is repeated in each."""
 
-_Grid = tuple[list[Rule], list[Rule]]
-"""Horizontal and vertical rules."""
 _Cell = tuple[float, float, float]
 """Left, right and top."""
 
@@ -40,77 +37,39 @@ _Cell = tuple[float, float, float]
 def take_ruled_tables(page: Page) -> None:
     """Moves the words of ruled tables from the page's lines to its tables."""
     horizontals, verticals = _merged(page.horizontals), _merged(page.verticals)
-    if not horizontals or max(len(horizontals), len(verticals)) > RULES_MAX:
+    if max(len(horizontals), len(verticals)) > RULES_MAX:
         return
     words = [word for line in page.lines for word in line.words]
-    for across, down in [*_stacks(horizontals, verticals, words), *_grids(horizontals, verticals)]:
+    ends: list[float] = []
+    for across, down in [
+        *stacked_grids(horizontals, verticals, words),
+        *_grids(horizontals, verticals),
+        *staggered_grids(words),
+    ]:
         left, right = min(rule.start for rule in across), max(rule.end for rule in across)
-        top, bottom = min(rule.start for rule in down), max(rule.end for rule in down)
-        inside = [word for word in words if left < _middle(word) < right and top < _height(word) < bottom]
+        top = min(across[0].at, *(rule.start for rule in down))
+        bottom = max(across[-1].at, *(rule.end for rule in down))
+        inside = [word for word in words if left < word.middle < right and top < word.height < bottom]
         borders = _merged([Rule(left, top, bottom), *down, Rule(right, top, bottom)])
         roofs = _merged([Rule(top, left, right), *across, Rule(bottom, left, right)])
-        if inside and (rows := _rows(inside, roofs, borders, is_open=down[0] not in verticals)):
+        is_free = not any(
+            table.baseline < bottom and top < end and table.left < right and left < table.right
+            for table, end in zip(page.tables, ends, strict=True)
+        )
+        if (
+            inside
+            and (is_free or down[0] in verticals)
+            and (rows := _rows(inside, roofs, borders, is_open=down[0] not in verticals))
+        ):
             texts = [[_cell_text(cell, borders) for cell in row] for row in rows]
             bold = [is_bold(line for cell in row for line in cell) for row in rows]
             order = min(word.order for word in inside)
             page.tables.append(Table(texts, bold[0] and not all(bold), left, right, top, order))
+            ends.append(bottom)
             taken = set(map(id, inside))
             words = [word for word in words if id(word) not in taken]
     if page.tables:
         page.lines = lines_of(words)
-
-
-def _stacks(horizontals: list[Rule], verticals: list[Rule], words: list[Word]) -> Iterator[_Grid]:
-    """Tables with rules only between their rows. The gaps that all rows share become vertical rules."""
-    stacks = defaultdict(list)
-    for rule in horizontals:
-        stacks[round(rule.start / TOUCH), round(rule.end / TOUCH)].append(rule)
-    for rules in (rules for rules in stacks.values() if len(rules) >= STACKED_ROWS_MIN):
-        _, left, right = rules[0]
-        inside = sorted((w for w in words if w.right > left and w.left < right), key=_height)
-        heights = [_height(word) for word in inside]
-        # The first and the last row may have a rule on one side only.
-        row = min(below.at - above.at for above, below in pairwise(rules))
-        places = [rules[0].at - row, *(rule.at for rule in rules), rules[-1].at + row]
-        bands = [(a, b, inside[bisect(heights, a) : bisect(heights, b)]) for a, b in pairwise(places)]
-        run: list[tuple[float, float, list[Word]]] = []
-        for band in [*bands, None]:
-            is_row = band is not None and (
-                _is_row(band[2], left, right) or (run and band is not bands[-1] and 0 < len(band[2]) <= 4)
-            )
-            if band and is_row:
-                run.append(band)
-                continue
-            if len(run) >= STACKED_ROWS_MIN:
-                top, bottom = run[0][0], run[-1][1]
-                drawn = sum(
-                    any(
-                        left + TOUCH < v.at < right - TOUCH and v.start < (a + b) / 2 < v.end
-                        for v in verticals
-                    )
-                    for a, b, _ in run
-                )
-                gaps = _gaps([word for _, _, own in run if _gaps(own) for word in own])
-                if gaps and 2 * drawn < len(run):
-                    yield [Rule(a, left, right) for a, _, _ in run], [Rule(at, top, bottom) for at in gaps]
-            run = []
-
-
-def _is_row(words: list[Word], left: float, right: float) -> bool:
-    fits = all(word.left > left - 2 * TOUCH and word.right < right + 2 * TOUCH for word in words)
-    is_code = all(word.style.fixed for word in words)
-    return fits and not is_code and len(words) <= CELL_WORDS_MAX and bool(_gaps(words))
-
-
-def _gaps(words: list[Word]) -> list[float]:
-    """The middles of the gaps between columns."""
-    found = []
-    end = None
-    for word in sorted(words, key=lambda word: word.left):
-        if end is not None and word.left - end > NARROW_CELL_GAP * word.style.size:
-            found.append((word.left + end) / 2)
-        end = word.right if end is None else max(end, word.right)
-    return found
 
 
 def _cell_text(lines: list[Line], borders: list[Rule]) -> str:
@@ -128,14 +87,6 @@ def _cell_text(lines: list[Line], borders: list[Rule]) -> str:
     return joined(texts)
 
 
-def _middle(word: Word) -> float:
-    return (word.left + word.right) / 2
-
-
-def _height(word: Word) -> float:
-    return word.baseline - 0.3 * word.style.size
-
-
 def _merged(rules: list[Rule]) -> list[Rule]:
     """Joins the pieces of each rule, and double rules."""
     aligned: list[Rule] = []
@@ -151,7 +102,7 @@ def _merged(rules: list[Rule]) -> list[Rule]:
     return merged
 
 
-def _grids(horizontals: list[Rule], verticals: list[Rule]) -> list[_Grid]:
+def _grids(horizontals: list[Rule], verticals: list[Rule]) -> list[Grid]:
     """The groups of rules that touch each other, small ones first, since a frame may surround a table."""
     groups: list[tuple[set[Rule], list[Rule]]] = []
     for down in verticals:
@@ -184,15 +135,17 @@ def _rows(
         roofs = [rule for rule in across if rule.at == top]
         bands.append([])
         for left, right in pairwise(borders):
-            has_roof = any(rule.start < (left + right) / 2 < rule.end for rule in roofs)
+            has_roof = any(
+                rule.start < left + PADDING / 2 and right - PADDING / 2 < rule.end for rule in roofs
+            )
             bands[-1].append((left, right, top) if has_roof else above.get((left, right), (left, right, top)))
     if not bands or not all(bands):
         return []
     content: dict[_Cell, list[Word]] = defaultdict(list)
     for word in words:
-        band = bands[max(0, bisect(heights, _height(word), hi=len(bands)) - 1)]
-        content[band[max(0, bisect(band, (_middle(word),)) - 1)]].append(word)
-    if max(map(len, content.values())) > CELL_WORDS_MAX:
+        band = bands[max(0, bisect(heights, word.height, hi=len(bands)) - 1)]
+        content[band[max(0, bisect(band, (word.middle,)) - 1)]].append(word)
+    if max(map(len, content.values())) > max(CELL_WORDS_MAX, len(words) / 2):
         return []
     used = {cell[0] for cell in content}
     rows: list[list[list[Line]]] = []

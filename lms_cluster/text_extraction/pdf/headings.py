@@ -25,7 +25,7 @@ WORDS_MAX = 20
 LARGE_WORDS_MAX = 24
 PLAIN_WORDS_MAX = 7
 """Of a heading that is only italic, coloured or slightly larger."""
-SHORT_LINE_WORDS = 20
+SHORT_LINE_WORDS = 16
 LABEL_REPEATS = 3
 VALUE_WORDS_MAX = 8
 
@@ -181,7 +181,7 @@ def _write_page(writer: _Writer, place: str, sheet: Sheet, ranks: list[_Rank | N
         is_close = isinstance(before, Paragraph) and _belong_together(before, block)
         following = blocks[at + 1] if at + 1 < len(blocks) else None
         is_apart = not block.is_close or (following is not None and not _is_short_fact(following))
-        heads_text = following is not None and not ranks[at + 1] and is_apart
+        heads_text = following is not None and is_apart and not (ranks[at + 1] and ranks[at - 1])
         if rank is None:
             writer.write(place, block.text, is_close=is_close)
             is_title, is_quoted = is_title and _is_short_fact(block), False
@@ -233,7 +233,7 @@ def _rank(sheet: Sheet, at: int, body: Style, bookmarks: set[str]) -> _Rank | No
     if not words or len(words) > LARGE_WORDS_MAX or _ADDRESS.search(text) or is_labelled_fact(text):
         return None
     numbering = SECTION_NUMBER.fullmatch(first.words[0].text)
-    size = min(word.style.size for word in words)
+    size = (max if text.isupper() else min)(word.style.size for word in words)  # small capitals vary
     rank = _Rank(
         size=round(body.size if is_same_size(size, body.size) else size),
         capitals=text.isupper() and len(_letters(text)) > 4,
@@ -252,7 +252,7 @@ def _rank(sheet: Sheet, at: int, body: Style, bookmarks: set[str]) -> _Rank | No
         or text.endswith((",", ";"))
     ):
         return None
-    is_sentence = text.endswith((".", "!")) and len(words) > 3
+    is_sentence = text.endswith((".", "!")) and len(words) > 3 and text[-3:-2] != "."
     before = sheet.blocks[at - 1] if at else None
     after = sheet.blocks[at + 1] if at + 1 < len(sheet.blocks) else None
     is_heading = size >= LARGER * body.size or (

@@ -19,6 +19,10 @@ SAME_LINE = 0.45
 CELL_GAP = 1.6
 NARROW_CELL_GAP = 0.85
 """Separates cells if the other spaces of the line are much narrower, unlike in justified text."""
+COLUMN_GAP = 0.7
+"""Separates columns if all rows have it."""
+TOUCH = 3.0
+"""Rules that are this many points apart touch."""
 SAME_SIZE = 0.06
 """Relative difference."""
 DIVIDED = "\u00ad"
@@ -54,6 +58,15 @@ class Word:
     order: int
     """The position in the file, which is mostly the reading order."""
 
+    @property
+    def middle(self) -> float:
+        return (self.left + self.right) / 2
+
+    @property
+    def height(self) -> float:
+        """Of the middle of small letters."""
+        return self.baseline - 0.3 * self.style.size
+
 
 class Rule(NamedTuple):
     """A horizontal or vertical line."""
@@ -61,6 +74,10 @@ class Rule(NamedTuple):
     at: float
     start: float
     end: float
+
+
+Grid = tuple[list[Rule], list[Rule]]
+"""Horizontal and vertical rules."""
 
 
 class Line:
@@ -150,6 +167,17 @@ def lines_of(words: Iterable[Word]) -> list[Line]:
             baseline, size = word.baseline, word.style.size
         rows[-1].append(word)
     return [Line(sorted(row, key=attrgetter("left"))) for row in rows]
+
+
+def column_gaps(words: list[Word]) -> list[float]:
+    """The middles of the gaps between columns."""
+    found = []
+    end = None
+    for word in sorted(words, key=lambda word: word.left):
+        if end is not None and word.left - end > COLUMN_GAP * word.style.size:
+            found.append((word.left + end) / 2)
+        end = word.right if end is None else max(end, word.right)
+    return found
 
 
 def is_same_size(one: float, other: float) -> bool:

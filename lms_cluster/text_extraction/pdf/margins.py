@@ -26,7 +26,7 @@ _PAGE_NUMBER = re.compile(
 
 
 def remove_margins(pages: list[Page], body: Style) -> None:
-    """A header on most pages is kept once, since it may be the only line that names the course."""
+    """A text that is always the same is kept once, since it may be the only line that names the course."""
     candidates = [(page, line) for page in pages for line in _outer_lines(page, body)]
     seen: dict[Hashable, set[int]] = defaultdict(set)
     for page, line in candidates:
@@ -39,7 +39,7 @@ def remove_margins(pages: list[Page], body: Style) -> None:
         is_number = _PAGE_NUMBER.fullmatch(line.text) and len(line.cells) == 1
         if repeats >= max(2, min(REPEATS, len(pages) - 1)) or (is_number and _is_own_number(page, line)):
             page.lines.remove(line)
-            if not is_number and text_key not in kept and 2 * len(seen[text_key]) >= len(pages):
+            if not is_number and text_key not in kept and len(seen[text_key]) == repeats:
                 kept.add(text_key)
                 page.asides.append(" ".join(c.text for c in line.cells if not _PAGE_NUMBER.fullmatch(c.text)))
 
@@ -54,10 +54,13 @@ def _outer_lines(page: Page, body: Style) -> Iterator[Line]:
         [line for line in page.lines if line.baseline < page.height / 2],
         [line for line in reversed(page.lines) if line.baseline >= page.height / 2],
     ):
-        waiting = []
+        waiting: list[Line] = []
+        largest = body.size if page.width > page.height else SIZE_MAX * max(body.size, 11)
         for line, inner in zip(lines[:LINES_MAX], [*lines[1:], None], strict=False):
             share = min(line.baseline, page.height - line.baseline) / page.height
-            if share > WIDE_MARGIN or line.size > SIZE_MAX * max(body.size, 11):
+            if share > WIDE_MARGIN or line.size > largest + 0.2:
+                break
+            if share >= MARGIN and waiting and not _PAGE_NUMBER.fullmatch(line.text):
                 break
             waiting.append(line)
             gap = abs(inner.baseline - line.baseline) if inner else page.height

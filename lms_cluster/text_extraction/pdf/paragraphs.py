@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections import Counter
 from dataclasses import dataclass
 from functools import cached_property
@@ -23,7 +22,7 @@ from lms_cluster.text_extraction.pdf.layout import (
     joined,
 )
 from lms_cluster.text_extraction.pdf.tabs import with_aligned_tables
-from lms_cluster.text_extraction.structure import CELL_BORDER, has_header
+from lms_cluster.text_extraction.structure import CELL_BORDER, has_header, is_labelled
 from lms_cluster.text_extraction.text import code
 
 USUAL_SPACING = 1.2
@@ -34,8 +33,6 @@ WIDER = 1.17
 LONG_LINE_WORDS = 5
 SLIDE_WORDS_MAX = 130
 LABEL_WORDS_MAX = 8
-
-_LABEL = re.compile(r"[A-Z][\w'’/&-]*(?: [\w'’/&()-]+){0,3}:(?: |$)")
 
 
 @dataclass
@@ -92,7 +89,7 @@ def blocks_of(pages: list[Page], body: Style) -> list[Sheet]:
             if not is_column:  # a page may have only short lines
                 nearby = margins[at % 2 + max(0, at // 2 - 3) * 2 : at + 7 : 2]
                 margin = max(margins[at], median(nearby), 0.7 * page.width)
-            items = list(with_aligned_tables(flow, page.horizontals))
+            items = with_aligned_tables(flow, page.horizontals)
             blocks = _paragraphs(items, margin, _spacing([flow], spacing), body)
             _continue(sheet.blocks or before, blocks, last_margin, body, is_new_page=not sheet.blocks)
             sheet.blocks += blocks
@@ -203,7 +200,7 @@ def _starts_anew(paragraph: Paragraph, line: Line) -> bool:
 def _starts_with_label(above: Line, line: Line) -> bool:
     """As in "Late work: …", or in bold after the end of a sentence."""
     is_ended = SENTENCE_END.search(above.text)
-    if _LABEL.match(line.text) and (is_ended or _LABEL.match(above.text)):
+    if is_labelled(line.text) and (is_ended or is_labelled(above.text)):
         return True
     first = line.words[0]
     if not _stands_out(first) or _stands_out(above.words[-1]):

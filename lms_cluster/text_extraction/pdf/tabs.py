@@ -3,30 +3,72 @@
 from __future__ import annotations
 
 from bisect import bisect
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from itertools import pairwise
 
 from lms_cluster.text_extraction.pdf.columns import Flow
-from lms_cluster.text_extraction.pdf.layout import Line, Rule, Table, is_bold, joined
+from lms_cluster.text_extraction.pdf.layout import Line, Rule, Table, column_gaps, is_bold, joined
 
 ROW_GAP_MAX = 3.2
 LINE_GAP_MAX = 1.45
 """Between the lines of one cell."""
+TAB_GAP = 0.45
 ALIGNED = 3.0
 """In points."""
 
 
-def with_aligned_tables(flow: Flow, rules: Sequence[Rule]) -> Iterator[Line | Table]:
+def with_aligned_tables(flow: Flow, rules: Sequence[Rule]) -> Flow:
     """The flow, with tables in place of their lines."""
+    items: Flow = []
     at = 0
     while at < len(flow):
         lines = _table_lines(flow, at)
-        if _is_table(lines):
-            yield _table(lines, rules)
-            at += len(lines)
-        else:
-            yield flow[at]
+        if not _is_table(lines):
+            items.append(flow[at])
             at += 1
+            continue
+        at += len(lines)
+        _cut_at_columns(lines)
+        if items and isinstance(above := items[-1], Line) and _is_row_above(above, lines):
+            lines.insert(0, above)
+            items.pop()
+        items.append(_table(lines, rules))
+    return items
+
+
+def _cut_at_columns(lines: list[Line]) -> None:
+    """A narrow gap also separates cells if the other rows have a column there."""
+    rows = [line for line in lines if len(line.cells) > 1]
+    edges = {round(cell.left) for line in rows for cell in line.cells[1:]}
+    shared = column_gaps([word for line in rows for word in line.words]) if len(rows) > 2 else []
+    for line in lines:
+        line.cells = _cells_at(line, edges, shared)
+
+
+def _cells_at(line: Line, edges: set[int], gaps: list[float]) -> list[Line]:
+    starts = {id(cell.words[0]) for cell in line.cells}
+    cuts = [
+        at
+        for at, (before, word) in enumerate(pairwise(line.words), 1)
+        if id(word) in starts
+        or (
+            word.left - before.right > TAB_GAP * line.size
+            and not (at == 1 and line.marker)
+            and (round(word.left) in edges or any(before.right < gap < word.left for gap in gaps))
+        )
+    ]
+    return [Line(line.words[start:end]) for start, end in pairwise([0, *cuts, len(line.words)])]
+
+
+def _is_row_above(line: Line, rows: list[Line]) -> bool:
+    """Whether the line is a first row whose cells are too full to leave wide gaps."""
+    first = rows[0]
+    gaps = [cell.left - 1 for cell in first.cells[1:]]
+    cells = _cells_at(line, {round(cell.left) for cell in first.cells[1:]}, gaps)
+    if len(cells) != len(first.cells) or first.baseline - line.baseline > ROW_GAP_MAX * line.size:
+        return False
+    line.cells = cells
+    return True
 
 
 def _has_cells(item: Line | Table | None) -> bool:
@@ -146,4 +188,5 @@ def _rows(lines: list[Line], starts: list[float], heights: list[float]) -> list[
 def _begins_row(line: Line, starts: list[float]) -> bool:
     if _column(line.cells[0], starts) == 0:
         return len(line.cells) == max(2, len(starts)) or not line.text[0].islower()
-    return len(line.cells) > 1 and not any(cell.text[0].islower() for cell in line.cells)
+    has_number = any(not any(map(str.isalpha, cell.text)) for cell in line.cells)
+    return len(line.cells) > 1 and (has_number or not any(cell.text[0].islower() for cell in line.cells))
