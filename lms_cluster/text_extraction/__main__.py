@@ -8,7 +8,6 @@ Anything else is a crash.
 from __future__ import annotations
 
 import json
-import resource
 import sys
 from importlib import import_module
 
@@ -19,6 +18,7 @@ from lms_cluster.text_extraction import (
     Section,
     check_content,
 )
+from lms_cluster.text_extraction.limits import limit_resources
 from lms_cluster.text_extraction.packages import read_zip
 from lms_cluster.text_extraction.structure import arrange
 from lms_cluster.text_extraction.text import clean
@@ -44,17 +44,6 @@ READERS = {
 }
 """A module is imported only for a file of its formats, since some parsers take long to load."""
 MARKDOWN = (Format.MARKDOWN, Format.NOTEBOOK)
-
-
-def limit_resources(cpu_seconds: int, memory_bytes: int) -> None:
-    """Also forbids writing files."""
-    for limit, value in (
-        (resource.RLIMIT_AS, memory_bytes),
-        (resource.RLIMIT_CPU, cpu_seconds),
-        (resource.RLIMIT_FSIZE, 0),
-        (resource.RLIMIT_CORE, 0),
-    ):
-        resource.setrlimit(limit, (value, value))
 
 
 def extract(format_: Format, content: bytes) -> list[Section]:

@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import Any, cast
 
 from lms_cluster.text_extraction import TEXT_BYTES_MAX, ExtractionError, Format, Section, format_named
+from lms_cluster.text_extraction.limits import OUT_OF_MEMORY
 
 PROCESSES_MAX = 2
 WAITING_MAX = 8
@@ -32,6 +33,7 @@ KILLED_BECAUSE = {
     -signal.SIGKILL: TOO_SLOW,
     -signal.SIGXCPU: TOO_SLOW,
     -signal.SIGABRT: "EXTRACTION_TOO_BIG",  # how C libraries end without memory
+    OUT_OF_MEMORY: "EXTRACTION_TOO_BIG",
 }
 """By exit status."""
 
@@ -107,12 +109,12 @@ def _may_be_retried(reading: asyncio.Task[list[Section]]) -> bool:
 
 async def _ask_process(format_: Format, content: bytes, limits: Limits) -> dict[str, Any]:
     process = await asyncio.create_subprocess_exec(
-        *(sys.executable, "-B", "-m", "lms_cluster.text_extraction", format_.value),
+        *(sys.executable, "-B", "-X", "utf8", "-m", "lms_cluster.text_extraction", format_.value),
         *(str(limits.cpu_seconds), str(limits.memory_bytes)),
         stdin=asyncio.subprocess.PIPE,
         stdout=asyncio.subprocess.PIPE,
         stderr=asyncio.subprocess.DEVNULL,
-        env={"PYTHONPATH": str(ROOT), "LC_ALL": "C.UTF-8"},
+        env={"PYTHONPATH": str(ROOT)},
     )
     try:
         _, raw = await asyncio.gather(_feed(process, content), _drain(process))
@@ -121,13 +123,13 @@ async def _ask_process(format_: Format, content: bytes, limits: Limits) -> dict[
         with contextlib.suppress(ProcessLookupError):
             process.kill()
         await process.wait()
-    if status < 0:
+    if status != 0:
         raise ExtractionError(KILLED_BECAUSE.get(status, CRASHED))
     try:
         answer = json.loads(raw)
     except ValueError:
         raise ExtractionError(CRASHED) from None
-    if status != 0 or not isinstance(answer, dict):
+    if not isinstance(answer, dict):
         raise ExtractionError(CRASHED)
     return answer
 

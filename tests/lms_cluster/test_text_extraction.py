@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import asyncio
+import os
 from collections.abc import AsyncIterator
 from hashlib import sha256
+from pathlib import Path
 
 import pytest
 
-from lms_cluster.text_extraction import ExtractionError, Section
+from lms_cluster.text_extraction import ExtractionError, Section, sandbox
 from lms_cluster.text_extraction.sandbox import Extractor, ExtractorBusy, Limits
 from tests.lms_cluster import course_files
 
@@ -215,6 +217,43 @@ async def test_a_file_that_exceeds_a_limit_is_refused_with_the_reason(limits: Li
     extractor = Extractor(limits)
     with pytest.raises(ExtractionError, match=why):
         await read(extractor, "long.pdf", course_files.pdf(["words " * 10] * 50_000))
+    await extractor.close()
+
+
+REFUSING_SYSTEM = """
+import resource, sys, types
+set_limit, get_usage = resource.setrlimit, resource.getrusage
+
+def setrlimit(limit, values):
+    if limit in {refused}:
+        raise ValueError("current limit exceeds maximum limit")
+    set_limit(limit, values)
+
+def getrusage(who):
+    # The peak of this process alone, which Linux does not give, in the unit of the system.
+    kilobytes = int(open("/proc/self/status").read().split("VmHWM:")[1].split()[0])
+    return types.SimpleNamespace(ru_maxrss=kilobytes * {unit})
+
+resource.setrlimit = setrlimit
+if sys.platform == "linux":
+    import lms_cluster.text_extraction.limits as limits
+    resource.getrusage, limits.sys = getrusage, types.SimpleNamespace(platform="{platform}")
+"""
+
+
+@pytest.mark.parametrize(
+    ("platform", "unit", "refused"), [("darwin", 1024, "[resource.RLIMIT_AS]"), ("linux", 1, "range(99)")]
+)
+async def test_a_system_that_refuses_limits_reads_files_and_still_bounds_the_memory(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, platform: str, unit: int, refused: str
+) -> None:
+    system = REFUSING_SYSTEM.format(platform=platform, unit=unit, refused=refused)
+    (tmp_path / "sitecustomize.py").write_text(system)
+    monkeypatch.setattr(sandbox, "ROOT", f"{tmp_path}{os.pathsep}{sandbox.ROOT}")
+    extractor = Extractor(Limits(memory_bytes=100_000_000))
+    assert await read(extractor, "notes.txt", "Übung".encode()) == [Section("lines 1-1", "", "Übung")]
+    with pytest.raises(ExtractionError, match="needs too much memory to read"):
+        await read(extractor, "long.csv", b"a,b\n" * 1_000_000)
     await extractor.close()
 
 
