@@ -8,6 +8,9 @@ from dataclasses import dataclass
 from enum import Enum
 from pathlib import PurePath
 
+from markdown_it import MarkdownIt
+from markdown_it.rules_inline import StateInline
+from markdown_it.token import Token
 from pylatexenc.latex2text import LatexNodes2Text
 from pylatexenc.latexwalker import LatexWalkerError
 
@@ -28,21 +31,12 @@ from protos import text_files
 PAGE_UNITS = 1_500
 """A page fits on the screen of a phone, more or less, and leaves room for the rest of the card."""
 FORMULA_CHARACTERS_MAX = 500
+NESTING_MAX = 60
 MARKDOWN_ENDINGS = {".md", ".markdown"}
 
-_FENCE = re.compile(r" {0,3}(```+|~~~+)")
-_HEADING = re.compile(r" {0,3}#{1,6}\s+(.+?)\s*#*")
-_UNDERLINE = re.compile(r" {0,3}(?:=+|([-*_])(?:[ \t]*\1){2,})\s*")
-"""Below a heading, or a line between paragraphs."""
-_ITEM = re.compile(r"\s*([-*+]|\d{1,4}[.)])\s")
 _COMMENT = re.compile(r"<!--.*?-->", re.DOTALL)
-_INLINE = re.compile(
-    r"`(?P<code>[^`\n]+)`"
-    r"|\$\$(?P<display>[^$]+)\$\$"
-    r"|\$(?P<formula>[^\s$](?:[^$\n]*[^\s$\\])?)\$(?!\d)"
-    r"|\*\*(?P<bold>[^*\n]+)\*\*"
-    r"|!\[(?P<picture>[^\]\n]*)\]\([^)\s]*\)"
-    r"|\[(?P<label>[^\]\n]+)\]\((?P<address>[^)\s]+)\)"
+_FORMULA = re.compile(
+    r"\$\$(?P<display>[^$]{1,2000})\$\$|\$(?P<formula>[^\s$](?:[^$\n]{0,2000}[^\s$\\])?)\$(?!\d)"
 )
 
 
@@ -64,7 +58,7 @@ def read_blocks(name: str, content: bytes, extracted: str) -> list[Block]:
     if is_markdown(name):
         text = without_control_characters(text_files.decode(content).text).replace("\r\n", "\n")
         text = text_files.MARKDOWN_SETTINGS.sub("", text, count=1)
-        return list(_markdown(_COMMENT.sub("", text).splitlines()))
+        return list(_markdown(_without_comments(text)))
     paragraphs = re.split(r"\n\s*\n", extracted.strip())
     return [Block(Kind.TEXT, plain(each)) for each in paragraphs if each.strip()]
 
@@ -98,61 +92,73 @@ def _is_heading_alone(page: Sequence[Text], blocks: Sequence[Block], index: int)
     return before is not None and before.kind is Kind.HEADING and page == [before.text]
 
 
-def _markdown(lines: Sequence[str]) -> Iterator[Block]:
-    paragraph: list[str] = []
-    at = 0
-    while at < len(lines):
-        line = lines[at]
-        at += 1
-        fence, heading = _FENCE.match(line), _HEADING.fullmatch(line)
-        is_table = line.lstrip().startswith("|")
-        is_underline = _UNDERLINE.fullmatch(line) is not None
-        if is_underline and len(paragraph) == 1 and not _ITEM.match(paragraph[0]):
-            yield Block(Kind.HEADING, bold(_inline(paragraph[0]).plain))
-            paragraph = []
-        elif paragraph and (fence or heading or is_table or is_underline or not line.strip()):
-            yield Block(Kind.TEXT, _inline("".join(paragraph)))
-            paragraph = []
-        if fence:
-            end = next(
-                (n for n in range(at, len(lines)) if lines[n].strip().startswith(fence[1])), len(lines)
-            )
-            yield Block(Kind.CODE, code("\n".join(lines[at:end])))
-            at = end + 1
-        elif heading:
-            yield Block(Kind.HEADING, bold(_inline(heading[1]).plain))
-        elif is_table:
-            end = next(
-                (n for n in range(at, len(lines)) if not lines[n].lstrip().startswith("|")), len(lines)
-            )
-            yield Block(Kind.CODE, code("\n".join(lines[at - 1 : end])))
-            at = end
-        elif line.strip() and not is_underline:
-            # Lines of a paragraph belong together; items of a list do not.
-            separator = "\n" if _ITEM.match(line) else " "
-            paragraph += [separator, line.strip()] if paragraph else [line.strip()]
+def _without_comments(text: str) -> str:
+    """Searches only up to the last end of a comment, so that open ones take no time."""
+    closed, end, rest = text.rpartition("-->")
+    return _COMMENT.sub("", closed + end) + rest
+
+
+def _markdown(source: str) -> Iterator[Block]:
+    """A list is one block with the paragraph directly above it. A table stays as it is typed."""
+    parser = MarkdownIt("commonmark", {"html": False, "maxNesting": NESTING_MAX}).enable("table")
+    parser.inline.ruler.before("escape", "formula", _read_formula)
+    lines = source.split("\n")
+    paragraph: list[Text] = []
+    marker, opened, paragraph_end = "", "", 0
+    for token in parser.parse(source):
+        start, end = token.map or (0, 0)
+        block = None
+        if token.type == "list_item_open":
+            marker = f"{token.info}{token.markup} " if token.info else "- "
+        elif token.type in ("fence", "code_block"):
+            block = Block(Kind.CODE, code(token.content.rstrip("\n")))
+        elif token.type == "table_open" or (opened == "p" and token.content.startswith("|")):
+            block = Block(Kind.CODE, code("\n".join(lines[start:end])))
+        elif token.nesting == 1:
+            opened = token.tag
+        elif token.type == "inline" and opened.startswith("h"):
+            block = Block(Kind.HEADING, bold(Text(tuple(_spans(token.children or []))).plain))
+        elif token.type == "inline" and opened == "p":
+            if paragraph and not (marker and start == paragraph_end):
+                yield Block(Kind.TEXT, join(paragraph, "\n"))
+                paragraph = []
+            spans = (Span(marker), *_spans(token.children or []))
+            paragraph.append(Text(tuple(span for span in spans if span.text)))
+            marker, paragraph_end = "", end
+        if block:
+            yield from [Block(Kind.TEXT, join(paragraph, "\n")), block] if paragraph else [block]
+            paragraph, marker = [], ""
     if paragraph:
-        yield Block(Kind.TEXT, _inline("".join(paragraph)))
+        yield Block(Kind.TEXT, join(paragraph, "\n"))
 
 
-def _inline(text: str) -> Text:
-    spans: list[Span] = []
-    at = 0
-    for match in _INLINE.finditer(text):
-        spans.append(Span(text[at : match.start()]))
-        at = match.end()
-        if match["code"]:
-            spans.append(Span(match["code"], Style.CODE))
-        elif match["bold"]:
-            spans.append(Span(match["bold"], Style.BOLD))
-        elif match["label"]:
-            spans.append(Span(f"{match['label']} ({match['address']})"))
-        elif match["picture"] is not None:
-            spans.append(Span(match["picture"]))
+def _spans(tokens: Sequence[Token]) -> Iterator[Span]:
+    """Single stars stay as typed, since they are often arithmetic."""
+    in_bold, address = 0, ""
+    for token in tokens:
+        text = {"softbreak": " ", "hardbreak": "\n"}.get(token.type, token.content)
+        if token.tag == "em" or (token.tag == "strong" and token.markup == "__"):
+            text = token.markup
+        elif token.tag == "strong":
+            in_bold += token.nesting
+        elif token.type == "link_open":
+            address = "" if token.markup == "autolink" else f" ({token.attrs['href']})"
+        elif token.type == "link_close":
+            text = address
+        text = without_control_characters(text)  # an entity can name one
+        if token.type in ("code_inline", "formula"):
+            yield Span(text, Style.CODE if token.type == "code_inline" else Style.ITALIC)
         else:
-            spans.append(Span(_formula(match["display"] or match["formula"]), Style.ITALIC))
-    spans.append(Span(text[at:]))
-    return Text(tuple(span for span in spans if span.text))
+            yield Span(text, Style.BOLD) if in_bold else Span(text)
+
+
+def _read_formula(state: StateInline, silent: bool) -> bool:
+    found = _FORMULA.match(state.src, state.pos, state.posMax)
+    if found:
+        if not silent:
+            state.push("formula", "", 0).content = _formula(found["display"] or found["formula"])
+        state.pos = found.end()
+    return bool(found)
 
 
 def _formula(latex: str) -> str:

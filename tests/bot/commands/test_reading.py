@@ -55,6 +55,18 @@ def test_underlined_headings_and_rules_are_recognised() -> None:
     ]
 
 
+def test_markdown_is_read_as_commonmark() -> None:
+    source = b"Call ``a`b`` on List<T>, see [this][n].\n\n1. 2*3*4"
+    source += b"\n\n    go()\n\n[n]: http://x.y\n[//]: # (hidden)"
+    blocks = read_blocks("notes.md", source, "")
+    assert [block.text.plain for block in blocks] == [
+        "Call a`b on List<T>, see this (http://x.y).",
+        "1. 2*3*4",
+        "go()",
+    ]
+    assert Span("a`b", Style.CODE) in blocks[0].text.spans
+
+
 def test_pages_have_everything_once_and_end_with_no_heading() -> None:
     sections = [f"## Part {number}\n\n" + "word " * (60 * number) for number in range(1, 12)]
     blocks = read_blocks("long.md", "\n\n".join(sections).encode(), "")
