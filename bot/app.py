@@ -14,6 +14,7 @@ from functools import partial
 from pathlib import Path
 
 from bot.adapters.console import ConsoleAdapter, JsonPrinter, Output, PipedLines, PromptLines, TextPrinter
+from bot.after_absence import Absences, after_absence
 from bot.client import LmsClient, LmsError
 from bot.commands import Calendar, build_registry
 from bot.commands.ask import ShownAnswers
@@ -57,15 +58,21 @@ async def open_classroom(config: Config) -> AsyncIterator[Classroom]:
 
 
 async def run_adapter(
-    adapter: Adapter, classroom: Classroom, store: BotStore, *, active_only: bool = False
+    adapter: Adapter,
+    classroom: Classroom,
+    store: BotStore,
+    *,
+    active_only: bool = False,
+    absences: Absences | None = None,
+    clock: Callable[[], float] = time.time,
 ) -> None:
     """Run the adapter until it ends. Raises what `adapter.run` raises.
 
     With `active_only`, only chats that send a message get notifications: on a console, the other users who
-    once signed in would never see theirs.
+    once signed in would never see theirs. `absences` are those of a service that loses presses of buttons.
     """
     notifier = Notifier(classroom.client, adapter, store, classroom.shown_answers, classroom.calendar)
-    engine = Engine(adapter, classroom.registry, store, time.time, notifier.session_changed)
+    engine = Engine(adapter, classroom.registry, store, clock, notifier.session_changed)
     notifier.listeners.renamed = engine.rename_user
     notifier.listeners.unlinked = engine.end_session
 
@@ -79,6 +86,11 @@ async def run_adapter(
     if not active_only:
         notifier.start()
         background = [asyncio.create_task(reminders.run()), asyncio.create_task(overview.run())]
+    if absences is not None:
+        ask = partial(
+            after_absence, adapter=adapter.name, store=store, engine=engine, calendar=classroom.calendar
+        )
+        background.append(asyncio.ensure_future(absences(ask)))
     running = asyncio.create_task(adapter.run(handle))
     try:
         await asyncio.shield(running)
@@ -196,7 +208,7 @@ async def run_telegram(config: Config, state: Path, settings: TelegramSettings) 
                 receiver,
                 settings.file_bytes_max,
             )
-            await run_adapter(adapter, classroom, store)
+            await run_adapter(adapter, classroom, store, absences=adapter.absences.report)
     finally:
         store.close()
 

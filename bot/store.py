@@ -374,6 +374,7 @@ def _state(session: Session | None, document: dict[str, Any]) -> ChatState:
         settings=_settings(document.get("settings", {})),
         sent_once=document.get("sent_once", {}),
         open_question=tuple(document.get("open_question", ())),
+        active_at=document.get("active_at", 0.0),
         past_term=document.get("past_term", 0),
         past_term_name=document.get("past_term_name", ""),
         pages_read=document.get("pages_read", {}),

@@ -15,6 +15,8 @@ FILE_NAME = "due-dates.ics"
 LENGTH = timedelta(minutes=30)
 """An event ends when the assignment is due, so that a reminder arrives before."""
 LINE_BYTES_MAX = 75
+SEQUENCE_START = datetime(2026, 1, 1, tzinfo=UTC)
+"""For an assignment without the time of its creation. A SEQUENCE has 31 bits, which last 68 years."""
 
 
 def calendar_file(assignments: Iterable[Assignment], now: datetime) -> OutgoingFile:
@@ -49,11 +51,14 @@ def outlook_link(assignment: Assignment) -> str:
 
 
 def _event(assignment: Assignment, now: datetime) -> Iterator[str]:
-    # Another course can have an A1 too. With the same UID, a newer file moves the event.
+    # Another course can have an A1 too. The same UID with a higher SEQUENCE moves the event.
     created = _utc(assignment.created_at) if assignment.created_at else "0"
     yield "BEGIN:VEVENT"
     yield f"UID:{assignment.id}-{created}@homeroom"
     yield f"DTSTAMP:{_utc(now)}"
+    # The time, because a due date also moves with an extension, which is no new version of the assignment.
+    yield f"SEQUENCE:{max(0, (now - (assignment.created_at or SEQUENCE_START)) // timedelta(seconds=1))}"
+    yield f"LAST-MODIFIED:{_utc(now)}"
     yield f"DTSTART:{_utc(assignment.due - LENGTH)}"
     yield f"DTEND:{_utc(assignment.due)}"
     yield f"SUMMARY:{_escaped(_title(assignment))}"

@@ -74,6 +74,7 @@ class Groups:
         return replace(
             reply,
             pinned=True,
+            explains_commands=True,
             unpinned=_(
                 "I cannot pin messages here. To have announcements pinned, make me an administrator of this "
                 "group with the right to pin messages. With the right to delete messages, I also remove "

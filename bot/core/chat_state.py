@@ -81,6 +81,8 @@ class Dialog:
     """The user was reminded of the draft."""
     doubtful: tuple[str, ...] = ()
     """Words that look like options, until the user has said whether they are text."""
+    sent: dict[str, float] = field(default_factory=dict)
+    """Incoming.sent_at of the messages with the text and the files, by their id."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -155,6 +157,8 @@ class ChatState:
     """How many messages of the running command were sent (send_once), by its request id."""
     open_question: tuple[str, ...] = ()
     """The ids of the latest Reply.next_message, if it has buttons or a poll."""
+    active_at: float = 0.0
+    """When the user's last message or press was handled, in seconds since the epoch."""
     past_term: int = 0
     """The number of the past term that the user chose to see; 0 for the current one."""
     past_term_name: str = ""

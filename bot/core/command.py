@@ -81,6 +81,9 @@ class NoCard:
 
 
 BASIS = "basis"
+SENT_AT = "sent_at"
+"""Among the values of a command that `collects`: when the chat service got the last part of the text and
+the files, in seconds since the epoch. Missing if unknown."""
 _ALWAYS_CONFIRMS = N_("Asks for confirmation.")
 
 

@@ -12,7 +12,7 @@ from dataclasses import replace
 from typing import Any
 
 from bot.core.chat_state import Dialog, TextPart
-from bot.core.command import BASIS, Arg, Command
+from bot.core.command import BASIS, SENT_AT, Arg, Command
 from bot.core.i18n import ngettext
 from bot.core.messages import FileRef, Incoming, file_too_large
 
@@ -113,8 +113,23 @@ def append_paragraph(dialog: Dialog, arg: Arg, line: str, message: str = "") -> 
 def content_messages(dialog: Dialog) -> tuple[str, ...]:
     """The user's messages with the text and the files, or else the last one with the value of an
     argument."""
-    found = [part.message for part in dialog.texts] + [file.message for file in dialog.files]
-    return tuple(dict.fromkeys(filter(None, found))) or tuple(filter(None, [dialog.message]))
+    return tuple(dict.fromkeys(filter(None, _sources(dialog)))) or tuple(filter(None, [dialog.message]))
+
+
+def with_time(dialog: Dialog, incoming: Incoming) -> Dialog:
+    """Note when the message was sent, if some of the text or the files came with it."""
+    sent = {**dialog.sent, incoming.message: incoming.sent_at} if incoming.sent_at else dialog.sent
+    return replace(dialog, sent={each: sent[each] for each in _sources(dialog) if each in sent})
+
+
+def sent_at(dialog: Dialog) -> float:
+    """When the last part of the text and the files was sent; 0 unless that is known of all of them."""
+    times = [dialog.sent.get(message, 0.0) for message in _sources(dialog)]
+    return max(times) if times and all(times) else 0.0
+
+
+def _sources(dialog: Dialog) -> list[str]:
+    return [part.message for part in dialog.texts] + [file.message for file in dialog.files]
 
 
 def add_files(dialog: Dialog, arg: Arg, sent: Iterable[FileRef], bytes_max: int) -> tuple[Dialog, str]:
@@ -174,7 +189,7 @@ def earliest(command: Command, *args: Arg | None) -> Arg | None:
 
 def values(command: Command, dialog: Dialog, secrets: Mapping[str, str]) -> dict[str, Any]:
     """The value of every argument: None if it is missing, a tuple of FileRef for files. Also the BASIS of a
-    Card.
+    Card, and SENT_AT.
 
     Raises BadValue.
     """
@@ -187,6 +202,8 @@ def values(command: Command, dialog: Dialog, secrets: Mapping[str, str]) -> dict
         found[arg.name] = None if word is None else arg.parse(word)
     if BASIS in dialog.words:
         found[BASIS] = dialog.words[BASIS]
+    if command.collects and sent_at(dialog):
+        found[SENT_AT] = sent_at(dialog)
     return found
 
 

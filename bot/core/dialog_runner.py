@@ -97,6 +97,7 @@ class DialogRunner:
         `error` is shown first, and `arg` is asked for again. `given` are the arguments that were just filled.
         """
         command = self._registry.commands[dialog.command]
+        dialog = steps.with_time(dialog, self._conversation.incoming)
         self._conversation.running = dialog
         self._store(None)
         self._drafts.update(dialog)
@@ -250,6 +251,10 @@ class DialogRunner:
             await self.advance(saved[0], error)
             return
         card = await command.confirm(self._conversation, steps.values(command, dialog, self._secrets))
+        if self._conversation.incoming.absence and not isinstance(card, Card | Reply):
+            # Nobody has confirmed the earlier card. Its buttons work again.
+            self._store(dialog)
+            return
         if isinstance(card, Card | NoCard):
             dialog = replace(dialog, words={**dialog.words, BASIS: card.basis})
         if isinstance(card, NoCard):
@@ -450,7 +455,8 @@ class DialogRunner:
 
     def expect_secrets(self, seconds: float) -> None:
         """For how long a plain line may be a late answer to a question for a password."""
-        self._conversation.state = replace(self._conversation.state, secrets_until=self._now + seconds)
+        until = self._now + seconds if seconds else 0.0
+        self._conversation.state = replace(self._conversation.state, secrets_until=until)
 
     def _store(self, dialog: Dialog | None) -> None:
         """Make `dialog` the open one."""

@@ -69,6 +69,8 @@ class Dispatcher:
         self._incoming = conversation.incoming
         self._secrets = secrets
         self._now = now
+        self._sent_at = min(now, self._incoming.sent_at or now)
+        """A message that has waited for the bot answers what was open when it was sent."""
         self._on_reply = on_reply
         self._expected = expected
         self._runner = DialogRunner(registry, conversation, secrets, now)
@@ -410,7 +412,7 @@ class Dispatcher:
         """Whether this is a plain line shortly after a question for a password."""
         state, incoming = self._conversation.state, self._incoming
         is_plain = bool(incoming.text) and not incoming.files and state.dialog is None
-        return is_plain and self._now < state.secrets_until
+        return is_plain and self._sent_at < state.secrets_until
 
     def _drop_expired(self) -> Dialog | None:
         """Returns the open dialog if it has just expired, or if its command no longer exists.
@@ -422,7 +424,7 @@ class Dispatcher:
             each if each is not None and each.command in self._commands else None
             for each in (state.dialog, state.waiting)
         )
-        if dialog is not None and self._now >= dialog.expires_at:
+        if dialog is not None and self._sent_at >= dialog.expires_at:
             dialog = None
         self._conversation.state = replace(state, dialog=dialog, waiting=waiting)
         is_lost = state.dialog is not None and state.dialog not in Drafts(self._conversation)

@@ -197,13 +197,13 @@ def _joined(command: Command, earlier: Dialog, later: Dialog) -> tuple[Dialog, s
     """The earlier draft with the files and texts of the later one, without repeated ones. Returns also what
     was left out, and why."""
     text, files = steps.text_arg(command), steps.files_arg(command)
-    joined, error, begin = earlier, "", 0
+    joined, error, begin = replace(earlier, sent={**earlier.sent, **later.sent}), "", 0
     for part in later.texts:
         if text is None:
             break
         added = later.words[text.name][begin : part.end].strip()
         begin = part.end
-        if added not in earlier.words.get(text.name, ""):
+        if f"\n\n{added}\n\n" not in f"\n\n{earlier.words.get(text.name, '')}\n\n":
             joined = steps.append_paragraph(joined, text, added, part.message)
     new = [file for file in later.files if file not in earlier.files]
     if files is not None and new:

@@ -20,6 +20,7 @@ from bot.core.dispatcher import Dispatcher
 from bot.core.drafts import draft_with
 from bot.core.group_dispatcher import GroupDispatcher
 from bot.core.i18n import _
+from bot.core.lost_presses import ask_again
 from bot.core.messages import Adapter, ChatGone, Incoming, Reply
 from bot.core.progress import show_progress
 from bot.core.richtext import plain
@@ -95,7 +96,10 @@ class Engine:
         past_term = PAST_TERM.set(before.past_term)
         try:
             with using_locale(before):
-                if incoming.private:
+                if incoming.absence is not None:
+                    await ask_again(self._registry, conversation, incoming.absence, self._clock())
+                elif incoming.private:
+                    conversation.state = replace(before, active_at=self._clock())
                     await Dispatcher(
                         self._registry, conversation, secrets, self._clock(), on_reply, expected
                     ).dispatch()

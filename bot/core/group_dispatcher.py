@@ -24,6 +24,8 @@ from bot.core.parser import BadLine, Call
 from bot.core.richtext import plain
 from bot.core.vocabulary import is_thanks
 
+_INTRODUCTIONS = frozenset({"help", "start"})
+
 
 class GroupDispatcher:
     """Handles one message. `on_reply` is that of the message that the user replied to."""
@@ -171,7 +173,11 @@ class GroupDispatcher:
         for row in reply.buttons:
             buttons = [self._button(button) for button in row]
             rows.append(tuple(button for button in buttons if button is not None))
-        return replace(reply, buttons=tuple(filter(None, rows)), menu=None, next_message=None)
+        running = self._conversation.running
+        explains = reply.explains_commands or (running is not None and running.command in _INTRODUCTIONS)
+        return replace(
+            reply, buttons=tuple(filter(None, rows)), menu=None, next_message=None, explains_commands=explains
+        )
 
     def _button(self, button: Button) -> Button | None:
         """None for a button of a dialog."""

@@ -56,6 +56,14 @@ class FileRef:
 
 
 @dataclass(frozen=True, slots=True)
+class Absence:
+    """A time in which the bot received nothing, in seconds since the epoch."""
+
+    since: float
+    until: float
+
+
+@dataclass(frozen=True, slots=True)
 class Incoming:
     """A message or a button press from a user."""
 
@@ -96,6 +104,10 @@ class Incoming:
     unformatted: str = ""
     """The text without markers such as `**`, if the service shows it with formatting instead of them. They
     may not have been typed: pasted text keeps its formatting."""
+    sent_at: float = 0.0
+    """When the chat service got the message or its edit, in seconds since the epoch; 0 if unknown."""
+    absence: Absence | None = None
+    """Instead of a message: the bot is back, and presses of buttons may be lost."""
 
 
 class Opens(Enum):
@@ -188,6 +200,8 @@ class Reply:
     """In a group: pin the message if the bot has the right to."""
     unpinned: str = ""
     """Sent after the message if it could not be pinned."""
+    explains_commands: bool = False
+    """In a group: the adapter adds how to address the bot, if plain commands may not reach it there."""
     topic: Topic | None = None
     """In a group with topics: where to show the message. The topic is created if it does not exist."""
     brief: Text | None = None

@@ -99,6 +99,15 @@ async def test_the_next_files_for_the_same_item_continue_the_draft(chatting: Cha
     ]
 
 
+async def test_only_a_whole_text_that_is_sent_again_is_left_out(chatting: Chatting) -> None:
+    await chatting.sign_in("ada")
+    for text in ("x = 55", "x = 55", "5"):
+        await chatting.say(f"/handin A1 {text}")
+        await chatting.say("/drill")
+    await chatting.press("Confirm")
+    assert chatting.classroom.done[-1] == "handin A1 x = 55\n\n5 no files"
+
+
 async def test_an_unconfirmed_draft_is_cancelled_by_its_button(chatting: Chatting) -> None:
     await chatting.sign_in("ada")
     await chatting.say("/handin A1", "1.jpg")

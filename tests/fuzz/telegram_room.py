@@ -81,6 +81,7 @@ class TelegramRoom:
             ):
                 stack.enter_context(patch.object(place, name, value))
             self.server = await stack.enter_async_context(BotApiServer())
+            self.server.privacy_mode = False
             self.classroom = await stack.enter_async_context(
                 seated(
                     lambda: datetime.now(UTC),

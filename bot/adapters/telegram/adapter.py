@@ -24,7 +24,9 @@ from telegram.error import BadRequest, InvalidToken, NetworkError, RetryAfter, T
 from telegram.ext import Application, CallbackContext, TypeHandler
 from telegram.helpers import create_deep_linked_url
 
-from bot.adapters.telegram.api_calls import ChatCalls, RateLimiter, is_error, retry_seconds, with_retry
+from bot.adapters.telegram.absences import AbsenceWatch
+from bot.adapters.telegram.api_calls import ChatCalls, RateLimiter, retry_seconds, with_retry
+from bot.adapters.telegram.downloads import download
 from bot.adapters.telegram.groups import GroupFeatures, KnownTopics, same_place_afterwards
 from bot.adapters.telegram.pressed_button import PRESSED
 from bot.adapters.telegram.receiver import Inbox, Polling, Receiver
@@ -36,21 +38,18 @@ from bot.core.messages import (
     Capabilities,
     ChatGone,
     FileRef,
-    FileUnavailable,
     Handler,
     Mark,
     Refused,
     Reply,
     Role,
     StreamedReply,
-    file_too_large,
 )
 from bot.core.richtext import plain
 
 log = logging.getLogger(__name__)
 
 DOWNLOAD_BYTES_MAX = 20 * 1024 * 1024
-DOWNLOAD_SECONDS = 60.0
 STOP_SECONDS = 10.0
 
 UNKNOWN_TOKEN = "Telegram knows no bot with this token."  # noqa: S105 -- a sentence
@@ -93,6 +92,7 @@ class TelegramAdapter:
         self.capabilities = Capabilities(deletes=True, download_bytes_max=file_bytes_max, edits=True)
         _quiet_loggers()
         self._inbox = inbox
+        self.absences = AbsenceWatch(inbox)
         self._receiver = receiver or Polling()
         self._processor = UpdateProcessor(inbox.handled)
         builder = (
@@ -164,7 +164,7 @@ class TelegramAdapter:
             await self._application.start()
             self._command_menus.show_everywhere()
             try:
-                await self._receiver.run(self._bot, self._inbox)
+                await self._receiver.run(self._bot, self._inbox, self.absences.listening)
             finally:
                 await self._stop()
         finally:
@@ -191,6 +191,8 @@ class TelegramAdapter:
             messages = await self._sender.send(chat, reply)
             if reply.pinned and messages and not await self._groups.pin(chat, messages[0]) and reply.unpinned:
                 await self._sender.send(chat, Reply(plain(reply.unpinned)))
+            if reply.explains_commands and not await self._groups.gets_all_messages(chat):
+                await self._sender.send(chat, Reply(plain(_how_to_address(self._bot.username))))
         self._after_reply(chat, reply)
         return messages
 
@@ -240,28 +242,18 @@ class TelegramAdapter:
     # --- files ---
 
     async def fetch(self, file: FileRef) -> bytes:
-        # Telegram does not serve larger files.
-        bytes_max = self.capabilities.download_bytes_max
-        if file.size > bytes_max:
-            raise FileUnavailable(file_too_large(file.name, bytes_max))
-        try:
-            async with asyncio.timeout(DOWNLOAD_SECONDS):
-                found = await with_retry(lambda: self._bot.get_file(file.handle))
-                content = await with_retry(lambda: found.download_as_bytearray(read_timeout=DOWNLOAD_SECONDS))
-        except BadRequest as refusal:
-            if is_error(refusal, "file is too big"):
-                raise FileUnavailable(file_too_large(file.name, bytes_max)) from refusal
-            raise FileUnavailable(_lost(file)) from refusal
-        except (TelegramError, TimeoutError) as failure:
-            raise FileUnavailable(_lost(file)) from failure
-        return bytes(content)
+        return await download(self._bot, file, self.capabilities.download_bytes_max)
 
     def sign_in_link(self, code: str) -> str:
         return create_deep_linked_url(self._bot.username, code)
 
 
-def _lost(file: FileRef) -> str:
-    return _("I could not get {name} from Telegram. Please send it again.", name=file.name)
+def _how_to_address(bot: str) -> str:
+    return _(
+        "Telegram does not show me all messages of this group. Add my name to commands, as in /ask@{bot}, or "
+        "choose them from the menu. If you make me an administrator of the group, a plain /ask always works.",
+        bot=bot,
+    )
 
 
 @contextmanager

@@ -1,4 +1,4 @@
-"""Topics and pinned messages of groups. The bot needs rights for both, and does without them otherwise."""
+"""Topics, pinned messages and the privacy mode of groups. The bot does without the rights that it lacks."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Protocol
 
-from telegram import Bot
+from telegram import Bot, ChatMember
 from telegram.error import BadRequest, TelegramError
 
 from bot.adapters.telegram.api_calls import PLACE, ChatCalls, Place, sendable, topic_in
@@ -62,6 +62,20 @@ class GroupFeatures:
             log.info("a message in chat %s was not pinned: %s", chat, refusal)
             return False
         return True
+
+    async def gets_all_messages(self, chat: str) -> bool:
+        """In privacy mode, which is the default, a bot that is no administrator gets a command without its
+        name only if no other bot has written since it did, and no message that only mentions it."""
+        if self._bot.can_read_all_group_messages:
+            return True
+        try:
+            member = await self._calls.with_retry(
+                chat, lambda to: self._bot.get_chat_member(to, self._bot.id)
+            )
+        except (TelegramError, ChatGone) as refusal:
+            log.info("the rights in chat %s are unknown: %s", chat, type(refusal).__name__)
+            return False
+        return member.status == ChatMember.ADMINISTRATOR
 
     async def _create(self, chat: str, topic: Topic) -> int | None:
         title = sendable(topic.title)[:TITLE_CHARACTERS_MAX]

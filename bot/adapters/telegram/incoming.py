@@ -94,6 +94,7 @@ def incoming_of(updates: Sequence[Update], adapter: str, username: str) -> Incom
         str(updates[0].update_id),
         text=text,
         unformatted=unformatted,
+        sent_at=max(map(_sent_at, messages)),
         files=files,
         unreadable=not (text or files or mention),
         message=str(worded.message_id),
@@ -158,6 +159,7 @@ def edited_in(update: Update, adapter: str) -> Incoming | None:
         str(update.update_id),
         text=typed_text([message]),
         edited=True,
+        sent_at=_sent_at(message),
         message=str(message.message_id),
         language=_language(message.from_user),
     )
@@ -175,6 +177,11 @@ def _voted(update: Update, vote: PollAnswer, adapter: str) -> Incoming | None:
         reply_to=poll_key(vote.poll_id),
         language=_language(vote.user),
     )
+
+
+def _sent_at(message: Message) -> float:
+    """By the clock of Telegram's servers, not that of the sender's device."""
+    return (message.edit_date or message.date).timestamp()
 
 
 def _is_for_another(text: str, username: str) -> bool:

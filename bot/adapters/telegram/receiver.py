@@ -14,7 +14,7 @@ import os
 import secrets
 import sqlite3
 import warnings
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from hmac import compare_digest
 from pathlib import Path
 from types import TracebackType
@@ -37,6 +37,7 @@ UPDATES_MAX = 1024
 
 # `place` is the order of arrival. Update ids are not ordered: after a week without updates they can be lower.
 _SCHEMA = "CREATE TABLE IF NOT EXISTS received (place INTEGER PRIMARY KEY, id INTEGER UNIQUE, written TEXT)"
+_LISTENED_SCHEMA = "CREATE TABLE IF NOT EXISTS listened (one INTEGER PRIMARY KEY, at REAL)"
 ALLOWED_UPDATES = (Update.MESSAGE, Update.EDITED_MESSAGE, Update.CALLBACK_QUERY, Update.POLL_ANSWER)
 LONG_POLL_SECONDS = 10
 ANSWER_SECONDS = 5
@@ -52,6 +53,7 @@ BODY_BYTES_MAX = 1024 * 1024
 BODY_SECONDS = 30.0
 IDLE_SECONDS = 600.0
 RETRY_AFTER_SECONDS = 1
+WEBHOOK_CHECK_SECONDS = 20.0
 
 
 class Inbox:
@@ -66,6 +68,8 @@ class Inbox:
         self._unhandled: set[int] = set()
         self._leftover: set[int] = set()
         """Handled, but not deleted yet because of a disk error."""
+        self.listened_at = 0.0
+        """The last time of `keep_listened_at` in an earlier run; 0 if there is none."""
 
     def open(self, bot: Bot, queue: asyncio.Queue[Any]) -> None:
         """Put the stored updates into `queue`, and all new ones. Raises OSError."""
@@ -80,10 +84,13 @@ class Inbox:
             self._database.execute("PRAGMA journal_mode=DELETE")
             self._database.execute("PRAGMA secure_delete=ON")
             self._database.execute(_SCHEMA)
+            self._database.execute(_LISTENED_SCHEMA)
+            listened = self._database.execute("SELECT at FROM listened").fetchone()
             left = self._database.execute("SELECT id, written FROM received ORDER BY place").fetchall()
         except sqlite3.DatabaseError as error:
             self._database.close()
             raise OSError(f"{self._path}: {error}") from error
+        self.listened_at = listened[0] if listened else 0.0
         for update_id, written in left:
             self._unhandled.add(update_id)
             update = self._read(json.loads(written))
@@ -127,6 +134,18 @@ class Inbox:
         except sqlite3.DatabaseError as error:
             log.warning("%d handled updates could not be deleted yet: %s", len(self._leftover), error)
 
+    @property
+    def is_empty(self) -> bool:
+        return not self._unhandled
+
+    def keep_listened_at(self, at: float) -> None:
+        """Updates have reached the bot until then, in seconds since the epoch."""
+        try:
+            with self._database:
+                self._database.execute("INSERT OR REPLACE INTO listened (one, at) VALUES (1, ?)", (at,))
+        except sqlite3.DatabaseError as error:
+            log.warning("the time could not be stored: %s", error)
+
     def _keep(self, updates: Sequence[tuple[int, str]]) -> bool:
         """Store all updates or none."""
         try:
@@ -154,8 +173,9 @@ warnings.filterwarnings("ignore", "Please use 'Bot.get_updates'", PTBUserWarning
 
 
 class Receiver(Protocol):
-    async def run(self, bot: Bot, inbox: Inbox) -> NoReturn:
-        """Put updates into `inbox`, and confirm those that it has stored, until it is cancelled.
+    async def run(self, bot: Bot, inbox: Inbox, listening: Callable[[], None]) -> NoReturn:
+        """Put updates into `inbox`, and confirm those that it has stored, until it is cancelled. Calls
+        `listening` often for as long as updates can arrive.
 
         Raises TelegramError and OSError if it cannot start, and InvalidToken at any time.
         """
@@ -165,9 +185,10 @@ class Receiver(Protocol):
 class Polling:
     """A request for the next updates confirms the previous ones."""
 
-    async def run(self, bot: Bot, inbox: Inbox) -> NoReturn:
+    async def run(self, bot: Bot, inbox: Inbox, listening: Callable[[], None]) -> NoReturn:
         # Otherwise the webhook of an earlier run would get the updates.
         await with_retry(bot.delete_webhook)
+        listening()
         offset, pause = 0, PAUSE_SECONDS_MIN
         while True:
             try:
@@ -182,6 +203,7 @@ class Polling:
                 pause = min(2 * pause, PAUSE_SECONDS_MAX)
                 continue
             if inbox.take(page):
+                listening()
                 pause = PAUSE_SECONDS_MIN
                 # After a week without updates Telegram starts with another id, which can be lower.
                 offset = page[-1]["update_id"] + 1 if page else offset
@@ -222,7 +244,7 @@ class Webhook:
         self._path = secrets.token_urlsafe(24)
         self._secret = secrets.token_urlsafe(32)
 
-    async def run(self, bot: Bot, inbox: Inbox) -> NoReturn:
+    async def run(self, bot: Bot, inbox: Inbox, listening: Callable[[], None]) -> NoReturn:
         server = _BoundedServer(
             Application([(r".*", _Handler, {"webhook": self, "inbox": inbox})], log_function=_unlogged),
             max_body_size=BODY_BYTES_MAX,
@@ -244,8 +266,11 @@ class Webhook:
                 )
             )
             log.info("updates sent to %s must reach %s port %d", self._url, self._host, self._port)
+            listening()
             while True:
-                await asyncio.Event().wait()
+                await asyncio.sleep(WEBHOOK_CHECK_SECONDS)
+                if await _webhook_works(bot):
+                    listening()
         finally:
             # Telegram sends later updates again to the next run.
             server.stop()
@@ -255,6 +280,17 @@ class Webhook:
         """Whether the request is from Telegram. Takes constant time."""
         known = compare_digest(path.rpartition("/")[2].encode(), self._path.encode())
         return compare_digest(secret.encode(), self._secret.encode()) and known
+
+
+async def _webhook_works(bot: Bot) -> bool:
+    """Silence does not say whether Telegram can reach the webhook, so Telegram is asked whether updates
+    wait."""
+    try:
+        webhook = await bot.get_webhook_info()
+    except TelegramError as failure:
+        log.info("the state of the webhook is unknown: %s", type(failure).__name__)
+        return False
+    return not (webhook.pending_update_count and webhook.last_error_date)
 
 
 class _Handler(RequestHandler):

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import replace
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from urllib.parse import parse_qs, urlsplit
 
 from bot.client import Assignment, AssignmentRules
@@ -33,6 +34,16 @@ def test_a_calendar_file_has_each_due_date_once_and_titles_stay_text() -> None:
     assert "DTEND:20261231T170000Z" in whole
     assert "DTSTART:20270102T080000Z\nDTEND:20270102T083000Z\nSUMMARY:A2 is due: Logs" in whole
     assert "UID:A1-20261201T000000Z@homeroom" in whole
+
+
+def test_a_later_file_moves_the_event_also_after_an_extension() -> None:
+    def field(assignment: Assignment, now: datetime, name: str) -> str:
+        return str(re.findall(rf"\n{name}:(.*)\r", calendar_file([assignment], now).content.decode())[0])
+
+    for first in (HOSTILE, replace(HOSTILE, created_at=None)):
+        moved, later = replace(first, extended_due=DUE + timedelta(days=1)), DUE + timedelta(seconds=1)
+        assert field(first, DUE, "UID") == field(moved, later, "UID")
+        assert 0 <= int(field(first, DUE, "SEQUENCE")) < int(field(moved, later, "SEQUENCE")) < 2**31
 
 
 def test_titles_stay_one_value_of_a_link() -> None:

@@ -8,6 +8,7 @@ from pathlib import Path
 from zoneinfo import ZoneInfo
 
 from bot.adapters.telegram import Inbox, Receiver, TelegramAdapter
+from bot.adapters.telegram.absences import AbsenceWatch
 from bot.app import Classroom, menus, run_adapter
 from bot.client import LmsClient
 from bot.commands import Calendar, build_registry
@@ -49,18 +50,22 @@ class Chatting:
         self, server: BotApiServer, client: LmsClient, store: Path, receiving: Receiver | None = None
     ) -> None:
         shown_answers = ShownAnswers()
-        calendar = Calendar(lambda: datetime.now(UTC), ZoneInfo("UTC"))
+        calendar = Calendar(lambda: datetime.fromtimestamp(server.clock(), UTC), ZoneInfo("UTC"))
         self._room = Classroom(
             client, build_registry(client, calendar, shown_answers), shown_answers, calendar
         )
         self._store = store
-        self._adapter = WatchedAdapter(server.url, self._room, Inbox(store.with_name("inbox.db")), receiving)
+        self._clock = server.clock
+        inbox = Inbox(store.with_name("inbox.db"))
+        self._adapter = WatchedAdapter(server.url, self._room, inbox, receiving)
+        self._adapter.absences = AbsenceWatch(inbox, server.clock)
 
     async def converse(self) -> None:
         """Until it is cancelled."""
         store = BotStore(self._store, TelegramAdapter.name)
         try:
-            await run_adapter(self._adapter, self._room, store)
+            absences = self._adapter.absences.report
+            await run_adapter(self._adapter, self._room, store, absences=absences, clock=self._clock)
         finally:
             store.close()
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections import defaultdict
+from collections.abc import Callable
 from itertools import count
 
 import aiohttp
@@ -16,10 +17,16 @@ PAGE_MAX = 100
 SAME_AGAIN_SECONDS = 0.5
 # Whoever asks for ids further ahead than this is mistaken, and gets what there is.
 AHEAD_MAX = 10
+# For so long an update waits for the bot.
+PRESS_SECONDS = 150
+MESSAGE_SECONDS = 86_400
 
 
 class Delivery:
-    def __init__(self) -> None:
+    def __init__(self, clock: Callable[[], float]) -> None:
+        self._clock = clock
+        self._expires: dict[int, float] = {}
+        self._failed_at = 0.0
         self.polls = 0
         self.asked = 0
         """How often a bot has polled, or said where it is to be sent to."""
@@ -45,6 +52,8 @@ class Delivery:
     def deliver(self, update: Json) -> Json:
         self._last_id = next(self._ids)
         update = {"update_id": self._last_id, **update}
+        seconds = PRESS_SECONDS if "callback_query" in update else MESSAGE_SECONDS
+        self._expires[self._last_id] = self._clock() + seconds
         if self.webhook:
             self._post_later(update)
         else:
@@ -68,6 +77,9 @@ class Delivery:
         for task in self._posting.values():
             task.cancel()
         await asyncio.gather(*self._posting.values(), return_exceptions=True)
+
+    def _has_expired(self, update: Json) -> bool:
+        return self._clock() > self._expires.get(update["update_id"], float("inf"))
 
     # --- to whoever asks ---
 
@@ -100,6 +112,7 @@ class Delivery:
                     "Conflict: terminated by other getUpdates request; make sure that only one bot instance "
                     "is running",
                 )
+            self._updates = [update for update in self._updates if not self._has_expired(update)]
             again, self._again = self._again, []
             found = [update for update in again + self._updates if not wanted or wanted & update.keys()]
             if found or loop.time() >= deadline:
@@ -133,6 +146,14 @@ class Delivery:
         self._queues.clear()
         return True
 
+    def webhook_info(self) -> Json:
+        return {
+            "url": self.webhook.get("url", ""),
+            "has_custom_certificate": False,
+            "pending_update_count": sum(map(len, self._queues.values())),
+            **({"last_error_date": int(self._failed_at)} if self._failed_at else {}),
+        }
+
     def _post_later(self, update: Json) -> None:
         wanted = set(self.webhook.get("allowed_updates", ()))
         if wanted and not wanted & update.keys():
@@ -146,11 +167,15 @@ class Delivery:
         queue = self._queues[chat]
         async with aiohttp.ClientSession(timeout=aiohttp.ClientTimeout(self.post_seconds)) as session:
             while queue:
+                if self._has_expired(queue[0]):
+                    del queue[0]
+                    continue
                 status, pause = await self._post(session, queue[0])
                 self.posts.append((queue[0]["update_id"], status))
                 if 200 <= status <= 299:
                     del queue[0]
                 else:
+                    self._failed_at = self._clock()
                     await asyncio.sleep(pause)
 
     async def _post(self, session: aiohttp.ClientSession, update: Json) -> tuple[int, float]:

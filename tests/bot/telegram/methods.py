@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import time
 from collections.abc import Awaitable, Callable
 from itertools import count
@@ -32,7 +33,22 @@ _album_ids, _poll_ids = count(1), count(1)
 
 
 async def get_me(server: BotApiServer, parameters: Json) -> Json:
-    return {key: value for key, value in BOT.items() if key not in server.lacks}
+    me = {**BOT, "can_read_all_group_messages": not server.privacy_mode}
+    return {key: value for key, value in me.items() if key not in server.lacks}
+
+
+async def get_chat_member(server: BotApiServer, parameters: Json) -> Json:
+    """Of the bot itself."""
+    if _reachable(server, parameters) not in server.rights:
+        return {"user": BOT, "status": "member"}
+    granted = ("can_manage_chat", "can_delete_messages", "can_pin_messages", "can_manage_topics")
+    withheld = (
+        *("can_be_edited", "is_anonymous", "can_manage_video_chats", "can_restrict_members"),
+        *("can_promote_members", "can_change_info", "can_invite_users"),
+        *("can_post_stories", "can_edit_stories", "can_delete_stories"),
+    )
+    rights = dict.fromkeys(granted, True) | dict.fromkeys(withheld, False)
+    return {"user": BOT, "status": "administrator", **rights}
 
 
 async def get_my_description(server: BotApiServer, parameters: Json) -> Json:
@@ -63,6 +79,10 @@ async def get_updates(server: BotApiServer, parameters: Json) -> list[Json]:
 
 async def set_webhook(server: BotApiServer, parameters: Json) -> bool:
     return await server.delivery.set_webhook(parameters)
+
+
+async def get_webhook_info(server: BotApiServer, parameters: Json) -> Json:
+    return server.delivery.webhook_info()
 
 
 async def delete_webhook(server: BotApiServer, parameters: Json) -> bool:
@@ -210,6 +230,7 @@ def _say(server: BotApiServer, message: BotMessage, parameters: Json) -> Json:
     message.thread = _thread_of(server, parameters)
     message.id = server.next_message_id(message.chat)
     server.said.append(message)
+    server.other_bot_wrote_last.discard(message.chat)
     server.on_said(message)
     return message_json(message)
 
@@ -332,13 +353,19 @@ async def get_file(server: BotApiServer, parameters: Json) -> Json:
     if file_id not in server.files:
         raise Refusal(400, "Bad Request: wrong file_id or the file is temporarily unavailable")
     size = len(server.files[file_id])
-    if size > DOWNLOAD_BYTES_MAX:
+    if size > DOWNLOAD_BYTES_MAX and server.local_folder is None:
         raise Refusal(400, "Bad Request: file is too big")
+    await asyncio.sleep(server.download_seconds)
+    path = f"documents/{file_id}"
+    if server.local_folder is not None:
+        path = str(server.local_folder / file_id)
+        if server.local_folder.exists():
+            (server.local_folder / file_id).write_bytes(server.files[file_id])
     return {
         "file_id": file_id,
         "file_unique_id": f"unique-{file_id}",
         "file_size": size,
-        "file_path": f"documents/{file_id}",
+        "file_path": path,
     }
 
 
@@ -369,11 +396,13 @@ METHODS: dict[str, Callable[[BotApiServer, Json], Awaitable[Any]]] = {
     "deleteWebhook": delete_webhook,
     "editMessageReplyMarkup": edit_message_reply_markup,
     "editMessageText": edit_message_text,
+    "getChatMember": get_chat_member,
     "getFile": get_file,
     "getMe": get_me,
     "getMyDescription": get_my_description,
     "getMyShortDescription": get_my_short_description,
     "getUpdates": get_updates,
+    "getWebhookInfo": get_webhook_info,
     "pinChatMessage": pin_chat_message,
     "sendChatAction": send_chat_action,
     "sendDocument": send_document,

@@ -165,7 +165,7 @@ class Person:
         """Change what was said in `update`: its text or, of a file, its caption."""
         changed = "text" if "text" in update["message"] else "caption"
         kept = {name: value for name, value in update["message"].items() if not name.endswith("entities")}
-        message = {**kept, **self._typed(changed, text), "edit_date": 1_800_000_100}
+        message = {**kept, **self._typed(changed, text), "edit_date": int(self._server.clock())}
         return self._deliver({"edited_message": message})
 
     def redeliver(self) -> Json:
@@ -219,7 +219,7 @@ class Person:
     def _message(self, **content: object) -> Json:
         return {
             "message_id": self._server.next_message_id(self.chat),
-            "date": 1_800_000_000,
+            "date": int(self._server.clock()),
             "chat": chat_json(self.chat),
             "from": self._self,
             **({"message_thread_id": self.thread, "is_topic_message": True} if self.thread else {}),

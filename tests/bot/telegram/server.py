@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 import asyncio
+import re
+import time
 from collections import defaultdict
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
 from itertools import count
+from pathlib import Path
 from typing import Self, TypeVar
 
 from aiohttp import web
@@ -15,7 +18,7 @@ from aiohttp import web
 from tests.bot.telegram.delivery import Delivery
 from tests.bot.telegram.flood import FloodControl
 from tests.bot.telegram.methods import METHODS
-from tests.bot.telegram.protocol import BotMessage, Draft, Json, Refusal, parameters_of
+from tests.bot.telegram.protocol import BOT, BotMessage, Draft, Json, Refusal, parameters_of
 
 TOKEN = "4242:AAtest_token_that_no_log_may_show"
 PATIENCE_SECONDS = 120.0
@@ -57,7 +60,18 @@ class BotApiServer:
         self._hanging: list[str] = []
         self._failures: dict[str, list[Refusal]] = defaultdict(list)
         self._message_ids: dict[int, count[int]] = defaultdict(lambda: count(1))
-        self.delivery = Delivery()
+        self.clock: Callable[[], float] = time.time
+        """Dates the messages, and ends the wait of updates."""
+        self.delivery = Delivery(lambda: self.clock())  # noqa: PLW0108 -- a test can replace it
+        self.serves_files = True
+        """False for a server that an operator runs: only Telegram's own has the route /file."""
+        self.local_folder: Path | None = None
+        """With `--local`: getFile names a path in it, and has no limit of size."""
+        self.download_seconds = 0.0
+        """The server answers getFile when it has downloaded the file itself."""
+        self.privacy_mode = True
+        self.other_bot_wrote_last: set[int] = set()
+        """Groups."""
         self.flood: FloodControl | None = None
         """Telegram's limits, when they are enforced."""
         self.files: dict[str, bytes] = {}
@@ -70,7 +84,7 @@ class BotApiServer:
         """Titles by group and message_thread_id. A group has topics if `forums` contains it."""
         self.forums: set[int] = set()
         self.rights: set[int] = set()
-        """Groups in which the bot may pin and delete messages, and create topics."""
+        """Groups in which the bot is an administrator: it may pin and delete messages, and create topics."""
         self.drafts: list[Draft] = []
         """Every draft shown, the oldest first."""
         self.draft_seconds = 30.0
@@ -104,8 +118,20 @@ class BotApiServer:
     # --- what a test does ---
 
     def deliver(self, update: Json) -> Json:
-        """Queue an update for the bot. Returns it with its id."""
-        return self.delivery.deliver(update)
+        """Queue an update for the bot. Returns it with its id, which it lacks if the bot does not get it."""
+        return self.delivery.deliver(update) if self._may_read(update.get("message")) else update
+
+    def _may_read(self, message: Json | None) -> bool:
+        """What privacy mode lets through in a group. A mention is not among it."""
+        if message is None or not self.privacy_mode or "migrate_to_chat_id" in message:
+            return True
+        chat = message["chat"]["id"]
+        if chat > 0 or chat in self.rights or message.get("reply_to_message", {}).get("from") == BOT:
+            return True
+        command = re.match(r"/\w+(?:@(\w+))?", message.get("text") or message.get("caption") or "")
+        if command is None:
+            return "new_chat_title" in message
+        return command[1] == BOT["username"] if command[1] else chat not in self.other_bot_wrote_last
 
     def deliver_again(self, update: Json) -> Json:
         """Once more, though it was confirmed: as when the confirmation was lost."""
@@ -179,6 +205,6 @@ class BotApiServer:
 
     async def _downloaded(self, request: web.Request) -> web.Response:
         file_id = request.match_info["path"].removeprefix("documents/")
-        if request.match_info["token"] != TOKEN or file_id not in self.files:
-            raise web.HTTPNotFound
+        if request.match_info["token"] != TOKEN or file_id not in self.files or not self.serves_files:
+            return web.json_response({"ok": False, "error_code": 404, "description": "Not Found"}, status=404)
         return web.Response(body=self.files[file_id])

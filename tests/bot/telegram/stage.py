@@ -32,6 +32,7 @@ class TelegramStage:
         self._heard: dict[int, int] = {}
         """The number of messages by chat."""
         self.player = Player(self, print, reply_seconds=120)
+        server.privacy_mode = False
         server.on_said = self._on_said
 
     async def say(self, speaker: str, said: Action) -> None:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import pytest
 
 from bot.core.messages import FileRef, FileUnavailable
@@ -9,7 +11,7 @@ from tests.bot.telegram.methods import DOWNLOAD_BYTES_MAX
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.protocol import Refusal
 from tests.bot.telegram.running import Listener
-from tests.bot.telegram.server import BotApiServer
+from tests.bot.telegram.server import TOKEN, BotApiServer
 
 
 async def sent(listener: Listener, ada: Person, content: bytes, size: int | None = None) -> FileRef:
@@ -50,3 +52,32 @@ async def test_a_file_that_telegram_lost_is_to_be_sent_again(
     server.fail("getFile", Refusal(400, "Bad Request: wrong file_id or the file is temporarily unavailable"))
     with pytest.raises(FileUnavailable, match="send it again"):
         await listener.adapter.fetch(file)
+
+
+async def test_a_local_server_names_a_path_when_it_has_the_file(
+    listener: Listener, server: BotApiServer, ada: Person, tmp_path: Path
+) -> None:
+    # Longer than the library waits by default.
+    server.serves_files, server.local_folder, server.download_seconds = False, tmp_path, 5.2
+    assert await listener.adapter.fetch(await sent(listener, ada, b"essay")) == b"essay"
+    assert len(server.called("getFile")) == 1
+
+
+async def test_the_limit_holds_with_a_local_server_which_has_none(
+    listener: Listener, server: BotApiServer, ada: Person, tmp_path: Path
+) -> None:
+    server.serves_files, server.local_folder = False, tmp_path
+    file = await sent(listener, ada, b"x" * (DOWNLOAD_BYTES_MAX + 1), size=0)
+    with pytest.raises(FileUnavailable, match=r"essay\.bin.*20 MB"):
+        await listener.adapter.fetch(file)
+
+
+@pytest.mark.parametrize("is_local", [False, True], ids=["without --local", "on another disk"])
+async def test_the_operator_is_told_why_the_files_of_their_own_server_are_out_of_reach(
+    listener: Listener, server: BotApiServer, tmp_path: Path, caplog: pytest.LogCaptureFixture, is_local: bool
+) -> None:
+    server.serves_files, server.local_folder = False, tmp_path / TOKEN if is_local else None
+    with pytest.raises(FileUnavailable, match="tell an administrator"):
+        await listener.adapter.fetch(await sent(listener, Person(server, 1001), b"essay"))
+    assert "--local" in caplog.text
+    assert TOKEN not in caplog.text

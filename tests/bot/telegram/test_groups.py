@@ -117,3 +117,22 @@ async def test_a_group_that_becomes_a_supergroup_stays_linked_until_its_instruct
     root = await sign_in(client, "root")
     await client.set_disabled(root, "0" * 32, "grace", True)
     await moved.hears("This group is no longer linked to the course. An instructor can link it again")
+
+
+async def test_a_group_is_told_how_to_address_the_bot_until_that_gets_all_messages(
+    chatting: Chatting, server: BotApiServer, grace: Person, members: list[Person]
+) -> None:
+    reader, hint = members[2], "/ask@homeroom_bot"
+    await link(grace, members[0])
+    await reader.hears(hint)
+    server.other_bot_wrote_last.add(GROUP)
+    assert "update_id" not in reader.say("/ask Who elects a leader?")
+    assert "update_id" not in reader.say("@homeroom_bot Who elects a leader?")
+    await chatting.handled(reader.say(f"{hint} Who elects a leader?"))
+    await reader.hears("Q1")
+    await chatting.handled(reader.say("/help@homeroom_bot"))
+    assert hint in reader.messages()[-1].text
+    server.rights.add(GROUP)
+    server.other_bot_wrote_last.add(GROUP)
+    await chatting.handled(reader.say("/help"))
+    assert hint not in reader.messages()[-1].text

@@ -159,6 +159,7 @@ async def test_a_text_in_very_many_pieces_is_heard_whole(listener: Listener, ada
 async def test_a_text_ends_where_its_writer_does_something_else(
     listener: Listener, server: BotApiServer
 ) -> None:
+    server.privacy_mode = False
     ada, grace = (Person(server, number, group=-77) for number in (1001, 1002))
     ada.say("/" + "x" * 4095)
     grace.say("/help")

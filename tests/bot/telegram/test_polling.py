@@ -18,7 +18,7 @@ from tests.bot.telegram.server import TOKEN, BotApiServer
 async def test_an_update_that_cannot_be_read_neither_ends_the_bot_nor_reaches_a_log(
     listener: Listener, server: BotApiServer, ada: Person, caplog: pytest.LogCaptureFixture
 ) -> None:
-    server.deliver({"message": {"text": "correct horse", "chat": "nonsense"}})
+    server.delivery.deliver({"message": {"text": "correct horse", "chat": "nonsense"}})
     ada.say("hello")
     await ada.hears("heard hello")
     await server.until(lambda: int(server.called("getUpdates")[-1]["offset"]) > 700_002)

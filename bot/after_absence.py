@@ -1,0 +1,34 @@
+"""Finds the chats that may have lost a press of a button while the bot was away, and has them asked again."""
+
+from __future__ import annotations
+
+import logging
+from collections.abc import Awaitable, Callable
+from typing import NoReturn
+
+from bot.commands.common.dates import Calendar
+from bot.core.engine import Engine
+from bot.core.lost_presses import may_have_lost_press, was_open
+from bot.core.messages import Absence, Incoming, Role
+from bot.store import BotStore
+
+log = logging.getLogger(__name__)
+
+Absences = Callable[[Callable[[Absence], Awaitable[None]]], Awaitable[NoReturn]]
+"""Calls its argument after each absence."""
+
+
+async def after_absence(
+    absence: Absence, *, adapter: str, store: BotStore, engine: Engine, calendar: Calendar
+) -> None:
+    """Idempotent. In their quiet hours, only users who were in a dialog get a message."""
+    for chat, session in list(store.sessions()):
+        try:
+            state, now = store.load(chat), calendar.now()
+            if session.role is Role.GROUP or not may_have_lost_press(state, absence):
+                continue
+            at = state.settings.notify_at(now, calendar.course_zone, waits_for_digest=False, happened_at=now)
+            if at <= now or was_open(state, absence):
+                await engine.handle(Incoming(adapter, chat, f"absence {absence.since}", absence=absence))
+        except Exception:
+            log.exception("chat %s was not asked again", chat)

@@ -1,0 +1,155 @@
+"""While the bot is down, Telegram keeps messages for it, but presses of buttons for 150 seconds only."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from dataclasses import dataclass
+from datetime import UTC, datetime
+from pathlib import Path
+
+import pytest
+import pytest_asyncio
+
+from bot.adapters.telegram import Receiver, absences, receiver
+from bot.client import LmsClient
+from lms_cluster.dev_cluster.process import free_ports
+from tests.bot.telegram.chatting import Chatting
+from tests.bot.telegram.people import Person
+from tests.bot.telegram.running import running, webhook_at
+from tests.bot.telegram.server import BotApiServer
+from tests.bot.telegram.test_classroom import enter, set_assignment, submissions
+from tests.solo.classroom import SoloClassroom, seated
+
+HOUR = 3600.0
+OFFLINE = "I was offline"
+
+
+@dataclass
+class World:
+    """Telegram, the bot and the classroom have one clock, which a test can move on."""
+
+    server: BotApiServer
+    folder: Path
+    ahead: float = 0.0
+
+    def now(self) -> float:
+        return time.time() + self.ahead
+
+    @asynccontextmanager
+    async def bot(self, client: LmsClient, receiving: Receiver | None = None) -> AsyncIterator[Chatting]:
+        chatting = Chatting(self.server, client, self.folder / "bot.db", receiving)
+        async with running(chatting.converse(), self.server):
+            yield chatting
+
+
+@pytest.fixture
+def world(server: BotApiServer, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> World:
+    monkeypatch.setattr(absences, "SETTLE_SECONDS", 0.1)
+    world = World(server, tmp_path)
+    server.clock = world.now
+    return world
+
+
+@pytest_asyncio.fixture
+async def classroom(world: World) -> AsyncIterator[SoloClassroom]:
+    async with seated(lambda: datetime.fromtimestamp(world.now(), UTC)) as classroom:
+        yield classroom
+
+
+def heard(person: Person, words: str) -> int:
+    return sum(words in message.text for message in person.messages())
+
+
+async def test_whoever_may_have_lost_a_press_is_asked_again_once(
+    world: World, client: LmsClient, ada: Person, grace: Person
+) -> None:
+    idle = Person(world.server, 1000)
+    async with world.bot(client) as bot:
+        assignment = await set_assignment(grace)
+        await enter(ada, "ada")
+        await enter(idle, "linus")
+        await bot.handled(ada.say(f"/submit {assignment} A majority."))
+        await bot.handled(grace.say("/announce Lab moves."))
+    card, announcement = await ada.hears("Hand in"), await grace.hears("Send this announcement")
+    ada.tap(card, "Hand in")
+    grace.tap(announcement, "Confirm")
+    world.ahead += 2 * HOUR
+    async with world.bot(client) as bot:
+        await ada.hears(OFFLINE)
+        again = await ada.hears("Hand in")
+        await grace.hears(OFFLINE)
+        assert await submissions(client) == []
+        await bot.handled(ada.tap(again, "Hand in"))
+        assert await submissions(client) == ["A majority."]
+        assert card.deleted
+        grace.tap(await grace.hears("Send this announcement"), "Confirm")
+        await grace.hears("Sent announcement")
+    assert [heard(person, OFFLINE) for person in (ada, grace, idle)] == [1, 1, 0]
+
+
+async def test_a_press_survives_a_short_restart(
+    world: World, client: LmsClient, ada: Person, grace: Person, caplog: pytest.LogCaptureFixture
+) -> None:
+    async with world.bot(client) as bot:
+        await enter(grace, "grace")
+        await bot.handled(grace.say("/announce Lab moves."))
+    grace.tap(grace.messages()[-1], "Confirm")
+    world.ahead += 60
+    async with world.bot(client):
+        await grace.hears("Sent announcement")
+    assert "no updates were received" not in caplog.text
+
+
+async def test_an_answer_that_has_waited_for_the_bot_reaches_its_question(
+    world: World, client: LmsClient, grace: Person
+) -> None:
+    async with world.bot(client) as bot:
+        await enter(grace, "grace")
+        await bot.handled(grace.say("/announce"))
+    grace.say("Lab moves.")
+    world.ahead += HOUR
+    async with world.bot(client):
+        assert "Lab moves." in (await grace.hears("Send this announcement")).text
+
+
+async def test_a_draft_that_is_shown_again_takes_no_later_message(
+    world: World, client: LmsClient, ada: Person, grace: Person
+) -> None:
+    async with world.bot(client) as bot:
+        assignment = await set_assignment(grace)
+        await enter(ada, "ada")
+        await bot.handled(ada.say(f"/submit {assignment} A majority."))
+        await ada.hears("Hand in")
+        await bot.handled(ada.say("/ask"))
+        await bot.handled(ada.say("/cancel"))
+    world.ahead += HOUR
+    async with world.bot(client) as bot:
+        await ada.hears(OFFLINE)
+        again = await ada.hears("Hand in")
+        await bot.handled(ada.say("welcome back"))
+        await bot.handled(ada.tap(again, "Hand in"))
+    assert await submissions(client) == ["A majority."]
+
+
+async def test_a_running_bot_notices_that_its_webhook_was_cut_off(
+    world: World, client: LmsClient, grace: Person, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(receiver, "WEBHOOK_CHECK_SECONDS", 0.05)
+    server = world.server
+    async with world.bot(client, webhook_at(*free_ports(1))) as bot:
+        await enter(grace, "grace")
+        await bot.handled(grace.say("/announce Lab moves."))
+        card = await grace.hears("Send this announcement")
+        url = server.delivery.webhook["url"]
+        server.delivery.webhook["url"] = f"{url}-wrong"
+        grace.tap(card, "Confirm")
+        for seconds in (100, 100):
+            asked = len(server.called("getWebhookInfo"))
+            await server.until(lambda: len(server.called("getWebhookInfo")) > asked + 2)  # noqa: B023
+            world.ahead += seconds
+        await grace.hears(OFFLINE)
+        server.delivery.webhook["url"] = url
+        grace.tap(await grace.hears("Send this announcement"), "Confirm")
+        await grace.hears("Sent announcement")
