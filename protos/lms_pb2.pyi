@@ -1357,7 +1357,9 @@ class TeamMember(_message.Message):
     invited: _builtins.bool
     """Has not accepted the invitation yet."""
     closed: _builtins.bool
-    """Gets nothing that the team hands in: this member's attempts are used, or the cut-off has passed. Only for students."""
+    """Gets nothing that the caller hands in: this member's attempts are used, the cut-off has passed, or the caller has a later due date and
+    the work would replace an attempt that is less late. Only for students.
+    """
     def __init__(
         self,
         *,
@@ -2852,7 +2854,7 @@ Global___CopiedAssignment: _TypeAlias = CopiedAssignment  # noqa: Y015
 
 @_typing.final
 class NewExtension(_message.Message):
-    """The newest extension of a student counts."""
+    """The newest extension of a student counts. The other members of the student's team get it too, unless they have a later date of their own."""
 
     DESCRIPTOR: _descriptor.Descriptor
 

@@ -21,8 +21,8 @@ class TeamMember:
     invited: bool = False
     """Has not accepted yet."""
     closed: bool = False
-    """Gets nothing that the team hands in: the attempts are used, or the cut-off has passed. Only known to
-    students."""
+    """Gets nothing that the user hands in: the attempts are used, or it is too late for this member. Only
+    known to students."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,4 +1,4 @@
-"""/extend and /allowattempt: a later due date, or another attempt, for one student."""
+"""/extend and /allowattempt: a later due date, or another attempt, for one student and their team."""
 
 from __future__ import annotations
 
@@ -121,10 +121,17 @@ class Extensions:
             raise self._before_everybodys(assignment, values["due"])
         active = await active_extensions(self._client, conversation, assignment)
         earlier = active.get(values["student"])
+        team = await self._with_team(conversation, assignment.id, values["student"], student)
+        later = [
+            each
+            for each in active.values()
+            if each.student in team and each.due > values["due"] and (not earlier or each.due != earlier.due)
+        ]
+        names = [name for username, name in team.items() if all(each.student != username for each in later)]
         return card(
             _(
                 "Extend {assignment} for {student}? It will be due {when}",
-                student=student,
+                student=names_together(names),
                 when=self._calendar.due(values["due"]),
                 assignment=phrases.item_label(assignment.id, assignment.title),
             ),
@@ -133,6 +140,15 @@ class Extensions:
                 [_("Current due date for this student: {when}", when=self._calendar.absolute(earlier.due))]
                 if earlier
                 else []
+            ),
+            *([_("They are a team, so the extension applies to all of them.")] if len(names) > 1 else []),
+            *(
+                _(
+                    "{student} keeps a later date: {when}",
+                    student=each.student_name,
+                    when=self._calendar.absolute(each.due),
+                )
+                for each in later
             ),
         )
 
@@ -159,6 +175,7 @@ class Extensions:
         extension = receipt.item
         assignment = await self._read_assignment(conversation, extension.assignment_id)
         reduced = await self._reduced_grade(conversation, extension)
+        partners = await self._partners_with(conversation, assignment, extension) if assignment else []
         return saved_card(
             receipt,
             _(
@@ -168,7 +185,9 @@ class Extensions:
                 when=self._calendar.absolute(extension.due),
                 assignment=extension.assignment_id,
             ),
-            _("{student} is notified.", student=extension.student_name),
+            _("So do the others in the team: {names}. The team is notified.", names=names_together(partners))
+            if partners
+            else _("{student} is notified.", student=extension.student_name),
             *(
                 [
                     _(
@@ -207,7 +226,7 @@ class Extensions:
             raise _closed(assignment, self._calendar.absolute(standing.closes or now))
         if due and due < assignment.everybodys_due:
             raise self._before_everybodys(assignment, values["due"])
-        names = await self._with_team(conversation, assignment.id, values["student"], student)
+        names = [*(await self._with_team(conversation, assignment.id, values["student"], student)).values()]
         is_late = not due and standing.due < now
         when = self._calendar.due(due or standing.due)
         return card(
@@ -222,7 +241,8 @@ class Extensions:
 
     async def allow_attempt(self, conversation: Conversation, values: Values) -> Reply:
         student = await self._student(conversation, values["student"])
-        names = await self._with_team(conversation, values["assignment"], values["student"], student)
+        team = await self._with_team(conversation, values["assignment"], values["student"], student)
+        names = list(team.values())
         try:
             receipt = await self._client.allow_attempt(
                 conversation.token,
@@ -248,8 +268,8 @@ class Extensions:
 
     async def _with_team(
         self, conversation: Conversation, assignment_id: str, username: str, name: str
-    ) -> list[str]:
-        """The names of the student's team, or that of the student."""
+    ) -> dict[str, str]:
+        """The names of the student's team, or that of the student, by user name."""
         try:
             teams = await self._client.teams_of(conversation.token, assignment_id, [username])
         except LmsError as error:
@@ -258,7 +278,22 @@ class Extensions:
                 raise
             teams = []
         found = [team.joined for team in teams if any(each.username == username for each in team.joined)]
-        return [member.display_name for member in found[0]] if found else [name]
+        return {member.username: member.display_name for member in found[0]} if found else {username: name}
+
+    async def _partners_with(
+        self, conversation: Conversation, assignment: Assignment, extension: Extension
+    ) -> list[str]:
+        """The names of the other members who have the same due date. Empty if that cannot be read now."""
+        try:
+            team = await self._with_team(conversation, assignment.id, extension.student, "")
+            del team[extension.student]
+            active = await active_extensions(self._client, conversation, assignment) if team else {}
+        except LmsError:
+            return []
+        due = {username: active[username].due for username in active}
+        return [
+            name for who, name in team.items() if due.get(who, assignment.everybodys_due) == extension.due
+        ]
 
     async def _new_due_date(self, conversation: Conversation, values: Values) -> Part | None:
         """Asks for a date if the work would be late or refused."""

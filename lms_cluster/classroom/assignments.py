@@ -161,20 +161,6 @@ def late_policy(assignment: Assignment) -> LatePolicy:
     return LatePolicy(assignment.late_percent, assignment.late_interval_ms, assignment.late_minimum_percent)
 
 
-def grant_extension(data: lms.NewExtension, context: ApplyContext) -> lms.PostResponse:
-    """A date in the past excuses late work. The assignment's own date revokes an extension."""
-    assignment = existing_assignment(data.assignment_id)
-    require_changeable(assignment)
-    student = existing_student(data.student)
-    extension = extend_due_date(assignment, student, data.due, context)
-    context.detail = ids.ASSIGNMENT.id(assignment.number)
-    if not context.has_private_audit:
-        context.detail += f" for {student.username}"
-    id_ = ids.EXTENSION.id(extension.number)
-    context.notify(lms.EVENT_KIND_EXTENSION_GRANTED, id_, Audience.PERSON, student.username)
-    return context.accepted(extension_item(extension, shown_name(student), shown_name(context.author)))
-
-
 def existing_student(username: str, past_term: int = 0) -> User:
     """Raises LmsError NO_SUCH_ITEM."""
     student: User | None = User.get_or_none((User.username == username) & is_enrolled(past_term))

@@ -2,38 +2,77 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 
 from peewee import fn
 
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.accounts import class_list
-from lms_cluster.classroom.assignments import existing_assignment
-from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.accounts import is_in_class
+from lms_cluster.classroom.assignments import due_dates, due_ms_for, existing_assignment
+from lms_cluster.classroom.context import TEAM_RULES_VERSION, ApplyContext, without_index
 from lms_cluster.classroom.grades import existing_submission, grade
-from lms_cluster.classroom.submissions import can_submit, copy_submission, members_of, submit
+from lms_cluster.classroom.submissions import (
+    can_submit,
+    copy_submission,
+    lateness_at,
+    members_of,
+    newest_submission,
+    submit,
+    with_same_work,
+)
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
+from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.events import Audience
-from storage.state.models import Assignment, Submission, Team, TeamMember
+from storage.state.models import Assignment, Submission, Team, TeamMember, User
+
+_team_of = CompiledSelect(
+    Team.select()
+    .join(TeamMember)
+    .where((TeamMember.student == PARAMETER) & TeamMember.joined)
+    .where(without_index(Team.assignment) == PARAMETER)
+)
+_joined_members = CompiledSelect(
+    TeamMember.select(TeamMember.student)
+    .join(User)
+    .where((TeamMember.team == PARAMETER) & TeamMember.joined & is_in_class())
+    .order_by(TeamMember.student)
+)
+_work_of = CompiledSelect(
+    Submission.select(Submission.student, fn.COALESCE(Submission.team_submission, Submission.number))
+    .where((Submission.assignment == PARAMETER) & Submission.student.in_(LIST_PARAMETER))
+    .where(Submission.attempt > 0)
+    .order_by(Submission.number)
+)
 
 
 def team_of(assignment: Assignment, student: str) -> Team | None:
     """The team that the student has joined."""
-    joined = (TeamMember.student == student) & TeamMember.joined & (Team.assignment == assignment.number)
-    team: Team | None = Team.select().join(TeamMember).where(joined).first()
-    return team
+    return next(iter(list(_team_of.rows(student, assignment.number))), None)
 
 
 def joined_members(team: Team) -> list[str]:
     """Usernames, without disabled users."""
-    query = TeamMember.select(TeamMember.student).where((TeamMember.team == team.number) & TeamMember.joined)
-    query = query.where(TeamMember.student.in_(class_list())).order_by(TeamMember.student)
-    return [student for (student,) in query.tuples().iterator()]
+    return [student for (student,) in _joined_members.tuples(team.number)]
+
+
+def gets_new_work(assignment: Assignment, member: str, author: str, time_ms: int) -> bool:
+    """Whether the member gets what the author hands in for the team. If the author has a later due date, the
+    new work must not replace an attempt of the member that is less late."""
+    if not can_submit(assignment, member, time_ms):
+        return False
+    dates = due_dates(assignment, member)
+    new = lateness_at(assignment, dates, time_ms)
+    if new == lateness_at(assignment, due_dates(assignment, author), time_ms):
+        return True
+    earlier = newest_submission(assignment, member)
+    if earlier is None or not earlier.attempt or dates.due_ms > due_ms_for(assignment, author):
+        return True
+    return new == lateness_at(assignment, dates, earlier.submitted_ms)
 
 
 def submit_for_team(data: lms.NewSubmission, context: ApplyContext) -> lms.PostResponse:
-    """Members who cannot hand in any more keep their earlier work."""
+    """Members who do not get the work keep their earlier one."""
     author = context.author.username
     accepted = submit(data, context)
     assignment = existing_assignment(data.assignment_id)
@@ -41,7 +80,10 @@ def submit_for_team(data: lms.NewSubmission, context: ApplyContext) -> lms.PostR
     others = [] if team is None else [student for student in joined_members(team) if student != author]
     submission = existing_submission(accepted.item.id)
     time_ms = submission.sent_ms if submission.is_held else context.now_ms
-    others = [student for student in others if can_submit(assignment, student, time_ms)]
+    if context.version >= TEAM_RULES_VERSION:
+        others = [student for student in others if gets_new_work(assignment, student, author, time_ms)]
+    else:
+        others = [student for student in others if can_submit(assignment, student, time_ms)]
     # After the cut-off, the student was shown that no member can hand in.
     if data.members and not submission.is_held and sorted(data.members) != sorted([author, *others]):
         raise lms_error("MEMBERS_CHANGED", assignment=ids.ASSIGNMENT.id(assignment.number))
@@ -54,26 +96,38 @@ def submit_for_team(data: lms.NewSubmission, context: ApplyContext) -> lms.PostR
     return accepted
 
 
-def share_earlier_work(team: Team, student: str, invited_ms: int | None = None) -> str:
-    """Gives a new member the newest work of the others, unless the student has handed in something. Returns
-    the id of the submission, or "".
+def share_earlier_work(
+    team: Team, newcomers: Sequence[str], context: ApplyContext, invited_ms: int | None = None
+) -> Mapping[str, str]:
+    """Gives the new members who have handed in nothing the newest work of the team. Returns the ids of their
+    submissions by username.
 
     For somebody who was invited after the work was handed in, it counts as handed in at that time.
     """
-    handed_in = (Submission.assignment == team.assignment_id) & (Submission.attempt > 0)
-    if Submission.select().where(handed_in & (Submission.student == student)).exists():
-        return ""
-    of_others = handed_in & Submission.student.in_(joined_members(team))
-    newest = Submission.select().where(of_others).order_by(Submission.number.desc()).first()
+    members = joined_members(team)
+    work: dict[str, int] = {}
+    for student, original in _work_of.tuples(team.assignment_id, members):
+        work.pop(student, None)
+        work[student] = original
+    candidates = (Submission.get_by_id(number) for number in dict.fromkeys(reversed(work.values())))
+    if context.version >= TEAM_RULES_VERSION:
+        candidates = (each for each in candidates if _belongs_to(each, members))
+    without_work = [student for student in newcomers if student not in work]
+    newest = next(candidates, None) if without_work else None
     if newest is None:
-        return ""
-    original = newest.team_submission or newest
-    submitted_ms = original.submitted_ms
-    if invited_ms is not None:
-        submitted_ms = max(submitted_ms, invited_ms)
-        if not can_submit(team.assignment, student, submitted_ms):
-            return ""
-    return ids.SUBMISSION.id(copy_submission(original, student, submitted_ms).number)
+        return {}
+    submitted_ms = max(newest.submitted_ms, invited_ms or 0)
+    return {
+        student: ids.SUBMISSION.id(copy_submission(newest, student, submitted_ms).number)
+        for student in without_work
+        if invited_ms is None or can_submit(team.assignment, student, submitted_ms)
+    }
+
+
+def _belongs_to(work: Submission, members: Sequence[str]) -> bool:
+    """Whether all who have the work are members. So nobody takes it to another team, and no more students
+    share it than a team can have."""
+    return all(row.student_id in members for row in with_same_work(work))
 
 
 def grade_team(data: lms.NewTeamGrade, context: ApplyContext) -> lms.PostResponse:

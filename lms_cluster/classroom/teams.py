@@ -1,27 +1,30 @@
 """Teams for an assignment, which instructors set or students form.
 
-A change affects later submissions. Only new members who have handed in nothing also get earlier work.
+A change affects later submissions. New members who have handed in nothing also get earlier work, but only if
+everybody who has that work is in the team.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
+from functools import lru_cache
 
 from peewee import ModelSelect, fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.accounts import enrolled_among, is_in_class
 from lms_cluster.classroom.assignments import existing_assignment, require_changeable
-from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.context import ApplyContext, Search, without_index
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.quiz_questions import quizzes_of
 from lms_cluster.classroom.submissions import can_submit
-from lms_cluster.classroom.team_submissions import joined_members, share_earlier_work, team_of
+from lms_cluster.classroom.team_submissions import gets_new_work, joined_members, share_earlier_work, team_of
 from lms_cluster.classroom.times import HOUR_MS
 from lms_cluster.classroom.validation import QUESTION_MAX, Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.texts import ACTIONS, search_words
+from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect, CompiledStatement
 from storage.state.events import Audience
 from storage.state.models import Assignment, Audit, Team, TeamMember, User
 
@@ -30,6 +33,16 @@ CHANGES_PER_HOUR = 30
 """By one student. Each change notifies others."""
 TEAMS_MAX = 500
 """Per request."""
+
+_memberships = CompiledSelect(
+    TeamMember.select(TeamMember, Team)
+    .join(Team)
+    .where((without_index(Team.assignment) == PARAMETER) & TeamMember.student.in_(LIST_PARAMETER))
+    .order_by(TeamMember.team, TeamMember.student)
+)
+_delete_member = CompiledStatement(
+    TeamMember.delete().where((TeamMember.team == PARAMETER) & (TeamMember.student == PARAMETER))
+)
 
 
 def change_membership(data: lms.NewTeamMembership, context: ApplyContext) -> lms.PostResponse:
@@ -96,7 +109,7 @@ def _join(team: Team, context: ApplyContext) -> lms.PostResponse:
         own = (TeamMember.team == team.number) & (TeamMember.student == author)
         invitation = TeamMember.get(own)
         TeamMember.update(joined=True).where(own).execute()
-        shared = share_earlier_work(team, author, invitation.since_ms)
+        shared = share_earlier_work(team, [author], context, invitation.since_ms).get(author, "")
         _notify(team, others, context)
     context.detail = "joined"
     item = _team_item(team, context.now_ms)
@@ -145,17 +158,17 @@ def _set_team(assignment: Assignment, usernames: Sequence[str], context: ApplyCo
     """The members get the newest work of the others, unless they have handed in something."""
     team = team_of(assignment, usernames[0])
     if team is not None and team.fixed and joined_members(team) == usernames:
+        team.assignment = assignment
         return _team_item(team)
-    earlier = TeamMember.select(TeamMember, Team).join(Team).where(Team.assignment == assignment.number)
-    earlier = earlier.where(TeamMember.student.in_(usernames)).order_by(TeamMember.team, TeamMember.student)
-    for membership in list(earlier):
+    for membership in list(_memberships.rows(assignment.number, list(usernames))):
         _remove_member(membership.team, membership.student_id, context, but=usernames)
     team = Team.create(assignment=assignment, fixed=True)
     for username in usernames:
         _add_member(team, username, context, joined=True)
     item = _team_item(team)
+    shared = share_earlier_work(team, [member.username for member in item.team.members], context)
     for member in item.team.members:
-        member.submission_id = share_earlier_work(team, member.username)
+        member.submission_id = shared.get(member.username, "")
     _notify(team, usernames, context)
     return item
 
@@ -239,7 +252,7 @@ def _add_member(team: Team, student: str, context: ApplyContext, *, joined: bool
 
 def _remove_member(team: Team, student: str, context: ApplyContext, but: Iterable[str] = ()) -> None:
     """Notifies the remaining members, `but` not these."""
-    TeamMember.delete().where((TeamMember.team == team.number) & (TeamMember.student == student)).execute()
+    _delete_member.run(team.number, student)
     _notify(team, [other for other in joined_members(team) if other not in but], context)
 
 
@@ -264,8 +277,11 @@ def find_teams(search: Search) -> list[lms.Item]:
         query = query.where(Team.assignment == ids.ASSIGNMENT.number(search.filter.assignment_id))
     found = []
     for team in search.page(query, Team.number):
-        item = _team_item(team, search.now_ms if search.own else None)
+        item = _team_item(team)
         invited = [member.username for member in item.team.members if member.invited]
+        for member in item.team.members if search.own else ():
+            author = search.principal.username
+            member.closed = not gets_new_work(team.assignment, member.username, author, search.now_ms)
         item.team.invited = search.principal.username in invited
         found.append(item)
     return found
@@ -276,10 +292,16 @@ def _with_several_members() -> ModelSelect[TeamMember]:
     return query.having(fn.COUNT(TeamMember.student) > 1)
 
 
+@lru_cache(maxsize=8)
+def _members_in(past_term: int) -> CompiledSelect[TeamMember]:
+    """By the number of the team."""
+    members = TeamMember.select(TeamMember, User).join(User)
+    members = members.where((TeamMember.team == PARAMETER) & is_in_class(past_term))
+    return CompiledSelect(members.order_by(TeamMember.joined.desc(), TeamMember.since_ms, TeamMember.student))
+
+
 def _team_item(team: Team, now_ms: int | None = None) -> lms.Item:
     """Without disabled users. `now_ms`: to tell who cannot hand in any more."""
-    members = TeamMember.select(TeamMember, User).join(User)
-    members = members.where((TeamMember.team == team.number) & is_in_class(team.assignment.past_term))
     data = lms.Team(
         assignment_id=ids.ASSIGNMENT.id(team.assignment_id),
         assignment_title=team.assignment.title,
@@ -290,7 +312,7 @@ def _team_item(team: Team, now_ms: int | None = None) -> lms.Item:
                 invited=not member.joined,
                 closed=now_ms is not None and not can_submit(team.assignment, member.student_id, now_ms),
             )
-            for member in members.order_by(TeamMember.joined.desc(), TeamMember.since_ms, TeamMember.student)
+            for member in _members_in(team.assignment.past_term).rows(team.number)
         ],
         fixed=team.fixed,
     )

@@ -50,7 +50,7 @@ class Project:
         self._model.notify(self._model.students, ("team size", self._id))
 
     async def _form_teams(self) -> None:
-        """A student invites another one. An instructor sets the other team, and gives a member more time."""
+        """A student invites another one. An instructor sets the other team, and gives it more time."""
         first, partner = self._on_time
         await first.do(f"/team {self._id} {partner.name}")
         self._model.notify({partner.chat}, ("team", self._id))
@@ -61,8 +61,9 @@ class Project:
         self._model.notify({first.chat, partner.chat}, ("team", self._id))
         due = self.DUE + DAY
         await instructor.do(f'/extend {self._id} {partner.username} "{self._course.typed(due)}"')
-        self._model.extensions[self._id, partner.chat] = self._course.moment(due)
-        self._model.notify({partner.chat}, ("extended", self._id))
+        for member in self._late:
+            self._model.extensions[self._id, member.chat] = self._course.moment(due)
+            self._model.notify({member.chat}, ("extended", self._id))
 
     async def _hand_in(self, team: Sequence[Person]) -> None:
         first, partner = team
@@ -72,13 +73,13 @@ class Project:
         self._model.notify({partner.chat}, ("submitted for team", self._id))
 
     async def _remind(self) -> None:
-        extended = {self._late[1].chat}
+        extended = {member.chat for member in self._late}
         students = self._model.students - extended - set(self._model.newest_submissions(self._id))
         self._model.notify(students, ("due soon", self._id))
         await self._course.wait_notified("due soon")
 
     async def _remind_extended(self) -> None:
-        self._model.notify({self._late[1].chat}, ("due soon", self._id))
+        self._model.notify({member.chat for member in self._late}, ("due soon", self._id))
         await self._course.wait_notified("due soon")
 
     async def _grade(self) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from random import Random
 from typing import Any
 
 import pytest
@@ -12,6 +13,7 @@ from protos.lms_pb2 import (
     EVENT_KIND_SUBMISSION_RECEIVED,
     EVENT_KIND_TEAM_CHANGED,
     EVENT_KIND_TEAM_SUBMITTED,
+    KIND_ASSIGNMENT,
     KIND_GRADE,
     KIND_SUBMISSION,
     KIND_TEAM,
@@ -32,7 +34,7 @@ from protos.lms_pb2 import (
     Submission,
     Window,
 )
-from tests.lms_cluster.course import Course, at
+from tests.lms_cluster.course import START_MS, Course, at
 
 HOUR = 3_600_000
 
@@ -249,14 +251,112 @@ def test_disabled_members_get_nothing(teams: Course) -> None:
     assert hand_in(teams, "ann", "ann").team == []
 
 
-def test_lateness_is_that_of_each_member(teams: Course) -> None:
+def extend(course: Course, student: str, hours: int, **stamp: Any) -> None:
+    new = NewExtension(assignment_id="A1", student=student, due=at(START_MS + hours * HOUR))
+    course.accepted("grace", grant_extension=new, **stamp)
+
+
+def due_hours(course: Course, *students: str) -> list[int]:
+    found = [course.one(student, KIND_ASSIGNMENT, "A1").assignment for student in students]
+    return [
+        (max(each.due.ToMilliseconds(), each.extended_due.ToMilliseconds()) - START_MS) // HOUR
+        for each in found
+    ]
+
+
+def test_an_extension_applies_to_the_team_but_shortens_no_later_one(teams: Course) -> None:
+    extend(teams, "cem", 9)
+    set_team(teams, "ann", "bob", "cem")
+    extend(teams, "bob", 3)
+    assert due_hours(teams, "ann", "bob", "cem", "dora") == [3, 3, 9, 1]
+    assert teams.events("ann")[-1].item.extension.student == "ann"
+    extend(teams, "ann", 1)
+    assert due_hours(teams, "ann", "bob", "cem") == [1, 1, 9]
+    extend(teams, "bob", 3, version=8)
+    assert due_hours(teams, "ann", "bob") == [1, 3]
+
+
+@pytest.mark.parametrize(("version", "anns"), [(9, ["In time."]), (8, ["In time.", "Better."])])
+def test_a_partner_with_a_later_date_does_not_make_timely_work_late(
+    teams: Course, version: int, anns: list[str]
+) -> None:
+    extend(teams, "bob", 3)
     set_team(teams, "ann", "bob")
-    new = NewExtension(assignment_id="A1", student="bob", due=at(teams.now_ms + 3 * HOUR))
-    teams.accepted("grace", grant_extension=new)
+    hand_in(teams, "ann", text="In time.")
+    teams.now_ms += 2 * HOUR
+    assert [each.closed for each in teams.one("bob", KIND_TEAM, "T1").team.members] == [True, False]
+    teams.accepted("bob", submit=NewSubmission(assignment_id="A1", text="Better."), version=version)
+    assert [text for _, text in attempts(teams, "ann")] == anns
+
+
+def test_a_member_without_work_gets_it_with_their_own_lateness(teams: Course) -> None:
+    extend(teams, "bob", 3)
+    set_team(teams, "ann", "bob")
     teams.now_ms += 2 * HOUR
     hand_in(teams, "bob", "ann", "bob")
     assert not teams.one("bob", KIND_SUBMISSION, "S1").submission.late
     assert teams.one("ann", KIND_SUBMISSION, "S2").submission.late
+
+
+@pytest.mark.parametrize("inviter", ["ann", "bob"])
+@pytest.mark.parametrize(("version", "cems"), [(9, []), (8, [(1, "Because.")])])
+def test_work_is_not_passed_on_after_a_partner_has_left(
+    teams: Course, inviter: str, version: int, cems: list[tuple[int, str]]
+) -> None:
+    invite(teams, "ann", "bob")
+    join(teams, "bob")
+    hand_in(teams, "ann")
+    leave(teams, "bob")
+    joining = NewTeamMembership(team_id=invite(teams, inviter, "cem"))
+    teams.accepted("cem", change_team_membership=joining, version=version)
+    assert attempts(teams, "cem") == cems
+
+
+def test_a_member_who_is_moved_takes_no_work_along(teams: Course) -> None:
+    teams.add("eva", ROLE_STUDENT)
+    set_team(teams, "ann", "bob")
+    set_team(teams, "cem", "dora")
+    hand_in(teams, "cem", text="Second team.")
+    hand_in(teams, "ann", text="First team.")
+    set_team(teams, "bob", "eva")
+    assert attempts(teams, "eva") == []
+    set_team(teams, "bob", "cem", "dora", "eva")
+    assert attempts(teams, "eva") == [(1, "Second team.")]
+
+
+@pytest.mark.parametrize("seed", range(8))
+def test_after_any_changes_only_the_team_that_handed_in_and_its_newcomers_read_the_work(
+    teams: Course, seed: int
+) -> None:
+    """A team is the same as long as all who share the work are in it."""
+    random, students = Random(seed), ["ann", "bob", "cem", "dora", "eva"]
+    teams.add("eva", ROLE_STUDENT)
+    readers: dict[str, set[str]] = {}
+    for step in range(40):
+        student, *others = random.sample(students, random.randint(2, 3))
+        own = teams.get(student, KIND_TEAM).items
+        team = random.choice(own).id if own else "T0"
+        match random.choice(["invite", "invite", "join", "join", "join", "leave", "hand in", "set"]):
+            case "invite":
+                new = NewTeamMembership(assignment_id="A1", invited=others)
+                teams.outcome(student, change_team_membership=new)
+            case "join" | "leave" as action:
+                new = NewTeamMembership(team_id=team, leave=action == "leave")
+                teams.outcome(student, change_team_membership=new)
+            case "set" if step > 20:
+                set_team(teams, student, *others[1:])
+            case "hand in":
+                hand_in(teams, student, text=f"Work {step}.")
+                readers[f"Work {step}."] = {student}
+        for item in teams.get("grace", KIND_SUBMISSION, page_size=100).items:
+            sharing = readers[item.submission.text]
+            if item.submission.student not in sharing:
+                sharing.add(item.submission.student)
+                assert any(sharing <= set(members) for members in names(teams))
+    for student in students:
+        read = {text for _, text in attempts(teams, student)}
+        read |= {event.item.submission.text for event in teams.events(student)} - {""}
+        assert read == {text for text, sharing in readers.items() if student in sharing}
 
 
 def test_a_grade_is_for_all_and_a_different_one_stays_unless_it_is_replaced(teams: Course) -> None:

@@ -1,4 +1,4 @@
-"""Another attempt for a student who has used all attempts, or missed the cut-off."""
+"""A later due date, or another attempt, for a student and their team."""
 
 from __future__ import annotations
 
@@ -10,10 +10,11 @@ from lms_cluster.classroom.assignments import (
     existing_assignment,
     existing_student,
     extend_due_date,
+    extension_item,
     extra_attempts,
     require_changeable,
 )
-from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.context import TEAM_RULES_VERSION, ApplyContext
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.submissions import attempt_count, can_submit
 from lms_cluster.classroom.team_submissions import joined_members, team_of
@@ -22,6 +23,28 @@ from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from storage.state.events import Audience
 from storage.state.models import Assignment, ExtraAttempt
+
+
+def grant_extension(data: lms.NewExtension, context: ApplyContext) -> lms.PostResponse:
+    """A date in the past excuses late work. The assignment's own date revokes an extension. The other members
+    of a team get the same date, unless they have a later one of their own."""
+    assignment = existing_assignment(data.assignment_id)
+    require_changeable(assignment)
+    student = existing_student(data.student)
+    before_ms = due_ms_for(assignment, student.username)
+    extensions = [extend_due_date(assignment, student, data.due, context)]
+    team = team_of(assignment, student.username) if context.version >= TEAM_RULES_VERSION else None
+    for member in [] if team is None else joined_members(team):
+        own_ms, new_ms = due_ms_for(assignment, member), extensions[0].due_ms
+        if own_ms != new_ms and (own_ms < new_ms or own_ms == before_ms):
+            extensions.append(extend_due_date(assignment, existing_student(member), data.due, context))
+    context.detail = ids.ASSIGNMENT.id(assignment.number)
+    if not context.has_private_audit:
+        context.detail += f" for {student.username}"
+    for extension in extensions:
+        id_ = ids.EXTENSION.id(extension.number)
+        context.notify(lms.EVENT_KIND_EXTENSION_GRANTED, id_, Audience.PERSON, extension.student_id)
+    return context.accepted(extension_item(extensions[0], shown_name(student), shown_name(context.author)))
 
 
 def allow_attempt(data: lms.NewExtraAttempt, context: ApplyContext) -> lms.PostResponse:
