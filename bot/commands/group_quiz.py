@@ -13,7 +13,8 @@ from bot.commands.common.dates import Calendar
 from bot.commands.common.replies import button, card
 from bot.commands.groups import instructor_in_group
 from bot.commands.quiz import poll_of
-from bot.commands.quiz_text import QUESTIONS_MAX, explained, lettered, right_answer
+from bot.commands.quiz_display import asked, explained, lettered, right_answer
+from bot.commands.quiz_text import QUESTIONS_MAX
 from bot.core import phrases
 from bot.core.command import INSTRUCTORS, Arg, BadValue, Command, Conversation, Values
 from bot.core.i18n import N_, _, ngettext
@@ -75,14 +76,15 @@ def _ask(quiz: Assignment, question: QuizQuestion, place: int, count: int) -> Re
     number = _("Question {number} of {count}", number=place, count=count)
     introduction = lines(phrases.item_label(quiz.id, quiz.title), bold(number))
     poll = poll_of(introduction, question)
-    shown = lines(introduction, question.text, *lettered(question))
+    shown = lines(introduction, asked(question), *lettered(question))
     if poll is None:
-        answer = spoiler("\n".join([right_answer(question), *explained(question)]))
+        # Telegram cannot hide code, so this has the usual font.
+        answer = spoiler(lines(right_answer(question), *explained(question)).plain)
         shown = lines(shown, join([_("Answer:"), answer], " "))
     return Reply(
         shown,
         # Without the points.
-        poll=poll and replace(poll, question=question.text, anonymous=True),
+        poll=poll and replace(poll, question=asked(question).plain, anonymous=True),
     )
 
 

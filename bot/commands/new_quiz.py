@@ -25,7 +25,8 @@ from bot.commands.common.upgrades import require_upgraded
 from bot.commands.course_total import new_in_no_group
 from bot.commands.new_assignment import ATTEMPTS_MAX
 from bot.commands.quiz import find_quizzes, quiz_choices
-from bot.commands.quiz_text import describe, parse_questions, source
+from bot.commands.quiz_display import describe
+from bot.commands.quiz_text import ReadQuiz, parse_questions, read_quiz, source
 from bot.core import phrases
 from bot.core.command import (
     BASIS,
@@ -158,18 +159,19 @@ class NewQuizCommand:
         )
 
     async def preview(self, conversation: Conversation, values: Values) -> Reply:
-        questions = await _questions(conversation, values)
+        read = await _read(conversation, values)
         if values["opens"] is not None and values["opens"] >= values["closes"]:
             why = _("must be before it closes ({when})", when=self._calendar.absolute(values["closes"]))
             raise LmsError("INVALID_ARGUMENT", "INVALID_FIELD", "", {"opens": why})
         return card(
             _("Publish the quiz “{title}”?", title=values["title"]),
-            *self._described(questions, values),
-            *describe(questions),
+            *self._described(read.questions, values),
+            *_left_out(read),
+            *describe(read.questions),
         )
 
     async def create(self, conversation: Conversation, values: Values) -> Reply:
-        questions = await _questions(conversation, values)
+        questions = (await _read(conversation, values)).questions
         try:
             receipt = await self._client.add_quiz(
                 conversation.token,
@@ -198,14 +200,15 @@ class NewQuizCommand:
     async def preview_change(self, conversation: Conversation, values: Values) -> Card:
         assignment = await find_assignment(self._client, self._calendar, conversation, values["assignment"])
         quiz = await self._client.quiz(conversation.token, assignment.id)
-        questions = await _questions(conversation, values)
-        basis = quiz_change(assignment, questions, practice=quiz.practice)
+        read = await _read(conversation, values)
+        basis = quiz_change(assignment, read.questions, practice=quiz.practice)
         # A new request id each time, so that the dry run is not answered from the first one.
         changed = await self._change(conversation, secrets.token_hex(16), basis, dry_run=True)
         reply = card(
             _("Change {assignment}?", assignment=phrases.item_label(assignment.id, assignment.title)),
             *_effects(changed.item.effects),
-            *describe(questions, before=quiz.questions),
+            *_left_out(read),
+            *describe(read.questions, before=quiz.questions),
         )
         return Card(reply, basis)
 
@@ -282,6 +285,13 @@ def _effects(effects: AssignmentEffects) -> list[str]:
     return lines
 
 
+def _left_out(read: ReadQuiz) -> list[str]:
+    return [
+        _("Not part of a question, and left out: {line}", line=phrases.shorten(line))
+        for line in read.left_out
+    ]
+
+
 def _attempts(values: Values) -> int:
     """0 for any number."""
     default = 0 if values["practice"] else 1
@@ -294,17 +304,17 @@ def _checked_text(words: str) -> str:
     return words
 
 
-async def _questions(conversation: Conversation, values: Values) -> tuple[QuizQuestion, ...]:
+async def _read(conversation: Conversation, values: Values) -> ReadQuiz:
     """From the file, or else the text. Raises BadFiles."""
     if not values["files"]:
         if values["questions"] is None:
             raise BadFiles(_("Please send the questions."))
-        return parse_questions(values["questions"])
+        return read_quiz(values["questions"])
     content = await conversation.fetch(values["files"][0])
     try:
         if len(content) > FILE_BYTES_MAX:
             raise BadFiles(file_too_large(values["files"][0].name, FILE_BYTES_MAX))
-        return parse_questions(text_files.decode(content).text)
+        return read_quiz(text_files.decode(content).text)
     except UnicodeDecodeError:
         raise BadFiles(_("Please send a plain text file.")) from None
     except BadValue as bad:

@@ -13,23 +13,36 @@
     = 9.81 ± 0.01
     > M1, section 3
 
-`*` marks the right choice. With `[x]`, students have to choose all right ones. `>` explains the answer. Blank
-lines have no meaning.
+`*` marks the right choice. With `[x]`, students have to choose all right ones. `>` explains the answer.
+Questions and choices are kept as they were typed.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Sequence
+from dataclasses import dataclass
 from string import ascii_lowercase
+from textwrap import dedent, indent
 
 from bot.client import QuizQuestion
-from bot.commands.common.arguments import POINTS_MAX
+from bot.commands.common import arguments
 from bot.commands.common.csv_files import PROBLEMS_SHOWN, Problem
+from bot.commands.quiz_layout import (
+    LABEL,
+    POINTS,
+    Draft,
+    DraftChoice,
+    Layout,
+    check_is_question,
+    has_only_boxes,
+    literal_text,
+    without_box,
+)
+from bot.commands.quiz_markdown import Kind, formatted, without_bold
 from bot.core import phrases
 from bot.core.command import BadValue
-from bot.core.i18n import N_, AnyText, _, decimal, ngettext, words_in_all_languages
+from bot.core.i18n import _, decimal, ngettext
 from bot.core.richtext import without_control_characters
 
 QUESTIONS_MAX = 50
@@ -38,70 +51,61 @@ CHOICES_MAX = 12
 CHOICE_CHARACTERS_MAX = 200
 EXPLANATION_CHARACTERS_MAX = 1_000
 
-_POINTS_WORDS = "|".join(sorted(words_in_all_languages(N_("point points"))))
-_POINTS = re.compile(rf"\s*[(\[](\d{{1,4}})\s*(?:{_POINTS_WORDS})[)\]]$", re.ASCII | re.IGNORECASE)
-_BOX = re.compile(r"(?:[-–—•*]\s*)?\[(?P<mark>[ xX]?)\]\s*(?P<text>.*)")
-_CHOICE = re.compile(r"(?P<mark>[-–—•*])(?:\s+|(?=[^\d\s]))(?P<text>.*)")
-_LETTERED = re.compile(r"(?P<mark>\*?)\s*[a-zA-Z]\)\s+(?P<text>.*)")
+LINES_MAX = 3_000
+
+_POINTS_LAST = re.compile(rf"{POINTS}$")
+_POINTS_FIRST = re.compile(rf"^{POINTS}")
 _LETTER = re.compile(r"[a-zA-Z]\)\s+")
-_EQUALS = re.compile(r"=\s*(?P<number>.*?)\s*(?:(?:±|\+/?-)\s*(?P<tolerance>.*))?")
+_TOLERANCE = re.compile(r"±|\+/?-")
 _NUMBER = re.compile(r"[-−]?\d{1,12}(?:[.,]\d{1,9})?", re.ASCII)
 _THOUSANDS = re.compile(r"[-−]?[1-9]\d{0,2},\d{3}", re.ASCII)
 """1,000 is a thousand in English, and one in German."""
 
 
-@dataclass(slots=True)
-class _Draft:
-    line: int
-    text: list[str] = field(default_factory=list)
-    choices: list[str] = field(default_factory=list)
-    right: list[int] = field(default_factory=list)
-    boxes: bool = False
-    number: str = ""
-    tolerance: str = ""
-    explanation: list[str] = field(default_factory=list)
-    has_problem: bool = False
-    """One of its lines was rejected."""
-
-    @property
-    def has_answer(self) -> bool:
-        return bool(self.choices or self.number)
+@dataclass(frozen=True, slots=True)
+class ReadQuiz:
+    questions: tuple[QuizQuestion, ...]
+    left_out: tuple[str, ...]
+    """Headings, and the first line of an introduction."""
 
 
-def parse_questions(words: str) -> tuple[QuizQuestion, ...]:
+def read_quiz(words: str) -> ReadQuiz:
     """Raises BadValue, which names the lines."""
-    drafts: list[_Draft] = []
-    problems: list[Problem] = []
     words = without_control_characters(words).replace("\xa0", " ")
-    for number, line in enumerate(words.splitlines(), start=1):
-        if not line.strip():
-            continue
-        try:
-            _read_line(line.strip(), number, drafts)
-        except BadValue as bad:
-            problems.append(Problem(number, str(bad)))
-            drafts[-1].has_problem = True
-    questions = []
-    for place, draft in enumerate(drafts, start=1):
+    if (count := len(words.splitlines())) > LINES_MAX:
+        raise BadValue(
+            _("The text has {count} lines; the limit is {count_max}.", count=count, count_max=LINES_MAX)
+        )
+    layout = Layout(words)
+    problems, questions = list(layout.problems), []
+    for place, draft in enumerate(layout.drafts, start=1):
         if draft.has_problem:
             continue
+        line = draft.number.number if draft.number else draft.line
         try:
-            questions.append(_question(draft, place))
+            number, tolerance = _number(draft)
+            line = draft.line
+            questions.append(_question(draft, place, number, tolerance))
         except BadValue as bad:
-            problems.append(Problem(draft.line, str(bad)))
-    if not drafts and not problems:
+            problems.append(Problem(line, str(bad)))
+    if problems:
+        raise BadValue(_listed(sorted(problems, key=lambda problem: problem.line)))
+    if not questions:
         raise BadValue(_("There are no questions."))
-    if len(drafts) > QUESTIONS_MAX:
+    if len(questions) > QUESTIONS_MAX:
         raise BadValue(
             _(
                 "A quiz has at most {count_max} questions; you sent {count}.",
                 count_max=QUESTIONS_MAX,
-                count=len(drafts),
+                count=len(questions),
             )
         )
-    if problems:
-        raise BadValue(_listed(sorted(problems, key=lambda problem: problem.line)))
-    return tuple(questions)
+    return ReadQuiz(tuple(questions), tuple(layout.left_out))
+
+
+def parse_questions(words: str) -> tuple[QuizQuestion, ...]:
+    """Raises BadValue, which names the lines."""
+    return read_quiz(words).questions
 
 
 def _listed(problems: Sequence[Problem]) -> str:
@@ -109,89 +113,108 @@ def _listed(problems: Sequence[Problem]) -> str:
     return "\n".join([*shown, *phrases.and_more(len(problems) - PROBLEMS_SHOWN)])
 
 
-def _read_line(line: str, number: int, drafts: list[_Draft]) -> None:
-    """Adds the line to the last draft, or begins a new one."""
-    equals = _EQUALS.fullmatch(line)
-    choice = _BOX.fullmatch(line) or _CHOICE.fullmatch(line) or _LETTERED.fullmatch(line)
-    if line.startswith(">") and drafts and drafts[-1].has_answer:
-        drafts[-1].explanation.append(line.removeprefix(">").strip())
-        return
-    if equals is None and choice is None:
-        if not drafts or drafts[-1].has_answer:
-            drafts.append(_Draft(number))
-        drafts[-1].text.append(line)
-        return
-    if not drafts:
-        drafts.append(_Draft(number))
-        raise BadValue(_("Write the question above its answers."))
-    draft = drafts[-1]
-    if equals is not None:
-        if draft.has_answer:
-            raise BadValue(_("This question already has an answer."))
-        draft.number = parse_number(equals["number"])
-        draft.tolerance = parse_number(equals["tolerance"]) if equals["tolerance"] else ""
-    elif choice is not None:
-        if draft.number:
-            raise BadValue(_("A question has either choices or a number."))
-        draft.boxes = draft.boxes or choice.re is _BOX
-        if choice["mark"] in {"*", "x", "X"}:
-            draft.right.append(len(draft.choices))
-        draft.choices.append(_LETTER.sub("", choice["text"], count=1).strip())
+def _number(draft: Draft) -> tuple[str, str]:
+    """With its tolerance. Raises BadValue."""
+    if draft.number is None:
+        return "", ""
+    number, *tolerance = _TOLERANCE.split(draft.number.first[1:].strip(), maxsplit=1)
+    return parse_number(number), parse_number(tolerance[0]) if any(tolerance) else ""
 
 
-def _question(draft: _Draft, place: int) -> QuizQuestion:
+def _question(draft: Draft, place: int, number: str, tolerance: str) -> QuizQuestion:
     """Raises BadValue."""
-    text = "\n".join(draft.text)
-    points = _POINTS.search(text)
-    if points is not None:
-        text = text[: points.start()]
-        if int(points[1]) > POINTS_MAX:
-            raise BadValue(phrases.out_of_range(points[1], 0, POINTS_MAX))
-    text = text.removeprefix(f"{place}. ").removeprefix(f"{place}) ").strip()
-    if len(text) > QUESTION_CHARACTERS_MAX:
-        raise BadValue(phrases.too_long(len(text), QUESTION_CHARACTERS_MAX))
+    text, worth = _text_and_points(draft, place)
     if not draft.has_answer:
         raise BadValue(
             _(
                 "“{question}” has no answers. Start the line of each choice with - and that of the right one "
                 "with *. If the answer is a number, write it as = 42.",
-                question=phrases.shorten(text),
+                question=phrases.shorten(text or draft.first),
             )
         )
-    explanation = "\n".join(draft.explanation).strip()
+    if not text:
+        raise BadValue(_("Write the question above its answers."))
+    if place > 1:
+        check_is_question(draft)
+    explanation = dedent("\n".join(draft.explanation)).strip("\n")
+    if len(text) > QUESTION_CHARACTERS_MAX:
+        raise BadValue(phrases.too_long(len(text), QUESTION_CHARACTERS_MAX))
     if len(explanation) > EXPLANATION_CHARACTERS_MAX:
         raise BadValue(phrases.too_long(len(explanation), EXPLANATION_CHARACTERS_MAX))
-    if draft.choices:
-        _check_choices(draft)
+    choices = draft.choices if has_only_boxes(draft.choices) else list(map(without_box, draft.choices))
+    texts = _without_letters(choices)
+    right = tuple(at for at, choice in enumerate(choices) if choice.right)
+    if choices:
+        _check_choices(texts, right)
     return QuizQuestion(
         text,
-        int(points[1]) if points else 1,
-        tuple(draft.choices),
-        tuple(draft.right),
-        draft.number,
-        draft.tolerance,
-        choose_all=draft.boxes,
+        worth // 100,
+        texts,
+        right,
+        number,
+        tolerance,
+        choose_all=any(choice.box for choice in choices),
         explanation=explanation,
+        hundredths=worth % 100,
     )
 
 
-def _check_choices(draft: _Draft) -> None:
+def _text_and_points(draft: Draft, place: int) -> tuple[str, int]:
+    """Without the question's number, and in hundredths of a point. Raises BadValue."""
+    if not draft.heading and [block.kind for block in draft.text] == [Kind.ITEM]:
+        return literal_text(draft.text[0]), _points(_POINTS_LAST.search(draft.first))
+    typed = dedent("\n".join(draft.lines)).split("\n")
+    typed[0] = without_bold(typed[0])
+    label = LABEL.match(typed[0])
+    if label and (label["word"] or draft.heading or int(label["place"]) == place):
+        typed[0] = without_bold(typed[0][label.end() :])
+        # As an item of a Markdown list.
+        margin = " " * label.end()
+        if len(margin) == 3 and all(line.startswith(margin) for line in typed[1:] if line):
+            is_item = any(line[3:4].strip() for line in typed[1:])
+            typed[1:] = [line.removeprefix(margin) if is_item else line for line in typed[1:]]
+    points = None
+    for at, pattern in ((-1, _POINTS_LAST), (0, _POINTS_LAST), (0, _POINTS_FIRST)):
+        if points := pattern.search(typed[at]):
+            rest = typed[at][: points.start()].rstrip() + typed[at][points.end() :].lstrip()
+            typed[at] = without_bold(rest) if len(typed) == 1 or at == 0 else rest
+            break
+    return dedent("\n".join(typed)).strip("\n"), _points(points)
+
+
+def _points(note: re.Match[str] | None) -> int:
+    """In hundredths. Raises BadValue."""
+    if note is None:
+        return 100
+    return arguments.points(f"0{note['points']}" if note["points"][0] in ".," else note["points"])
+
+
+def _without_letters(choices: Sequence[DraftChoice]) -> tuple[str, ...]:
+    """`- a) the client` has a letter only if the other choices have one: `- a) and b)` can be a choice."""
+    if all(choice.is_literal or _LETTER.match(choice.text) for choice in choices):
+        return tuple(
+            each.text if each.is_literal else _LETTER.sub("", each.text, count=1) for each in choices
+        )
+    return tuple(choice.text for choice in choices)
+
+
+def _check_choices(choices: Sequence[str], right: Sequence[int]) -> None:
     """Raises BadValue."""
-    if not 2 <= len(draft.choices) <= CHOICES_MAX:
+    if not 2 <= len(choices) <= CHOICES_MAX:
         raise BadValue(
             ngettext(
                 "This question has {count} choice, and needs 2 to {choices_max}. Start the line of each "
                 "choice with - or, if it is right, with *.",
                 "This question has {count} choices; it can have 2 to {choices_max}.",
-                len(draft.choices),
+                len(choices),
                 choices_max=CHOICES_MAX,
             )
         )
-    if not draft.right:
+    if not right:
         raise BadValue(_("No choice is marked as right. Start its line with * instead of -."))
-    if not all(draft.choices) or len(set(draft.choices)) < len(draft.choices):
+    if not all(choices) or len(set(choices)) < len(choices):
         raise BadValue(_("The choices must be different, and not empty."))
-    longest = max(map(len, draft.choices))
+    longest = max(map(len, choices))
     if longest > CHOICE_CHARACTERS_MAX:
         raise BadValue(phrases.too_long(longest, CHOICE_CHARACTERS_MAX))
 
@@ -217,8 +240,10 @@ def parse_choices(question: QuizQuestion, words: str) -> tuple[int, ...]:
     """Reads "b", "b)", the text of a choice and, if there can be several, "a c" and "ac". Also reads "2" as
     the second choice, unless the choices themselves contain numbers. Raises BadValue."""
     typed = " ".join(words.casefold().split())
-    texts = [" ".join(choice.casefold().split()) for choice in question.choices]
-    if typed in texts:
+    if words.strip() in question.choices:
+        return (question.choices.index(words.strip()),)
+    texts = [" ".join(formatted(choice).plain.casefold().split()) for choice in question.choices]
+    if texts.count(typed) == 1:
         return (texts.index(typed),)
     if not any(character.isdecimal() for text in texts for character in text):
         by_number = dict(zip(map(str, range(1, len(texts) + 1)), ascii_lowercase, strict=False))
@@ -238,53 +263,68 @@ def _how_to_choose(question: QuizQuestion) -> str:
     return _("Type one letter, a to {last}.", last=last)
 
 
+def points_note(question: QuizQuestion) -> str:
+    return "({})".format(ngettext("{count} point", "{count} points", question.maximum / 100))
+
+
+def right_number(question: QuizQuestion) -> str:
+    """ "9.81 ± 0.01"; empty while it is hidden."""
+    number = decimal(question.number)
+    return f"{number} ± {decimal(question.tolerance)}" if question.tolerance else number
+
+
+def source(questions: Sequence[QuizQuestion]) -> str:
+    """The text that `parse_questions` reads as these questions."""
+    literal = [_literal(question, place) for place, question in enumerate(questions, start=1)]
+    usual = [_usual(question) for question in questions]
+    text = "\n\n".join(
+        usual[at] if _is_read_as(usual[at], [question]) else literal[at]
+        for at, question in enumerate(questions)
+    )
+    return text if _is_read_as(text, questions) else "\n\n".join(literal)
+
+
+def _is_read_as(text: str, questions: Sequence[QuizQuestion]) -> bool:
+    try:
+        # A message loses the white space at its ends.
+        return parse_questions(text.strip()) == tuple(questions)
+    except BadValue:
+        return False
+
+
+def _usual(question: QuizQuestion) -> str:
+    space = "\n" if "\n" in question.text else " "
+    text = question.text if question.maximum == 100 else f"{question.text}{space}{points_note(question)}"
+    return "\n".join([text, *_answers(question, literally=False)])
+
+
+def _literal(question: QuizQuestion, place: int) -> str:
+    """For a question with lines that look like answers, a number or points."""
+    text = indent(question.text, "   ")
+    return "\n".join([f"{place}. {points_note(question)}", text, *_answers(question, literally=True)])
+
+
+def _answers(question: QuizQuestion, *, literally: bool) -> list[str]:
+    right, wrong = ("[x]", "[ ]") if question.choose_all else ("*", "-")
+    written = []
+    for place, choice in enumerate(question.choices):
+        is_safe = "\n" not in choice and not (literally and re.search(r"^\W|^.\)|```|~~~", choice))
+        below = f" {choice}" if is_safe else "\n" + indent(choice, "  ")
+        written.append((right if place in question.right else wrong) + below)
+    if not question.choices:
+        # With a point: 1,000 could be a thousand.
+        written.append(f"= {question.number}" + (f" ± {question.tolerance}" if question.tolerance else ""))
+    return [*written, *(f"> {line}".rstrip() for line in question.explanation.splitlines())]
+
+
 def heading(question: QuizQuestion) -> str:
     """The question with its points."""
-    return ngettext(
-        "{question} ({count} point)", "{question} ({count} points)", question.points, question=question.text
-    )
+    return f"{question.text} {points_note(question)}"
 
 
 def lettered(question: QuizQuestion) -> list[str]:
     """ "a) the client" for each choice."""
     return [f"{letter}) {choice}" for letter, choice in zip(ascii_lowercase, question.choices, strict=False)]
-
-
-def source(questions: Iterable[QuizQuestion]) -> str:
-    """The text that `parse_questions` reads as these questions."""
-    blocks = []
-    for question in questions:
-        block = [question.text if question.points == 1 else heading(question)]
-        marks = ("[x]", "[ ]") if question.choose_all else ("*", "-")
-        block += [
-            f"{marks[0] if place in question.right else marks[1]} {choice}"
-            for place, choice in enumerate(question.choices)
-        ]
-        block += [] if question.choices else [f"= {right_answer(question)}"]
-        blocks.append("\n".join([*block, *explained(question)]))
-    return "\n\n".join(blocks)
-
-
-def describe(questions: Iterable[QuizQuestion], before: Sequence[QuizQuestion] = ()) -> list[AnyText]:
-    """The questions with their right answers, as an instructor checks them. Without those that are the same
-    as `before`."""
-    lines: list[AnyText] = []
-    for place, question in enumerate(questions, start=1):
-        if place <= len(before) and question == before[place - 1]:
-            continue
-        lines += ["", f"{place}. {heading(question)}"]
-        if not question.choices:
-            lines.append(f"= {right_answer(question)}")
-        elif question.choose_all:
-            lines.append(_("Students choose all right ones:"))
-        elif len(question.right) > 1:
-            lines.append(_("Students choose one, and each right one counts:"))
-        lines += [
-            f"{'✓' if place in question.right else '–'} {choice}"
-            for place, choice in enumerate(question.choices)
-        ]
-        lines += explained(question)
-    return lines
 
 
 def explained(question: QuizQuestion) -> list[str]:

@@ -1,0 +1,197 @@
+"""The Markdown in quizzes: the blocks of a text, and where it has code.
+
+The parser finds code, headings and rules. Everything else stays as it was typed: a quiz has `x**2`, `<b>` and
+`\\n` more often than it has markup. Lists are not left to the parser either, because in Markdown the question
+below a choice would continue that choice.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass
+from enum import Enum
+from itertools import groupby
+from textwrap import dedent
+
+from markdown_it import MarkdownIt
+from markdown_it.rules_block import StateBlock, fence
+
+from bot.core.richtext import Span, Style, Text, code, lines
+
+_OPENS_CODE = re.compile(r"(?:`{3,}|~{3,})[\w+#-]*$")
+_RULE = re.compile(r"-{3,}|\*{3,}|([-*])(?: \1){2,}")
+_BARE_MARK = re.compile(r"[-*]|(?:[-*] )?\[[ xX]\]|\d{1,2}\.(?: \([^()]*\))?")
+_ANSWER_START = re.compile(r"[-*=\[]")
+_CODE = re.compile(
+    r"""[;{}]$ | ^(?:>>>|\$\ |//|/\*|\#\s?[a-z]|</?[a-z!][^>]*>)
+    | ^(?:if|elif|else|for|while|def|class|try|except|finally|with|match|case)\b.*:$
+    | ^(?:import\ [\w.]+|from\ [\w.]+\ import|return|let|const|var|SELECT|FROM|WHERE)\b
+    | ^[*\w.\[\]]+(?:,\ ?\w+)*\ ?(?:[-+*/:]?=|<-)\ ?[^?]+$
+    | ^[\w.]+\(.*\)$""",
+    re.VERBOSE,
+)
+_BOLD = re.compile(r"(?<!\S)\*\*([^\s*](?:[^*]*[^\s*])?)\*\*(?![\w(*])")
+
+
+class Kind(Enum):
+    LINE = "line"
+    CODE = "fence"
+    """With its fences, and the text before the first one."""
+    HEADING = "heading_open"
+    RULE = "hr"
+    ITEM = "item"
+    """A line with only a mark or a number, and the indented lines below it, which are taken literally."""
+
+
+@dataclass(frozen=True, slots=True)
+class Block:
+    kind: Kind
+    number: int
+    """Of its first line, from 1."""
+    lines: tuple[str, ...]
+    """As typed."""
+    gap: int
+    """The number of blank lines above it."""
+    content: str
+    """A heading without its marks, or code without its fences."""
+
+    @property
+    def first(self) -> str:
+        return self.lines[0].strip()
+
+    @property
+    def indent(self) -> int:
+        return _indent(self.lines[0])
+
+
+def _indent(line: str) -> int:
+    line = line.expandtabs(4)
+    return len(line) - len(line.lstrip(" "))
+
+
+def _line(state: StateBlock, number: int) -> str:
+    return state.src[state.bMarks[number] + state.tShift[number] : state.eMarks[number]]
+
+
+def _emit(state: StateBlock, kind: Kind, start: int, end: int) -> bool:
+    state.push(kind.value, "", 0).map = [start, end]
+    state.line = end
+    return True
+
+
+def _item(state: StateBlock, start: int, end: int, _silent: bool) -> bool:
+    mark = _line(state, start)
+    if not _BARE_MARK.fullmatch(mark):
+        return False
+    last, after = start, start + 1
+    while after < end and (state.isEmpty(after) or state.sCount[after] > state.sCount[start]):
+        last = last if state.isEmpty(after) else after
+        after += 1
+    # If no answer follows, the answers are among the indented lines.
+    has_answers = not mark[0].isdigit() or (after < end and _ANSWER_START.match(_line(state, after)))
+    return last > start and bool(has_answers) and _emit(state, Kind.ITEM, start, last + 1)
+
+
+def _closed_fence(state: StateBlock, start: int, end: int, _silent: bool) -> bool:
+    """Unlike in Markdown, code can begin at the end of a line, as in chats, and it needs an end."""
+    line = _line(state, start)
+    opening = _OPENS_CODE.search(line)
+    is_late = opening and not line.startswith(">") and opening[0][:3] not in line[: opening.start()]
+    shift = opening.start() if opening and is_late else 0
+    state.tShift[start] += shift
+    found = fence(state, start, end, False)
+    state.tShift[start] -= shift
+    if not found:
+        return False
+    markup, closing = state.tokens[-1].markup, _line(state, state.line - 1)
+    if state.line - 1 > start and closing.startswith(markup) and not closing.strip(markup[0]):
+        return True
+    state.tokens.pop()
+    return False
+
+
+def _no_markup(state: StateBlock, start: int, _end: int, _silent: bool) -> bool:
+    """Markdown has a rule in the choice `* **` and in a gap `___`, and a heading in `# of nodes`."""
+    line = _line(state, start)
+    if _RULE.fullmatch(line) or (re.match(r"#{1,6} ", line) and not re.match(r"# [a-z]", line)):
+        return False
+    return _emit(state, Kind.LINE, start, start + 1)
+
+
+_BLOCKS = MarkdownIt("zero").enable(["hr", "heading"])
+_BLOCKS.block.ruler.before("hr", "item", _item)
+_BLOCKS.block.ruler.before("hr", "closed_fence", _closed_fence)
+_BLOCKS.block.ruler.before("hr", "no_markup", _no_markup)
+_CODE_SPANS = MarkdownIt("zero").enable("backticks")
+_EMPHASIS = MarkdownIt("zero").enable(["backticks", "emphasis"])
+
+
+def blocks(text: str) -> list[Block]:
+    typed = [line.rstrip() for line in text.splitlines()]
+    tokens = _BLOCKS.parse("".join(f"{line}\n" for line in typed))
+    found, done = [], 0
+    for at, token in enumerate(tokens):
+        if token.map is not None and token.type != "inline":
+            start, end = token.map
+            content = tokens[at + 1].content if token.type == Kind.HEADING.value else token.content
+            found.append(Block(Kind(token.type), start + 1, tuple(typed[start:end]), start - done, content))
+            done = end
+    return found
+
+
+def looks_like_code(line: str) -> bool:
+    """For code without fences."""
+    return _CODE.search(line.strip()[:200]) is not None
+
+
+def starts_with_emphasis(line: str) -> bool:
+    """True for `**Why?**` and `*Hint:* none`, but not for `*p = *q`."""
+    tokens = _EMPHASIS.parseInline(line)[0].children or []
+    first = next((token for token in tokens if token.type != "text" or token.content), None)
+    return first is not None and first.type in {"em_open", "strong_open"}
+
+
+def without_bold(line: str) -> str:
+    """Without the marks around a line that is bold as a whole."""
+    whole = _BOLD.fullmatch(line)
+    return whole[1] if whole else line
+
+
+def formatted(text: str, *, with_bold: bool = False) -> Text:
+    """With code in a fixed-width font. Only the backticks around it are left out."""
+    parts: list[Text] = []
+    for is_code, run in groupby(_classified(text), key=lambda each: each[0]):
+        typed = [line for _is_code, line in run]
+        parts += [code("\n".join(typed))] if is_code else [_prose(line, with_bold) for line in typed]
+    return lines(*parts)
+
+
+def _classified(text: str) -> Iterator[tuple[bool, str]]:
+    """Each line or block, and whether it is code. A single line is code only between backticks."""
+    found, in_code = blocks(text), False
+    for block in found:
+        before = ""
+        if block.kind is Kind.CODE:
+            opening = _OPENS_CODE.search(block.first)
+            before = block.first[: opening.start()].rstrip() if opening else ""
+            is_code, typed = not before, before or block.content.removesuffix("\n")
+        else:
+            is_unfenced = "`" not in block.first and (block.indent > 1 or looks_like_code(block.first))
+            is_code, typed = is_unfenced and len(found) > 1, "\n".join(block.lines)
+        yield from [(in_code and is_code, "")] * block.gap
+        yield is_code, typed
+        if before:
+            yield True, dedent(block.content.removesuffix("\n"))
+        in_code = is_code
+
+
+def _prose(line: str, with_bold: bool) -> Text:
+    spans = []
+    for token in _CODE_SPANS.parseInline(line)[0].children or []:
+        if token.type == "code_inline":
+            spans.append(Span(token.content, Style.CODE))
+        else:
+            pieces = _BOLD.split(token.content) if with_bold else [token.content]
+            spans += [Span(piece, Style.BOLD if at % 2 else Style.PLAIN) for at, piece in enumerate(pieces)]
+    return Text(tuple(spans))
