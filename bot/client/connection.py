@@ -346,7 +346,8 @@ class Calls:
 
     async def _write(self, value: type[T], token: str, request: lms_pb2.PostRequest) -> Receipt[T]:
         response = await self._post(token, request)
-        return Receipt(item_of(value, response.item), response.index, response.term)
+        skipped = tuple(response.skipped_files), response.skipped_count
+        return Receipt(item_of(value, response.item), response.index, response.term, *skipped)
 
 
 def has_unknown_field(error: LmsError) -> bool:

@@ -64,6 +64,9 @@ class Receipt(Generic[T]):
     item: T
     index: int
     term: int
+    skipped_files: tuple[str, ...] = ()
+    """For a material that is a zip archive: the first of its files that were not read."""
+    skipped_count: int = 0
 
 
 @dataclass(frozen=True, slots=True)
