@@ -10,6 +10,7 @@ from typing import TypeVar
 from bot.client import (
     Announcement,
     Assignment,
+    CorrectedTotals,
     Event,
     EventKind,
     Extension,
@@ -28,13 +29,13 @@ from bot.commands.answers import answer_text, said
 from bot.commands.ask import ASKS_ON, answer_buttons, handover_button
 from bot.commands.assignment_differences import describe_change
 from bot.commands.common.dates import Calendar
-from bot.commands.common.replies import menu_button
-from bot.commands.course_total import group_lines, not_counted
+from bot.commands.common.replies import button, menu_button
+from bot.commands.course_total import exact_percent, group_lines, not_counted
 from bot.commands.submissions import student_names_of
 from bot.commands.teams import member_names, own_members, team_buttons
 from bot.core.i18n import _, ngettext
 from bot.core.messages import AMBIGUOUS, NOTIFICATION_MARK, Button, Reply
-from bot.core.phrases import excerpt, format_points, item_label, open_item
+from bot.core.phrases import and_more, excerpt, format_points, item_label, open_item
 from bot.core.richtext import Span, Text, bold, join, lines, plain, quote
 
 T = TypeVar("T")
@@ -70,6 +71,7 @@ _TOPICS = {
     EventKind.ANNOUNCEMENT_EDITED: "announcements",
     EventKind.ANSWER_EDITED: "answers",
     EventKind.USER_RENAMED: "",
+    EventKind.TOTALS_CORRECTED: "",
     EventKind.TERM_ENDED: "announcements",
     EventKind.TERM_STARTED: "announcements",
     EventKind.DUE_SOON: "reminders",
@@ -119,8 +121,8 @@ def notification(event: Event, calendar: Calendar) -> Reply | None:
             content = _term(term)
         case Team() as team:
             content = _team(team)
-        case GradeWeights() as weights:
-            content = _weights(weights)
+        case GradeWeights() | CorrectedTotals() as item:
+            content = _weights(item) if isinstance(item, GradeWeights) else _corrected_totals(item)
         case Assignment() as assignment if event.kind is EventKind.TEAM_SIZE_CHANGED:
             content = _team_size(assignment)
         case Submission() as submission:
@@ -163,6 +165,35 @@ def _weights(weights: GradeWeights) -> _Content:
         return _Content(_("There is no course total any more"), plain(""), menu_button("grades"))
     details = "\n".join([*group_lines(weights.groups), *not_counted(weights)])
     return _Content(_("How your course total is calculated"), plain(details), menu_button("grades"))
+
+
+def _corrected_totals(corrected: CorrectedTotals) -> _Content | None:
+    if not corrected.count:
+        return None
+    headline = ngettext(
+        "The course total of {count} student is higher now",
+        "The course totals of {count} students are higher now",
+        corrected.count,
+    )
+    details = lines(
+        *(
+            [_("In the past term {name}", name=corrected.term_name or corrected.past_term)]
+            if corrected.past_term
+            else []
+        ),
+        _(
+            "Earlier releases dropped the grades with the lowest percentage. Now the grades are dropped "
+            "without which the total is highest. The students are not notified."
+        ),
+        *(
+            f"{each.student_name}: {exact_percent(each.before)} → {exact_percent(each.after)}"
+            for each in corrected.totals
+        ),
+        *and_more(corrected.count - len(corrected.totals)),
+    )
+    if corrected.past_term:
+        return _Content(headline, details, button(_("Open the term"), "term", str(corrected.past_term)))
+    return _Content(headline, details, button(_("Gradebook"), "gradebook"))
 
 
 def _announcement(event: Event, announcement: Announcement) -> _Content:

@@ -152,6 +152,10 @@ ERRORS: Mapping[str, tuple[Code, str]] = {
         Code.FAILED_PRECONDITION,
         "This question belongs to an attempt at {assignment} that is finished.",
     ),
+    "QUESTION_CHANGED": (
+        Code.ABORTED,
+        "{assignment} was changed after you saw this question. Your answer was not saved: answer again.",
+    ),
     "NO_UNFINISHED_QUIZ": (Code.FAILED_PRECONDITION, "{assignment} has no unfinished attempts to grade."),
     "MEMBERS_CHANGED": (
         Code.ABORTED,
@@ -453,6 +457,12 @@ FIELD_ERRORS: Mapping[str, str] = {
     "QUIZ_NUMBER": "must be a number such as 9.81",
     "QUIZ_IN_USE": (
         "must keep the number and the order of its questions and choices, because students have answered them"
+    ),
+    "QUIZ_ANSWERED": (
+        "must keep the number and the kind of its questions and choices, because students have answered them"
+    ),
+    "QUIZ_MOVED_AND_REWORDED": (
+        "must change the order and the wording in separate steps, so that every answer stays with its choice"
     ),
     "QUIZ_FIXED": "can only change if the assignment is a quiz",
     "UNKNOWN_QUESTION": "must be one of the {count} questions",

@@ -298,6 +298,8 @@ class _EventKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_EventKind.V
     """An administrator has changed the receiver's username or display name."""
     EVENT_KIND_SENT_TIME_ACCEPTED: _EventKind.ValueType  # 38
     """An instructor has accepted the time at which the receiver's work was sent."""
+    EVENT_KIND_TOTALS_CORRECTED: _EventKind.ValueType  # 39
+    """For instructors, once after an upgrade."""
 
 class EventKind(_EventKind, metaclass=_EventKindEnumTypeWrapper):
     """--- events ---"""
@@ -353,6 +355,8 @@ EVENT_KIND_USER_RENAMED: EventKind.ValueType  # 34
 """An administrator has changed the receiver's username or display name."""
 EVENT_KIND_SENT_TIME_ACCEPTED: EventKind.ValueType  # 38
 """An instructor has accepted the time at which the receiver's work was sent."""
+EVENT_KIND_TOTALS_CORRECTED: EventKind.ValueType  # 39
+"""For instructors, once after an upgrade."""
 Global___EventKind: _TypeAlias = EventKind  # noqa: Y015
 
 class _NodeRole:
@@ -1182,7 +1186,9 @@ class AssignmentChange(_message.Message):
 
     @_builtins.property
     def before(self) -> Global___NewAssignment:
-        """Only the changed fields are set. Students get neither instructions nor files, and no rubric before the assignment opens."""
+        """Only the changed fields are set. Students get neither instructions nor files, and no rubric before the assignment opens.
+        Only instructors get the quiz.
+        """
 
     @_builtins.property
     def after(self) -> Global___NewAssignment: ...
@@ -2252,11 +2258,14 @@ class GradeGroup(_message.Message):
     WEIGHT_FIELD_NUMBER: _builtins.int
     DROP_LOWEST_FIELD_NUMBER: _builtins.int
     ASSIGNMENT_IDS_FIELD_NUMBER: _builtins.int
+    WEIGHT_HUNDREDTHS_FIELD_NUMBER: _builtins.int
     name: _builtins.str
     weight: _builtins.int
     """In percent. The weights of all groups add up to 100."""
     drop_lowest: _builtins.int
-    """So many grades with the lowest percentage do not count. One always counts."""
+    """So many grades do not count: those without which the student has the highest percentage. One always counts."""
+    weight_hundredths: _builtins.int
+    """0 to 99, in addition to `weight`. Weights with a fraction may miss 100 by 0.1, as three times 33.3 does."""
     @_builtins.property
     def assignment_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
     def __init__(
@@ -2266,10 +2275,11 @@ class GradeGroup(_message.Message):
         weight: _builtins.int = ...,
         drop_lowest: _builtins.int = ...,
         assignment_ids: _abc.Iterable[_builtins.str] | None = ...,
+        weight_hundredths: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_ids", b"assignment_ids", "drop_lowest", b"drop_lowest", "name", b"name", "weight", b"weight"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_ids", b"assignment_ids", "drop_lowest", b"drop_lowest", "name", b"name", "weight", b"weight", "weight_hundredths", b"weight_hundredths"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2350,17 +2360,20 @@ class GroupTotal(_message.Message):
     SCORE_HUNDREDTHS_FIELD_NUMBER: _builtins.int
     POINTS_MAX_FIELD_NUMBER: _builtins.int
     DROPPED_FIELD_NUMBER: _builtins.int
+    WEIGHT_HUNDREDTHS_FIELD_NUMBER: _builtins.int
     HUNDREDTHS_MAX_FIELD_NUMBER: _builtins.int
     name: _builtins.str
     weight: _builtins.int
     score_hundredths: _builtins.int
     """The sums of the grades that count. Scores are in hundredths of a point, after the late penalty."""
     points_max: _builtins.int
+    weight_hundredths: _builtins.int
+    """As in GradeGroup."""
     hundredths_max: _builtins.int
     """0 to 99, in addition to `points_max`."""
     @_builtins.property
     def dropped(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
-        """The assignments whose grades were the lowest."""
+        """The assignments whose grades do not count."""
 
     def __init__(
         self,
@@ -2370,15 +2383,77 @@ class GroupTotal(_message.Message):
         score_hundredths: _builtins.int = ...,
         points_max: _builtins.int = ...,
         dropped: _abc.Iterable[_builtins.str] | None = ...,
+        weight_hundredths: _builtins.int = ...,
         hundredths_max: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["dropped", b"dropped", "hundredths_max", b"hundredths_max", "name", b"name", "points_max", b"points_max", "score_hundredths", b"score_hundredths", "weight", b"weight"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["dropped", b"dropped", "hundredths_max", b"hundredths_max", "name", b"name", "points_max", b"points_max", "score_hundredths", b"score_hundredths", "weight", b"weight", "weight_hundredths", b"weight_hundredths"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___GroupTotal: _TypeAlias = GroupTotal  # noqa: Y015
+
+@_typing.final
+class CorrectedTotals(_message.Message):
+    """The course totals that an earlier release calculated too low, because it dropped the grades with the lowest percentage."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    PAST_TERM_FIELD_NUMBER: _builtins.int
+    TERM_NAME_FIELD_NUMBER: _builtins.int
+    COUNT_FIELD_NUMBER: _builtins.int
+    TOTALS_FIELD_NUMBER: _builtins.int
+    past_term: _builtins.int
+    """0 for the current term."""
+    term_name: _builtins.str
+    count: _builtins.int
+    """The number of students."""
+    @_builtins.property
+    def totals(self) -> _containers.RepeatedCompositeFieldContainer[Global___CorrectedTotal]:
+        """The first 20."""
+
+    def __init__(
+        self,
+        *,
+        past_term: _builtins.int = ...,
+        term_name: _builtins.str = ...,
+        count: _builtins.int = ...,
+        totals: _abc.Iterable[Global___CorrectedTotal] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["count", b"count", "past_term", b"past_term", "term_name", b"term_name", "totals", b"totals"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___CorrectedTotals: _TypeAlias = CorrectedTotals  # noqa: Y015
+
+@_typing.final
+class CorrectedTotal(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    STUDENT_NAME_FIELD_NUMBER: _builtins.int
+    BEFORE_FIELD_NUMBER: _builtins.int
+    AFTER_FIELD_NUMBER: _builtins.int
+    student_name: _builtins.str
+    before: _builtins.int
+    """In hundredths of a percent."""
+    after: _builtins.int
+    def __init__(
+        self,
+        *,
+        student_name: _builtins.str = ...,
+        before: _builtins.int = ...,
+        after: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["after", b"after", "before", b"before", "student_name", b"student_name"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___CorrectedTotal: _TypeAlias = CorrectedTotal  # noqa: Y015
 
 @_typing.final
 class Audit(_message.Message):
@@ -2470,6 +2545,7 @@ class Item(_message.Message):
     TEAM_FIELD_NUMBER: _builtins.int
     TERM_FIELD_NUMBER: _builtins.int
     GAP_FIELD_NUMBER: _builtins.int
+    CORRECTED_TOTALS_FIELD_NUMBER: _builtins.int
     id: _builtins.str
     """M1, A1, S1, Q1, N1, E1, R1 or T1. A grade has the id of its submission, users and progress have the username, an FAQ entry has the
     id of its question, statistics that of their assignment, an audit record its log index, a term its number, and the tutor's policy "tutor".
@@ -2511,6 +2587,10 @@ class Item(_message.Message):
     def term(self) -> Global___Term: ...
     @_builtins.property
     def gap(self) -> Global___Gap: ...
+    @_builtins.property
+    def corrected_totals(self) -> Global___CorrectedTotals:
+        """Only in events."""
+
     def __init__(
         self,
         *,
@@ -2533,12 +2613,13 @@ class Item(_message.Message):
         team: Global___Team | None = ...,
         term: Global___Term | None = ...,
         gap: Global___Gap | None = ...,
+        corrected_totals: Global___CorrectedTotals | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "data", b"data", "extension", b"extension", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "material", b"material", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "corrected_totals", b"corrected_totals", "data", b"data", "extension", b"extension", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "material", b"material", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "data", b"data", "extension", b"extension", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "id", b"id", "material", b"material", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "corrected_totals", b"corrected_totals", "data", b"data", "extension", b"extension", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "id", b"id", "material", b"material", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "corrected_totals"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_data) -> _WhichOneofReturnType_data | None: ...
 
@@ -2690,7 +2771,9 @@ Global___NewAssignment: _TypeAlias = NewAssignment  # noqa: Y015
 
 @_typing.final
 class NewQuiz(_message.Message):
-    """The cluster grades each attempt with the last answer, and unfinished ones when the quiz closes."""
+    """The cluster grades each attempt with the last answer, and unfinished ones when the quiz closes, unless the student has as good a grade.
+    In a change, existing answers move with their questions and choices.
+    """
 
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -3163,12 +3246,17 @@ class NewQuizAnswer(_message.Message):
     QUESTION_FIELD_NUMBER: _builtins.int
     CHOICES_FIELD_NUMBER: _builtins.int
     NUMBER_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     attempt: _builtins.int
     """Quiz.attempt."""
     question: _builtins.int
     """As in QuizAnswer."""
     number: _builtins.str
+    version: _builtins.int
+    """Assignment.version when the question was shown. Fails with ABORTED if another question or other choices have that place now.
+    Ignored until all nodes know it.
+    """
     @_builtins.property
     def choices(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]: ...
     def __init__(
@@ -3179,12 +3267,15 @@ class NewQuizAnswer(_message.Message):
         question: _builtins.int = ...,
         choices: _abc.Iterable[_builtins.int] | None = ...,
         number: _builtins.str = ...,
+        version: _builtins.int | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_version", b"_version", "version", b"version"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "attempt", b"attempt", "choices", b"choices", "number", b"number", "question", b"question"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_version", b"_version", "assignment_id", b"assignment_id", "attempt", b"attempt", "choices", b"choices", "number", b"number", "question", b"question", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    def WhichOneof(self, oneof_group: _Never) -> None: ...
+    _WhichOneofReturnType__version: _TypeAlias = _typing.Literal["version"]  # noqa: Y015
+    _WhichOneofArgType__version: _TypeAlias = _typing.Literal["_version", b"_version"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__version) -> _WhichOneofReturnType__version | None: ...
 
 Global___NewQuizAnswer: _TypeAlias = NewQuizAnswer  # noqa: Y015
 

@@ -87,6 +87,7 @@ ACTIONS: Mapping[str, str] = {
     "announce_opening": "tell of an assignment that has opened",
     "remind_of_due": "remind of a due date",
     "close_quiz": "grade unfinished quizzes",
+    "review_totals": "report corrected course totals",
     "end_session": "log out",
     "put_file": "upload files",
     "add_user": "add users",

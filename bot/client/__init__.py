@@ -4,6 +4,7 @@ from bot.client.announcements import Announcement, AnnouncementCalls
 from bot.client.cluster import ClusterCalls, NodeStatus, SavedBackup, TutorWriter
 from bot.client.connection import PAGE_SIZE, has_unknown_field
 from bot.client.course_total import (
+    CorrectedTotals,
     CourseTotal,
     CourseTotalCalls,
     GradeGroup,
@@ -121,6 +122,7 @@ __all__ = [
     "ChangedAssignment",
     "Citation",
     "CopiedAssignment",
+    "CorrectedTotals",
     "CorrectedWord",
     "CourseTotal",
     "EarlierFile",

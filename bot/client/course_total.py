@@ -23,6 +23,8 @@ class GradeGroup:
     assignment_ids: tuple[str, ...]
     drop_lowest: int = 0
     """How many of the lowest grades do not count."""
+    weight_hundredths: int = 0
+    """0 to 99, in addition to `weight`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,6 +48,8 @@ class GroupTotal:
     """The assignments with the lowest grades."""
     hundredths_max: int = 0
     """0 to 99, in addition to `points_max`."""
+    weight_hundredths: int = 0
+    """As in GradeGroup."""
 
     @property
     def maximum(self) -> int:
@@ -60,6 +64,25 @@ class CourseTotal:
     groups: tuple[GroupTotal, ...]
 
 
+@dataclass(frozen=True, slots=True)
+class CorrectedTotal:
+    student_name: str
+    before: int
+    """In hundredths of a percent, as `after`."""
+    after: int
+
+
+@dataclass(frozen=True, slots=True)
+class CorrectedTotals:
+    """The totals that an earlier release calculated too low."""
+
+    past_term: int
+    term_name: str
+    count: int
+    totals: tuple[CorrectedTotal, ...]
+    """The first ones."""
+
+
 def weights_change(groups: Sequence[GradeGroup]) -> str:
     """For `set_grade_weights`."""
     new = lms_pb2.NewGradeWeights(
@@ -67,6 +90,7 @@ def weights_change(groups: Sequence[GradeGroup]) -> str:
             lms_pb2.GradeGroup(
                 name=group.name,
                 weight=group.weight,
+                weight_hundredths=group.weight_hundredths,
                 drop_lowest=group.drop_lowest,
                 assignment_ids=group.assignment_ids,
             )

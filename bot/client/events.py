@@ -12,7 +12,7 @@ import grpc
 
 from bot.client.announcements import Announcement
 from bot.client.connection import Backoff, Calls, Unreachable, bearer, is_transient, item_of, lms_error
-from bot.client.course_total import GradeWeights
+from bot.client.course_total import CorrectedTotals, GradeWeights
 from bot.client.coursework import Assignment, Extension, Material, Progress, Submission
 from bot.client.grading import Grade, Regrade, Statistics
 from bot.client.questions import Query, Tutoring
@@ -24,7 +24,7 @@ from bot.client.users import Audit, User
 from protos import lms_pb2
 
 CourseworkItem = Assignment | Extension | Submission | Team | Progress | Quiz
-GradingItem = Grade | GradeWeights | Regrade | Statistics
+GradingItem = Grade | GradeWeights | CorrectedTotals | Regrade | Statistics
 Item = Material | CourseworkItem | GradingItem | Query | Announcement | User | Audit | Tutoring | Term
 
 # A stream is reopened after this time, because a partitioned node or a dead connection looks like a quiet
@@ -46,6 +46,7 @@ class EventKind(Enum):
     GRADE_RECALCULATED = "grade recalculated"
     """The late penalty of a released grade has changed."""
     GRADE_WEIGHTS_CHANGED = "grade weights changed"
+    TOTALS_CORRECTED = "totals corrected"
     QUERY_ASKED = "query asked"
     QUERY_ANSWERED = "query answered"
     ANNOUNCEMENT = "announcement"
@@ -145,6 +146,7 @@ _ITEMS: dict[str | None, type[Item]] = {
     "term": Term,
     "team": Team,
     "grade_weights": GradeWeights,
+    "corrected_totals": CorrectedTotals,
 }
 
 

@@ -6,9 +6,10 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
 
-from bot.client.connection import Calls, item_of
+from bot.client.connection import Calls, has_unknown_field, item_of
 from bot.client.coursework import Assignment, AssignmentRules, Submission, encoded_change, new_assignment
 from bot.client.types import Receipt
+from bot.core.errors import LmsError
 from protos import lms_pb2
 from protos.lms_pb2 import PostRequest
 
@@ -124,12 +125,25 @@ class QuizCalls(Calls):
         question: int,
         choices: Sequence[int] = (),
         number: str = "",
+        version: int | None = None,
     ) -> Receipt[Submission | None]:
-        """Returns the submission if this answer finishes the attempt."""
+        """Returns the submission if this answer finishes the attempt. `version`: that of the assignment when
+        the question was shown."""
         new = lms_pb2.NewQuizAnswer(
-            assignment_id=assignment_id, attempt=attempt, question=question, choices=choices, number=number
+            assignment_id=assignment_id,
+            attempt=attempt,
+            question=question,
+            choices=choices,
+            number=number,
+            version=version,
         )
-        response = await self._post(token, PostRequest(request_id=request_id, quiz_answer=new))
+        try:
+            response = await self._post(token, PostRequest(request_id=request_id, quiz_answer=new))
+        except LmsError as error:
+            if version is None or not has_unknown_field(error):
+                raise
+            new.ClearField("version")
+            response = await self._post(token, PostRequest(request_id=request_id, quiz_answer=new))
         submission = item_of(Submission, response.item) if response.HasField("item") else None
         return Receipt(submission, response.index, response.term)
 

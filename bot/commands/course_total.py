@@ -6,6 +6,7 @@ import logging
 import re
 import secrets
 from collections.abc import Collection, Iterable, Sequence
+from decimal import Decimal
 
 from bot.client import (
     CourseTotal,
@@ -31,7 +32,7 @@ log = logging.getLogger(__name__)
 EXAMPLE = "/weights Homework 40 drop 1: A1-A4; Exam 60: A5"
 _DROP = "|".join(sorted(words_in_all_languages(N_("drop"))))
 _GROUP = re.compile(
-    rf"(?P<name>.+?)[\s:,]+(?P<weight>\d{{1,3}})\s*%?"
+    rf"(?P<name>.+?)[\s:,]+(?P<weight>\d{{1,3}})(?:[.,](?P<fraction>\d+))?\s*%?"
     rf"(?:,?\s*(?:{_DROP})\s+(?:(?:the\s+)?lowest\s*)?(?P<drop>\d{{0,2}}))?\s*:?\s*(?P<ids>A\d.*)",
     re.IGNORECASE | re.DOTALL,
 )
@@ -61,7 +62,9 @@ def _group(words: str, existing: Collection[str]) -> GradeGroup:
         else:
             ids.append(f"A{int(first)}")
     drop = 0 if found["drop"] is None else int(found["drop"] or 1)
-    return GradeGroup(found["name"], int(found["weight"]), tuple(ids), drop)
+    exact = Decimal(f"{found['weight']}.{found['fraction'] or 0}")
+    weight, hundredths = divmod(round(100 * exact), 100)
+    return GradeGroup(found["name"], weight, tuple(ids), drop, hundredths)
 
 
 def total_lines(total: CourseTotal) -> list[str]:
@@ -80,11 +83,20 @@ def total_percent(total: CourseTotal) -> str:
     """ "83.5%", or a dash."""
     if total.percent_hundredths is None:
         return "–"
-    return percentage(phrases.format_points(total.percent_hundredths))
+    return exact_percent(total.percent_hundredths)
+
+
+def exact_percent(hundredths: int) -> str:
+    return percentage(phrases.format_points(hundredths))
+
+
+def _weight(group: GradeGroup | GroupTotal) -> int:
+    """In hundredths of a percent."""
+    return 100 * group.weight + group.weight_hundredths
 
 
 def _group_line(group: GroupTotal) -> str:
-    values = {"group": group.name, "weight": percentage(group.weight)}
+    values = {"group": group.name, "weight": exact_percent(_weight(group))}
     if not group.maximum:
         return _("{group} ({weight}): no grades yet", **values)
     values |= {
@@ -108,8 +120,9 @@ def _formula(groups: Sequence[GroupTotal]) -> str:
     ]
     if len(groups) == 1:
         return shares[0]
-    terms = " + ".join(f"{group.weight} × {share}" for group, share in zip(groups, shares, strict=True))
-    return f"({terms}) / {sum(group.weight for group in groups)}"
+    weights = [phrases.format_points(_weight(group)) for group in groups]
+    terms = " + ".join(f"{weight} × {share}" for weight, share in zip(weights, shares, strict=True))
+    return f"({terms}) / {phrases.format_points(sum(map(_weight, groups)))}"
 
 
 def group_lines(groups: Iterable[GradeGroup]) -> list[str]:
@@ -117,7 +130,7 @@ def group_lines(groups: Iterable[GradeGroup]) -> list[str]:
     for group in groups:
         values = {
             "group": group.name,
-            "weight": percentage(group.weight),
+            "weight": exact_percent(_weight(group)),
             "assignments": ", ".join(group.assignment_ids) or "–",
         }
         if group.drop_lowest:

@@ -21,6 +21,7 @@ from bot.core.command import INSTRUCTORS, STUDENTS, Arg, BadValue, Choice, Comma
 from bot.core.i18n import N_, AnyText, _, decimal, ngettext, percentage
 from bot.core.messages import Button, Poll, Reply, Role
 from bot.core.richtext import Text, bold, lines, units
+from protos.errors import ERRORS
 
 EXCERPT_CHARACTERS_MAX = 100
 QUESTION_UNITS_MAX = 300
@@ -28,17 +29,17 @@ OPTION_UNITS_MAX = 100
 EXPLANATION_UNITS_MAX = 200
 """Of a poll. Longer questions are shown as text with buttons."""
 
-_QUESTION = re.compile(r"([1-9]\d?)/([1-9]\d{0,3})", re.ASCII)
-_ANSWERED = frozenset({"QUESTION_ANSWERED", "ATTEMPT_FINISHED"})
+_QUESTION = re.compile(r"([1-9]\d?)/([1-9]\d{0,3})(?:/(\d{1,6}))?", re.ASCII)
+_ANSWERED = frozenset({"QUESTION_ANSWERED", "ATTEMPT_FINISHED", "QUESTION_CHANGED"})
 _CLOSED = frozenset({"NOT_OPEN", "CLOSED", "ATTEMPTS_USED", "WITHDRAWN"})
 
 
-def _question_and_attempt(word: str) -> tuple[int, int]:
-    """Reads "2/1" as the index 1 and the attempt 1."""
+def _question_and_attempt(word: str) -> tuple[int, ...]:
+    """Reads "2/1" as the index 1 and the attempt 1. Buttons add the version of the assignment."""
     match = _QUESTION.fullmatch(word.strip())
     if match is None:
         raise BadValue(_("Enter question and attempt as 2/1."))
-    return int(match[1]) - 1, int(match[2])
+    return int(match[1]) - 1, *(int(each) for each in match.groups()[1:] if each)
 
 
 class QuizCommand:
@@ -90,11 +91,11 @@ class QuizCommand:
             return _results(assignment, quiz)
         if values["question"] is None:
             return await self._continue(conversation, assignment, quiz)
-        place, attempt = values["question"]
+        asked = values["question"]
         if values["answer"] is None:
             # Begins another attempt.
-            return await self._continue(conversation, assignment, quiz, again=attempt == quiz.attempt)
-        return await self._answer(conversation, assignment, quiz, place, attempt, values["answer"])
+            return await self._continue(conversation, assignment, quiz, again=asked[1] == quiz.attempt)
+        return await self._answer(conversation, assignment, quiz, asked, values["answer"])
 
     # --- students ---
 
@@ -103,26 +104,45 @@ class QuizCommand:
         conversation: Conversation,
         assignment: Assignment,
         quiz: Quiz,
-        place: int,
-        attempt: int,
+        asked: Sequence[int],
         words: str,
     ) -> Reply:
+        place, attempt, *shown = asked
+        version = shown[0] if shown else None
         if place >= len(quiz.questions):
             why = assignment_rules.refusal(assignment, self._calendar)
             raise BadValue(why or _("{assignment} has no such question.", assignment=assignment.id))
         question = quiz.questions[place]
-        choices = parse_choices(question, words) if question.choices else ()
-        number = "" if question.choices else parse_number(words)
+        try:
+            choices = parse_choices(question, words) if question.choices else ()
+            number = "" if question.choices else parse_number(words)
+        except BadValue:
+            if version in {None, assignment.version}:
+                raise
+            # The words may answer the question that had this place.
+            changed = _(ERRORS["QUESTION_CHANGED"][1], assignment=assignment.id)
+            return replace(
+                await self._continue(conversation, assignment, quiz, [changed], again=True), refused=True
+            )
         try:
             receipt = await self._client.answer_quiz(
-                conversation.token, conversation.request_id, assignment.id, attempt, place, choices, number
+                conversation.token,
+                conversation.request_id,
+                assignment.id,
+                attempt,
+                place,
+                choices,
+                number,
+                version,
             )
         except LmsError as error:
             if error.reason not in _ANSWERED | _CLOSED:
                 raise
             closed = assignment_rules.refusal(assignment, self._calendar)
             remarks = [error.message] if error.reason in _ANSWERED or not closed else []
-            return replace(await self._continue(conversation, assignment, quiz, remarks), refused=True)
+            again = error.reason == "QUESTION_CHANGED"
+            reply = await self._continue(conversation, assignment, quiz, remarks, again=again)
+            return replace(reply, refused=True)
         quiz = await self._client.quiz(conversation.token, assignment.id)
         answer = next((each for each in quiz.answers if each.question == place), None)
         remarks = [] if answer is None else [_remark(quiz, answer)]
@@ -158,6 +178,11 @@ class QuizCommand:
         return [
             _("{quiz} closes {when}", quiz=phrases.item_label(assignment.id, assignment.title), when=closes),
             _("Every answer counts as soon as you send it. You can stop, and continue later with /quiz."),
+            *(
+                [_("If you do not finish, your earlier grade stays unless this attempt is better.")]
+                if quiz.attempt > 1
+                else []
+            ),
         ]
 
     async def _result(
@@ -226,7 +251,7 @@ def quiz_choices(quizzes: Sequence[Assignment]) -> list[Choice]:
 
 def _ask(assignment: Assignment, quiz: Quiz, place: int, remarks: Sequence[AnyText]) -> Reply:
     question = quiz.questions[place]
-    answer = f"quiz:{assignment.id}:question={place + 1}/{quiz.attempt}"
+    answer = f"quiz:{assignment.id}:question={place + 1}/{quiz.attempt}/{assignment.version}"
     number = _("Question {number} of {count}", number=place + 1, count=len(quiz.questions))
     if not question.choices:
         how = _("Type a number.")

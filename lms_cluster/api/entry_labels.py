@@ -60,6 +60,7 @@ LABELS: Mapping[str, str] = {
     "release": "grades are released",
     "import_grades": "grades are imported",
     "set_grade_weights": "the course total is defined",
+    "review_totals": "course totals are checked",
     "request_regrade": "a student asks for a regrade",
     "reply_regrade": "a regrade request is answered",
     "ask": "somebody asks a question",

@@ -17,6 +17,7 @@ from lms_cluster.api.limits import Deadline
 from lms_cluster.classroom.accounts import credentials_of
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.sign_in_links import links_in_force, users_without_access
+from lms_cluster.classroom.state_machine import OPTIONAL_FIELDS
 from lms_cluster.classroom.submissions import has_unlimited_attempts, submission_times
 from lms_cluster.classroom.validation import LINK_CODES_MAX, Fields
 from lms_cluster.errors import invalid_field, lms_error
@@ -178,9 +179,9 @@ class Writes:
             await self._replace(request.material_version, command, deadline)
         else:
             await self._require_session(token_sha256, deadline)
-            if REPLICATED_AS_POSTED[kind] == "submit" and self._proposer.rules_version() < RULES_VERSION:
-                # Work must not be refused during an upgrade.
-                getattr(request, kind).ClearField("sent_at")
+            optional = OPTIONAL_FIELDS.get(REPLICATED_AS_POSTED[kind])
+            if optional and self._proposer.rules_version() < RULES_VERSION:
+                getattr(request, kind).ClearField(optional)
             getattr(command, REPLICATED_AS_POSTED[kind]).CopyFrom(getattr(request, kind))
             if not self._proposer.all_nodes_know_the_rules() and has_newer_fields(request):
                 await self._proposer.require_current_nodes()

@@ -25,11 +25,12 @@ from lms_cluster.classroom.assignments import (
     put_parts,
     require_changeable,
 )
-from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.context import FAIR_POINTS_VERSION, ApplyContext
 from lms_cluster.classroom.files import FILES_MAX, all_attached
 from lms_cluster.classroom.grade_recalculation import recalculate_grades
 from lms_cluster.classroom.grade_versions import is_newest
 from lms_cluster.classroom.points import points_text
+from lms_cluster.classroom.quiz_order import move_answers
 from lms_cluster.classroom.quiz_questions import check_questions_in_use, put_quiz
 from lms_cluster.classroom.quizzes import regrade_quiz
 from lms_cluster.classroom.validation import Fields
@@ -62,7 +63,11 @@ def change_assignment(data: lms.NewAssignmentChange, context: ApplyContext) -> l
     keep_version(assignment, version, before, context)
     old = Assignment(**assignment.__data__)
     notified = _store(assignment, after, context, new_due="due" in fields)
-    quiz_grades = regrade_quiz(assignment, before.quiz, context) if "quiz" in fields else 0
+    quiz_grades = 0
+    if "quiz" in fields:
+        moves = context.version >= FAIR_POINTS_VERSION
+        old_quiz = move_answers(assignment, before.quiz, after.quiz) if moves else before.quiz
+        quiz_grades = regrade_quiz(assignment, old_quiz, context)
     released, drafts = recalculate_grades(old, assignment, context)
     context.detail = ", ".join(fields)
     attempts = _newest_attempts(assignment)
@@ -74,7 +79,7 @@ def change_assignment(data: lms.NewAssignmentChange, context: ApplyContext) -> l
         rubric=after.rubric,
         files=after.files,
         version=version + 1,
-        changes=changes_of([assignment.number], student=False)[assignment.number][-1:],
+        changes=changes_of([assignment.number], context.author)[assignment.number][-1:],
         questions=len(after.quiz.questions),
     )
     response = context.accepted(item)
@@ -104,7 +109,7 @@ def _checked(
 ) -> lms.NewAssignment:
     """The new version with its files. Raises LmsError INVALID_FIELD."""
     fields = Fields()
-    data = _with_quiz(data, before, assignment, fields)
+    data = _with_quiz(data, before, assignment, fields, context.version)
     check_task(data, fields)
     # A date in the past is allowed: it excuses late work, or restores a date that was changed by mistake.
     check_rules(data, fields.moment("due", data.due), fields, context)
@@ -124,13 +129,14 @@ def _checked(
 
 
 def _with_quiz(
-    data: lms.NewAssignment, before: lms.NewAssignment, assignment: Assignment, fields: Fields
+    data: lms.NewAssignment, before: lms.NewAssignment, assignment: Assignment, fields: Fields, version: int
 ) -> lms.NewAssignment:
     """The quiz stays as it is if `data` has none."""
     if data.HasField("quiz") and not before.HasField("quiz"):
         fields.wrong("quiz", "QUIZ_FIXED")
     elif data.HasField("quiz"):
-        if QuizAnswer.select().where(QuizAnswer.assignment == assignment.number).exists():
+        answers = QuizAnswer.select().where(QuizAnswer.assignment == assignment.number)
+        if version < FAIR_POINTS_VERSION and answers.exists():
             check_questions_in_use(before.quiz, data.quiz, fields)
     elif before.HasField("quiz"):
         data = lms.NewAssignment.FromString(data.SerializeToString())

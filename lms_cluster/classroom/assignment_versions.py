@@ -9,10 +9,11 @@ from itertools import pairwise
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.files import files_of
 from lms_cluster.classroom.names import shown_name
+from lms_cluster.classroom.permissions import Principal
 from lms_cluster.classroom.quiz_questions import quizzes_of
 from lms_cluster.classroom.times import instant_ms, timestamp
 from protos import lms_pb2 as lms
-from storage.state.connection import LIST_PARAMETER, CompiledSelect
+from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models import (
     Assignment,
     AssignmentFile,
@@ -42,6 +43,13 @@ _rubric_lines = CompiledSelect(
     RubricLine.select()
     .where(RubricLine.assignment.in_(LIST_PARAMETER))
     .order_by(RubricLine.assignment, RubricLine.place)
+)
+
+
+_version = CompiledSelect(
+    AssignmentVersion.select().where(
+        (AssignmentVersion.assignment == PARAMETER) & (AssignmentVersion.version == PARAMETER)
+    )
 )
 
 
@@ -82,6 +90,12 @@ def count_changes(assignment: Assignment) -> int:
     return int(AssignmentVersion.select().where(AssignmentVersion.assignment == assignment.number).count())
 
 
+def earlier_version(assignment: Assignment, version: int) -> lms.NewAssignment | None:
+    """None if it is the current one."""
+    row = next(iter(list(_version.rows(assignment.number, version))), None)
+    return None if row is None else lms.NewAssignment.FromString(bytes(row.content))
+
+
 def keep_version(
     assignment: Assignment, version: int, content: lms.NewAssignment, context: ApplyContext
 ) -> None:
@@ -112,8 +126,8 @@ def earlier_files(assignment: int, current: Iterable[lms.File]) -> list[lms.Earl
     return list(replaced.values())
 
 
-def changes_of(assignments: Sequence[int], *, student: bool) -> Mapping[int, list[lms.AssignmentChange]]:
-    """By assignment number, the newest last. `student`: without the values that students may not see."""
+def changes_of(assignments: Sequence[int], reader: Principal) -> Mapping[int, list[lms.AssignmentChange]]:
+    """By assignment number, the newest last. Without the values that `reader` may not see."""
     rows = AssignmentVersion.select(AssignmentVersion, User).join(User)
     rows = rows.where(AssignmentVersion.assignment.in_(list(assignments)))
     replaced: dict[int, list[AssignmentVersion]] = {}
@@ -124,27 +138,27 @@ def changes_of(assignments: Sequence[int], *, student: bool) -> Mapping[int, lis
         contents = [lms.NewAssignment.FromString(bytes(row.content)) for row in versions]
         contents.append(current_version(Assignment.get_by_id(number)))
         steps = zip(versions, pairwise(contents), strict=True)
-        changes[number] = [_change(row, before, after, student) for row, (before, after) in steps]
+        changes[number] = [_change(row, before, after, reader) for row, (before, after) in steps]
     return changes
 
 
-def changes_by_entry(indexes: Collection[int]) -> Mapping[int, lms.AssignmentChange]:
+def changes_by_entry(indexes: Collection[int], reader: Principal) -> Mapping[int, lms.AssignmentChange]:
     """By the index of the log entry, for the audit log."""
     rows = AssignmentVersion.select(
         AssignmentVersion.assignment, AssignmentVersion.version, AssignmentVersion.log_index
     ).where(AssignmentVersion.log_index.in_(list(indexes)))
     places = [(row.assignment_id, row.version, row.log_index) for row in rows]
-    changes = changes_of(sorted({number for number, _, _ in places}), student=False)
+    changes = changes_of(sorted({number for number, _, _ in places}), reader)
     return {index: changes[number][version] for number, version, index in places}
 
 
 def _change(
-    row: AssignmentVersion, before: lms.NewAssignment, after: lms.NewAssignment, student: bool
+    row: AssignmentVersion, before: lms.NewAssignment, after: lms.NewAssignment, reader: Principal
 ) -> lms.AssignmentChange:
     """`row` is joined with its author."""
     fields = changed_fields(before, after)
-    hidden: frozenset[str] = frozenset()
-    if student:
+    hidden = frozenset(() if lms.ROLE_INSTRUCTOR in reader.roles else ("quiz",))
+    if reader.sees_only_open:
         opens_ms = instant_ms(after.opens) or 0
         hidden = _TEXTS | {"rubric"} if opens_ms > row.replaced_ms else _TEXTS
     shown = [name for name in fields if name not in hidden]

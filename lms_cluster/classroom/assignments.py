@@ -367,7 +367,7 @@ def find_assignments(search: Search) -> list[lms.Item]:
         query = query.where(Assignment.withdrawn_ms.is_null())
     rows = list(search.page(query, Assignment.number))
     numbers = [row.number for row in rows]
-    changes = {} if search.keys is None else changes_of(numbers, student=student)
+    changes = {} if search.keys is None else changes_of(numbers, search.principal)
     counted = [] if search.filter.without_counts and not student else rows
     submissions = _submission_counts(counted, search.principal)
     grades = count_grades(counted) if lms.ROLE_INSTRUCTOR in search.principal.roles else {}

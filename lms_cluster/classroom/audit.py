@@ -79,7 +79,8 @@ def find_audit_records(search: Search) -> list[lms.Item]:
     rows = list(query)
     authors = User.select().where(User.username.in_({row.username for row in rows}))
     names = {user.username: shown_name(user) for user in authors}
-    changes = changes_by_entry([row.log_index for row in rows if row.deed == ACTIONS["change_assignment"]])
+    changed = [row.log_index for row in rows if row.deed == ACTIONS["change_assignment"]]
+    changes = changes_by_entry(changed, search.principal)
     return [audit_item(row, names.get(row.username, ""), changes.get(row.log_index)) for row in rows]
 
 

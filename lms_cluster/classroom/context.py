@@ -28,6 +28,9 @@ UNSURE_ANSWERS_VERSION: Final = 9
 """The first version of the rules in which the tutor can reply with passages that may help."""
 TEAM_RULES_VERSION: Final = 9
 """The first version of the rules in which work stays with its team, and extensions apply to the team."""
+FAIR_POINTS_VERSION: Final = 9
+"""The first version of the rules in which answers move with their choices, unfinished attempts lower no
+grade, and course totals drop what helps the student most."""
 
 
 @dataclass(slots=True)

@@ -69,6 +69,7 @@ PERMISSIONS: Mapping[str, Permission] = {
     "report_tutor_delay": Permission(None, once=False),
     "announce_opening": Permission(None, once=False),
     "remind_of_due": Permission(None, once=False),
+    "review_totals": Permission(None, once=False),
     "close_quiz": Permission(None, once=False),
     "reextract_material": Permission(None, once=False),
     # Commands of users.

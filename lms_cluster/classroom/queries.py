@@ -33,6 +33,7 @@ from lms_cluster.classroom.submissions import find_submissions
 from lms_cluster.classroom.teams import find_teams
 from lms_cluster.classroom.terms import find_terms
 from lms_cluster.classroom.times import timestamp
+from lms_cluster.classroom.total_corrections import find_corrected_totals
 from lms_cluster.classroom.tutoring import find_tutoring
 from lms_cluster.classroom.validation import QUESTION_MAX, Fields
 from lms_cluster.errors import invalid_field, lms_error
@@ -74,6 +75,7 @@ _EVENT_ITEMS: Mapping[lms.EventKind.ValueType, lms.Kind.ValueType] = {
     lms.EVENT_KIND_ASSIGNMENT_WITHDRAWN: lms.KIND_ASSIGNMENT,
     lms.EVENT_KIND_GRADE_RECALCULATED: lms.KIND_GRADE,
     lms.EVENT_KIND_GRADE_WEIGHTS_CHANGED: lms.KIND_GRADE_WEIGHTS,
+    lms.EVENT_KIND_TOTALS_CORRECTED: lms.KIND_GRADE_WEIGHTS,
     lms.EVENT_KIND_DUE_SOON: lms.KIND_ASSIGNMENT,
     lms.EVENT_KIND_EXTENSION_GRANTED: lms.KIND_EXTENSION,
     lms.EVENT_KIND_ATTEMPT_ALLOWED: lms.KIND_ASSIGNMENT,
@@ -99,6 +101,11 @@ _EVENT_ITEMS: Mapping[lms.EventKind.ValueType, lms.Kind.ValueType] = {
     lms.EVENT_KIND_ANSWER_EDITED: lms.KIND_QUERY,
     lms.EVENT_KIND_USER_RENAMED: lms.KIND_ACCOUNT,
 }
+_EVENT_FINDERS: Mapping[int, Callable[[Search], list[lms.Item]]] = {
+    lms.EVENT_KIND_MATERIAL_WITHDRAWN: find_withdrawn,
+    lms.EVENT_KIND_TOTALS_CORRECTED: find_corrected_totals,
+}
+"""For the events whose items Get does not return."""
 _AUDIENCES: Mapping[lms.Role.ValueType, tuple[Audience, ...]] = {
     lms.ROLE_STUDENT: (Audience.STUDENTS, Audience.COURSE),
     lms.ROLE_INSTRUCTOR: (Audience.INSTRUCTORS, Audience.COURSE),
@@ -372,7 +379,7 @@ def _event_items(
         own = visibility(kind, principal.roles) is Visibility.OWN
         collection = COLLECTIONS[kind]
         keys = tuple(key for key in map(collection.key, item_ids) if key is not None)
-        find = find_withdrawn if event_kind == lms.EVENT_KIND_MATERIAL_WITHDRAWN else collection.find
+        find = _EVENT_FINDERS.get(event_kind, collection.find)
         for item in find(Search(principal, own, now_ms, keys=keys, limit=len(keys))):
             found[event_kind, item.id] = item
     return found

@@ -64,12 +64,12 @@ def _check_question(field: str, question: lms.QuizQuestion, fields: Fields, vers
 
 
 def check_questions_in_use(before: lms.NewQuiz, after: lms.NewQuiz, fields: Fields) -> None:
-    """Existing answers are numbers and indexes, which must fit the new questions."""
-    if [_form(question) for question in before.questions] != [_form(each) for each in after.questions]:
+    """Before FAIR_POINTS_VERSION, existing answers keep their indexes, which must fit the new questions."""
+    if [form_of(question) for question in before.questions] != [form_of(each) for each in after.questions]:
         fields.wrong("quiz", "QUIZ_IN_USE")
 
 
-def _form(question: lms.QuizQuestion) -> tuple[int, bool]:
+def form_of(question: lms.QuizQuestion) -> tuple[int, bool]:
     return len(question.choices), question.choose_all
 
 
@@ -104,7 +104,7 @@ def checked_answer(question: lms.QuizQuestion, data: lms.NewQuizAnswer, fields: 
             fields.wrong("choices", "UNKNOWN_CHOICE")
         elif len(choices) > 1 and not question.choose_all:
             fields.wrong("choices", "SEVERAL_CHOICES")
-        return _stored(choices)
+        return stored_choices(choices)
     if not _NUMBER.fullmatch(data.number):
         fields.wrong("number", "QUIZ_NUMBER")
         return ""
@@ -114,7 +114,9 @@ def checked_answer(question: lms.QuizQuestion, data: lms.NewQuizAnswer, fields: 
 
 def is_right(question: lms.QuizQuestion, answer: str) -> bool:
     if question.choices:
-        return answer == _stored(question.right) if question.choose_all else int(answer) in question.right
+        return (
+            answer == stored_choices(question.right) if question.choose_all else int(answer) in question.right
+        )
     difference = abs(Decimal(answer) - Decimal(question.number))
     return difference <= abs(Decimal(question.tolerance or 0))
 
@@ -164,5 +166,5 @@ def without_right_answers(question: lms.QuizQuestion) -> lms.QuizQuestion:
     )
 
 
-def _stored(choices: Iterable[int]) -> str:
+def stored_choices(choices: Iterable[int]) -> str:
     return ",".join(map(str, choices))

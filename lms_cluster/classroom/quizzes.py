@@ -2,7 +2,7 @@
 
 A quiz is an assignment with questions. Every answer is stored at once. The last one finishes the attempt,
 which becomes a submission with a released grade. When the quiz closes, the cluster finishes the attempts that
-were begun.
+were begun, unless the student already has as good a grade.
 """
 
 from __future__ import annotations
@@ -13,14 +13,16 @@ from peewee import fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.accounts import class_list
+from lms_cluster.classroom.assignment_versions import earlier_version
 from lms_cluster.classroom.assignments import (
     Extensions,
     due_dates,
     existing_assignment,
+    late_policy,
     require_changeable,
 )
 from lms_cluster.classroom.audit import record_action
-from lms_cluster.classroom.context import ApplyContext, Search, without_index
+from lms_cluster.classroom.context import FAIR_POINTS_VERSION, ApplyContext, Search, without_index
 from lms_cluster.classroom.grades import (
     Feedback,
     feedback_of,
@@ -47,6 +49,8 @@ from lms_cluster.classroom.submissions import (
     SubmissionStatus,
     attempt_count,
     create_submission,
+    lateness_at,
+    newest_submission,
     require_open,
     submission_item,
 )
@@ -75,6 +79,8 @@ def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostRespo
     if data.question >= len(quiz.questions):
         fields.wrong("question", "UNKNOWN_QUESTION", count=len(quiz.questions))
     fields.done()
+    if data.HasField("version"):
+        _require_as_shown(assignment, quiz, data)
     answer = checked_answer(quiz.questions[data.question], data, fields)
     fields.done()
     answers = _unfinished(assignment, student)
@@ -100,6 +106,17 @@ def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostRespo
     )
     record_action(context, "submit", item.id)
     return context.accepted(item)
+
+
+def _require_as_shown(assignment: Assignment, quiz: lms.NewQuiz, data: lms.NewQuizAnswer) -> None:
+    """Raises LmsError QUESTION_CHANGED."""
+    earlier = earlier_version(assignment, data.version)
+    if earlier is None:
+        return
+    shown = [(each.text, each.choices) for each in earlier.quiz.questions[data.question : data.question + 1]]
+    current = quiz.questions[data.question]
+    if shown != [(current.text, current.choices)]:
+        raise lms_error("QUESTION_CHANGED", assignment=ids.ASSIGNMENT.id(assignment.number))
 
 
 def _unfinished(assignment: Assignment, student: str) -> list[QuizAnswer]:
@@ -153,17 +170,25 @@ def regrade_quiz(assignment: Assignment, before: lms.NewQuiz, context: ApplyCont
         return 0
     rows = QuizAnswer.select().where(QuizAnswer.assignment == assignment.number)
     answers: dict[int | None, dict[int, str]] = {}
+    students: dict[int | None, str] = {}
     for row in rows.where(QuizAnswer.submission.is_null(False)).order_by(QuizAnswer.submission):
         answers.setdefault(row.submission_id, {})[row.question] = row.answer
+        students[row.submission_id] = row.student_id
+    # An unfinished attempt gets at least the points of the attempt before it.
+    previous: dict[str, list[dict[int, str]]] = {}
     for number, given in answers.items():
-        earned, earned_before = _total(quiz, given), _total(before, given)
-        if earned == earned_before and not has_lower_maximum:
+        is_unfinished = len(given) < len(quiz.questions) and context.version >= FAIR_POINTS_VERSION
+        rivals = [given, *(previous.get(students[number], ()) if is_unfinished else ())]
+        previous[students[number]] = rivals
+        earned, earned_before = (max(_total(key, each) for each in rivals) for key in (quiz, before))
+        automatic = {earned_before, _total(before, given)}
+        if automatic == {earned} and not has_lower_maximum:
             continue
         submission = Submission.get_by_id(number)
         newest = newest_version(submission)
         if newest is None or newest.earned == earned:
             continue
-        if newest.excused or newest.earned != earned_before:
+        if newest.excused or newest.earned not in automatic:
             if assignment.maximum < newest.earned <= points_before:
                 id_ = ids.SUBMISSION.id(submission.number)
                 raise invalid_field(
@@ -192,15 +217,31 @@ def quizzes_to_close(now_ms: int) -> list[str]:
 
 
 def close_quiz(data: CloseQuiz, context: ApplyContext) -> lms.PostResponse:
-    """Grades unfinished attempts with what was answered."""
+    """Grades unfinished attempts with what was answered, or discards them."""
     assignment = existing_assignment(data.assignment_id)
     if data.assignment_id not in quizzes_to_close(context.now_ms):
         raise lms_error("NO_UNFINISHED_QUIZ", assignment=data.assignment_id)
     quiz, students = quiz_of(assignment), _closed_for(assignment, context.now_ms)
     for student in students:
         answers, attempt = _unfinished(assignment, student), 1 + attempt_count(assignment, student)
-        _finish(assignment, quiz, answers, attempt, context, lms.EVENT_KIND_GRADE_RELEASED)
+        if context.version < FAIR_POINTS_VERSION or _improves_grade(assignment, quiz, answers):
+            _finish(assignment, quiz, answers, attempt, context, lms.EVENT_KIND_GRADE_RELEASED)
+        else:
+            QuizAnswer.delete().where(QuizAnswer.number.in_([row.number for row in answers])).execute()
     return context.accepted()
+
+
+def _improves_grade(assignment: Assignment, quiz: lms.NewQuiz, answers: Sequence[QuizAnswer]) -> bool:
+    """Whether the student has no grade, or one with a lower score than these answers would get."""
+    last = answers[-1]
+    submission = newest_submission(assignment, last.student_id)
+    grade = None if submission is None else newest_version(submission)
+    if grade is None:
+        return True
+    earned = _total(quiz, {row.question: row.answer for row in answers})
+    percent = lateness_at(assignment, due_dates(assignment, last.student_id), last.answered_ms).percent
+    score = earned - late_policy(assignment).deducted_hundredths(earned, assignment.maximum, percent)
+    return not grade.excused and score > grade.score
 
 
 def _closed_for(assignment: Assignment, now_ms: int) -> list[str]:

@@ -33,6 +33,7 @@ from lms_cluster.classroom import (
     teams,
     terms,
     time_reset,
+    total_corrections,
     tutoring,
 )
 from lms_cluster.classroom.context import ApplyContext
@@ -92,6 +93,7 @@ _HANDLERS: Mapping[str, Callable[[Any, ApplyContext], lms.PostResponse]] = {
     "release": grades.release,
     "import_grades": grade_import.import_grades,
     "set_grade_weights": course_total.set_weights,
+    "review_totals": total_corrections.review_totals,
     "request_regrade": regrades.request_regrade,
     "reply_regrade": regrades.reply_regrade,
     "ask": questions.ask,
@@ -127,6 +129,10 @@ _HANDLERS: Mapping[str, Callable[[Any, ApplyContext], lms.PostResponse]] = {
     "record_transfer": audit.record_operation,
     "record_backup": audit.record_operation,
 }
+
+OPTIONAL_FIELDS: Mapping[str, str] = {"submit": "sent_at", "answer_quiz": "version"}
+"""By command: the field that is left out while a node does not know it, so that students can work during an
+upgrade. A retry is the same request with or without it."""
 
 _WITH_DRY_RUN = (
     lms.NewRoster,
@@ -218,9 +224,9 @@ def _fingerprint(kind: str, data: Message) -> bytes:
     elif isinstance(data, CreateLinkCodes):
         usernames = [] if data.newcomers else [code.username for code in data.codes]
         request = lms.NewLinkCodes(usernames=usernames, newcomers=data.newcomers)
-    elif isinstance(data, lms.NewSubmission):
-        request = lms.NewSubmission.FromString(data.SerializeToString())
-        request.ClearField("sent_at")
+    elif kind in OPTIONAL_FIELDS:
+        request = type(data).FromString(data.SerializeToString())
+        request.ClearField(OPTIONAL_FIELDS[kind])
     elif isinstance(data, SetPassword):
         request = SetPassword()
     elif isinstance(data, ResetPassword):

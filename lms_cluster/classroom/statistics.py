@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from peewee import Expression, ModelSelect, fn
+from peewee import ModelSelect, fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.accounts import class_list, is_in_class
@@ -14,6 +14,7 @@ from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.course_total import Result, course_total, grade_groups
 from lms_cluster.classroom.grade_versions import is_newest, is_superseded
 from lms_cluster.classroom.names import shown_name
+from lms_cluster.classroom.past_terms import material_existed_in
 from protos import lms_pb2 as lms
 from storage.state.models import Assignment, GradeVersion, Material, Reading, Submission, User
 
@@ -104,6 +105,8 @@ def _progress(students: Sequence[User], past_term: int, *, with_drafts: bool) ->
     counts = Assignment.withdrawn_ms.is_null() & (Assignment.past_term == past_term)
     usernames = [student.username for student in students]
     readable = ~Material.withdrawn & Material.only_term.in_((0, past_term))
+    if past_term:
+        readable &= material_existed_in(past_term)
     materials = Material.select().where(readable).count()
     assignments = Assignment.select().where(counts).count()
     read = _counts(
@@ -119,9 +122,8 @@ def _progress(students: Sequence[User], past_term: int, *, with_drafts: bool) ->
         usernames,
     )
     groups = grade_groups(past_term)
-    visible = GradeVersion.released_ms.is_null(False)
-    released = _results(usernames, counts & visible)
-    drafts = _results(usernames, counts) if groups and with_drafts else {}
+    released = results_of(usernames, past_term, with_drafts=False)
+    drafts = results_of(usernames, past_term, with_drafts=True) if groups and with_drafts else {}
     items = []
     for student in students:
         results = [each for each in released[student.username].values() if not each.excused]
@@ -149,9 +151,13 @@ def _counts(query: ModelSelect[Any], person: Any, usernames: Sequence[str]) -> d
     return dict(query.where(person.in_(usernames)).group_by(person).tuples().iterator())
 
 
-def _results(usernames: Sequence[str], counts: Expression) -> dict[str, dict[int, Result]]:
-    """The newest grades, by student and assignment number. `counts`: a condition on the grade and its
-    assignment."""
+def results_of(
+    usernames: Sequence[str], past_term: int, *, with_drafts: bool
+) -> dict[str, dict[int, Result]]:
+    """The newest grades, by student and assignment number, without those of withdrawn assignments."""
+    counts = Assignment.withdrawn_ms.is_null() & (Assignment.past_term == past_term)
+    if not with_drafts:
+        counts &= GradeVersion.released_ms.is_null(False)
     query = (
         GradeVersion.select(
             Submission.student,

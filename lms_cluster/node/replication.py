@@ -42,6 +42,9 @@ NEWEST_FIELDS = frozenset(
     {
         "Command.reextract_material",
         "Command.accept_sent_time",
+        "Command.review_totals",
+        "GradeGroup.weight_hundredths",
+        "NewQuizAnswer.version",
         "NewSubmission.sent_at",
         "Answer.parts",
         "NewAssignment.hundredths",

@@ -155,6 +155,7 @@ _ADDED_IN_8: _Defaults = {
     Material: (1,),
     Query: (0,),
     Submission: (0, 0),
+    GradeWeights: (0,),
 }
 _ADDED_TABLES = frozenset(
     {

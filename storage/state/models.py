@@ -609,6 +609,8 @@ class GradeWeights(BaseModel):
     set_ms = BigIntegerField()
     past_term = IntegerField(default=0)
     """As in Assignment."""
+    reviewed = BooleanField(default=False)
+    """False for a definition of an earlier release, until instructors were told which totals have changed."""
 
     class Meta:
         table_name = "grade_weights"

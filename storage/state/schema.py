@@ -372,10 +372,15 @@ def _add_fractions_of_quizzes(database: Database) -> None:
     database.execute_sql("ALTER TABLE assignment ADD COLUMN hundredths INTEGER NOT NULL DEFAULT 0")
 
 
+def _add_review_of_totals(database: Database) -> None:
+    database.execute_sql("ALTER TABLE grade_weights ADD COLUMN reviewed INTEGER NOT NULL DEFAULT 0")
+
+
 def _migrate_to_8(database: Database) -> None:
     _add_gaps(database)
     _add_extraction_version(database)
     _add_sent_times(database)
+    _add_review_of_totals(database)
     _add_fractions_of_quizzes(database)
 
 

@@ -29,6 +29,7 @@ from bot.client import (
     TextEdit,
     User,
 )
+from bot.client.course_total import CorrectedTotal, CorrectedTotals
 from bot.client.coursework import NO_RULES
 from bot.commands.common.dates import Calendar
 from bot.core.messages import Opens
@@ -100,6 +101,13 @@ OF_TUTOR = Answer("Of old.", "", True, (), "small", False, False)
             replace(ASSIGNMENT, withdrawn=True),
             "🔔 A1 was withdrawn Elections: nobody can hand it in any more. Your work and your grade stay "
             "readable, but count in no total. [Assignments]",
+        ),
+        (
+            EventKind.TOTALS_CORRECTED,
+            CorrectedTotals(0, "", 1, (CorrectedTotal("Ada", 6_375, 7_600),)),
+            "🔔 The course total of 1 student is higher now Earlier releases dropped the grades with the "
+            "lowest percentage. Now the grades are dropped without which the total is highest. The students "
+            "are not notified. Ada: 63.75% → 76% [Gradebook]",
         ),
         (
             EventKind.GRADE_RECALCULATED,

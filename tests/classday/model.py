@@ -11,6 +11,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 from fractions import Fraction
+from itertools import combinations
 from math import ceil, floor
 from zoneinfo import ZoneInfo
 
@@ -160,11 +161,11 @@ class Model:
         for group in self.groups:
             found = [(scores.get((id_, student)), self.assignments[id_].points) for id_ in group.assignments]
             counted = [(score, points) for score, points in found if score is not None]
-            # Of equally low grades, the one with more points does not count. One grade always counts.
-            counted.sort(key=lambda each: (each[0] / each[1], -each[1]))
-            counted = counted[min(group.drop_lowest, max(0, len(counted) - 1)) :]
             if counted:
-                earned, possible = (sum(column, Fraction()) for column in zip(*counted, strict=True))
+                # Of all ways to drop grades, the best one. One grade always counts.
+                ways = combinations(counted, max(1, len(counted) - group.drop_lowest))
+                sums = ([sum(column, Fraction()) for column in zip(*kept, strict=True)] for kept in ways)
+                earned, possible = max(sums, key=lambda each: each[0] / each[1])
                 total += group.weight * earned / possible
                 weights += group.weight
         return 100 * total / weights if weights else None

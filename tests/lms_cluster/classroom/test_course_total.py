@@ -3,14 +3,20 @@
 from __future__ import annotations
 
 from fractions import Fraction
+from itertools import combinations
+from math import floor
+from random import Random
 
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
 from lms_cluster.classroom.course_total import Result, course_total
+from lms_cluster.classroom.total_corrections import totals_need_review
+from protos.command_pb2 import ReviewTotals
 from protos.lms_pb2 import (
     EVENT_KIND_GRADE_WEIGHTS_CHANGED,
+    EVENT_KIND_TOTALS_CORRECTED,
     KIND_GRADE_WEIGHTS,
     KIND_PROGRESS,
     GradeGroup,
@@ -87,6 +93,53 @@ def test_dropping_never_leaves_nothing_and_the_total_is_exact(
     assert abs(total.percent_hundredths - exact) <= Fraction(1, 2)
 
 
+def test_the_grade_is_dropped_that_helps_most() -> None:
+    for third in (1_900, 2_100):
+        graded = {"A1": result(800), "A2": result(3_000, 30), "A3": result(third, 50)}
+        assert percent(group("All", 100, "A1", "A2", "A3", drop=1), **graded) == 7_600
+
+
+def best_percent(groups: list[GradeGroup], results: dict[int, Result]) -> int | None:
+    """Tries every way to drop grades."""
+    shares = {}
+    for each in groups:
+        own = [results[int(id_[1:])] for id_ in each.assignment_ids if not results[int(id_[1:])].excused]
+        extra, graded = sum(one.score for one in own if not one.maximum), [one for one in own if one.maximum]
+        if graded:
+            shares[each.name] = max(
+                Fraction(extra + sum(one.score for one in kept), sum(one.maximum for one in kept))
+                for kept in combinations(graded, max(1, len(graded) - each.drop_lowest))
+            )
+    weights = {each.name: each.weight + Fraction(each.weight_hundredths, 100) for each in groups}
+    if not shares:
+        return None
+    total = sum(weights[name] * shares[name] for name in shares) / sum(weights[name] for name in shares)
+    return floor(10_000 * total + Fraction(1, 2))
+
+
+def test_the_total_is_the_best_possible_and_never_falls_when_points_rise() -> None:
+    for seed in range(400):
+        random = Random(seed)
+        results = {}
+        for number in range(1, 10):
+            maximum = random.choice([0, 250, 1_000, 2_000, 5_000, 10_000])
+            earned = random.randint(0, maximum + 200)
+            deducted = random.choice([0, random.randint(0, earned)])
+            results[number] = Result(earned, deducted, maximum, random.random() < 0.1)
+        ids, split = [f"A{number}" for number in results], random.randint(1, 8)
+        groups = [
+            group(name, random.randint(0, 99), *part, drop=random.randrange(len(part)))
+            for name, part in (("Homework", ids[:split]), ("Exams", ids[split:]))
+        ]
+        for each in groups:
+            each.weight_hundredths = random.randint(1, 99)
+        before = course_total(groups, results).percent_hundredths
+        assert before == (best_percent(groups, results) or 0), seed
+        raised = random.randint(1, 9)
+        results[raised] = results[raised]._replace(earned=results[raised].earned + random.randint(1, 500))
+        assert course_total(groups, results).percent_hundredths >= before, seed
+
+
 def defined(course: Course, *groups: GradeGroup, dry_run: bool = False) -> None:
     course.accepted("grace", set_grade_weights=NewGradeWeights(groups=groups, dry_run=dry_run))
 
@@ -151,3 +204,40 @@ def test_a_new_term_has_the_same_total_with_the_copies_of_the_assignments(with_g
     ]
     past = with_grades.get("grace", KIND_GRADE_WEIGHTS, filter={"past_term": 1}).items
     assert past[0].grade_weights.groups[0].assignment_ids == ["A2"]
+
+
+def test_weights_can_have_fractions_and_miss_100_by_rounding(with_grades: Course) -> None:
+    groups = [group("Homework", 12, "A1"), group("Exam", 87, "A2")]
+    groups[0].weight_hundredths, groups[1].weight_hundredths = 50, 25
+    refusal = with_grades.refused("grace", set_grade_weights=NewGradeWeights(groups=groups))
+    assert "you sent 99.75 %" in refusal.message
+    for groups[1].weight_hundredths in (40, 50):
+        defined(with_grades, *groups)
+    total = with_grades.one("grace", KIND_PROGRESS, "ann").progress.draft_total
+    assert (total.percent_hundredths, total.groups[0].weight_hundredths) == (3_125, 50)
+
+
+@pytest.mark.parametrize(
+    ("version", "third", "told"), [(8, 21, [("Ann", 6_375, 7_600)]), (8, 19, []), (9, 21, [])]
+)
+def test_instructors_are_told_once_of_totals_that_an_earlier_release_had_lower(
+    course: Course, version: int, third: int, told: list[tuple[str, int, int]]
+) -> None:
+    for points, maximum in ((8, 20), (30, 30), (third, 50)):
+        grade = NewGrade(assignment_id=course.assignment(maximum), student="ann", points=points)
+        course.accepted("grace", grade=grade)
+    weights = NewGradeWeights(groups=[group("All", 100, "A1", "A2", "A3", drop=1)])
+    course.accepted("grace", set_grade_weights=weights, version=version)
+    for needed in (version == 8, False):
+        with course.classroom.reading():
+            assert totals_need_review() == needed
+        course.accepted("", review_totals=ReviewTotals())
+    events = [each for each in course.events("alan") if each.kind == EVENT_KIND_TOTALS_CORRECTED]
+    totals = [total for event in events for total in event.item.corrected_totals.totals]
+    assert (len(events), [(each.student_name, each.before, each.after) for each in totals]) == (
+        len(told),
+        told,
+    )
+    assert EVENT_KIND_TOTALS_CORRECTED not in [
+        each.kind for who in ("ann", "root") for each in course.events(who)
+    ]

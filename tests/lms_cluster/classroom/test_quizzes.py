@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from random import Random
 from typing import Any
 
 import pytest
@@ -288,13 +289,15 @@ def test_a_question_can_lose_its_points_after_it_was_answered(course: Course) ->
     assert (grade.points, grade.points_max) == (1, 2)
 
 
-def test_questions_that_were_answered_keep_their_place(course: Course) -> None:
+def test_questions_that_were_answered_cannot_be_removed(course: Course) -> None:
     publish(course)
     fewer = change(course, points=1, quiz=NewQuiz(questions=[QUORUM]))
     fewer.dry_run = True
     course.accepted("grace", change_assignment=fewer)
     course.accepted("ann", answer_quiz=answer(0, 0))
     error = course.refused("grace", change_assignment=fewer)
+    assert [each.reason for each in error.violations] == ["QUIZ_ANSWERED"]
+    error = course.refused("grace", change_assignment=fewer, version=8)
     assert [each.reason for each in error.violations] == ["QUIZ_IN_USE"]
 
 
@@ -320,3 +323,101 @@ def test_a_choice_can_have_several_lines_since_rules_9(course: Course) -> None:
     assert course.refused("grace", create_assignment=data, version=8).reason == "INVALID_FIELD"
     course.accepted("grace", create_assignment=data)
     assert list(seen(course, "grace").questions) == [code]
+
+
+def capitals(*choices: str, right: int) -> NewQuiz:
+    return NewQuiz(questions=[QuizQuestion(text="Capital?", points=4, choices=choices, right=[right])])
+
+
+def answered(course: Course, student: str = "ann") -> dict[str, set[str]]:
+    quiz = seen(course, student)
+    questions = [quiz.questions[each.question] for each in quiz.answers]
+    return {
+        question.text: {question.choices[choice] for choice in each.choices} or {each.number}
+        for question, each in zip(questions, quiz.answers, strict=True)
+    }
+
+
+@pytest.mark.parametrize("seed", range(6))
+def test_answers_and_grades_stay_when_questions_and_choices_are_shuffled(course: Course, seed: int) -> None:
+    publish(course)
+    finish(course)
+    course.accepted("bob", answer_quiz=answer(1, 1, 2))
+    before, random = [answered(course, student) for student in ("ann", "bob")], Random(seed)
+    for version in range(3):
+        quiz = NewQuiz(questions=random.sample([LEADER, TERM, QUORUM], 3))
+        for question in quiz.questions:
+            right = [question.choices[choice] for choice in question.right]
+            question.choices[:] = random.sample(list(question.choices), len(question.choices))
+            question.right[:] = sorted(list(question.choices).index(choice) for choice in right)
+        changed = course.accepted(
+            "grace", change_assignment=change(course, version, quiz=quiz, title=f"{version}")
+        )
+        assert changed.effects.quiz_grades == 0
+        assert [answered(course, student) for student in ("ann", "bob")] == before
+    assert course.one("ann", KIND_GRADE, "S1").grade.points == 3
+
+
+@pytest.mark.parametrize(
+    ("after", "version", "choice", "points"),
+    [
+        (capitals("Rome", "Paris", "Oslo", right=1), 9, "Paris", 4),
+        (capitals("Rome", "Paris", "Oslo", right=0), 9, "Paris", 0),
+        (capitals("Oslo.", "Rome.", "Paris.", right=2), 9, "Paris.", 4),
+        (capitals("Lutetia", "Oslo", "Rome", right=0), 9, "Lutetia", 4),
+        (capitals("Rome", "Paris", "Oslo", right=1), 8, "Rome", 0),
+    ],
+)
+def test_an_answer_follows_its_choice_also_if_that_is_reworded(
+    course: Course, after: NewQuiz, version: int, choice: str, points: int
+) -> None:
+    publish(course, quiz=capitals("Paris", "Rome", "Oslo", right=0))
+    course.accepted("ann", answer_quiz=answer(0, 0))
+    course.accepted("grace", change_assignment=change(course, quiz=after), version=version)
+    assert answered(course) == {"Capital?": {choice}}
+    assert course.one("ann", KIND_GRADE, "S1").grade.points == points
+
+
+def test_a_change_is_refused_if_it_is_unclear_what_became_of_a_choice(course: Course) -> None:
+    publish(course, quiz=capitals("2", "3", "4", right=0))
+    course.accepted("ann", answer_quiz=answer(0, 0))
+    error = course.refused("grace", change_assignment=change(course, quiz=capitals("3", "4", "5", right=2)))
+    assert [each.reason for each in error.violations] == ["QUIZ_MOVED_AND_REWORDED"]
+
+
+def test_an_answer_to_a_question_that_has_moved_since_it_was_shown_is_refused(course: Course) -> None:
+    publish(course)
+    course.accepted("grace", change_assignment=change(course, quiz=NewQuiz(questions=[LEADER, QUORUM, TERM])))
+    same, moved = answer(0, 0), answer(1, 0)
+    same.version = moved.version = 0
+    course.accepted("ann", answer_quiz=same)
+    assert course.refused("ann", answer_quiz=moved).reason == "QUESTION_CHANGED"
+
+
+def close(course: Course, **stamp: Any) -> list[int]:
+    """Returns the points of Ann's attempts."""
+    course.now_ms = CLOSES + 1
+    course.accepted("", close_quiz=CloseQuiz(assignment_id="A1"), **stamp)
+    assert scheduled(course) == []
+    return [item.grade.points for item in course.get("ann", KIND_GRADE).items]
+
+
+@pytest.mark.parametrize(("version", "points"), [(9, [3]), (8, [3, 1])])
+def test_an_unfinished_attempt_never_lowers_a_finished_one(
+    course: Course, version: int, points: list[int]
+) -> None:
+    publish(course, attempts_max=0)
+    finish(course)
+    course.accepted("ann", answer_quiz=answer(0, 0, attempt=2))
+    assert close(course, version=version) == points
+
+
+def test_a_better_unfinished_attempt_counts_and_a_correction_does_not_make_it_worse(course: Course) -> None:
+    publish(course, attempts_max=0)
+    for each in (answer(0, 0), answer(1, 1), answer(2, number="1"), answer(1, 0, 2, attempt=2)):
+        course.accepted("ann", answer_quiz=each)
+    assert close(course) == [1, 2]
+    corrected = NewQuiz(questions=[LEADER, TERM, QUORUM])
+    corrected.questions[1].right[:] = [1]
+    course.accepted("grace", change_assignment=change(course, quiz=corrected, attempts_max=0))
+    assert course.one("ann", KIND_PROGRESS, "ann").progress.points == 3
