@@ -3,8 +3,8 @@
 A word is suspicious if neither the course nor ordinary English has it, and one edit leads to a known word. A
 language model then compares the text as typed with the corrected text.
 
-Of 23,115 correct questions, 2 are changed with GPT-2 and 58 without. Of 1,913 typing errors, 88 % and 67 %
-are corrected.
+Of 23,115 correct questions, GPT-2 changes 2, and it corrects 88 % of 1,913 typing errors. Without it, only
+clear cases are corrected.
 """
 
 from __future__ import annotations
@@ -85,6 +85,13 @@ _WITHIN_SENTENCE = re.compile(r"(?<=[\w,] )[A-Z][a-z]+")
 _QUOTATION = re.compile(r"\"[^\"]*\"|“[^”]*”|„[^“”]*[“”]|«[^»]*»|`[^`]*`|(?<!\w)['‘][^'’]*['’](?!\w)")
 _PLAIN = re.compile(r"(?<!\S)[(\[]*([^\W\d_]+(?:-[^\W\d_]+)*)(?:['’]s)?[)\].,;:!?…]*(?!\S)")
 """Words without digits and signs, as in paths, calls, addresses and ids."""
+_PASTED = re.compile(
+    r"[a-z](?:Error|Exception|Warning)\b|\bTraceback\b|(?i:\b(?:err|error|fatal|warning|bash|zsh|sh)[:!] )"
+    r"|(?<!\S)--?[a-z][\w-]*(?![^\s=])|```|^(?:\$|>>>) "
+    r"|\n(?:\t|  )|\n.*(?:\w\(|[{}=;])|(?:\w\(|[{}=;]).*\n",
+    re.MULTILINE,
+)
+"""Signs of an error message, a command line, or several lines with code."""
 
 _HIDDEN = Material.withdrawn | (Material.only_term != 0)
 _ADDED = (
@@ -187,16 +194,22 @@ class Vocabulary:
             return False
 
     def doubts(self, text: str) -> list[Doubt]:
-        """The suspicious words, at most DOUBTS_MAX."""
+        """The suspicious words, at most DOUBTS_MAX. None in a message with pasted text: its end is unknown,
+        and a misspelt name in it can be the very fault that the student asks about."""
+        if _PASTED.search(text):
+            return []
         words = list(_plain_words(text))
         unknown = [(start, word) for start, word in words if not self._is_known(word.lower())]
         if len(unknown) > 1 and len(unknown) > len(words) * FOREIGN_SHARE:
             return []
+        # A word that is also in a path or a quotation is meant as it is.
+        plain = {start for start, _ in words}
+        meant = {found[0].lower() for found in _WORD.finditer(text) if found.start() not in plain}
         names = {found.start() for found in _WITHIN_SENTENCE.finditer(text)}
         doubts = (
             Doubt(start, word, self._candidates(word, is_name=start in names))
             for start, word in unknown
-            if _may_be_slip(word)
+            if _may_be_slip(word) and word.lower() not in meant
         )
         found = list(islice((doubt for doubt in doubts if doubt.candidates), DOUBTS_MAX))
         return [replace(each, candidates=each.candidates[: TEXTS_MAX // len(found) - 1]) for each in found]
@@ -337,8 +350,15 @@ def choose_by_frequency(doubts: Sequence[Doubt]) -> list[str]:
         is_clear = first.count > 0 and all(first.count >= OFTENER_MIN * other.count for other in others)
         is_short = len(doubt.typed) < UNJUDGED_LETTERS_MIN
         is_other_name = not doubt.typed.islower() and not first.is_name
-        chosen.append(doubt.typed if is_short or is_other_name or not is_clear else first.word)
+        is_doubtful = is_short or is_other_name or _differs_at_an_end(doubt.typed, first.word)
+        chosen.append(first.word if is_clear and not is_doubtful else doubt.typed)
     return chosen
+
+
+def _differs_at_an_end(one: str, other: str) -> bool:
+    """A letter more at either end, unless it is doubled, often makes another word: "grad" and "grade"."""
+    short, long = sorted((one.lower(), other.lower()), key=len)
+    return (long[1:] == short and long[0] != long[1]) or (long[:-1] == short and long[-1] != long[-2])
 
 
 def corrected(text: str, doubts: Sequence[Doubt], chosen: Sequence[str]) -> Correction:

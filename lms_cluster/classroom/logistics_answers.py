@@ -12,7 +12,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
-from itertools import islice
+from itertools import islice, product
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignment_versions import rubrics_of
@@ -107,13 +107,17 @@ class LogisticsAnswers:
     def answer(self, question: str, query_id: str = "") -> lms.Answer | None:
         """None if the question is about something else or has no answer here. The FAQ entry of the question
         itself, `query_id`, is not used."""
-        asked = parse_question(question, self._candidates, _is_course_word)
+        asked = parse_question(question, self._candidates, _in_materials)
         statements = [each for each in self._statements if each.id != query_id]
         if asked is None:
             return _answer([_cited(quote) for quote in find_announced(question, statements)])
         found = self._meant(asked)
         if not found:
-            return self._nothing_found(asked)
+            # The syllabus may have work that is not handed in here.
+            return None if any(_in_materials([name]) for name in asked.names) else self._nothing_found(asked)
+        is_known = asked.by_id or any(each.is_set(fact) for each, fact in product(found, asked.facts))
+        if not is_known and any(map(_in_materials, product(asked.names, asked.fact_words))):
+            return None
         given = [
             lms.Citation(
                 material_id=ids.ASSIGNMENT.id(each.assignment.number),
@@ -134,7 +138,7 @@ class LogisticsAnswers:
             if answer.model != LOGISTICS_MODEL or answer.hint:
                 continue
             if answer.abstained:
-                asked = parse_question(item.query.text, self._candidates, _is_course_word)
+                asked = parse_question(item.query.text, self._candidates, _in_materials)
                 nothing = None if asked is None else self._nothing_found(asked)
                 if nothing is not None and nothing.text == answer.text:
                     answer.no_assignment.CopyFrom(nothing.no_assignment)
@@ -175,7 +179,7 @@ class LogisticsAnswers:
                 yield quote
 
     def _is_about(self, asked: AssignmentQuestion, text: str) -> bool:
-        stated = parse_question(text, self._candidates, lambda word: False)
+        stated = parse_question(text, self._candidates, lambda words: False)
         if stated is None or set(stated.assignments).isdisjoint(asked.assignments):
             return False
         return not set(stated.facts).isdisjoint(asked.facts)
@@ -286,8 +290,8 @@ def _answer(citations: Sequence[lms.Citation]) -> lms.Answer | None:
     )
 
 
-def _is_course_word(word: str) -> bool:
-    return bool(materials_containing([word]).exists())
+def _in_materials(words: Sequence[str]) -> bool:
+    return bool(materials_containing(words).exists())
 
 
 @dataclass(frozen=True, slots=True)
@@ -303,6 +307,16 @@ class AssignmentFacts:
     @property
     def has_opened(self) -> bool:
         return self.now_ms >= (self.assignment.opens_ms or 0)
+
+    def is_set(self, fact: Fact) -> bool:
+        """False if the instructors have left the default. Their rule may then be in the syllabus."""
+        row = self.assignment
+        optional = {
+            Fact.LATE: row.cutoff_ms is not None or row.late_percent > 0,
+            Fact.RUBRIC: bool(self.rubric),
+            Fact.ATTEMPTS: row.attempts_max > 0,
+        }
+        return optional.get(fact, True)
 
     def sentences(self, facts: Iterable[Fact]) -> list[lms.Text]:
         """Before the assignment opens, only the opening time."""

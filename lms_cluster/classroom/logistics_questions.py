@@ -1,14 +1,15 @@
 """Recognises questions about due dates and rules of assignments: "When is A2 due?"
 
 The words decide, in English and German. A question asks for a `Fact`, names an assignment, and has no other
-word that the course's materials use: "What deadline does an RPC need in A2?" is about the materials.
+word that the course's materials use: "What deadline does an RPC need in A2?" is about the materials. So is
+"When is the project due?" if the materials have a project and no assignment is one.
 """
 
 from __future__ import annotations
 
 import re
 from collections.abc import Callable, Collection, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from enum import Enum
 from functools import cached_property
 from itertools import pairwise
@@ -44,6 +45,14 @@ _SPACED_ID = re.compile(r"\b(?:A |[Aa]-)(?=\d)")
 _IGNORED = re.compile(r"\bdue to\b|\b(?:no|nr|number|nummer)\b\.?(?= ?\d)")
 _ID = re.compile(r"a0*([1-9]\d{0,14})")
 _PART = re.compile(r"[^.?!;,\n]+\??")
+_QUESTION = re.compile(r"[^.?!\n]+\?")
+_ASKS = re.compile(
+    r"\?$|\b(?:when|what|how|which|whether|wann|wie|welche\w?|ob)\b|^\W*(?:is|are|can|do|does|will|ist|kann)\b",
+    re.IGNORECASE,
+)
+
+InMaterials = Callable[[Sequence[str]], bool]
+"""Whether one passage of the materials has all the words."""
 
 
 class Fact(Enum):
@@ -74,6 +83,10 @@ class Candidate:
     def instruction_stems(self) -> frozenset[str]:
         return stems(self.instructions)
 
+    def is_of_kind(self, noun: str) -> bool:
+        """Whether the title or the instructions call it so."""
+        return stem(noun.replace("quizzes", "quiz")) in self.title_stems | self.instruction_stems
+
 
 @dataclass(frozen=True, slots=True)
 class AssignmentQuestion:
@@ -82,17 +95,25 @@ class AssignmentQuestion:
     """Numbers, also of unknown assignments. Empty if the question names none, as in "the homework"."""
     only_next: bool = False
     """The question names none and asks for the next one."""
+    by_id: bool = field(default=False, compare=False)
+    names: tuple[str, ...] = field(default=(), compare=False)
+    """What the question calls the assignments: "homework", "a2"."""
+    fact_words: tuple[str, ...] = field(default=(), compare=False)
+    """Those of its words that ask for the facts."""
 
 
 def _words(text: str) -> frozenset[str]:
     return frozenset(text.split())
 
 
-_NOUNS = _words("""
-    assignment assignments homework homeworks hw exercise exercises essay essays project projects report
-    reports paper papers task tasks sheet sheets worksheet worksheets pset psets coursework lab labs quiz
-    quizzes aufgabe aufgaben hausaufgabe hausaufgaben hausarbeit übung übungen übungsblatt übungsblätter blatt
-    projekt aufsatz
+_KINDS = _words("""
+    essay essays project projects report reports paper papers lab labs quiz quizzes hausarbeit projekt aufsatz
+""")
+"""Not every assignment is of these kinds."""
+_NOUNS = _KINDS | _words("""
+    assignment assignments homework homeworks hw exercise exercises task tasks sheet sheets worksheet
+    worksheets pset psets coursework aufgabe aufgaben hausaufgabe hausaufgaben übung übungen übungsblatt
+    übungsblätter blatt
 """)
 _HANDING_IN = _words("""
     hand handed handing turn turned turning submit submitted submitting submission submissions upload uploaded
@@ -188,21 +209,32 @@ _SOON = _words("next upcoming coming soon week today tomorrow nächste nächsten
 
 
 def parse_question(
-    question: str, candidates: Sequence[Candidate], is_course_word: Callable[[str], bool]
+    question: str, candidates: Sequence[Candidate], in_materials: InMaterials
 ) -> AssignmentQuestion | None:
-    """None if the question is about something else. `is_course_word`: whether the materials use a word."""
-    whole = _parse_part(question, candidates, is_course_word)
+    """None if the message is about something else, or asks about something else as well."""
+    questions = _QUESTION.findall(question)
+    if len(questions) > 1 and any(map(_has_another_subject, questions)):
+        return None
+    whole = _parse_part(question, candidates, in_materials)
     parts = _PART.findall(question)
     if whole is not None or len(parts) == 1:
         return whole
-    found = [_parse_part(part, candidates, is_course_word) for part in parts]
-    if any(each is None and part.endswith("?") for part, each in zip(parts, found, strict=True)):
+    found = [(part, _parse_part(part, candidates, in_materials)) for part in parts]
+    if any(each is None and part.endswith("?") for part, each in found):
         return None
-    return next((each for each in found if each is not None), None)
+    # "The homework is due tomorrow" is only the background of a message.
+    return next((each for part, each in found if each is not None and _ASKS.search(part)), None)
+
+
+def _has_another_subject(question: str) -> bool:
+    """True for "Is there parking?", false for "How many points is it worth?" and "Or on Friday?"."""
+    words = _WORD.findall(question.lower())
+    significant = {word for word in keywords(" ".join(words)) if word.isalpha()}
+    return not _facts(frozenset(words)) and bool(significant - _NO_SUBJECT - _NOUNS)
 
 
 def _parse_part(
-    text: str, candidates: Sequence[Candidate], is_course_word: Callable[[str], bool]
+    text: str, candidates: Sequence[Candidate], in_materials: InMaterials
 ) -> AssignmentQuestion | None:
     words = _WORD.findall(_IGNORED.sub(" ", _SPACED_ID.sub("a", text).lower()))
     used = frozenset(words)
@@ -224,11 +256,23 @@ def _parse_part(
     if not numbers and has_noun and unexplained:
         numbers = tuple(each.number for each in candidates if unexplained <= each.instruction_stems)
         unexplained = set() if numbers else unexplained
-    if any(is_course_word(subject[stemmed]) for stemmed in unexplained):
+    written_ids = [word for word in words if _ID.fullmatch(word)]
+    foreign = [subject[stemmed] for stemmed in unexplained]
+    if not written_ids:
+        meant = [each for each in candidates if not numbers or each.number in numbers]
+        foreign += [kind for kind in used & _KINDS if not any(each.is_of_kind(kind) for each in meant)]
+    if any(in_materials([word]) for word in foreign):
         return None
     if not numbers and not (_asks_for_next(used, has_noun) and _FACTS_OF_NEXT.issuperset(facts)):
         return None
-    return AssignmentQuestion(facts, numbers, only_next="next" in used and "week" not in used)
+    return AssignmentQuestion(
+        facts,
+        numbers,
+        only_next="next" in used and "week" not in used,
+        by_id=bool(written_ids),
+        names=tuple(written_ids or sorted(used & _NOUNS)),
+        fact_words=tuple(sorted(used & _ALL_FACT_WORDS)),
+    )
 
 
 def _facts(used: frozenset[str]) -> tuple[Fact, ...]:

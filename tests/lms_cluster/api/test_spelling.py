@@ -143,6 +143,35 @@ async def test_what_is_no_slip_is_left_as_typed(course: Course, correct: Correct
     assert await correct(text) == Correction(text)
 
 
+@pytest.mark.parametrize(
+    "text",
+    [
+        "I get NameError: name clokc is not defined. Why?",
+        "It says\nbash: clokc: command not found\nwhat now?",
+        "Why does docker run --rm clokc fail?",
+        "$ make clokc\nWhat is wrong?",
+        "Why does this fail?\nfor clokc in items:\n    pass",
+        "clokc = 1\nWhat is wrong here?",
+        "Is clokc the same as tools/clokc.py?",
+    ],
+)
+async def test_pasted_errors_commands_and_code_stay_as_they_are(
+    course: Course, correct: Correct, tutor: SmallTutor, text: str
+) -> None:
+    course.material("Time", CLOCKS)
+    tutor.likely = unlikely("clokc")
+    assert (await correct("Hi!\nWhich clokc - the first?")).words
+    assert (await correct(text)).text == text
+
+
+async def test_without_a_model_a_word_is_not_taken_for_a_longer_or_shorter_one(
+    course: Course, correct: Correct
+) -> None:
+    course.material("Rules", "Your code decides on your grade, and failing still counts.")
+    text = "Is it stil fine if an ailing grad student like me wants to use codex?"
+    assert (await correct(text)).text == text.replace("stil", "still")
+
+
 async def test_a_word_is_known_from_all_that_everybody_may_read_and_from_nothing_else(
     course: Course, correct: Correct
 ) -> None:

@@ -183,3 +183,30 @@ def test_the_tutor_is_given_announcements_about_the_same_and_no_assignment(cours
     with course.classroom.reading():
         given = passages_for("Which questions about Paxos elections are there?", course.now_ms)
     assert [passage.material_id for passage in given if passage.material_id[0] != "M"] == ["N2"]
+
+
+@pytest.mark.parametrize(
+    "question",
+    [
+        "When is the final project due?",
+        "How many points is project 1 worth?",
+        "When is homework 7 due?",
+        "Can we submit our homework late?",
+        "When is A1 due? And is there parking?",
+        "The homework is due tomorrow. My deadline crashes with RPCs, please help",
+    ],
+)
+def test_what_the_assignments_do_not_answer_is_left_to_the_materials(course: Course, question: str) -> None:
+    course.material("Syllabus", "The final project is due in May. Late homework loses half of its points.")
+    assert answer(course, question) is None
+
+
+@pytest.mark.parametrize(
+    "question",
+    ["When is the homework due?", "When is the essay due?", "Can A1 be late?", "When is A1 due? On Friday?"],
+)
+def test_a_syllabus_does_not_hide_the_assignments(course: Course, question: str) -> None:
+    course.material("Syllabus", "The final project is due in May. Late homework loses half of its points.")
+    given = answer(course, question)
+    assert given is not None
+    assert given.citations[0].material_id == "A1"

@@ -23,7 +23,7 @@ ODDITIES = [*"²½٣ß?.", "when is", "hw", "homework", "a", "A2", "due", "first
 
 def asked(question: str, *candidates: Candidate) -> AssignmentQuestion | None:
     """Where the materials use every word there is."""
-    return parse_question(question, candidates or COURSE, lambda word: True)
+    return parse_question(question, candidates or COURSE, lambda words: True)
 
 
 def titled(*titles: str) -> tuple[Candidate, ...]:
@@ -183,7 +183,7 @@ def test_a_word_that_no_material_uses_does_not_matter() -> None:
         ("My dog ate it so when is A2 due", (2,)),
         ("When is the RPC in A2 due", None),
     ):
-        found = parse_question(question, COURSE, materials.__contains__)
+        found = parse_question(question, COURSE, materials.issuperset)
         assert (found and found.assignments) == expected
 
 
