@@ -25,8 +25,8 @@ from bot.client import (
     TextEdit,
     User,
 )
-from bot.commands.answers import answer_text, said
-from bot.commands.ask import ASKS_ON, answer_buttons, handover_button
+from bot.commands.answers import answer_text
+from bot.commands.ask import ASKS_ON, answer_buttons, handover_button, instructors_offer
 from bot.commands.assignment_differences import describe_change
 from bot.commands.common.dates import Calendar
 from bot.commands.common.replies import button, menu_button
@@ -403,8 +403,7 @@ def _question(event: Event, query: Query, calendar: Calendar) -> _Content | None
                 headline = _("{pseudonym} asks for an instructor in {query}", **by)
             return _Content(headline, _excerpt(words or query.text), opened, answer)
         case EventKind.ANSWER_DOUBTED:
-            headline = _("A student rated the tutor's answer to {query} as wrong", query=query.id)
-            return _Content(headline, _excerpt(query.text), opened, answer)
+            return _Content(_doubted(query), _excerpt(query.text), opened, answer)
         case EventKind.QUERY_ANSWERED:
             return _answered(event, query, calendar)
         case EventKind.ANSWER_EDITED:
@@ -431,16 +430,24 @@ def _question(event: Event, query: Query, calendar: Calendar) -> _Content | None
     return None
 
 
+def _doubted(query: Query) -> str:
+    if query.tutor_answer is not None and query.tutor_answer.abstained:
+        return _("The tutor's passages did not help with {query}", query=query.id)
+    return _("A student rated the tutor's answer to {query} as wrong", query=query.id)
+
+
 def _answered(event: Event, query: Query, calendar: Calendar) -> _Content:
     answer = _of_event(event, query.answers, lambda each: each.answered_at)
     headline = _("Your question {query} was answered", query=query.id)
-    excerpt = _excerpt(said(answer) if answer else "")
     if answer is None or not answer.by_tutor:
+        excerpt = _excerpt(answer.text if answer else "")
         return _Content(headline, excerpt, _open("questions", query.id), f"followup:{query.id}")
-    if answer.abstained and not query.with_instructors:
+    if answer.abstained and answer.citations:
+        headline = _("The tutor is not sure about {query}", query=query.id)
+    elif answer.abstained:
         headline = _("The tutor has no answer to {query}", query=query.id)
-        return _Content(headline, excerpt, handover_button(query), ASKS_ON)
-    return _Content(headline, answer_text(answer, calendar), on_reply=ASKS_ON, buttons=answer_buttons(query))
+    details = lines(answer_text(answer, calendar), *instructors_offer(query))
+    return _Content(headline, details, on_reply=ASKS_ON, buttons=answer_buttons(query))
 
 
 def _edited_answer(event: Event, query: Query) -> _Content:

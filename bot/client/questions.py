@@ -2,16 +2,21 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
 from enum import Enum
 
-from bot.client.connection import READ_SECONDS, Calls, bearer, unexpected_answer
+from bot.client.connection import READ_SECONDS, Calls, bearer, item_of, unexpected_answer
 from bot.client.types import Page, Part, Receipt, TextEdit, Window, from_message
 from bot.client.users import User
+from bot.core.command import PAST_TERM
 from bot.core.i18n import LazyText
 from protos import lms_pb2
 from protos.lms_pb2 import PostRequest
+
+GAPS_SECONDS = 15.0
+"""The tutor needs time to group many questions."""
 
 
 class Recipient(Enum):
@@ -56,6 +61,18 @@ class Citation:
 
 
 @dataclass(frozen=True, slots=True)
+class AnswerPart:
+    """The tutor's answer to one of several questions in a message."""
+
+    question: str
+    abstained: bool = False
+    hint: bool = False
+    short_answer: str = ""
+    citation_count: int = 0
+    """Its citations follow those of the part before."""
+
+
+@dataclass(frozen=True, slots=True)
 class Answer:
     text: str
     author: str
@@ -63,6 +80,7 @@ class Answer:
     citations: tuple[Citation, ...]
     model: str
     abstained: bool
+    """The tutor has no sure answer. The citations are passages that may help."""
     generated: bool
     """Whether the text is the tutor's own."""
     correction: bool = False
@@ -77,11 +95,22 @@ class Answer:
     outdated: Outdated | None = None
     edits: tuple[TextEdit, ...] = ()
     """Corrections of an instructor's answer, the newest last."""
+    parts: tuple[AnswerPart, ...] = ()
+    """Only for a message with several questions."""
 
     @property
-    def only_points(self) -> bool:
-        """Whether the tutor named a section at most."""
-        return self.abstained or self.hint
+    def is_unsure(self) -> bool:
+        """Whether the tutor has no sure answer to the question, or to one of several."""
+        return self.abstained or any(part.abstained for part in self.parts)
+
+    @property
+    def is_complete(self) -> bool:
+        """Whether the text answers everything that was asked, and is still true."""
+        return not (self.is_unsure or self.hint or self.outdated)
+
+    @property
+    def can_be_rated(self) -> bool:
+        return not self.abstained or bool(self.citations)
 
 
 @dataclass(frozen=True, slots=True)
@@ -141,6 +170,26 @@ class KnownAnswer:
     """The question's id."""
     question: str
     answer: Answer
+
+
+@dataclass(frozen=True, slots=True)
+class GapQuestion:
+    query_id: str
+    text: str
+    """Of a message with several questions, only those without a sure answer."""
+    private: bool
+
+
+@dataclass(frozen=True, slots=True)
+class Gap:
+    """Questions that ask nearly the same, and that neither the tutor nor an instructor has answered."""
+
+    id: str
+    """That of its first question."""
+    query_ids: tuple[str, ...]
+    examples: tuple[GapQuestion, ...]
+    """The first few. The first is private only if all are."""
+    rated_wrong: int
 
 
 @dataclass(frozen=True, slots=True)
@@ -208,6 +257,42 @@ class QuestionCalls(Calls):
     async def known_answer(self, token: str, query_id: str) -> KnownAnswer:
         response = await self._get(token, lms_pb2.GetRequest(kind=lms_pb2.KIND_FAQ, id=query_id))
         return _known_answer(response.items[0] if response.items else lms_pb2.Item())
+
+    async def gaps_part(self, token: str, part: Part) -> Window[Gap]:
+        """The largest first."""
+        request = lms_pb2.GetRequest(
+            kind=lms_pb2.KIND_GAP,
+            filter=lms_pb2.Filter(past_term=PAST_TERM.get()),
+            page_size=part.size,
+            window=lms_pb2.Window(skip=part.skip),
+        )
+        response = await self._get_gaps(token, request)
+        return Window(tuple(item_of(Gap, item) for item in response.items), response.total)
+
+    async def gap(self, token: str, query_id: str) -> Gap:
+        """The one that has this question."""
+        response = await self._get_gaps(token, lms_pb2.GetRequest(kind=lms_pb2.KIND_GAP, id=query_id))
+        return item_of(Gap, response.items[0] if response.items else lms_pb2.Item())
+
+    async def _get_gaps(self, token: str, request: lms_pb2.GetRequest) -> lms_pb2.GetResponse:
+        return await self._nodes.call(
+            lambda stub, seconds: stub.Get(request, timeout=seconds, metadata=bearer(token)), GAPS_SECONDS
+        )
+
+    async def answer_gap(
+        self, token: str, request_id: str, query_ids: Sequence[str], text: str, wording: str
+    ) -> Receipt[Query]:
+        """Answers all the questions. With a `wording`, the first is added to the FAQ in these words."""
+        first, *others = query_ids
+        new = lms_pb2.NewAnswer(
+            query_id=first, same_query_ids=others, text=text, publish=bool(wording), wording=wording
+        )
+        return await self._write(Query, token, PostRequest(request_id=request_id, answer=new))
+
+    async def dismiss_gap(self, token: str, request_id: str, query_ids: Sequence[str]) -> Receipt[None]:
+        new = lms_pb2.NewResolution(dismissed_ids=query_ids)
+        response = await self._post(token, PostRequest(request_id=request_id, resolution=new))
+        return Receipt(None, response.index, response.term)
 
     async def correct_spelling(self, token: str, text: str) -> Spelling:
         """Corrects a question or a search; stores nothing."""

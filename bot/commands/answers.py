@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
-from collections.abc import Iterable, Sequence
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import groupby, islice, pairwise
 
 from bot.client import Answer, Citation, LmsClient, LmsError, Outdated, Query
 from bot.commands.announcements import Announcements
@@ -19,7 +20,7 @@ from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, bold, italic, join, lines, plain, quote
 
 _WHICH_ANSWER = N_("Which question? For example /source Q1.")
-_FROM_CLASSROOM = "classroom"
+FROM_CLASSROOM = "classroom"
 """The model of answers from assignments and announcements."""
 SOURCES_MAX = 20
 SAYS_OTHERWISE = "The course says otherwise:"
@@ -27,6 +28,10 @@ SAYS_OTHERWISE = "The course says otherwise:"
 AROUND_CHARACTERS = 1_000
 """The maximum shown before and after the cited place."""
 PARAGRAPH_BORDER = "\n\n"
+ADJACENT_CHARACTERS_MAX = 8
+"""Between quotes that follow each other in the material: white space, and the marks of a list."""
+QUESTION_CHARACTERS_MAX = 200
+"""Above the answer to one of several questions."""
 
 
 class Sources:
@@ -125,30 +130,33 @@ def _place(citation: Citation) -> str:
 
 
 def cited_places(answers: Iterable[Answer]) -> list[list[Citation]]:
-    """The citations grouped by place, in their order. Those without a valid id, which the tutor may have made
-    up, are skipped."""
-    found: dict[tuple[str, str], list[Citation]] = {}
+    """The citations grouped by place and heading, in their order. Those without a valid id, which the tutor
+    may have made up, are skipped."""
+    found: dict[tuple[str, str, str], list[Citation]] = {}
     for answer in answers:
         for citation in answer.citations:
             if arguments.is_item_id(citation.material_id, "M", "A", "N"):
-                found.setdefault((citation.material_id, citation.place), []).append(citation)
+                found.setdefault((citation.material_id, citation.place, citation.heading), []).append(
+                    citation
+                )
     return list(found.values())
 
 
 def source_buttons(query_id: str, answers: Sequence[Answer]) -> list[Button]:
     """One button for each cited place, and for each earlier answer. None for withdrawn sources."""
     buttons = []
-    for number, cited in enumerate(cited_places(answers), start=1):
+    places = cited_places(answers)
+    names = Counter(source(cited[0]) for cited in places)
+    for number, cited in enumerate(places, start=1):
         outdated = {answer.outdated for answer in answers if cited[0] in answer.citations}
         if Outdated.WITHDRAWN in outdated:
             continue
         id_ = cited[0].material_id
         of_material = arguments.is_item_id(id_, "M")
         named = source(cited[0]) if of_material else id_
-        nothing_said = any(answer.abstained and cited[0] in answer.citations for answer in answers)
-        label = phrases.shorten(
-            _("Closest section: {source}", source=named) if nothing_said else phrases.open_item(named)
-        )
+        if names[named] > 1 and cited[0].heading:
+            named = phrases.item_label(named, cited[0].heading)
+        label = phrases.shorten(phrases.open_item(named))
         if arguments.is_item_id(id_, "A"):
             buttons.append(button(label, "assignments", id_))
         elif of_material and (Outdated.REPLACED in outdated or not any(citation.end for citation in cited)):
@@ -167,7 +175,9 @@ def _highlight(words: str, cited: Sequence[Citation]) -> Text:
     spans = sorted({(each.start, each.end) for each in cited if each.start < each.end <= len(words)})
     if not spans:
         return join([phrases.excerpt(words, AROUND_CHARACTERS)])
-    quoted = {(each.start, each.end) for each in cited if each.quote == words[each.start : each.end]}
+    quoted = {
+        (each.start, each.end) for each in cited if _has_words(each.quote, words[each.start : each.end])
+    }
     parts: list[Text | str] = [_before(words, spans[0][0])]
     at = spans[0][0]
     for start, end in spans:
@@ -176,6 +186,11 @@ def _highlight(words: str, cited: Sequence[Citation]) -> Text:
         parts.append(bold(passage) if (start, end) in quoted else passage)
         at = max(at, end)
     return join([part for part in (*parts, _after(words, at)) if part])
+
+
+def _has_words(quoted: str, found: str) -> bool:
+    """If the file was read again since the quote, white space and punctuation can differ."""
+    return "".join(filter(str.isalnum, found)) in "".join(filter(str.isalnum, quoted)) and bool(quoted)
 
 
 def _before(words: str, start: int) -> str:
@@ -196,43 +211,39 @@ def _after(words: str, end: int) -> str:
 
 
 def tutor_draft(query: Query) -> Answer | None:
-    """The tutor's answer, if an instructor can still endorse it: it exists, and is neither corrected nor
-    outdated."""
+    """The tutor's answer, if an instructor can still endorse it: it is complete, and was not corrected."""
     answer = query.tutor_answer
-    if answer is None or answer.only_points or answer.outdated:
+    if answer is None or not answer.is_complete:
         return None
     return None if any(each.correction for each in query.answers) else answer
 
 
-def said(answer: Answer) -> str:
-    """The text of the answer. The tutor's fixed sentences are translated, quotes are not."""
-    if answer.abstained and not answer.generated:
-        return _abstention(answer)
-    if not answer.hint:
-        return answer.text
-    if not answer.citations:
-        return _("This is answered in the materials.")
-    return _("This is answered in {sections}.", sections=_sections(answer))
-
-
 def _abstention(answer: Answer) -> str:
-    if answer.model == _FROM_CLASSROOM:
+    """Why the tutor cites nothing."""
+    if answer.generated:
+        return answer.text
+    if answer.model == FROM_CLASSROOM:
         return str(answer.no_assignment or answer.text)
     if not answer.model:
         return _("The tutor cannot answer this question. An instructor can: hand it to them.")
-    if not answer.citations:
-        return _("I found nothing in the materials that answers this.")
-    return _(
-        "I found nothing in the materials that answers this. The closest section is {section}.",
-        section=_sections(answer),
-    )
+    return _nothing_related()
 
 
-def _sections(answer: Answer) -> str:
+def _nothing_related() -> str:
+    return _("I found nothing about this in the materials.")
+
+
+def _hint(citations: Sequence[Citation]) -> str:
+    if not citations:
+        return _("This is answered in the materials.")
+    return _("This is answered in {sections}.", sections=_sections(citations))
+
+
+def _sections(citations: Sequence[Citation]) -> str:
     """ "“Clocks” (M3, page 2); “Quorums” (M5)"."""
     sections = []
-    for citation in answer.citations:
-        where = ", ".join(part for part in (citation.material_id, _place(citation)) if part)
+    for citation in citations:
+        where = _where(citation)
         heading = citation.heading or citation.material_title
         sections.append(f"{_('“{heading}”', heading=heading)} ({where})" if heading else where)
     return "; ".join(dict.fromkeys(sections))
@@ -253,40 +264,113 @@ def answer_text(answer: Answer, calendar: Calendar) -> Text:
 def _outdated(answer: Answer) -> str:
     if answer.outdated is Outdated.REPLACED:
         return _("Outdated: the text that this answer quotes was changed.")
-    if answer.only_points:
+    if (answer.abstained or answer.hint) and not any(citation.quote for citation in answer.citations):
         return _("Outdated: the material that this answer names was withdrawn.")
     return _("Outdated: the material that this answer quotes was withdrawn.")
 
 
 def _of_tutor(answer: Answer, calendar: Calendar) -> Text:
+    headline = italic(_headline(answer))
+    if answer.parts and not answer.generated:
+        return join((headline, *_parts(answer, calendar)), PARAGRAPH_BORDER)
+    if answer.abstained and (answer.generated or not answer.citations):
+        return lines(headline, bold(calendar.reread(_abstention(answer), calendar.absolute)))
     if answer.abstained:
-        return lines(
-            italic(_("From the tutor, a program that only quotes the course materials:")),
-            calendar.reread(said(answer), calendar.absolute),
-        )
+        return lines(headline, bold(_not_sure(answer.citations)), *_passages(answer.citations, calendar))
     if answer.hint:
-        return lines(
-            italic(_("From the tutor, a program that only names the section with the answer here:")),
-            calendar.reread(said(answer), calendar.absolute),
-        )
+        return lines(headline, calendar.reread(_hint(answer.citations), calendar.absolute))
+    short = None if answer.generated else _short_answer(answer)
+    if short is None:
+        return lines(headline, answer.text, *_sources(answer))
+    above = [bold(_in_short(short))] if short else []
+    first = [headline, *above] if short == SAYS_OTHERWISE else [*above, headline]
+    return lines(*first, *_passages(answer.citations, calendar))
+
+
+def _headline(answer: Answer) -> str:
+    if answer.abstained:
+        return _("From the tutor, a program that only quotes the course materials:")
+    if answer.hint:
+        return _("From the tutor, a program that only names the section with the answer here:")
     if answer.generated:
-        return lines(
-            italic(_("From the tutor, a program that wrote this itself; it may be wrong:")),
-            answer.text,
-            *_sources(answer),
-        )
-    headline = (
-        _("From the tutor, a program that looked in the assignments and announcements:")
-        if _is_from_classroom(answer)
-        else _("From the tutor, a program that quotes the course materials:")
+        return _("From the tutor, a program that wrote this itself; it may be wrong:")
+    if _is_from_classroom(answer):
+        return _("From the tutor, a program that looked in the assignments and announcements:")
+    return _("From the tutor, a program that quotes the course materials:")
+
+
+def _in_short(short: str) -> str:
+    return (
+        _("The course says otherwise:") if short == SAYS_OTHERWISE else _("In short: {answer}", answer=short)
     )
-    short = _short_answer(answer)
-    if short is not None:
-        quotes = [_quoted(citation, calendar) for citation in answer.citations]
-        if short == SAYS_OTHERWISE:
-            return lines(italic(headline), _("The course says otherwise:"), *quotes)
-        return lines(*([_("In short: {answer}", answer=short)] if short else []), italic(headline), *quotes)
-    return lines(italic(headline), answer.text, *_sources(answer))
+
+
+def _not_sure(citations: Sequence[Citation]) -> str:
+    count = len(_by_passage(citations))
+    if any(citation.quote for citation in citations):
+        return ngettext(
+            "I am not sure. This passage may help:", "I am not sure. These passages may help:", count
+        )
+    return ngettext("I am not sure. This section may help:", "I am not sure. These sections may help:", count)
+
+
+def _parts(answer: Answer, calendar: Calendar) -> Iterator[Text]:
+    """A block for each question of the message."""
+    citations = iter(answer.citations)
+    for number, part in enumerate(answer.parts, start=1):
+        cited = list(islice(citations, part.citation_count))
+        shown: list[Text | str]
+        if part.hint:
+            shown = [calendar.reread(_hint(cited), calendar.absolute)]
+        elif part.abstained:
+            shown = [_not_sure(cited) if cited else _nothing_related(), *_passages(cited, calendar)]
+        else:
+            shown = [
+                *([_in_short(part.short_answer)] if part.short_answer else []),
+                *_passages(cited, calendar),
+            ]
+        yield lines(bold(f"{number}. {phrases.shorten(part.question, QUESTION_CHARACTERS_MAX)}"), *shown)
+
+
+def _by_passage(citations: Sequence[Citation]) -> list[list[Citation]]:
+    """Consecutive citations of the same material and heading are one passage. Without a heading, those of the
+    same place are."""
+    passages = groupby(citations, key=lambda each: (each.material_id, each.heading or each.place))
+    return [list(passage) for _key, passage in passages]
+
+
+def _passages(citations: Sequence[Citation], calendar: Calendar) -> list[Text]:
+    """The quotes of materials and the FAQ below their title and heading, since they can have many lines."""
+    shown: list[Text] = []
+    for passage in _by_passage(citations):
+        first = passage[0]
+        if arguments.is_item_id(first.material_id, "A", "N") or not first.material_title:
+            shown += [_quoted(citation, calendar) for citation in passage]
+            continue
+        shown.append(italic(_title(first)))
+        shown += [quote(_joined_quotes(passage))] if first.quote else []
+    return shown
+
+
+def _title(citation: Citation) -> str:
+    """ "Syllabus, “Grading” (M3, page 2)"."""
+    names = [citation.material_title]
+    if citation.heading not in {"", citation.material_title}:
+        names.append(_("“{heading}”", heading=phrases.shorten(citation.heading, QUESTION_CHARACTERS_MAX)))
+    return f"{', '.join(names)} ({_where(citation)})"
+
+
+def _where(citation: Citation) -> str:
+    return ", ".join(part for part in (citation.material_id, _place(citation)) if part)
+
+
+def _joined_quotes(passage: Sequence[Citation]) -> str:
+    """One quote a line, with a mark where text is left out."""
+    quoted = [passage[0].quote]
+    for before, citation in pairwise(passage):
+        is_adjacent = 0 <= citation.start - before.end <= ADJACENT_CHARACTERS_MAX
+        quoted += [citation.quote] if is_adjacent else ["…", citation.quote]
+    return "\n".join(quoted)
 
 
 def _is_from_classroom(answer: Answer) -> bool:
@@ -315,7 +399,8 @@ def _quoted(citation: Citation, calendar: Calendar) -> Text:
     if citation.facts:
         facts = "\n".join(fact.with_times(calendar.until) for fact in citation.facts)
         text = _("“{heading}”", heading=citation.heading) + facts.removeprefix(_("It"))
-    return join((quote(text), plain(f" ({calendar.reread(source(citation), calendar.absolute)})")))
+    where = calendar.reread(source(citation), calendar.absolute)
+    return join((quote(text), plain(f" ({where})"))) if text else plain(where)
 
 
 def _sources(answer: Answer) -> list[str]:

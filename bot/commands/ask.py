@@ -10,7 +10,7 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime
 
 from bot.client import LmsClient, LmsError, Query, Rating, Receipt, Recipient, Spelling, TutorPolicy
-from bot.commands.answers import answer_text, source_buttons
+from bot.commands.answers import FROM_CLASSROOM, answer_text, source_buttons
 from bot.commands.common import arguments, spelling
 from bot.commands.common.dates import Calendar
 from bot.commands.common.replies import button, card, menu_button, saved_card, saved_line
@@ -151,7 +151,10 @@ class TutorReplies:
                 shown = [answer.answered_at for answer in query.answers if answer.answered_at]
                 self._shown_answers.end(chat, query_id, shown)
             if query.answers:
-                outcome: Text | str = answer_text(query.answers[-1], self._calendar)
+                outcome: Text | str = lines(
+                    answer_text(query.answers[-1], self._calendar),
+                    *instructors_offer(query, in_group=in_group),
+                )
             else:
                 outcome = (
                     _(
@@ -210,11 +213,23 @@ class TutorReplies:
 def answer_buttons(query: Query) -> tuple[tuple[Button, ...], ...]:
     """The buttons for the student below the tutor's answer, or without one."""
     rows: list[tuple[Button, ...]] = [(each,) for each in source_buttons(query.id, query.answers)]
-    if query.tutor_answer is not None and not query.tutor_answer.abstained:
-        rows.append((_rate(_("Helpful"), query, Rating.HELPFUL), _rate(_("Wrong"), query, Rating.WRONG)))
+    if (answer := query.tutor_answer) is not None and answer.can_be_rated:
+        wrong = _("Not helpful") if answer.abstained else _("Wrong")
+        rows.append((_rate(_("Helpful"), query, Rating.HELPFUL), _rate(wrong, query, Rating.WRONG)))
     if not query.with_instructors:
         rows.append((handover_button(query),))
     return tuple(rows)
+
+
+def instructors_offer(query: Query, *, in_group: bool = False) -> list[str]:
+    """The next step, if the materials have no sure answer. Other refusals speak for themselves."""
+    answer = query.answers[-1]
+    has_searched = not answer.generated and answer.model not in {"", FROM_CLASSROOM}
+    if not (answer.is_unsure and has_searched) or query.with_instructors:
+        return []
+    if in_group:
+        return [_("You can ask an instructor in the private chat with me.")]
+    return [_("You can ask an instructor. Nobody sees who asked.")]
 
 
 def handover_button(query: Query) -> Button:
@@ -350,8 +365,9 @@ class AskCommand:
 
     async def _find(self, token: str, question: str) -> list[Similar]:
         """Similar questions from the FAQ, then the student's own, without duplicates."""
-        known = await self._client.faq(token, question)
-        own = await self._client.queries(token, words=question)
+        known, own = await asyncio.gather(
+            self._client.faq(token, question), self._client.queries(token, words=question)
+        )
         found = [
             Similar(each.id, each.question, _excerpt(each.answer.text), "faq")
             for each in known.items[:SIMILAR_MAX]
@@ -360,8 +376,7 @@ class AskCommand:
         found += [
             Similar(each.id, each.text, _excerpt(answers[-1].text), "questions")
             for each in reversed(own.items)
-            if each.id not in known_ids
-            and (answers := [one for one in each.answers if not (one.only_points or one.outdated)])
+            if each.id not in known_ids and (answers := [one for one in each.answers if one.is_complete])
         ]
         return found[:SIMILAR_MAX]
 

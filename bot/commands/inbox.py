@@ -13,7 +13,7 @@ from bot.commands.common import arguments
 from bot.commands.common.dates import Calendar
 from bot.commands.common.replies import PAGE, all_pages, button, card, menu_button, read_page, saved_card
 from bot.commands.corrections import names_card, names_warning, rephrase_button
-from bot.commands.questions import DRAFT, QUESTION_ID, WHICH_QUESTION, withdraw_button
+from bot.commands.questions import DRAFT, QUESTION_ID, WHICH_QUESTION, rating_remark, withdraw_button
 from bot.core import phrases
 from bot.core.command import ADMINISTRATORS, INSTRUCTORS, Arg, BadValue, Choice, Command, Conversation, Values
 from bot.core.i18n import N_, AnyText, _, ngettext
@@ -302,7 +302,7 @@ def _reasons(query: Query) -> Sequence[Text]:
     """Why the question waits for an instructor, if that is not obvious."""
     why: list[Text] = []
     if query.rating is Rating.WRONG:
-        why.append(italic(_("The student rated the tutor's answer as wrong.")))
+        why.append(italic(rating_remark(query, query.rating)))
     if query.follow_ups and query.follow_ups[-1].text:
         words = phrases.excerpt(query.follow_ups[-1].text, INBOX_EXCERPT_CHARACTERS)
         why.append(lines(italic(_("Follow-up:")), quote(words)))

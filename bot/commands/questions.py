@@ -44,16 +44,19 @@ _STATES = {
     "pending": N_("waiting"),
     "answered": N_("answered"),
     "unfound": N_("the tutor found no answer"),
+    "unsure": N_("the tutor is not sure"),
     "resolved": N_("resolved"),
 }
 
 _RATINGS = {
     "helpful": N_("The student rated the tutor's answer as helpful."),
     "wrong": N_("The student rated the tutor's answer as wrong."),
+    "unhelpful": N_("The student rated the tutor's passages as not helpful."),
 }
 _OWN_RATINGS = {
     "helpful": N_("You rated the tutor's answer as helpful."),
     "wrong": N_("You rated the tutor's answer as wrong."),
+    "unhelpful": N_("You rated the tutor's passages as not helpful."),
 }
 
 WHICH_QUESTION = N_("Which question?")
@@ -220,7 +223,7 @@ class Questions:
     async def _rateable_choices(self, conversation: Conversation, values: Values) -> list[Choice]:
         queries = await all_pages(lambda page: self._client.queries(conversation.token, page=page))
         answered = [
-            query for query in reversed(queries) if query.tutor_answer and not query.tutor_answer.abstained
+            query for query in reversed(queries) if query.tutor_answer and query.tutor_answer.can_be_rated
         ]
         if not answered:
             raise BadValue(_("The tutor has not answered any of your questions yet."))
@@ -245,8 +248,8 @@ async def _explain_not_own(
 
 
 def _state(query: Query) -> AnyText:
-    if query.state is QueryState.ANSWERED and all(answer.abstained for answer in query.answers):
-        return _STATES["unfound"]
+    if query.state is QueryState.ANSWERED and all(answer.is_unsure for answer in query.answers):
+        return _STATES["unsure" if any(answer.citations for answer in query.answers) else "unfound"]
     return _STATES[query.state.value]
 
 
@@ -264,8 +267,13 @@ def _remarks(query: Query) -> list[Text]:
     ]
     remarks = [italic(str(words)) for applies, words in applying if applies]
     if query.rating is not None:
-        remarks.append(italic(str((_OWN_RATINGS if query.own else _RATINGS)[query.rating.value])))
+        remarks.append(italic(rating_remark(query, query.rating)))
     return remarks
+
+
+def rating_remark(query: Query, rating: Rating) -> AnyText:
+    unhelpful = rating is Rating.WRONG and query.tutor_answer is not None and query.tutor_answer.abstained
+    return (_OWN_RATINGS if query.own else _RATINGS)["unhelpful" if unhelpful else rating.value]
 
 
 def _student_buttons(query: Query) -> tuple[tuple[Button, ...], ...]:

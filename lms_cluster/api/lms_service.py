@@ -16,6 +16,7 @@ from lms_cluster.api.files import FileTransfers
 from lms_cluster.api.limits import Admission, Deadline
 from lms_cluster.api.spelling import Spelling
 from lms_cluster.api.writes import Writes
+from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.gaps import open_questions
 from lms_cluster.classroom.meaning import WORDS_ALONE, Meaning
@@ -172,7 +173,8 @@ class Reads:
         self._searching += 1
         try:
             if request.kind == lms.KIND_GAP:
-                asked = await self._reader.read(lambda: open_questions(search.past_term))
+                keys = (ids.QUERY.number(request.id) or 0,) if request.id else None
+                asked = await self._reader.read(lambda: open_questions(replace(search, keys=keys)))
                 return await self._search.groups([each.text for each in asked], Deadline.after(seconds))
             return await self._found(request.kind, search, Deadline.after(min(seconds, MEANING_SECONDS)))
         finally:

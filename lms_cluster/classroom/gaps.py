@@ -31,8 +31,12 @@ class OpenQuestion:
     rated_wrong: bool
 
 
-def open_questions(past_term: int) -> list[OpenQuestion]:
-    """The newest QUESTIONS_MAX questions of all gaps of the term, oldest first."""
+def open_questions(search: Search) -> list[OpenQuestion]:
+    """The newest QUESTIONS_MAX questions of all gaps of the term, oldest first. With `keys`, the term is that
+    of the question."""
+    past_term = search.past_term
+    if search.keys is not None:
+        past_term = Query.select(Query.past_term).where(Query.number.in_(search.keys)).scalar() or 0
     wrong = Query.number.in_(
         AnswerRating.select(AnswerRating.query).where(AnswerRating.rating == lms.RATING_WRONG)
     )
@@ -67,7 +71,7 @@ def _unanswered_parts(queries: Sequence[int]) -> Mapping[int, str]:
 
 def find_gaps(search: Search) -> list[lms.Item]:
     """The largest first; of equally large ones, that with the newest question."""
-    gaps = _grouped(open_questions(search.past_term), search.meaning.groups)
+    gaps = _grouped(open_questions(search), search.meaning.groups)
     gaps.sort(key=lambda gap: (-len(gap), -max(each.number for each in gap)))
     start = 0
     if search.keys is not None:

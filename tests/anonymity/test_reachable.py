@@ -196,6 +196,39 @@ def test_what_was_asked_privately_reaches_no_classmate_in_any_way(first: dict[st
         assert words not in of_classmate
 
 
+def test_gaps_and_their_answers_show_neither_who_asked_nor_a_private_question(tmp_path: Path) -> None:
+    asked = (
+        (asks("May I bring my sick dog to the exam?", TUTOR, private=True), 0),
+        (asks("May I bring a dog to the exam?", TUTOR), 1),
+        (asks("Can I bring a dog to an exam?", TUTOR), 2),
+        (asks("Is my therapy an excuse?", TUTOR, private=True), 3),
+        (asks("Is lunch free?", TUTOR), 4),
+    )
+    seen = []
+    for askers in (("ann",) * 5, ASKERS_OF_OTHER):
+        with opened(tmp_path, "-".join(askers)) as course:
+            play(course, asked, askers)
+            for number in range(1, 6):
+                unsure = Answer(text="Not sure.", abstained=True, model="small")
+                course.accepted(
+                    "", record_tutor_answer=RecordTutorAnswer(query_id=f"Q{number}", answer=unsure)
+                )
+            before = reached_by(course, "grace")
+            assert 'query_ids: "Q2"\n    query_ids: "Q3"\n    query_ids: "Q1"' in before["item KIND_GAP Q1"]
+            for new in (
+                NewAnswer(query_id="Q2", same_query_ids=["Q3", "Q1"], text="No dogs.", publish=True),
+                NewAnswer(query_id="Q4", text="Yes.", publish=True, wording="Does a doctor's note count?"),
+            ):
+                course.accepted("grace", answer=new)
+            course.accepted("grace", resolve=NewResolution(dismissed_ids=["Q5"]))
+            seen.append({"before": before, **{name: reached_by(course, name) for name in ("cid", "tess")}})
+    assert seen[0] == seen[1]
+    of_classmate = "\n".join(seen[0]["cid"].values())
+    assert "No dogs." in of_classmate
+    assert "note count?" in of_classmate
+    assert not {"sick", "therapy"} & set(of_classmate.split())
+
+
 def test_the_askers_themselves_see_the_difference(tmp_path: Path) -> None:
     """So the comparison can tell: what is one's own is seen by oneself."""
     seen = []

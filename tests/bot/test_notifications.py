@@ -127,8 +127,9 @@ OF_TUTOR = Answer("Of old.", "", True, (), "small", False, False)
                 recipient=Recipient.TUTOR,
                 answers=(replace(OF_TUTOR, abstained=True),),
             ),
-            "🔔 The tutor has no answer to Q1 I found nothing in the materials that answers this. "
-            "[Ask the instructor]",
+            "🔔 The tutor has no answer to Q1 From the tutor, a program that only quotes the course "
+            "materials: I found nothing about this in the materials. You can ask an instructor. Nobody sees "
+            "who asked. [Ask the instructor]",
         ),
         (
             EventKind.QUERY_ANSWERED,

@@ -14,6 +14,7 @@ from protos.tutor_pb2 import (
     ANSWER_MODE_QUOTED,
     POLICY_HINT,
     AnswerMode,
+    AnswerPart,
     GetLLMAnswerResponse,
     GetTutorStatusResponse,
     Passage,
@@ -61,7 +62,7 @@ class SoloTutor(TutorClient):
                     material_id=citation.material_id,
                     material_title=citation.material_title,
                     place=citation.place,
-                    quote=citation.quote,
+                    quote="" if policy == POLICY_HINT else citation.quote,
                     heading=citation.heading,
                     start=citation.start,
                     end=citation.end,
@@ -70,6 +71,15 @@ class SoloTutor(TutorClient):
             ],
             model=answer.model,
             mode=_mode(answer),
+            parts=[
+                AnswerPart(
+                    question=part.question,
+                    mode=ANSWER_MODE_ABSTAINED if part.abstained else ANSWER_MODE_QUOTED,
+                    short_answer=part.short_answer,
+                    source_count=part.citation_count,
+                )
+                for part in answer.parts
+            ],
         )
 
     async def log_likelihoods(self, texts: Sequence[str], seconds: float) -> Sequence[float]:

@@ -27,22 +27,13 @@ def quoting_tutor(question: str, passages: Sequence[Passage]) -> Answer:
 
 
 def _abstention(passages: Sequence[Passage]) -> Answer:
-    """In the real one's words."""
-    text = "I found nothing in the materials that answers this."
-    if not passages:
-        return Answer(text, "", True, (), "quoting", True, False)
-    closest = passages[0]
-    text += f" The closest section is “{closest.heading}” ({closest.material_id}, {closest.place})."
-    pointer = Citation(
-        closest.material_id,
-        closest.material_title,
-        closest.place,
-        "",
-        closest.heading,
-        closest.offset,
-        closest.offset + len(closest.text),
+    """The best passage may help, if the search by words has found it."""
+    helping = tuple(
+        _cited(passage, whole)
+        for passage in passages[:1]
+        if passage.score and (whole := re.fullmatch(".+", passage.text, re.DOTALL))
     )
-    return Answer(text, "", True, (pointer,), "quoting", True, False)
+    return Answer("I have no sure answer.", "", True, helping, "quoting", True, False)
 
 
 def _cited(passage: Passage, match: re.Match[str]) -> Citation:

@@ -4,18 +4,20 @@ from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import replace
+from zoneinfo import ZoneInfo
 
 import pytest
 
 from bot.client import Answer, Citation, LmsClient, Material, Recipient
-from bot.commands import answers
-from bot.commands.answers import source, source_buttons
+from bot.client.questions import AnswerPart
+from bot.commands import Calendar, answers
+from bot.commands.answers import answer_text, source, source_buttons
 from bot.core.i18n import using_language
 from bot.core.messages import Button, Reply
 from bot.core.richtext import Style
 from protos.tutor_pb2 import Passage
-from tests.bot.commands.chat import Chat, labels
-from tests.solo.classroom import SoloClassroom
+from tests.bot.commands.chat import Chat
+from tests.solo.classroom import SoloClassroom, time_of_day
 
 Chats = Callable[[str], Awaitable[Chat]]
 Opened = Callable[..., Awaitable[Reply]]
@@ -111,10 +113,50 @@ def test_what_is_no_id_opens_nothing_and_a_known_answer_is_named_by_its_question
     assert source(known) == "Q7: When is the exam?"
 
 
-async def test_closest_is_said_of_what_is_cited_in_silence(opened: Opened) -> None:
-    silent = replace(QUOTED, abstained=True, citations=(replace(FIRST, quote=""),))
-    assert [each.label for each in source_buttons("Q1", [silent])] == ["Closest section: M1, page 1"]
-    assert labels(await opened(FIRST)) == ["All of M1"]
+def test_passages_of_one_page_are_told_apart_by_their_headings() -> None:
+    unsure = replace(QUOTED, abstained=True, citations=(FIRST, replace(SECOND, heading="Setting")))
+    assert source_buttons("Q1", [unsure]) == [
+        Button("Open M1, page 1: On clocks", "source:Q1:1"),
+        Button("Open M1, page 1: Setting", "source:Q1:2"),
+    ]
+
+
+async def test_a_quote_is_still_marked_after_its_file_was_read_again(opened: Opened) -> None:
+    assert marked(await opened(replace(FIRST, quote="Clo-\ncks  drift"))) == ["Clocks drift."]
+
+
+def shown(answer: Answer) -> list[str]:
+    """The lines below the one that names the tutor."""
+    return answer_text(answer, Calendar(time_of_day, ZoneInfo("UTC"))).plain.splitlines()[1:]
+
+
+HEADER = Citation("M2", "Syllabus", "page 2", "Part | Weight", "Grading", 100, 113)
+ROW = replace(HEADER, quote="Exam | 40 %", start=200, end=211)
+CODE = Citation("Q7", "FAQ", "", "Run:\n    docker ps", "Is it up?", 0, 18)
+
+
+def test_consecutive_quotes_under_one_heading_are_one_passage_with_their_lines() -> None:
+    assert shown(replace(QUOTED, abstained=True, citations=(HEADER, ROW, FIRST, SECOND, CODE))) == [
+        "I am not sure. These passages may help:",
+        *("Syllabus, “Grading” (M2, page 2)", "Part | Weight", "…", "Exam | 40 %"),
+        *("Clocks, “On clocks” (M1, page 1)", "Clocks drift.", "They are set anew."),
+        *("FAQ, “Is it up?” (Q7)", "Run:", "    docker ps"),
+    ]
+
+
+def test_each_question_of_a_message_has_its_own_block() -> None:
+    parts = (
+        AnswerPart("What does the exam count?", short_answer="40 %.", citation_count=2),
+        AnswerPart("Is there lunch?", abstained=True),
+        AnswerPart("Why so late?", abstained=True, citation_count=1),
+    )
+    assert shown(replace(QUOTED, citations=(HEADER, ROW, FIRST), parts=parts)) == [
+        *("", "1. What does the exam count?", "In short: 40 %.", "Syllabus, “Grading” (M2, page 2)"),
+        *("Part | Weight", "…", "Exam | 40 %"),
+        *("", "2. Is there lunch?", "I found nothing about this in the materials."),
+        *("", "3. Why so late?", "I am not sure. This passage may help:"),
+        *("Clocks, “On clocks” (M1, page 1)", "Clocks drift."),
+    ]
 
 
 @pytest.mark.parametrize(
@@ -131,21 +173,20 @@ def test_where_it_stands_is_said_in_the_language_spoken(place: str, said: str) -
     with using_language("de"):
         assert source(Citation("M3", "Clocks", place, "")) == f"M3, {said}"
         hint = replace(QUOTED, hint=True, citations=(Citation("M3", "Clocks", place, ""),))
-        assert answers.said(hint) == f"Die Antwort steht in „Clocks“ (M3, {said})."
-    assert answers.said(hint) == f"This is answered in “Clocks” (M3, {place})."
+        assert shown(hint) == [f"Die Antwort steht in „Clocks“ (M3, {said})."]
+    assert shown(hint) == [f"This is answered in “Clocks” (M3, {place})."]
 
 
 @pytest.mark.parametrize(
     ("answer", "said"),
     [
         (
-            replace(QUOTED, abstained=True),
-            "Ich habe in den Materialien nichts gefunden, was das beantwortet. "
-            "Der nächstliegende Abschnitt ist „On clocks“ (M1, Seite 1).",
+            replace(QUOTED, abstained=True, citations=(replace(FIRST, quote=""),)),
+            "Ich bin nicht sicher. Dieser Abschnitt hilft vielleicht: Clocks, „On clocks“ (M1, Seite 1)",
         ),
         (
             replace(QUOTED, abstained=True, citations=()),
-            "Ich habe in den Materialien nichts gefunden, was das beantwortet.",
+            "Ich habe dazu nichts in den Materialien gefunden.",
         ),
         (
             replace(QUOTED, abstained=True, citations=(), model=""),
@@ -157,4 +198,4 @@ def test_where_it_stands_is_said_in_the_language_spoken(place: str, said: str) -
 )
 def test_an_abstention_is_shown_in_the_language_of_the_chat(answer: Answer, said: str) -> None:
     with using_language("de"):
-        assert answers.said(answer) == said
+        assert " ".join(shown(answer)) == said

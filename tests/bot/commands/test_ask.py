@@ -48,7 +48,7 @@ async def test_each_sentence_of_the_tutor_stands_with_its_source(
 ) -> None:
     classroom.set_tutor(tutor)
     reply = await _ask(await chat("ada"))
-    assert "Clocks drift. (M1, page 1)\nThey are set anew. (M2, section 3)" in reply.text.plain
+    assert "Clocks (M1, page 1)\nClocks drift.\nTime (M2, section 3)\nThey are set anew." in reply.text.plain
     assert "From the tutor" in reply.text.plain
     sources = ["Open M1, page 1", "Open M2, section 3"]
     assert labels(reply) == [*sources, "Helpful", "Wrong", "Ask the instructor"]
@@ -60,7 +60,7 @@ async def test_each_sentence_of_the_tutor_stands_with_its_source(
         ("Yes, they drift.", "In short: Yes, they drift.\nFrom the tutor, a program that quotes"),
         (
             "The course says otherwise:",
-            "course materials:\nThe course says otherwise:\nClocks drift. (M1, page 1)",
+            "course materials:\nThe course says otherwise:\nClocks (M1, page 1)\nClocks drift.",
         ),
     ],
 )

@@ -1,0 +1,132 @@
+"""Stored materials get a better text without a new upload."""
+
+from __future__ import annotations
+
+import pytest
+
+from lms_cluster.classroom.outdated_answers import current_text
+from lms_cluster.classroom.reextraction import next_to_reextract
+from lms_cluster.node import reextractor
+from lms_cluster.node.replication import Proposer
+from lms_cluster.text_extraction import EXTRACTION_VERSION
+from protos import lms_pb2 as lms
+from protos.command_pb2 import PublishMaterial, RecordTutorAnswer, ReextractMaterial, ReplaceMaterial, Section
+from tests.lms_cluster.cluster import eventually
+from tests.lms_cluster.course import TUTOR, Course
+from tests.solo.classroom import SoloClassroom
+
+OLD = (
+    "Syllabus 1\nLate work loses ten per-\ncent a day. See above.\nPart Weight\nFinal exam 40 %\n"
+    "Syllabus 2\nQuestions about the lecture go to the forum, and\nSyllabus 3\nnot to us. See above."
+)
+NEW = [
+    Section(place="page 1", heading="Late work", text="Late work loses ten percent a day. See above."),
+    Section(place="page 1", heading="Grading", text="Part | Weight\nFinal exam | 40 %"),
+    Section(
+        place="page 2", heading="Help", text="Questions about the lecture go to the forum, and not to us."
+    ),
+    Section(place="page 3", heading="End", text="See above."),
+]
+
+
+def stored(course: Course, content: bytes = b"file", name: str = "syllabus.pdf") -> PublishMaterial:
+    new = lms.NewMaterial(title="Syllabus", file=course.upload("grace", content, name))
+    return PublishMaterial(material=new, sections=[Section(place="page 1", text=OLD)])
+
+
+def read_again(sections: list[Section]) -> ReextractMaterial:
+    return ReextractMaterial(material_id="M1", version=1, extraction=EXTRACTION_VERSION, sections=sections)
+
+
+def waiting(course: Course) -> str | None:
+    with course.classroom.reading():
+        material = next_to_reextract(EXTRACTION_VERSION)
+    return None if material is None else material.material_id
+
+
+def test_only_materials_of_earlier_releases_wait(course: Course) -> None:
+    course.accepted("grace", publish_material=stored(course))
+    assert waiting(course) is None
+    course.accepted("grace", version=8, publish_material=stored(course))
+    assert waiting(course) == "M2"
+
+
+@pytest.mark.parametrize("quotes", [True, False], ids=["a quote", "a hint"])
+@pytest.mark.parametrize(
+    ("quote", "found", "heading"),
+    [
+        ("Late work loses ten per-\ncent a day.", "Late work loses ten percent a day.", "Late work"),
+        ("Final exam 40 %", "Final exam | 40 %", "Grading"),
+        ("See above.", "See above.", "End"),
+        (OLD[OLD.index("Questions") : -11], "Questions about the lecture go to the forum, and", "Help"),
+        ("Syllabus 2", "", ""),
+    ],
+)
+def test_an_old_answer_stays_current_and_opens_the_right_place(
+    course: Course, quote: str, found: str, heading: str, quotes: bool
+) -> None:
+    course.accepted("grace", version=8, publish_material=stored(course))
+    start = OLD.rindex(quote)
+    cited = lms.Citation(material_id="M1", quote=quote if quotes else "", start=start, end=start + len(quote))
+    query = course.question("ann", TUTOR)
+    answer = lms.Answer(text=quote, citations=[cited], hint=not quotes)
+    course.accepted("", record_tutor_answer=RecordTutorAnswer(query_id=query, answer=answer))
+    index = course.accepted("", reextract_material=read_again(NEW)).index
+    material = course.one("ann", lms.KIND_MATERIAL, "M1").material
+    (after,) = course.one("ann", lms.KIND_QUERY, query).query.answers
+    (moved,) = after.citations
+    assert (material.text[moved.start : moved.end], moved.heading) == (found, heading)
+    assert (moved.quote, after.outdated, material.earlier_versions) == (cited.quote, 0, 0)
+    assert course.events("ann", f"{index}.0") == []
+    assert course.ids("ann", lms.KIND_MATERIAL, filter=lms.Filter(words="percent")) == ["M1"]
+
+
+@pytest.mark.parametrize("sections", [[], [Section(place="page 1", text=OLD)]], ids=["failed", "the same"])
+def test_without_a_new_text_nothing_changes_and_the_file_is_not_read_again(
+    course: Course, sections: list[Section]
+) -> None:
+    course.accepted("grace", version=8, publish_material=stored(course))
+
+    def visible() -> object:
+        audit = course.get("root", lms.KIND_AUDIT).items
+        return course.one("ann", lms.KIND_MATERIAL, "M1"), list(audit), course.events("ann")
+
+    before = visible()
+    course.accepted("", reextract_material=read_again(sections))
+    assert (visible(), waiting(course)) == (before, None)
+    assert course.refused("", reextract_material=read_again(NEW)).reason == "NOTHING_TO_REEXTRACT"
+
+
+def test_the_text_of_a_replaced_file_is_refused(course: Course) -> None:
+    course.accepted("grace", version=8, publish_material=stored(course))
+    replaced = ReplaceMaterial(material_id="M1", version=stored(course, b"other"))
+    course.accepted("grace", version=8, replace_material=replaced)
+    assert course.refused("", reextract_material=read_again(NEW)).reason == "NOTHING_TO_REEXTRACT"
+
+
+async def test_the_leader_reads_each_file_once_when_all_nodes_know_how(
+    course: Course, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    course.accepted("grace", version=8, publish_material=stored(course, b"# Help\nAsk us.", "notes.md"))
+    course.accepted("grace", version=8, publish_material=stored(course, b"no PDF"))
+    course.classroom.checkpoint()
+    versions = [8, 8]
+    applied_before: list[int] = []
+
+    def rules_version(proposer: Proposer) -> int:
+        if versions:
+            applied_before.append(classroom.kinds.total())
+        return versions.pop() if versions else 9
+
+    monkeypatch.setattr(reextractor, "POLL_SECONDS", 0.01)
+    monkeypatch.setattr(Proposer, "rules_version", rules_version)
+    async with SoloClassroom(state=course.path.read_bytes()) as classroom:
+
+        async def is_done() -> bool:
+            with classroom.reading():
+                return next_to_reextract(EXTRACTION_VERSION) is None
+
+        await eventually(is_done)
+        with classroom.reading():
+            assert [current_text(1), current_text(2)] == ["Ask us.", OLD]
+        assert (applied_before, classroom.kinds) == ([0, 0], {"reextract_material": 2})
