@@ -25,6 +25,7 @@ from bot.client import (
     TextEdit,
     User,
 )
+from bot.commands import sent_earlier
 from bot.commands.answers import answer_text
 from bot.commands.ask import ASKS_ON, answer_buttons, handover_button, instructors_offer
 from bot.commands.assignment_differences import describe_change
@@ -327,7 +328,7 @@ def _team(team: Team) -> _Content:
 def _work(event: Event, submission: Submission, calendar: Calendar) -> _Content | None:
     match event.kind:
         case EventKind.SUBMISSION_RECEIVED:
-            return _submission(submission)
+            return _submission(submission, calendar)
         case EventKind.TEAM_SUBMITTED:
             return _submitted_for_team(submission)
         case EventKind.SENT_TIME_ACCEPTED:
@@ -359,15 +360,21 @@ def _team_size(assignment: Assignment) -> _Content:
     return _Content(headline, plain(details), menu_button("team", assignment.id))
 
 
-def _submission(submission: Submission) -> _Content:
+def _submission(submission: Submission, calendar: Calendar) -> _Content:
     headline = _(
         "{student} handed in {submission}", student=student_names_of(submission), submission=submission.id
     )
     attempt = {"assignment": submission.assignment_id, "attempt": submission.attempt}
-    if submission.late:
+    if submission.held:
+        details = _("{assignment}, after the cut-off", assignment=submission.assignment_id)
+    elif submission.late:
         details = _("{assignment}, attempt {attempt}, late", **attempt)
     else:
         details = _("{assignment}, attempt {attempt}", **attempt)
+    if submission.if_accepted is not None:
+        buttons = (*sent_earlier.accept_buttons(submission), _open("submissions", submission.id))
+        text = lines(details, *sent_earlier.details(submission, calendar))
+        return _Content(headline, text, buttons=tuple((each,) for each in buttons))
     # It shows the work, with a button for the grade.
     return _Content(headline, plain(details), Button(_("Grade"), f"submissions:{submission.id}"))
 
@@ -380,7 +387,11 @@ def submissions_notification(submissions: Sequence[Submission]) -> Reply:
     for submission in submissions:
         students.setdefault(submission.assignment_id, {})[student_names_of(submission)] = None
     details = [excerpt(f"{assignment}: {', '.join(names)}", 100) for assignment, names in students.items()]
-    return Reply(lines(title, *details[:ASSIGNMENTS_MAX]), ((menu_button("pending"),),))
+    shown, buttons = details[:ASSIGNMENTS_MAX], [menu_button("pending")]
+    if waiting := sum(each.if_accepted is not None for each in submissions):
+        shown.append(sent_earlier.headline(waiting))
+        buttons.append(sent_earlier.list_button())
+    return Reply(lines(title, *shown), tuple((each,) for each in buttons))
 
 
 def _is_still_due(assignment: Assignment, calendar: Calendar) -> bool:

@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 from zoneinfo import ZoneInfo
 
 from bot.client import Assignment, LmsClient, LmsError
-from bot.commands import assignment_rules
+from bot.commands import sent_earlier
 from bot.commands.common.dates import Calendar
 from bot.commands.common.replies import button
 from bot.core.chat_state import Dialog
@@ -31,6 +31,14 @@ def assignment_of(draft: Dialog) -> str:
     return draft.words.get("assignment", "") if draft.command == COMMAND else ""
 
 
+def first_sent(calendar: Calendar, conversation: Conversation, assignment_id: str) -> datetime | None:
+    """When the student began to send work that is or can be for this assignment: in a draft, or else with
+    the current message."""
+    drafts = (each for each in conversation.drafts if assignment_of(each) in {"", assignment_id})
+    seconds = [conversation.incoming.sent_at, *(at for draft in drafts for at in draft.sent.values())]
+    return min(filter(None, (sent_earlier.sent_time(each, calendar) for each in seconds)), default=None)
+
+
 async def describe_drafts(
     client: LmsClient, calendar: Calendar, conversation: Conversation
 ) -> tuple[list[str], list[Button]]:
@@ -51,7 +59,9 @@ async def describe_drafts(
                 raise
             refusal = str(error.message)
         else:
-            refusal = assignment_rules.refusal(assignment, calendar)
+            refusal = sent_earlier.refusal(
+                assignment, calendar, first_sent(calendar, conversation, assignment_id)
+            )
         line = _("Draft for {assignment}: {content}", assignment=assignment_id, content=contents(draft))
         if refusal:
             shown.append(f"{line}. {refusal}")

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
 from bot.client import Assignment, Grade, LmsClient, LmsError, Submission
-from bot.commands import assignment_rules
+from bot.commands import assignment_rules, sent_earlier
 from bot.commands.assignments import ASSIGNMENT, active_extensions, find_assignment
 from bot.commands.common import arguments
 from bot.commands.common.dates import Calendar
@@ -20,7 +20,9 @@ from bot.commands.common.replies import (
     file_card,
     menu_button,
     read_page,
+    saved_card,
 )
+from bot.commands.common.upgrades import require_upgraded
 from bot.commands.grades import grade_details, grade_points
 from bot.commands.submission_drafts import describe_drafts
 from bot.commands.teams import member_names
@@ -71,6 +73,20 @@ class Submissions:
                         required=False,
                     ),
                     replace(ASSIGNMENT, required=False),
+                    Arg(
+                        "waiting",
+                        N_("Only work that was sent earlier than it arrived: yes or no?"),
+                        parse=arguments.yes_or_no,
+                        required=False,
+                        named=True,
+                    ),
+                    Arg(
+                        "accept",
+                        N_("For instructors: the submission that counts as handed in when it was sent."),
+                        parse=SUBMISSION_ID,
+                        required=False,
+                        named=True,
+                    ),
                     STUDENT,
                 ),
                 aside=True,
@@ -80,6 +96,8 @@ class Submissions:
 
     async def read(self, conversation: Conversation, values: Values) -> Reply:
         wanted, student = values["assignment"] or "", values["student"] or ""
+        if values["accept"]:
+            return await self._accept(conversation, values["accept"])
         if values["submission"] and (wanted or student):
             raise BadValue(too_many_words(wanted or student, EXAMPLE))
         if values["submission"] and values["file"]:
@@ -88,6 +106,10 @@ class Submissions:
             return await self._open(conversation, values["submission"])
         if wanted:
             await find_assignment(self._client, self._calendar, conversation, wanted)
+        if values["waiting"]:
+            if student:
+                raise BadValue(too_many_words(student, "/submissions waiting=yes"))
+            return await self._waiting(conversation, values["page"], wanted)
         if student:
             require_instructor(conversation, student, EXAMPLE)
             student = find_student(await student_names(self._client, conversation.token, [student]), student)
@@ -105,19 +127,69 @@ class Submissions:
             one_per_team=instructor and not student,
         )
         drafts, draft_buttons = await describe_drafts(self._client, self._calendar, conversation)
+        waiting, waiting_buttons = await sent_earlier.waiting(self._client, conversation, wanted)
         if not shown.total:
-            buttons = [*draft_buttons, menu_button("assignments")]
-            return card(_("No submissions yet."), *drafts, buttons=buttons)
+            buttons = [*waiting_buttons, *draft_buttons, menu_button("assignments")]
+            return card(_("No submissions yet."), *waiting, *drafts, buttons=buttons)
         return card(
             ngettext("{count} submission", "{count} submissions", shown.total),
             *(submission_line(each, self._calendar, instructor) for each in shown.items),
             *shown.place,
+            *waiting,
             *drafts,
             buttons=[
                 *(button(phrases.open_item(each.id), "submissions", each.id) for each in shown.items),
+                *waiting_buttons,
                 *draft_buttons,
             ],
             pager=shown.pager,
+        )
+
+    async def _waiting(self, conversation: Conversation, page: int | None, assignment_id: str) -> Reply:
+        instructor, token = conversation.role is Role.INSTRUCTOR, conversation.token
+        try:
+            shown = await read_page(
+                lambda part: self._client.submissions_part(token, part, assignment_id, sent_earlier=True),
+                page,
+                "submissions",
+                "waiting=yes",
+                *([f"assignment={assignment_id}"] if assignment_id else []),
+                one_per_team=instructor,
+            )
+        except LmsError as error:
+            require_upgraded(error, "submissions")
+            raise
+        if not shown.total:
+            return card(_("No work waits to be accepted."), buttons=[menu_button("submissions")])
+        lines, buttons = [], []
+        for each in shown.items:
+            when = self._calendar.absolute(each.sent_at or each.submitted_at)
+            lines.append(", ".join([submission_headline(each, instructor), *sent_earlier.mark(each), when]))
+            opening = button(phrases.open_item(each.id), "submissions", each.id)
+            buttons += sent_earlier.accept_buttons(each) if instructor else [opening]
+        return card(
+            sent_earlier.headline(shown.total), *lines, *shown.place, buttons=buttons, pager=shown.pager
+        )
+
+    async def _accept(self, conversation: Conversation, submission_id: str) -> Reply:
+        if conversation.role is not Role.INSTRUCTOR:
+            raise BadValue(_("Only instructors can accept the time at which work was sent."))
+        try:
+            receipt = await self._client.accept_sent_time(
+                conversation.token, conversation.request_id, submission_id
+            )
+        except LmsError as error:
+            require_upgraded(error, "submissions")
+            raise
+        accepted = receipt.item
+        return saved_card(
+            receipt,
+            _("Accepted {submission}", submission=submission_headline(accepted, instructor=True)),
+            when_handed_in(accepted, self._calendar),
+            buttons=[
+                button(phrases.open_item(accepted.id), "submissions", accepted.id),
+                sent_earlier.list_button(),
+            ],
         )
 
     async def _open(self, conversation: Conversation, submission_id: str) -> Reply:
@@ -133,6 +205,7 @@ class Submissions:
             submission_headline(submission, instructor),
             when_handed_in(submission, self._calendar),
             *await self._lateness(conversation, submission, assignment),
+            *sent_earlier.details(submission, self._calendar),
             *(phrases.file_line(file.name, file.size) for file in submission.files),
             *([_("The same file is in {submissions}", submissions=", ".join(same))] if same else []),
             *([quote(phrases.excerpt(submission.text, SHOWN_CHARACTERS))] if submission.text else []),
@@ -168,7 +241,7 @@ class Submissions:
         self, conversation: Conversation, submission: Submission, assignment: Assignment
     ) -> list[str]:
         """The late penalty and its explanation."""
-        if not submission.late_percent or assignment.rules.late is None:
+        if submission.held or not submission.late_percent or assignment.rules.late is None:
             return []
         due = assignment.due
         if conversation.role is Role.INSTRUCTOR:
@@ -251,7 +324,7 @@ def _submission_id(word: str) -> str:
 
 def submission_headline(submission: Submission, instructor: bool) -> str:
     who = student_names_of(submission, usernames=instructor)
-    if submission.recorded:
+    if submission.recorded or submission.held:
         return f"{submission.id}: {submission.assignment_id}, {who}"
     return _(
         "{submission}: {assignment}, {student}, attempt {attempt}",
@@ -265,7 +338,8 @@ def submission_headline(submission: Submission, instructor: bool) -> str:
 def submission_line(submission: Submission, calendar: Calendar, instructor: bool) -> str:
     headline = submission_headline(submission, instructor)
     marks = ([_("LATE")] if submission.late else []) + ([_("graded")] if submission.graded else [])
-    return ", ".join([headline, calendar.absolute(submission.submitted_at), *marks])
+    when = calendar.absolute(submission.submitted_at)
+    return ", ".join([headline, when, *marks, *sent_earlier.mark(submission)])
 
 
 def _grade_detail(grade: Grade, instructor: bool) -> str:
@@ -278,10 +352,13 @@ def _grade_detail(grade: Grade, instructor: bool) -> str:
 
 
 def _instructor_buttons(submission: Submission, assignment: Assignment) -> list[Button]:
+    if submission.held:
+        return [*sent_earlier.accept_buttons(submission), menu_button("pending")]
     extra = {each.student: each.attempts_max for each in assignment.extra_attempts}
     attempts_max = extra.get(submission.student, assignment.rules.attempts_max)
     another = button(_("Allow another attempt"), "allowattempt", assignment.id, submission.student)
     return [
+        *sent_earlier.accept_buttons(submission),
         button(_("Grade {submission}", submission=submission.id), "grade", submission.id),
         *([another] if attempts_max and submission.attempt >= attempts_max else []),
         menu_button("pending"),

@@ -8,18 +8,20 @@ from dataclasses import replace
 from datetime import datetime
 
 from bot.client import Assignment, Lateness, LmsClient, LmsError, Submission, Team
-from bot.commands import assignment_rules
+from bot.commands import assignment_rules, sent_earlier
 from bot.commands.assignments import ASSIGNMENT, find_assignment
 from bot.commands.common import arguments
 from bot.commands.common.dates import Calendar
 from bot.commands.common.replies import all_pages, card, menu_button
 from bot.commands.grades import grade_points
 from bot.commands.photos import describe_files, upload_work
+from bot.commands.submission_drafts import first_sent
 from bot.commands.submissions import grade_of, receipt_line, when_handed_in
 from bot.commands.teams import member_names, own_teams
 from bot.core import phrases
 from bot.core.command import (
     BASIS,
+    SENT_AT,
     STUDENTS,
     Arg,
     BadFiles,
@@ -167,9 +169,14 @@ class SubmitCommand:
         lateness = assignment_rules.lateness(assignment, now, self._calendar.course_zone)
         teams = await own_teams(self._client, conversation, assignment.id)
         team = next((each for each in teams if not each.invited), None)
+        if team is not None and assignment.closes is not None and now > assignment.closes:
+            # It is for those who could hand in when it was sent.
+            team = replace(team, members=tuple(replace(each, closed=False) for each in team.members))
         headline = _hand_in_card(
             assignment.id, assignment.title, assignment.submissions + 1, assignment.rules.attempts_max
         )
+        first = first_sent(self._calendar, conversation, assignment.id)
+        advice = sent_earlier.advice(assignment, self._calendar, first, self._sent_at(values))
         content: list[Text | AnyText] = [
             *describe_files(files),
             *await same_file_warnings(conversation, files, earlier, assignment.id),
@@ -179,6 +186,7 @@ class SubmitCommand:
             headline,
             *(_for_team(team) if team else _invitations(teams)),
             *self._due(assignment, lateness, now),
+            *([advice] if advice else []),
             *await replaced_attempt(self._client, conversation, earlier, assignment.id),
             *content,
         )
@@ -198,6 +206,7 @@ class SubmitCommand:
                 files,
                 _shown_lateness(shown),
                 members.split(),
+                self._sent_at(values),
             )
         except LmsError as error:
             if error.reason in _CLOSED_REASONS:
@@ -205,12 +214,7 @@ class SubmitCommand:
             raise
         submission = receipt.item
         handed_in = card(
-            _(
-                "Handed in {submission}: attempt {attempt} of {assignment}",
-                submission=submission.id,
-                attempt=submission.attempt,
-                assignment=await self._label(conversation, submission.assignment_id),
-            ),
+            _receipt_headline(submission, await self._label(conversation, submission.assignment_id)),
             *([_("For {names}", names=member_names(submission.team))] if submission.team else []),
             when_handed_in(submission, self._calendar),
             *(
@@ -220,15 +224,23 @@ class SubmitCommand:
                         percent=percentage(submission.late_percent),
                     )
                 ]
-                if submission.late_percent
+                if submission.late_percent and not submission.held
                 else []
             ),
+            *sent_earlier.details(submission, self._calendar),
             *(phrases.file_line(file.name, file.size) for file in submission.files),
             *([phrases.file_line(_("text"), len(submission.text.encode()))] if submission.text else []),
             receipt_line(submission),
             buttons=[menu_button("submissions"), menu_button("assignments")],
         )
         return replace(handed_in, saved=True)
+
+    def _sent_at(self, values: Values) -> datetime | None:
+        return sent_earlier.sent_time(values.get(SENT_AT), self._calendar)
+
+    def _refusal(self, conversation: Conversation, assignment: Assignment) -> str:
+        sent = first_sent(self._calendar, conversation, assignment.id)
+        return sent_earlier.refusal(assignment, self._calendar, sent)
 
     async def _label(self, conversation: Conversation, assignment_id: str) -> str:
         """Without the title if that cannot be read now: the work is saved anyway."""
@@ -261,7 +273,7 @@ class SubmitCommand:
             raise BadValue(
                 _("{assignment} is a quiz. Answer it with /quiz {assignment}.", assignment=assignment.id)
             )
-        why_not = assignment_rules.refusal(assignment, self._calendar)
+        why_not = self._refusal(conversation, assignment)
         if why_not:
             raise BadValue(why_not)
         return assignment
@@ -288,7 +300,7 @@ class SubmitCommand:
         """The assignments that accept work from this student, by due date."""
         found = await self._assignments(conversation)
         written = [each for each in found if not each.questions]
-        taken = [each for each in written if not assignment_rules.refusal(each, self._calendar)]
+        taken = [each for each in written if not self._refusal(conversation, each)]
         if not taken:
             raise BadValue(_("You have no open assignments."))
         taken.sort(key=lambda each: each.due)
@@ -304,6 +316,17 @@ class SubmitCommand:
             return error
         reason = assignment_rules.refusal(assignment, self._calendar)
         return LmsError(error.code, error.reason, reason) if reason else error
+
+
+def _receipt_headline(submission: Submission, assignment: str) -> str:
+    if submission.held:
+        return _("Stored {submission} for {assignment}", submission=submission.id, assignment=assignment)
+    return _(
+        "Handed in {submission}: attempt {attempt} of {assignment}",
+        submission=submission.id,
+        attempt=submission.attempt,
+        assignment=assignment,
+    )
 
 
 def _invitations(teams: Sequence[Team]) -> list[str]:

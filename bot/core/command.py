@@ -290,7 +290,7 @@ class Command:
     """Files and texts are collected in the card until the user confirms it. The questions, the card and the
     result are one message, which is edited. What is not confirmed stays as a draft."""
     aside: bool = False
-    """Only shows something, and never asks for input: an open dialog continues after it."""
+    """Never asks for input, like a command that shows something: an open dialog continues after it."""
     begun_by_question: bool = False
     """A question without a command starts this one."""
     lists: tuple[str, ...] = ()

@@ -21,6 +21,7 @@ from tests.bot.telegram.running import running, webhook_at
 from tests.bot.telegram.server import BotApiServer
 from tests.bot.telegram.test_classroom import enter, set_assignment, submissions
 from tests.solo.classroom import SoloClassroom, seated
+from tests.world import sign_in
 
 HOUR = 3600.0
 OFFLINE = "I was offline"
@@ -153,3 +154,78 @@ async def test_a_running_bot_notices_that_its_webhook_was_cut_off(
         server.delivery.webhook["url"] = url
         grace.tap(await grace.hears("Send this announcement"), "Confirm")
         await grace.hears("Sent announcement")
+
+
+async def publish(world: World, client: LmsClient, ada: Person, grace: Person, options: str) -> None:
+    """A1 is due in two hours."""
+    async with world.bot(client) as bot:
+        await enter(grace, "grace")
+        await enter(ada, "ada")
+        grace.say(f"/newassignment Essay 20 +2h {options} Why?")
+        await bot.handled(grace.tap(await grace.hears("Publish the assignment"), "Confirm"))
+        await ada.hears("New assignment A1")
+    world.ahead += 60
+
+
+async def test_work_that_was_sent_in_time_is_late_until_an_instructor_accepts_it(
+    world: World, client: LmsClient, ada: Person, grace: Person
+) -> None:
+    await publish(world, client, ada, grace, "late=10%/day")
+    sent = ada.send_file("essay.md", b"A majority.", caption="/submit A1")
+    world.ahead += 3 * HOUR
+    hello = ada.say("hello, anybody there")
+    token = await sign_in(client, "grace")
+    async with world.bot(client) as bot:
+        await bot.handled(hello)
+        card = await ada.hears("You sent a part of this after")
+        await bot.handled(ada.tap(card, card.labels[-1]))
+        assert "an instructor can accept that time" in card.text
+        await bot.handled(ada.tap(card, "Hand in"))
+        assert "LATE" in card.text
+        assert "Sent in time" in card.text
+        await bot.handled(ada.say("/submissions accept=S1"))
+        await ada.hears("Only instructors")
+        assert (await client.submission(token, "S1")).late_percent == 10
+        await bot.handled(grace.tap(await grace.hears("Sent in time"), "Accept S1 as in time"))
+        await ada.hears("counts as handed in when it was sent")
+    accepted = await client.submission(token, "S1")
+    assert (accepted.late, accepted.late_percent) == (False, 0)
+    assert accepted.submitted_at.timestamp() == sent["message"]["date"]
+
+
+async def test_work_that_was_sent_before_the_cut_off_is_held_for_an_instructor(
+    world: World, client: LmsClient, ada: Person, grace: Person
+) -> None:
+    await publish(world, client, ada, grace, "cutoff=+3h")
+    ada.send_photo(b"my solution")
+    world.ahead += 4 * HOUR
+    async with world.bot(client) as bot:
+        card = await ada.hears("Which assignment?")
+        await bot.handled(ada.tap(card, "A1: Essay"))
+        assert "A1 has closed, but you sent this before" in card.text
+        await bot.handled(ada.tap(card, "Hand in"))
+        assert "counts only if an instructor accepts it" in card.text
+        assert await submissions(client) == []
+        ada.say("/submit A1 A better one.")
+        await ada.hears("A1 closed on")
+        ada.say("/submissions")
+        await ada.hears("1 submission was sent earlier")
+        grace.say("/submissions")
+        grace.tap(await grace.hears("1 submission was sent earlier"), "Sent earlier")
+        grace.tap(await grace.hears("S1: A1, Ada (ada), sent in time"), "Accept S1 as in time")
+        await grace.hears("Accepted S2: A1, Ada (ada), attempt 1")
+    assert len(await submissions(client)) == 1
+
+
+async def test_an_edit_after_the_due_date_was_not_sent_in_time(
+    world: World, client: LmsClient, ada: Person, grace: Person
+) -> None:
+    await publish(world, client, ada, grace, "late=10%/day")
+    sent = ada.say("/submit A1 To do.")
+    world.ahead += 3 * HOUR
+    edit = ada.edit(sent, "/submit A1 A majority.")
+    async with world.bot(client) as bot:
+        await bot.handled(edit)
+        await bot.handled(ada.tap(await ada.hears("A majority."), "Hand in"))
+    late = await client.submission(await sign_in(client, "grace"), "S1")
+    assert (late.text, late.late, late.if_accepted) == ("A majority.", True, None)
