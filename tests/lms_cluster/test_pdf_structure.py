@@ -206,3 +206,11 @@ def test_a_turned_page_and_a_turned_label_are_read() -> None:
 
 def test_text_outside_the_page_is_not_read() -> None:
     assert text_of(prose(110) + text(700, 200, "The solution") + text(72, 900, "is 42")) == PROSE
+
+
+def test_a_row_may_fill_a_whole_page() -> None:
+    def page(*cells: str) -> str:
+        return row(313, COLUMNS, *cells) + rules(BORDERS, [300, 320])
+
+    sections = read(page("1", "Roots", "Lab"), page("", "and seeds", "one"), page("2", "Leaves", "Essay"))
+    assert [section.text for section in sections] == ["1 | Roots and seeds | Lab one", "2 | Leaves | Essay"]

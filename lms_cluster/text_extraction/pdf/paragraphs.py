@@ -227,7 +227,7 @@ def _continue(
     size = first.lines[0].size if isinstance(first, Paragraph) else 0
     # Footnotes come between the two parts.
     last = next((b for b in reversed(before) if isinstance(b, Table) or b.lines[0].size > 0.93 * size), None)
-    if isinstance(first, Table) and isinstance(last, Table) and is_new_page:
+    if isinstance(first, Table) and isinstance(last, Table) and last.rows and is_new_page:
         _continue_table(last, first)
     elif isinstance(first, Paragraph) and isinstance(last, Paragraph) and not (first.is_code or last.is_code):
         above, line = last.lines[-1], first.lines[0]
