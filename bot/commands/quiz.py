@@ -14,16 +14,27 @@ from bot.commands.common import arguments
 from bot.commands.common.dates import Calendar
 from bot.commands.common.replies import all_pages, button, card, menu_button
 from bot.commands.grades import grade_points
-from bot.commands.quiz_text import explained, heading, lettered, parse_choices, parse_number, right_answer
+from bot.commands.quiz_display import (
+    chosen,
+    explained,
+    filled,
+    has_code,
+    heading,
+    in_a_row,
+    lettered,
+    marked,
+    right_answer,
+    short,
+)
+from bot.commands.quiz_text import parse_choices, parse_number
 from bot.commands.submissions import receipt_line
 from bot.core import phrases
 from bot.core.command import INSTRUCTORS, STUDENTS, Arg, BadValue, Choice, Command, Conversation, Values
 from bot.core.i18n import N_, AnyText, _, decimal, ngettext, percentage
 from bot.core.messages import Button, Poll, Reply, Role
-from bot.core.richtext import Text, bold, lines, units
+from bot.core.richtext import Text, bold, join, lines, plain, units
 from protos.errors import ERRORS
 
-EXCERPT_CHARACTERS_MAX = 100
 QUESTION_UNITS_MAX = 300
 OPTION_UNITS_MAX = 100
 EXPLANATION_UNITS_MAX = 200
@@ -145,9 +156,9 @@ class QuizCommand:
             return replace(reply, refused=True)
         quiz = await self._client.quiz(conversation.token, assignment.id)
         answer = next((each for each in quiz.answers if each.question == place), None)
-        remarks = [] if answer is None else [_remark(quiz, answer)]
+        stored = [] if answer is None else [_remark(quiz, answer)]
         if receipt.item is None:
-            return replace(await self._continue(conversation, assignment, quiz, remarks), saved=True)
+            return replace(await self._continue(conversation, assignment, quiz, stored), saved=True)
         assignment = await self._client.assignment(conversation.token, assignment.id)
         proof = [receipt_line(receipt.item)]
         return replace(await self._result(conversation, assignment, quiz, [], proof), saved=True)
@@ -157,7 +168,7 @@ class QuizCommand:
         conversation: Conversation,
         assignment: Assignment,
         quiz: Quiz,
-        remarks: Sequence[AnyText] = (),
+        remarks: Sequence[Text | AnyText] = (),
         *,
         again: bool = False,
     ) -> Reply:
@@ -190,7 +201,7 @@ class QuizCommand:
         conversation: Conversation,
         assignment: Assignment,
         quiz: Quiz,
-        remarks: Sequence[AnyText],
+        remarks: Sequence[Text | AnyText],
         receipts: Sequence[AnyText] = (),
     ) -> Reply:
         answers = {answer.question: answer for answer in quiz.answers}
@@ -249,7 +260,7 @@ def quiz_choices(quizzes: Sequence[Assignment]) -> list[Choice]:
     return [Choice(each.id, phrases.item_label(each.id, each.title)) for each in quizzes]
 
 
-def _ask(assignment: Assignment, quiz: Quiz, place: int, remarks: Sequence[AnyText]) -> Reply:
+def _ask(assignment: Assignment, quiz: Quiz, place: int, remarks: Sequence[Text | AnyText]) -> Reply:
     question = quiz.questions[place]
     answer = f"quiz:{assignment.id}:question={place + 1}/{quiz.attempt}/{assignment.version}"
     number = _("Question {number} of {count}", number=place + 1, count=len(quiz.questions))
@@ -273,10 +284,12 @@ def _ask(assignment: Assignment, quiz: Quiz, place: int, remarks: Sequence[AnyTe
 
 
 def poll_of(introduction: Text, question: QuizQuestion) -> Poll | None:
-    """None if the question does not fit a poll."""
-    title = heading(question)
+    """None if the question does not fit a poll, or has code: polls have no fixed-width font."""
+    if has_code(join([heading(question), *lettered(question), *explained(question)])):
+        return None
+    title = heading(question).plain
     longest = max(map(units, question.choices), default=0)
-    if not question.choices or "\n" in title:
+    if not question.choices or "\n" in "".join([title, *question.choices]):
         return None
     if units(title) > QUESTION_UNITS_MAX or longest > OPTION_UNITS_MAX:
         return None
@@ -294,38 +307,33 @@ def poll_of(introduction: Text, question: QuizQuestion) -> Poll | None:
     )
 
 
-def _remark(quiz: Quiz, answer: QuizAnswer) -> str:
+def _remark(quiz: Quiz, answer: QuizAnswer) -> Text:
     """What was stored and, in a practice quiz, whether it is right."""
     question = quiz.questions[answer.question]
     given = _given(question, answer)
     if not quiz.right_answers:
-        return _("Saved: {answer}", answer=given)
+        return filled(_("Saved: {answer}", answer="{answer}"), answer=given)
     if answer.right:
-        remark = _("Right: {answer}", answer=given)
+        remark = filled(_("Right: {answer}", answer="{answer}"), answer=given)
     else:
-        remark = _("Wrong: {answer}. Right: {right}", answer=given, right=right_answer(question))
-    return "\n".join([remark, *explained(question)])
+        sentence = _("Wrong: {answer}. Right: {right}", answer="{answer}", right="{right}")
+        remark = filled(sentence, answer=given, right=right_answer(question))
+    return lines(remark, *explained(question))
 
 
-def _review(place: int, question: QuizQuestion, answer: QuizAnswer | None) -> str:
+def _review(place: int, question: QuizQuestion, answer: QuizAnswer | None) -> Text:
     """One question with the student's answer and, if it is shown, the right one."""
-    given = _("no answer") if answer is None else _given(question, answer)
+    given = plain(_("no answer")) if answer is None else _given(question, answer)
     is_right = answer is not None and answer.right
-    line = f"{'✓' if is_right else '✗'} {place + 1}. {_short(question)} – {given}"
+    line = in_a_row(f"{'✓' if is_right else '✗'} {place + 1}.", short(question), "–", given)
     right = right_answer(question)
-    if right and not is_right:
-        line = _("{line} (right: {right})", line=line, right=right)
-    return "\n".join([line, *explained(question)])
+    if right.plain and not is_right:
+        line = filled(_("{line} (right: {right})", line="{line}", right="{right}"), line=line, right=right)
+    return lines(line, *explained(question))
 
 
-def _short(question: QuizQuestion) -> str:
-    return phrases.excerpt(" ".join(question.text.split()), EXCERPT_CHARACTERS_MAX)
-
-
-def _given(question: QuizQuestion, answer: QuizAnswer) -> str:
-    if question.choices:
-        return "; ".join(question.choices[choice] for choice in answer.choices)
-    return decimal(answer.number)
+def _given(question: QuizQuestion, answer: QuizAnswer) -> Text:
+    return chosen(question, answer.choices) if question.choices else plain(decimal(answer.number))
 
 
 # --- instructors ---
@@ -337,7 +345,7 @@ def _results(assignment: Assignment, quiz: Quiz) -> Reply:
         ngettext("Finished by {count} student", "Finished by {count} students", assignment.submissions)
     ]
     for place, (question, results) in enumerate(zip(quiz.questions, quiz.results, strict=True), start=1):
-        details += ["", f"{place}. {_short(question)}", *_question_results(question, results)]
+        details += ["", in_a_row(f"{place}.", short(question)), *_question_results(question, results)]
     return card(
         headline,
         *details,
@@ -348,7 +356,7 @@ def _results(assignment: Assignment, quiz: Quiz) -> Reply:
     )
 
 
-def _question_results(question: QuizQuestion, results: QuestionResults) -> list[str]:
+def _question_results(question: QuizQuestion, results: QuestionResults) -> list[Text | str]:
     if not results.answers:
         return [_("No answers yet.")]
     share = percentage(round(100 * results.right / results.answers))
@@ -356,12 +364,7 @@ def _question_results(question: QuizQuestion, results: QuestionResults) -> list[
         "{share} right: {right} of {answers}", share=share, right=results.right, answers=results.answers
     )
     if question.choices:
-        return [
-            summary,
-            *(
-                f"{'✓' if place in question.right else '–'} {choice}: {count}"
-                for place, (choice, count) in enumerate(zip(question.choices, results.chosen, strict=True))
-            ),
-        ]
+        counted = zip(marked(question), results.chosen, strict=True)
+        return [summary, *(filled(f"{{choice}}: {count}", choice=choice) for choice, count in counted)]
     numbers = ", ".join(f"{decimal(each.number)} ({each.answers})" for each in results.numbers)
-    return [summary, f"✓ {right_answer(question)}", _("Most frequent: {numbers}", numbers=numbers)]
+    return [summary, in_a_row("✓", right_answer(question)), _("Most frequent: {numbers}", numbers=numbers)]

@@ -315,26 +315,3 @@ def _answers(question: QuizQuestion, *, literally: bool) -> list[str]:
         # With a point: 1,000 could be a thousand.
         written.append(f"= {question.number}" + (f" ± {question.tolerance}" if question.tolerance else ""))
     return [*written, *(f"> {line}".rstrip() for line in question.explanation.splitlines())]
-
-
-def heading(question: QuizQuestion) -> str:
-    """The question with its points."""
-    return f"{question.text} {points_note(question)}"
-
-
-def lettered(question: QuizQuestion) -> list[str]:
-    """ "a) the client" for each choice."""
-    return [f"{letter}) {choice}" for letter, choice in zip(ascii_lowercase, question.choices, strict=False)]
-
-
-def explained(question: QuizQuestion) -> list[str]:
-    """The explanation as it is typed, one line for each of its lines."""
-    return [f"> {line}" for line in question.explanation.splitlines()]
-
-
-def right_answer(question: QuizQuestion) -> str:
-    """ "the client", "9.81 ± 0.01"; empty while it is hidden."""
-    if question.choices:
-        return "; ".join(question.choices[place] for place in question.right)
-    number = decimal(question.number)
-    return f"{number} ± {decimal(question.tolerance)}" if question.tolerance else number

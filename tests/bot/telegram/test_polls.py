@@ -111,3 +111,23 @@ async def test_in_a_group_a_practice_quiz_is_asked_anonymously(server: BotApiSer
     assert [poll["correct_option_ids"] for poll in polls] == [[1], [0, 2]]
     (number,) = [message for message in in_group.messages() if "How many of 5" in message.text]
     assert Entity("spoiler", "2") in number.entities
+
+
+async def test_code_has_a_fixed_width_font_everywhere_and_half_points_count(
+    ada: Person, grace: Person
+) -> None:
+    loop = "for i in range(2):\n    print(i**2, i**3)"
+    await enter(grace, "grace")
+    grace.say(f"/newquiz Loops +2h What is printed last? (0.5 points)\n```\n{loop}\n```\n* `1 1`\n- `4 8`")
+    card = await grace.hears("1 question, 0.5 points")
+    grace.tap(card, "Confirm")
+    await grace.hears("Published")
+    await enter(ada, "ada")
+    ada.say("/quiz")
+    question = await ada.hears("What is printed last?")
+    assert not question.poll
+    ada.tap(question, "a")
+    result = await ada.hears("A1: Loops, 0.5 / 0.5")
+    grace.say("/quiz A1")
+    for message in (card, question, result, await grace.hears("Results of A1")):
+        assert {Entity("code", loop), Entity("code", "1 1")} <= set(message.entities)
