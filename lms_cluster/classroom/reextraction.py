@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from bisect import bisect_right
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from itertools import accumulate, takewhile
 
@@ -13,7 +14,7 @@ from lms_cluster.classroom.materials import TEXT_BYTES_MAX, sections_of
 from lms_cluster.classroom.outdated_answers import current_text
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
-from protos.command_pb2 import ReextractMaterial
+from protos.command_pb2 import ReextractMaterial, Section
 from storage.state.models import AnswerCitation, Material, Passage
 from storage.state.search import has_passages, replace_passages
 
@@ -38,6 +39,16 @@ def next_to_reextract(extraction: int) -> StoredMaterial | None:
     if row is None:
         return None
     return StoredMaterial(ids.MATERIAL.id(row.number), row.version, row.file_name, row.file_id)
+
+
+def differs_only_in_markup(material_id: str, sections: Sequence[Section]) -> bool:
+    """Whether the stored passages have the same words in the same order, under the same headings."""
+    stored = Passage.select().where(Passage.material == ids.MATERIAL.number(material_id))
+    return _words(stored.order_by(Passage.number)) == _words(sections)
+
+
+def _words(parts: Iterable[Passage | Section]) -> list[tuple[str, str]]:
+    return [(part.heading, word) for part in parts for word in _LETTERS.findall(part.text)]
 
 
 def reextract_material(data: ReextractMaterial, context: ApplyContext) -> lms.PostResponse:

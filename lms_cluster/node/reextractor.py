@@ -4,15 +4,16 @@ from __future__ import annotations
 
 import asyncio
 from functools import partial
+from pathlib import PurePath
 
 import structlog
 
 from lms_cluster.api.limits import Deadline
 from lms_cluster.classroom.materials import SECOND_EXTRACTION_VERSION
-from lms_cluster.classroom.reextraction import StoredMaterial, next_to_reextract
+from lms_cluster.classroom.reextraction import StoredMaterial, differs_only_in_markup, next_to_reextract
 from lms_cluster.errors import LmsError
 from lms_cluster.node.replication import Proposer, Reader, new_command
-from lms_cluster.text_extraction import EXTRACTION_VERSION, ExtractionError
+from lms_cluster.text_extraction import EXTENSIONS, EXTRACTION_VERSION, ExtractionError, Format
 from lms_cluster.text_extraction.sandbox import TOO_SLOW, Extractor
 from protos.command_pb2 import ReextractMaterial, Section
 from raft import Role
@@ -40,7 +41,7 @@ class Reextractor:
         while True:
             await asyncio.sleep(POLL_SECONDS)
             while (material := await self._next()) is not None:
-                if not await self._record(material, await self._sections(material)):
+                if not await self._record(material, await self._better_text(material)):
                     break
 
     async def _next(self) -> StoredMaterial | None:
@@ -48,6 +49,14 @@ class Reextractor:
         if not leads or self._proposer.rules_version() < SECOND_EXTRACTION_VERSION:
             return None
         return await self._reader.read(partial(next_to_reextract, EXTRACTION_VERSION))
+
+    async def _better_text(self, material: StoredMaterial) -> list[Section]:
+        """Empty if there is none. Stored Markdown has its tables and lists already, so other markup for the
+        same words is not worth changing a text that clients have read."""
+        sections = await self._sections(material)
+        is_markdown = EXTENSIONS.get(PurePath(material.file_name).suffix.lower()) is Format.MARKDOWN
+        is_same = partial(differs_only_in_markup, material.material_id, sections)
+        return [] if is_markdown and await self._reader.read(is_same) else sections
 
     async def _sections(self, material: StoredMaterial) -> list[Section]:
         """Empty if the file cannot be read."""

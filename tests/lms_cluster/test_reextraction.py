@@ -109,6 +109,9 @@ async def test_the_leader_reads_each_file_once_when_all_nodes_know_how(
 ) -> None:
     course.accepted("grace", version=8, publish_material=stored(course, b"# Help\nAsk us.", "notes.md"))
     course.accepted("grace", version=8, publish_material=stored(course, b"no PDF"))
+    table = stored(course, b"| Part | Weight |\n|---|---|\n| Exam | 40 |", "table.md")
+    table.sections[0].text = "|Part|Weight|\n|-|-|\n|Exam|40|"
+    course.accepted("grace", version=8, publish_material=table)
     course.classroom.checkpoint()
     versions = [8, 8]
     applied_before: list[int] = []
@@ -128,5 +131,5 @@ async def test_the_leader_reads_each_file_once_when_all_nodes_know_how(
 
         await eventually(is_done)
         with classroom.reading():
-            assert [current_text(1), current_text(2)] == ["Ask us.", OLD]
-        assert (applied_before, classroom.kinds) == ([0, 0], {"reextract_material": 2})
+            assert list(map(current_text, (1, 2, 3))) == ["Ask us.", OLD, table.sections[0].text]
+        assert (applied_before, classroom.kinds) == ([0, 0], {"reextract_material": 3})
