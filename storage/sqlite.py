@@ -61,7 +61,8 @@ def connection(path: Path | str, pragmas: Mapping[str, object], *, uri: bool = F
     """
     return Connection(
         str(path),
-        pragmas=dict(pragmas),
+        # On macOS, fsync alone neither flushes the drive's cache nor keeps the order of writes.
+        pragmas={"fullfsync": 1, **pragmas},
         thread_safe=False,
         autoconnect=False,
         check_same_thread=False,
