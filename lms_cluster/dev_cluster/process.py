@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import re
 import signal
 import socket
 import subprocess
@@ -21,6 +22,9 @@ RANGE = range(20_000, 32_768)
 _given: set[int] = set()
 
 POLL_SECONDS = 0.02
+PROC = Path("/proc")
+PS = "/bin/ps"
+PS_SECONDS = 60.0
 THREADS = 16
 """The position of the number of threads in /proc/PID/stat, after the state."""
 
@@ -123,26 +127,36 @@ class Process:
             return ""
 
     def _is_ours(self, pid: int) -> bool:
-        words = _command_line(pid)
-        return words is not None and (
-            not words or (self.module in words and all(argument in words for argument in self.arguments))
-        )
+        line = _command_line(pid) if (PROC / "self").exists() else _command_line_from_ps(pid)
+        return line is not None and (not line or re.search(self._pattern(), line) is not None)
+
+    def _pattern(self) -> str:
+        """Matches the command, also with further arguments. `ps` does not show where an argument ends, and
+        each system has its own way to print characters that are not ASCII."""
+        pieces = re.split(r"[^ -~]+|\\", " ".join(["-m", self.module, *self.arguments]))
+        return f"(?s) {'.+'.join(map(re.escape, pieces))}(?: |$)"
 
 
-def _command_line(pid: int) -> list[str] | None:
+def _command_line(pid: int) -> str | None:
     """None if there is no such process; empty while it starts or ends."""
-    proc = Path("/proc") / str(pid)
-    if not Path("/proc/self").exists():
-        listing = subprocess.run(  # noqa: S603
-            ["/bin/ps", "-o", "command=", "-p", str(pid)], capture_output=True, text=True, check=False
-        )
-        return listing.stdout.split() or None
+    proc = PROC / str(pid)
     try:
         state, *fields = (proc / "stat").read_text().rpartition(")")[2].split()
         # A killed process is a zombie as soon as its first thread has ended. Until the last one has, it
         # keeps its files open and locked.
         if state in "ZX" and int(fields[THREADS]) <= 1:
             return None
-        return (proc / "cmdline").read_bytes().decode(errors="replace").split("\0")[:-1]
+        return (proc / "cmdline").read_bytes().decode(errors="replace").replace("\0", " ")
     except (FileNotFoundError, ProcessLookupError):
         return None
+
+
+def _command_line_from_ps(pid: int) -> str | None:
+    """As `_command_line`, for systems without /proc, such as macOS."""
+    command = [PS, "-ww", "-o", "state=", "-o", "command=", "-p", str(pid)]
+    listing = subprocess.run(command, capture_output=True, check=False, timeout=PS_SECONDS)  # noqa: S603
+    state, _, line = listing.stdout.decode(errors="replace").strip().partition(" ")
+    if not state or state.startswith("Z"):
+        return None
+    # Without arguments, ps prints the name of the program in brackets.
+    return "" if re.fullmatch(r" *[(\[].*[)\]]", line) else line
