@@ -9,6 +9,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import NoReturn
 
+from demo import own_course
 from demo.classroom import (
     Account,
     OwnCourse,
@@ -18,7 +19,7 @@ from demo.classroom import (
     require_course,
     start,
 )
-from demo.own_course import add_administrator, ask, create, folder_for_own_course, has_users
+from demo.own_course import add_administrator, ask_credentials, folder_for_own_course, has_users
 from demo.tour.play import run
 from demo.watching import add_command as add_watch_command
 from lms_cluster.config import CLUSTER_FILE, ConfigError
@@ -98,18 +99,19 @@ def print_welcome(accounts: Mapping[str, Account]) -> None:
 def open_own_course(arguments: argparse.Namespace) -> NoReturn:
     """Raises ClusterError."""
     folder = folder_for_own_course(HOME)
-    if exists(folder) and arguments.title:
-        title = LocalCluster.open(folder).config.title
-        raise ClusterError(f"You already have a course, “{title}”. Open it with {COMMAND} new.")
-    title = "" if exists(folder) else arguments.title or ask("Title of your course: ")
-    switch_to(folder, HOME)
-    cluster = create(folder, title)
-    print(f"Starting the tutor and {len(cluster.nodes)} nodes …", flush=True)
-    cluster.start()
-    if has_users(cluster):
-        print(f"“{cluster.config.title}” is open. Sign in with /login.\n")
-        _run_console(folder)
-    username, password = add_administrator(cluster, arguments.user)
+    if exists(folder):
+        cluster = LocalCluster.open(folder)
+        if arguments.title and arguments.title != cluster.config.title:
+            raise ClusterError(
+                f"You already have a course, “{cluster.config.title}”. Open it with {COMMAND} new."
+            )
+        own_course.start(cluster, folder, HOME)
+        if has_users(cluster):
+            print(f"“{cluster.config.title}” is open. Sign in with /login.\n")
+            _run_console(folder)
+        username, password = add_administrator(cluster, ask_credentials(arguments.user))
+    else:
+        cluster, (username, password) = own_course.create(folder, HOME, arguments.title or "", arguments.user)
     print(f"\n“{cluster.config.title}” is open, and you are its administrator.")
     print("Add people with /adduser or /importusers. To publish materials and grade yourself, type /teach.")
     print(f"Dates are in the time zone {cluster.config.time_zone}; {folder / CLUSTER_FILE} has the settings.")

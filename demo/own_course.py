@@ -5,12 +5,23 @@ from __future__ import annotations
 import getpass
 import os
 import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
-from typing import Final
+from typing import Final, NamedTuple
 
 from demo.classroom import is_demo
 from lms_cluster.config import local_time_zone
-from lms_cluster.dev_cluster.classrooms import OWN, exists, is_own, mark_as_own
+from lms_cluster.dev_cluster.classrooms import (
+    OWN,
+    current,
+    delete_own,
+    exists,
+    is_own,
+    make_current,
+    mark_as_own,
+    switch_to,
+)
 from lms_cluster.dev_cluster.cluster import ClusterError, LocalCluster
 from lms_cluster.lmsctl.classroom import PASSWORD_VARIABLE
 from lms_cluster.operator_client import OperationRefused
@@ -19,30 +30,62 @@ from protos.lms_pb2 import BootstrapRequest
 _NODES: Final = 3
 
 
+class Credentials(NamedTuple):
+    username: str
+    password: str
+
+
 def folder_for_own_course(home: Path) -> Path:
     """`home` itself, unless the demo is there."""
     has_demo = exists(home) and is_demo(home) and not is_own(home)
     return home / OWN if has_demo or exists(home / OWN) else home
 
 
-def create(folder: Path, title: str) -> LocalCluster:
-    """Opens the cluster if it exists. Raises ClusterError."""
-    if exists(folder):
-        return LocalCluster.open(folder)
-    mark_as_own(folder)
-    return LocalCluster.create(folder, _NODES, title, time_zone=local_time_zone())
+def create(folder: Path, home: Path, title: str, username: str) -> tuple[LocalCluster, Credentials]:
+    """Starts a new course with its administrator. Asks for what is missing before it changes anything, and
+    deletes the course again if the title, the user name or the password is refused. Raises ClusterError."""
+    title = title or ask("Title of your course: ")
+    credentials, before = ask_credentials(username), current(home)
+
+    @contextmanager
+    def undone_on_failure() -> Iterator[None]:
+        try:
+            yield
+        except (ClusterError, KeyboardInterrupt):
+            delete_own(folder)
+            make_current(before, home)
+            raise
+
+    with undone_on_failure():
+        mark_as_own(folder)
+        cluster = LocalCluster.create(folder, _NODES, title, time_zone=local_time_zone())
+    # If this fails, the logs say why, and the same command continues.
+    start(cluster, folder, home)
+    with undone_on_failure():
+        return cluster, add_administrator(cluster, credentials)
+
+
+def start(cluster: LocalCluster, folder: Path, home: Path) -> None:
+    """Raises ClusterError."""
+    switch_to(folder, home)
+    print(f"Starting the tutor and {len(cluster.nodes)} nodes …", flush=True)
+    cluster.start()
 
 
 def has_users(cluster: LocalCluster) -> bool:
     return any(view is not None and view.users for view in cluster.operator().statuses().values())
 
 
-def add_administrator(cluster: LocalCluster, username: str) -> tuple[str, str]:
-    """Asks for what is missing, again after a refusal. Returns the user name and the password. Raises
-    ClusterError."""
+def ask_credentials(username: str) -> Credentials:
+    """Asks for what is missing. Raises ClusterError."""
+    username = username or ask("Your user name, for example ada: ")
+    return Credentials(username, os.environ.get(PASSWORD_VARIABLE) or _new_password())
+
+
+def add_administrator(cluster: LocalCluster, credentials: Credentials) -> Credentials:
+    """Asks for others after a refusal, and returns those that were accepted. Raises ClusterError."""
     while True:
-        name = username or ask("Your user name, for example ada: ")
-        password = os.environ.get(PASSWORD_VARIABLE) or _new_password()
+        name, password = credentials
         try:
             cluster.operator().bootstrap(
                 BootstrapRequest(username=name, password=password, display_name=name.title())
@@ -51,9 +94,9 @@ def add_administrator(cluster: LocalCluster, username: str) -> tuple[str, str]:
             if refused.reason != "INVALID_FIELD" or not sys.stdin.isatty() or PASSWORD_VARIABLE in os.environ:
                 raise ClusterError(str(refused)) from None
             print(refused)
-            username = ""
+            credentials = ask_credentials("")
         else:
-            return name, password
+            return credentials
 
 
 def ask(question: str) -> str:

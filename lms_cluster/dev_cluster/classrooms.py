@@ -34,6 +34,13 @@ def mark_as_own(folder: Path) -> None:
     (folder / _OWN_MARK).touch()
 
 
+def delete_own(folder: Path) -> None:
+    """Stops and deletes a course that was just created. Other classrooms within `folder` stay."""
+    if exists(folder):
+        LocalCluster.open(folder).delete()
+    (folder / _OWN_MARK).unlink(missing_ok=True)
+
+
 def is_own(folder: Path) -> bool:
     return (folder / _OWN_MARK).exists()
 
@@ -46,5 +53,9 @@ def switch_to(folder: Path, home: Path) -> None:
             if any(process.pid() for process in cluster.nodes.values()):
                 print(f"Stopping “{cluster.config.title}”, because only one classroom runs at a time …")
             cluster.stop()
+    make_current(folder, home)
+
+
+def make_current(folder: Path, home: Path) -> None:
     home.mkdir(mode=0o700, parents=True, exist_ok=True)
     (home / _CURRENT_FILE).write_text("" if folder == home else folder.name, encoding="utf-8")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import shutil
 import signal
 import time
 from collections.abc import Iterable
@@ -129,6 +130,15 @@ class LocalCluster:
             process.signal(signal.SIGTERM)
         for process in processes:
             process.stop()
+
+    def delete(self) -> None:
+        """Stops the processes, and deletes their logs and all that `create` has made."""
+        self.stop()
+        for folder in (*(node.data for node in self.config.nodes), self.tutor.folder):
+            if folder.exists():
+                shutil.rmtree(folder)
+        (self.folder / SECRET_FILE).unlink()
+        (self.folder / CLUSTER_FILE).unlink()
 
     def start_joining(self, node_id: str) -> None:
         """Starts the node with --join."""

@@ -65,12 +65,26 @@ def test_a_course_of_ones_own_begins_beside_the_demo(shell: Shell) -> None:
 def test_a_title_that_is_refused_leaves_nothing_behind(shell: Shell) -> None:
     for _ in range(2):
         with pytest.raises(subprocess.CalledProcessError) as failed:
-            shell.homeroom("new", "--title", " ", "--user", "ada")
+            shell.homeroom("new", "--title", " ", "--user", "ada", HOMEROOM_ADMIN_PASSWORD="correct horse")
         assert "title: expected a text" in failed.value.stderr
 
 
-def test_without_a_terminal_a_new_course_needs_its_title(shell: Shell) -> None:
+def test_a_password_that_is_refused_leaves_no_course_and_keeps_the_demo(shell: Shell) -> None:
+    LocalCluster.create(shell.home, 3, "Distributed systems")
+    (shell.home / "accounts.json").touch()
     with pytest.raises(subprocess.CalledProcessError) as failed:
-        shell.homeroom("new")
-    assert "set --title, --user and HOMEROOM_ADMIN_PASSWORD" in failed.value.stderr
+        shell.homeroom("new", "--title", "Soil science", "--user", "ada", HOMEROOM_ADMIN_PASSWORD="short")
+    assert "password" in failed.value.stderr
+    assert not any((shell.home / "course").iterdir())
+    assert current(shell.home) == shell.home
+    assert exists(shell.home)
+
+
+@pytest.mark.parametrize("given", [(), ("--title", "Soil"), ("--title", "Soil", "--user", "ada")])
+def test_without_a_terminal_nothing_is_created_unless_everything_is_given(
+    shell: Shell, given: tuple[str, ...]
+) -> None:
+    with pytest.raises(subprocess.CalledProcessError) as failed:
+        shell.homeroom("new", *given)
+    assert "HOMEROOM_ADMIN_PASSWORD" in failed.value.stderr
     assert not shell.home.exists()
