@@ -45,24 +45,32 @@ find_python() {
     exit 1
 }
 
-# Installs the package with the given extras, again only if pyproject.toml or constraints.txt has changed.
+# Installs the package with the given extras, if any, again only if pyproject.toml or constraints.txt has changed.
 need() {
-    local extras=$1 extra state missing=
+    local extras=${1:-} package=. python part state missing=
     state=$(cat pyproject.toml constraints.txt | cksum | cut -d' ' -f1)
-    for extra in ${extras//,/ }; do
-        [ -e ".venv/installed-$extra-$state" ] || missing=1
+    for part in homeroom ${extras//,/ }; do
+        [ -e ".venv/installed-$part-$state" ] || missing=1
     done
     [ -n "$missing" ] || return 0
     if [ ! -x .venv/bin/pip ]; then
+        python=$(find_python)
         echo "creating the virtual environment in .venv …" >&2
-        "$(find_python)" -m venv .venv
+        "$python" -m venv .venv
     fi
-    echo "installing homeroom[$extras]; this takes a few minutes the first time …" >&2
+    [ -z "$extras" ] || package=".[$extras]"
+    echo "installing homeroom${package#.}; this takes a few minutes the first time …" >&2
     # --no-compile: most modules of torch are never imported.
-    .venv/bin/python -m pip install --no-compile --quiet --disable-pip-version-check -c constraints.txt -e ".[$extras]" \
-        2> >(grep -v '^WARNING: Location' >&2)
-    for extra in ${extras//,/ }; do
-        touch ".venv/installed-$extra-$state"
+    # --only-binary: building these takes long, and fails without compilers for C++ and Rust.
+    if ! .venv/bin/python -m pip install --no-compile --quiet --disable-pip-version-check \
+        --only-binary cryptography,grpcio,hf-xet,numpy,safetensors,tokenizers -c constraints.txt -e "$package" \
+        2> >(grep -v '^WARNING: Location' >&2); then
+        echo "The installation failed. Check the network. If pip found no matching version, a package is not available" >&2
+        echo "for $(uname -sm) with $(.venv/bin/python --version): see Quick start in README.md." >&2
+        exit 1
+    fi
+    for part in homeroom ${extras//,/ }; do
+        touch ".venv/installed-$part-$state"
     done
 }
 
@@ -77,9 +85,13 @@ TEST_ROOM_KB=4000000
 command=${1:-help}
 [ $# -gt 0 ] && shift
 case "$command" in
-    demo | new | chat | up | down | status | kill | restart | add | remove | roll | logs | watch) need tutor; run_homeroom "$command" "$@" ;;
+    demo | new | chat | telegram | up | down | status | kill | restart | add | remove | roll | logs | watch) need; run_homeroom "$command" "$@" ;;
     test)
-        need tutor,torch,telegram,dev
+        if [ "$(uname -sm)" = "Darwin x86_64" ]; then
+            echo "The tests need PyTorch, which no longer supports Macs with Intel processors. The other commands do not need it." >&2
+            exit 1
+        fi
+        need torch,dev
         # In memory, commits do not wait for a disk. The tests only kill processes, which loses no files there.
         room=$(df -Pk /dev/shm 2>/dev/null | awk 'NR == 2 { print $4 }') || true
         [ "${room:-0}" -lt "$TEST_ROOM_KB" ] || export TMPDIR=/dev/shm
@@ -89,10 +101,9 @@ case "$command" in
         [ $# -gt 0 ] || set -- --numprocesses 4 --dist worksteal
         exec .venv/bin/python -m pytest "$@"
         ;;
-    load) need tutor; exec .venv/bin/python -m bench.load "$@" ;;
-    chaos) need tutor,telegram,dev; exec .venv/bin/python -m tests.chaos "$@" ;;
-    classday) need tutor,telegram,dev; exec .venv/bin/python -m tests.classday "$@" ;;
-    telegram) need telegram; run_homeroom telegram "$@" ;;
+    load) need; exec .venv/bin/python -m bench.load "$@" ;;
+    chaos) need dev; exec .venv/bin/python -m tests.chaos "$@" ;;
+    classday) need dev; exec .venv/bin/python -m tests.classday "$@" ;;
     help | -h | --help) usage ;;
     *) echo "cluster.sh: unknown command $command" >&2; usage >&2; exit 2 ;;
 esac

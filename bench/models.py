@@ -1,6 +1,6 @@
 """The tutor's two models compared with `transformers`: `python -m bench.models`.
 
-Needs `pip install -e .[tutor,torch]`, and downloads GPT-2 on first use. The reader scores as many sentences
+Needs `pip install -e .[torch]`, and downloads GPT-2 on first use. The reader scores as many sentences
 as for one question; GPT-2 drafts short answers. Times are processor times, so other load matters little.
 """
 
