@@ -147,11 +147,14 @@ def _rows(
         content[band[max(0, bisect(band, (word.middle,)) - 1)]].append(word)
     if max(map(len, content.values())) > max(CELL_WORDS_MAX, len(words) / 2):
         return []
-    used = {cell[0] for cell in content}
     rows: list[list[list[Line]]] = []
     for top, band in zip(heights, bands, strict=False):
         if any(cell[2] == top and cell in content for cell in band):
-            shown = [(cell, content.get(cell, [])) for cell in band if cell[0] in used]
+            shown = [
+                (cell, content.get(cell, []))
+                for cell in band
+                if cell in content or cell[1] - cell[0] > PADDING
+            ]
             row = [
                 lines_of(own if cell[2] == top or len(own) <= REPEATED_WORDS_MAX else [])
                 for cell, own in shown
