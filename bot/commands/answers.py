@@ -347,6 +347,7 @@ def _passages(citations: Sequence[Citation], calendar: Calendar) -> list[Text]:
         if arguments.is_item_id(first.material_id, "A", "N") or not first.material_title:
             shown += [_quoted(citation, calendar) for citation in passage]
             continue
+        shown += [Text()] if shown and first.quote else []
         shown.append(italic(_title(first)))
         shown += [quote(_joined_quotes(passage))] if first.quote else []
     return shown

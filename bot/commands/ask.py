@@ -228,8 +228,8 @@ def instructors_offer(query: Query, *, in_group: bool = False) -> list[str]:
     if not (answer.is_unsure and has_searched) or query.with_instructors:
         return []
     if in_group:
-        return [_("You can ask an instructor in the private chat with me.")]
-    return [_("You can ask an instructor. Nobody sees who asked.")]
+        return ["", _("You can ask an instructor in the private chat with me.")]
+    return ["", _("You can ask an instructor. Nobody sees who asked.")]
 
 
 def handover_button(query: Query) -> Button:

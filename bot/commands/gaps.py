@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import replace
 from functools import partial
 
@@ -95,7 +96,10 @@ class Gaps:
     async def read(self, conversation: Conversation, values: Values) -> Reply:
         if values["question"]:
             return _opened(await self._gap(conversation, values["question"]))
-        page = await read_page(partial(self._client.gaps_part, conversation.token), values["page"], "gaps")
+        with _upgraded("gaps"):
+            page = await read_page(
+                partial(self._client.gaps_part, conversation.token), values["page"], "gaps"
+            )
         if not page.total:
             return card(_NO_GAPS)
         return card(
@@ -136,13 +140,10 @@ class Gaps:
 
     async def answer(self, conversation: Conversation, values: Values) -> Reply:
         query_ids, wording = json.loads(values[BASIS])
-        try:
+        with _upgraded("answergap"):
             receipt = await self._client.answer_gap(
                 conversation.token, conversation.request_id, query_ids, values["text"], wording
             )
-        except LmsError as error:
-            require_upgraded(error, "answergap")
-            raise
         in_faq = _("It is in the FAQ as {query}, and the tutor uses it for answers.", query=receipt.item.id)
         return saved_card(
             receipt,
@@ -163,17 +164,15 @@ class Gaps:
 
     async def dismiss(self, conversation: Conversation, values: Values) -> Reply:
         query_ids = json.loads(values[BASIS])
-        try:
+        with _upgraded("dismissgap"):
             receipt = await self._client.dismiss_gap(conversation.token, conversation.request_id, query_ids)
-        except LmsError as error:
-            require_upgraded(error, "dismissgap")
-            raise
         dismissed = ngettext("Dismissed {count} question", "Dismissed {count} questions", len(query_ids))
         return saved_card(receipt, dismissed, buttons=[gaps_button()])
 
     async def _gap(self, conversation: Conversation, query_id: str) -> Gap:
         try:
-            return await self._client.gap(conversation.token, query_id)
+            with _upgraded("gaps"):
+                return await self._client.gap(conversation.token, query_id)
         except LmsError as error:
             if error.code != "NOT_FOUND":
                 raise
@@ -206,6 +205,19 @@ class Gaps:
 
 def gaps_button() -> Button:
     return button(_("Gaps in the materials"), "gaps")
+
+
+@contextmanager
+def _upgraded(command: str) -> Iterator[None]:
+    """Raises BadValue if a node runs an older release, which knows no gaps."""
+    try:
+        yield
+    except LmsError as error:
+        is_unknown = error.reason == "UNKNOWN_KIND"
+        require_upgraded(
+            LmsError(error.code, "NODES_OUTDATED", error.message) if is_unknown else error, command
+        )
+        raise
 
 
 def _opened(gap: Gap) -> Reply:

@@ -183,7 +183,7 @@ class Reads:
     async def _found(self, kind: lms.Kind.ValueType, search: Search, deadline: Deadline) -> Meaning:
         words = search.filter.words
         if kind == lms.KIND_MATERIAL:
-            return await self._search.related(words, search.now_ms, deadline)
+            return await self._search.related_materials(words, search.now_ms, deadline)
         if kind == lms.KIND_QUERY:
             asked = await self._reader.read(lambda: [row.text for row in searched_questions(search)])
             return await self._search.similar(words, asked, deadline)
@@ -192,7 +192,7 @@ class Reads:
         if not known or "?" in words or len(words.split()) > SUBJECT_WORDS_MAX:
             return similar
         return replace(
-            await self._search.related(words, search.now_ms, deadline), questions=similar.questions
+            await self._search.related_faq(words, search.now_ms, deadline), questions=similar.questions
         )
 
     async def _may_be_stale(self, request: lms.GetRequest, deadline: Deadline) -> bool:

@@ -19,7 +19,7 @@ class Catalog:
     """The keys of one snapshot, at most KEYS_MAX: FAQ, announcements, then materials, the newest first."""
 
     statements: Mapping[bytes, tutor_pb2.Passage]
-    """Entries of the FAQ and passages of announcements."""
+    """Entries of the FAQ, with their question as the heading, and passages of announcements."""
     passages: Mapping[bytes, int]
     """The numbers of the materials' passages. Of equal ones, that of the newest material."""
 

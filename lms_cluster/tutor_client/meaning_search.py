@@ -90,20 +90,27 @@ class MeaningSearch:
     async def for_question(self, question: str, now_ms: int, deadline: Deadline) -> Meaning:
         """The closest passages even if they are not close, since the tutor reads them itself."""
         known = await self._read(lambda: [row.question for row in quotable_faq()])
+        catalog = await self.catalog(now_ms)
         found, similar = await asyncio.gather(
-            self._search(question, now_ms, deadline, PASSAGES_BY_MEANING, only_related=False),
+            self._search(question, catalog, deadline, PASSAGES_BY_MEANING, only_related=False),
             self.similar(question, known, deadline),
         )
         return replace(found, questions=similar.questions)
 
-    async def related(self, words: str, now_ms: int, deadline: Deadline) -> Meaning:
-        """The texts that are close enough for the result of a search."""
-        return await self._search(words, now_ms, deadline, MATCHES_MAX, only_related=True)
+    async def related_materials(self, words: str, now_ms: int, deadline: Deadline) -> Meaning:
+        """The passages that are close enough for the result of a search."""
+        catalog = replace(await self.catalog(now_ms), statements={})
+        return await self._search(words, catalog, deadline, MATCHES_MAX, only_related=True)
+
+    async def related_faq(self, words: str, now_ms: int, deadline: Deadline) -> Meaning:
+        """The entries that are close enough for the result of a search."""
+        statements = (await self.catalog(now_ms)).statements
+        entries = {key: passage for key, passage in statements.items() if passage.heading}
+        return await self._search(words, Catalog(entries, {}), deadline, MATCHES_MAX, only_related=True)
 
     async def _search(
-        self, query: str, now_ms: int, deadline: Deadline, limit: int, *, only_related: bool
+        self, query: str, catalog: Catalog, deadline: Deadline, limit: int, *, only_related: bool
     ) -> Meaning:
-        catalog = await self.catalog(now_ms)
         if not (keys := catalog.keys):
             return WORDS_ALONE
         try:
@@ -111,10 +118,9 @@ class MeaningSearch:
         except TutorUnavailable as failure:
             return _words_alone(failure)
         found = [keys[match.number] for match in matches if match.related or not only_related]
-        related = (keys[match.number] for match in matches if match.related)
         return Meaning(
             passages={catalog.passages[key]: key for key in found if key in catalog.passages},
-            statements=tuple(key for key in related if key in catalog.statements),
+            statements=tuple(key for key in found if key in catalog.statements),
         )
 
     async def similar(self, question: str, known: Sequence[str], deadline: Deadline) -> Meaning:

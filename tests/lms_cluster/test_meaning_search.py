@@ -89,7 +89,9 @@ async def test_the_faq_and_announcements_are_found_by_meaning(course: Course, se
         new = lms.NewAnswer(query_id=course.question("ann", text=question), text=answer, publish=True)
         course.accepted("grace", answer=new)
     await search.complete_index(course.now_ms)
-    assert [each.material_id for each in await search.passages(QUESTION, course.now_ms)] == ["Q1", "Q2", "N1"]
+    given = [each.material_id for each in await search.passages(QUESTION, course.now_ms)]
+    assert given == ["Q1", "Q2", "N1", "N2"]
+    assert len((await search.related_faq("car", course.now_ms, Deadline.after(10))).statements) == 2
 
 
 async def test_a_similar_question_about_another_assignment_is_not_similar(
@@ -163,7 +165,7 @@ async def test_a_question_hashes_no_material_that_has_not_changed(
     keys_of = indexed_texts._keys_of
     monkeypatch.setattr(indexed_texts, "_keys_of", lambda number: (hashed.append(number), keys_of(number))[1])  # type: ignore[func-returns-value]
     for _ in range(2):
-        await search.related("car", course.now_ms, Deadline.after(10))
+        await search.related_materials("car", course.now_ms, Deadline.after(10))
     assert hashed == [2]
 
 

@@ -139,8 +139,8 @@ def test_consecutive_quotes_under_one_heading_are_one_passage_with_their_lines()
     assert shown(replace(QUOTED, abstained=True, citations=(HEADER, ROW, FIRST, SECOND, CODE))) == [
         "I am not sure. These passages may help:",
         *("Syllabus, “Grading” (M2, page 2)", "Part | Weight", "…", "Exam | 40 %"),
-        *("Clocks, “On clocks” (M1, page 1)", "Clocks drift.", "They are set anew."),
-        *("FAQ, “Is it up?” (Q7)", "Run:", "    docker ps"),
+        *("", "Clocks, “On clocks” (M1, page 1)", "Clocks drift.", "They are set anew."),
+        *("", "FAQ, “Is it up?” (Q7)", "Run:", "    docker ps"),
     ]
 
 

@@ -48,7 +48,9 @@ async def test_each_sentence_of_the_tutor_stands_with_its_source(
 ) -> None:
     classroom.set_tutor(tutor)
     reply = await _ask(await chat("ada"))
-    assert "Clocks (M1, page 1)\nClocks drift.\nTime (M2, section 3)\nThey are set anew." in reply.text.plain
+    assert (
+        "Clocks (M1, page 1)\nClocks drift.\n\nTime (M2, section 3)\nThey are set anew." in reply.text.plain
+    )
     assert "From the tutor" in reply.text.plain
     sources = ["Open M1, page 1", "Open M2, section 3"]
     assert labels(reply) == [*sources, "Helpful", "Wrong", "Ask the instructor"]
