@@ -51,6 +51,7 @@ def typed_text(pieces: Sequence[Message]) -> str:
     """
     text, ranges = _joined(pieces)
     ranges = [each for each in _whole_styles(text, ranges) if not _is_pasted_command(text, each)]
+    text = _with_indented_blocks(text, ranges)
     order = list(_MARKERS)
     ranges.sort(key=lambda each: (each.start, -each.end, order.index(each.kind)))
     markers: list[tuple[int, int, str]] = []
@@ -121,6 +122,18 @@ def _whole_styles(text: str, ranges: Sequence[_Range]) -> list[_Range]:
     return whole
 
 
+def _with_indented_blocks(text: str, ranges: Sequence[_Range]) -> str:
+    """The Android app turns the space before a block of code into a line break. That was a space if it leaves
+    only indentation or the mark of a list on its line, and the code is indented as far."""
+    for block in ranges:
+        if block.kind == MessageEntity.PRE and text[: block.start].endswith("\n"):
+            before = text[: block.start - 1].rpartition("\n")[2]
+            is_indented = text.startswith(" " * (len(before) + 1), block.start)
+            if before and before.strip() in {"", "-", "*"} and is_indented:
+                text = f"{text[: block.start - 1]} {text[block.start :]}"
+    return text
+
+
 def _is_pasted_command(text: str, formatted: _Range) -> bool:
     """A command that was copied from another message keeps its formatting, and is still a command. In
     "`/submit` fails" it is only mentioned."""
@@ -137,9 +150,11 @@ def _markers(text: str, formatted: _Range) -> tuple[str, str]:
     code = text[formatted.start : formatted.end]
     starts_line = text[formatted.start - 1 : formatted.start] in {"", "\n"}
     ends_line = text[formatted.end : formatted.end + 1] in {"", "\n"}
-    if formatted.kind == MessageEntity.CODE and starts_line and ends_line and _LANGUAGE_LINE.match(code):
+    end_of_block = "\n```" if ends_line and not code.rstrip(" ").endswith("\n") else "```"
+    starts_word = not text[formatted.start - 1 : formatted.start].strip()
+    if formatted.kind == MessageEntity.CODE and starts_word and ends_line and _LANGUAGE_LINE.match(code):
         # On iOS three backticks give this entity, with all that was between them.
-        return "```", "```" if code.endswith("\n") else "\n```"
+        return "```", end_of_block
     if formatted.kind != MessageEntity.PRE:
         return marker, marker
     # The apps remove the line breaks next to the markers, but not all of them the same ones.
@@ -147,4 +162,4 @@ def _markers(text: str, formatted: _Range) -> tuple[str, str]:
         return marker, marker
     has_break = code.startswith("\n") and not (starts_line or formatted.detail)
     opening = f"{marker}{formatted.detail}" + ("" if has_break else "\n")
-    return opening, f"\n{marker}" if ends_line and not code.endswith("\n") else marker
+    return opening, end_of_block

@@ -56,6 +56,7 @@ def test_the_apps_of_the_tests_remove_markers_each_in_its_own_way() -> None:
         "**see https://example.org/a and /help now**",
         "`a**b**c` and ``d`` and 2 ** 3",
         "`/submit` fails",
+        "* A\n  ```c\n  b;\n  ```\n- ```\n  d;\n  ```\n- E",
         "Why?\n```python\ndef f(*a, **b):\n    return a ** 2 ** b\n```\nThanks",
         "```\n/* a */\n  b\n```\n\n```\nc\n```",
     ],
