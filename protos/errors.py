@@ -193,6 +193,10 @@ ERRORS: Mapping[str, tuple[Code, str]] = {
         Code.ABORTED,
         "A grade was changed since the file was checked; nothing was imported.",
     ),
+    "IMPORTED_FEEDBACK_CHANGED": (
+        Code.ABORTED,
+        "A submission or its grade has changed since the archive was checked; nothing was imported.",
+    ),
     "FEEDBACK_WITHOUT_GRADE": (
         Code.FAILED_PRECONDITION,
         "{submission} has no grade yet. Feedback goes with a grade.",
@@ -486,6 +490,10 @@ FIELD_ERRORS: Mapping[str, str] = {
     "NO_SUCH_STUDENT": "there is no student {student}",
     "REPEATED_GRADE": "must be given once for {student} in {assignment}",
     "NOT_SUBMITTED": "{student} has not handed in {assignment}",
+    "STILL_HAS_TIME": "{student} still has time for {assignment}",
+    "NOT_WITH_STAGED": "must be left out when the import is staged",
+    "NOT_A_STAGED_IMPORT": "must be a file with a staged import",
+    "NO_GRADE_FOR_FEEDBACK": "{submission} must be a newest attempt, with a grade that can get more files",
     "NOT_AN_ATTEMPT": "must be an attempt of {student} at {assignment}, you sent {sent}",
     "LATER_ATTEMPT_EXISTS": (
         "is about {submission}; {newest} was handed in since: "

@@ -3363,20 +3363,24 @@ class NewRelease(_message.Message):
     ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
     SUBMISSION_ID_FIELD_NUMBER: _builtins.int
     VERSION_FIELD_NUMBER: _builtins.int
+    TEAM_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     submission_id: _builtins.str
     version: _builtins.int
     """The version of the submission's grade. Fails with ABORTED if there is a newer one. 0: any."""
+    team: _builtins.bool
+    """With submission_id: also the grades of the other members of the team, unless they have handed in again. As `teaching`."""
     def __init__(
         self,
         *,
         assignment_id: _builtins.str = ...,
         submission_id: _builtins.str = ...,
         version: _builtins.int = ...,
+        team: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "submission_id", b"submission_id", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "submission_id", b"submission_id", "team", b"team", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -3390,23 +3394,90 @@ class NewGradeImport(_message.Message):
 
     GRADES_FIELD_NUMBER: _builtins.int
     DRY_RUN_FIELD_NUMBER: _builtins.int
+    STAGED_SHA256_FIELD_NUMBER: _builtins.int
+    MISSING_WORK_FIELD_NUMBER: _builtins.int
     dry_run: _builtins.bool
     """Checks the import without changing anything."""
+    staged_sha256: _builtins.str
+    """Instead of `grades`: a file that the caller has uploaded, with a serialized StagedImport. As `teaching`."""
+    missing_work: _builtins.bool
+    """The grades are for missing work. Fails with ABORTED if one of the students still has time, or is disabled. Ignored until all nodes
+    know it.
+    """
     @_builtins.property
-    def grades(self) -> _containers.RepeatedCompositeFieldContainer[Global___ImportedGrade]: ...
+    def grades(self) -> _containers.RepeatedCompositeFieldContainer[Global___ImportedGrade]:
+        """At most 2,000."""
+
     def __init__(
         self,
         *,
         grades: _abc.Iterable[Global___ImportedGrade] | None = ...,
         dry_run: _builtins.bool = ...,
+        staged_sha256: _builtins.str = ...,
+        missing_work: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["dry_run", b"dry_run", "grades", b"grades"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["dry_run", b"dry_run", "grades", b"grades", "missing_work", b"missing_work", "staged_sha256", b"staged_sha256"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___NewGradeImport: _TypeAlias = NewGradeImport  # noqa: Y015
+
+@_typing.final
+class StagedImport(_message.Message):
+    """The content of a large import. Nodes read it when they apply the import, so a new field in it needs a new field in NewGradeImport."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    GRADES_FIELD_NUMBER: _builtins.int
+    FEEDBACK_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def grades(self) -> _containers.RepeatedCompositeFieldContainer[Global___ImportedGrade]:
+        """At most 100,000."""
+
+    @_builtins.property
+    def feedback(self) -> _containers.RepeatedCompositeFieldContainer[Global___ImportedFeedback]:
+        """At most 5,000, attached after the grades."""
+
+    def __init__(
+        self,
+        *,
+        grades: _abc.Iterable[Global___ImportedGrade] | None = ...,
+        feedback: _abc.Iterable[Global___ImportedFeedback] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["feedback", b"feedback", "grades", b"grades"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___StagedImport: _TypeAlias = StagedImport  # noqa: Y015
+
+@_typing.final
+class ImportedFeedback(_message.Message):
+    """Adds files to the grade of a newest attempt, as a draft. Files that the grade already has are skipped."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SUBMISSION_ID_FIELD_NUMBER: _builtins.int
+    FILES_FIELD_NUMBER: _builtins.int
+    submission_id: _builtins.str
+    @_builtins.property
+    def files(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]: ...
+    def __init__(
+        self,
+        *,
+        submission_id: _builtins.str = ...,
+        files: _abc.Iterable[Global___File] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["files", b"files", "submission_id", b"submission_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ImportedFeedback: _TypeAlias = ImportedFeedback  # noqa: Y015
 
 @_typing.final
 class ImportedGrade(_message.Message):
@@ -3949,19 +4020,25 @@ class NewRoster(_message.Message):
 
     ROWS_FIELD_NUMBER: _builtins.int
     DRY_RUN_FIELD_NUMBER: _builtins.int
+    RENAMES_FIELD_NUMBER: _builtins.int
     dry_run: _builtins.bool
     """Checks the import without changing anything."""
     @_builtins.property
     def rows(self) -> _containers.RepeatedCompositeFieldContainer[Global___RosterRow]: ...
+    @_builtins.property
+    def renames(self) -> _containers.RepeatedCompositeFieldContainer[Global___NewName]:
+        """At most 50 users who are renamed first, as part of the import. As `teaching`."""
+
     def __init__(
         self,
         *,
         rows: _abc.Iterable[Global___RosterRow] | None = ...,
         dry_run: _builtins.bool = ...,
+        renames: _abc.Iterable[Global___NewName] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["dry_run", b"dry_run", "rows", b"rows"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["dry_run", b"dry_run", "renames", b"renames", "rows", b"rows"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -4481,6 +4558,7 @@ class PostResponse(_message.Message):
     EFFECTS_FIELD_NUMBER: _builtins.int
     ITEMS_FIELD_NUMBER: _builtins.int
     TERM_EFFECTS_FIELD_NUMBER: _builtins.int
+    MISSING_FILES_FIELD_NUMBER: _builtins.int
     SKIPPED_FILES_FIELD_NUMBER: _builtins.int
     SKIPPED_COUNT_FIELD_NUMBER: _builtins.int
     index: _builtins.int
@@ -4503,7 +4581,7 @@ class PostResponse(_message.Message):
 
     @_builtins.property
     def changes(self) -> _containers.RepeatedCompositeFieldContainer[Global___GradeChange]:
-        """For a dry run of a grade import: the results of the new and changed rows, in their order."""
+        """For a dry run of a grade import that is not staged: the results of the new and changed rows, in their order."""
 
     @_builtins.property
     def effects(self) -> Global___AssignmentEffects:
@@ -4516,6 +4594,10 @@ class PostResponse(_message.Message):
     @_builtins.property
     def term_effects(self) -> Global___TermEffects:
         """For a new term."""
+
+    @_builtins.property
+    def missing_files(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """For a dry run of a staged import: the SHA-256 of the feedback files that still have to be uploaded."""
 
     @_builtins.property
     def skipped_files(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
@@ -4536,12 +4618,13 @@ class PostResponse(_message.Message):
         effects: Global___AssignmentEffects | None = ...,
         items: _abc.Iterable[Global___Item] | None = ...,
         term_effects: Global___TermEffects | None = ...,
+        missing_files: _abc.Iterable[_builtins.str] | None = ...,
         skipped_files: _abc.Iterable[_builtins.str] | None = ...,
         skipped_count: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["effects", b"effects", "item", b"item", "term_effects", b"term_effects"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["added", b"added", "changed", b"changed", "changes", b"changes", "effects", b"effects", "index", b"index", "item", b"item", "items", b"items", "link_codes", b"link_codes", "released", b"released", "skipped_count", b"skipped_count", "skipped_files", b"skipped_files", "term", b"term", "term_effects", b"term_effects", "unchanged", b"unchanged"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["added", b"added", "changed", b"changed", "changes", b"changes", "effects", b"effects", "index", b"index", "item", b"item", "items", b"items", "link_codes", b"link_codes", "missing_files", b"missing_files", "released", b"released", "skipped_count", b"skipped_count", "skipped_files", b"skipped_files", "term", b"term", "term_effects", b"term_effects", "unchanged", b"unchanged"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -4712,6 +4795,7 @@ class Filter(_message.Message):
     WITHOUT_WORK_FIELD_NUMBER: _builtins.int
     WITHOUT_COUNTS_FIELD_NUMBER: _builtins.int
     SENT_EARLIER_FIELD_NUMBER: _builtins.int
+    UNUSED_LINK_FIELD_NUMBER: _builtins.int
     student: _builtins.str
     assignment_id: _builtins.str
     words: _builtins.str
@@ -4738,6 +4822,8 @@ class Filter(_message.Message):
     """Assignments without the numbers of the class's submissions and grades, which take time to count."""
     sent_earlier: _builtins.bool
     """Only submissions with Submission.if_accepted."""
+    unused_link: _builtins.bool
+    """Only for administrators: the users who have a valid sign-in link, but neither a password nor a session."""
     @_builtins.property
     def since(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -4764,10 +4850,11 @@ class Filter(_message.Message):
         without_work: _builtins.str = ...,
         without_counts: _builtins.bool = ...,
         sent_earlier: _builtins.bool = ...,
+        unused_link: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["since", b"since"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "enabled_role", b"enabled_role", "object", b"object", "operator", b"operator", "past_term", b"past_term", "pending", b"pending", "people", b"people", "person", b"person", "sent_earlier", b"sent_earlier", "since", b"since", "student", b"student", "without_counts", b"without_counts", "without_team", b"without_team", "without_work", b"without_work", "words", b"words"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "enabled_role", b"enabled_role", "object", b"object", "operator", b"operator", "past_term", b"past_term", "pending", b"pending", "people", b"people", "person", b"person", "sent_earlier", b"sent_earlier", "since", b"since", "student", b"student", "unused_link", b"unused_link", "without_counts", b"without_counts", "without_team", b"without_team", "without_work", b"without_work", "words", b"words"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -43,6 +43,7 @@ from bot.client.grading import (
     RegradeMessage,
     RubricScore,
     Statistics,
+    staged_import,
 )
 from bot.client.questions import (
     Answer,
@@ -189,6 +190,7 @@ __all__ = [
     "has_unknown_field",
     "new_term",
     "quiz_change",
+    "staged_import",
     "team_change",
     "weights_change",
 ]

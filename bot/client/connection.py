@@ -344,6 +344,18 @@ class Calls:
             writes=True,
         )
 
+    async def _post_with_optional(
+        self, token: str, request: lms_pb2.PostRequest, field: str
+    ) -> lms_pb2.PostResponse:
+        """Leaves the field of the request's data out if a node of an earlier release refuses it."""
+        try:
+            return await self._post(token, request)
+        except LmsError as error:
+            if not has_unknown_field(error):
+                raise
+        getattr(request, str(request.WhichOneof("data"))).ClearField(field)
+        return await self._post(token, request)
+
     async def _write(self, value: type[T], token: str, request: lms_pb2.PostRequest) -> Receipt[T]:
         response = await self._post(token, request)
         skipped = tuple(response.skipped_files), response.skipped_count

@@ -175,6 +175,32 @@ class GradeImportOutcome:
     counts: ImportCounts
     changes: tuple[ImportedChange, ...]
     """Returned by a dry run only."""
+    missing_files: tuple[str, ...] = ()
+    """For a dry run of a staged import: the SHA-256 of the feedback files that are not uploaded yet."""
+
+
+def staged_import(grades: Sequence[ImportedGrade], feedback: Mapping[str, Sequence[File]]) -> bytes:
+    """The file to upload for `import_staged`. `feedback`: files by submission id."""
+    staged = lms_pb2.StagedImport(grades=map(_imported_grade, grades))
+    for submission_id, files in feedback.items():
+        staged.feedback.add(submission_id=submission_id, files=map(to_file, files))
+    return staged.SerializeToString(deterministic=True)
+
+
+def _imported_grade(grade: ImportedGrade) -> lms_pb2.ImportedGrade:
+    return lms_pb2.ImportedGrade(
+        assignment_id=grade.assignment_id,
+        student=grade.student,
+        version=grade.version,
+        points=(grade.earned or 0) // 100,
+        hundredths=(grade.earned or 0) % 100,
+        score_hundredths=grade.score_hundredths,
+        feedback=grade.feedback,
+        submission_id=grade.submission,
+        bonus=grade.bonus,
+        excused=grade.excused,
+        recorded=grade.recorded,
+    )
 
 
 class GradingCalls(Calls):
@@ -284,34 +310,26 @@ class GradingCalls(Calls):
         return Receipt(response.released, response.index, response.term)
 
     async def release_grade(
-        self, token: str, request_id: str, submission_id: str, version: int = 0
+        self, token: str, request_id: str, submission_id: str, version: int = 0, *, team: bool = False
     ) -> Receipt[Grade]:
-        """Raises LmsError ABORTED if the grade has another version; 0 releases any version."""
-        new = lms_pb2.NewRelease(submission_id=submission_id, version=version)
+        """`team`: also the grades of the other members. Raises LmsError ABORTED if the grade has another
+        version; 0 releases any version."""
+        new = lms_pb2.NewRelease(submission_id=submission_id, version=version, team=team)
         return await self._write(Grade, token, PostRequest(request_id=request_id, release=new))
 
     async def import_grades(
-        self, token: str, request_id: str, grades: Sequence[ImportedGrade], dry_run: bool
+        self,
+        token: str,
+        request_id: str,
+        grades: Sequence[ImportedGrade],
+        dry_run: bool,
+        *,
+        missing_work: bool = False,
     ) -> Receipt[GradeImportOutcome]:
-        """Imports all grades as drafts, or none."""
+        """Imports all grades as drafts, or none. With `missing_work`, raises LmsError ABORTED if a student
+        still has time."""
         new = lms_pb2.NewGradeImport(
-            grades=[
-                lms_pb2.ImportedGrade(
-                    assignment_id=each.assignment_id,
-                    student=each.student,
-                    version=each.version,
-                    points=(each.earned or 0) // 100,
-                    hundredths=(each.earned or 0) % 100,
-                    score_hundredths=each.score_hundredths,
-                    feedback=each.feedback,
-                    submission_id=each.submission,
-                    bonus=each.bonus,
-                    excused=each.excused,
-                    recorded=each.recorded,
-                )
-                for each in grades
-            ],
-            dry_run=dry_run,
+            grades=map(_imported_grade, grades), dry_run=dry_run, missing_work=missing_work
         )
         exact = any(
             each.bonus or each.excused or each.recorded or ((each.earned or each.score_hundredths or 0) % 100)
@@ -322,10 +340,16 @@ class GradingCalls(Calls):
             if exact
             else PostRequest(request_id=request_id, grade_import=new)
         )
-        response = await self._post(token, request)
-        changes = tuple(from_message(ImportedChange, each) for each in response.changes)
-        outcome = GradeImportOutcome(from_message(ImportCounts, response), changes)
-        return Receipt(outcome, response.index, response.term)
+        return _import_receipt(await self._post_with_optional(token, request, "missing_work"))
+
+    async def import_staged(
+        self, token: str, request_id: str, staged: File, *, dry_run: bool = False, missing_work: bool = False
+    ) -> Receipt[GradeImportOutcome]:
+        """As `import_grades`. `staged` is the uploaded result of `staged_import`."""
+        new = lms_pb2.NewGradeImport(staged_sha256=staged.sha256, dry_run=dry_run, missing_work=missing_work)
+        return _import_receipt(
+            await self._post(token, PostRequest(request_id=request_id, exact_grade_import=new))
+        )
 
     async def request_regrade(
         self, token: str, request_id: str, assignment_id: str, reason: str
@@ -347,3 +371,9 @@ class GradingCalls(Calls):
 
     async def statistics(self, token: str, assignment_id: str) -> Statistics:
         return await self._one(token, Statistics, lms_pb2.KIND_STATISTICS, assignment_id)
+
+
+def _import_receipt(response: lms_pb2.PostResponse) -> Receipt[GradeImportOutcome]:
+    changes = tuple(from_message(ImportedChange, each) for each in response.changes)
+    outcome = GradeImportOutcome(from_message(ImportCounts, response), changes, tuple(response.missing_files))
+    return Receipt(outcome, response.index, response.term)

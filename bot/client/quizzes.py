@@ -6,10 +6,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
 
-from bot.client.connection import Calls, has_unknown_field, item_of
+from bot.client.connection import Calls, item_of
 from bot.client.coursework import Assignment, AssignmentRules, Submission, encoded_change, new_assignment
 from bot.client.types import Receipt
-from bot.core.errors import LmsError
 from protos import lms_pb2
 from protos.lms_pb2 import PostRequest
 
@@ -137,13 +136,8 @@ class QuizCalls(Calls):
             number=number,
             version=version,
         )
-        try:
-            response = await self._post(token, PostRequest(request_id=request_id, quiz_answer=new))
-        except LmsError as error:
-            if version is None or not has_unknown_field(error):
-                raise
-            new.ClearField("version")
-            response = await self._post(token, PostRequest(request_id=request_id, quiz_answer=new))
+        request = PostRequest(request_id=request_id, quiz_answer=new)
+        response = await self._post_with_optional(token, request, "version")
         submission = item_of(Submission, response.item) if response.HasField("item") else None
         return Receipt(submission, response.index, response.term)
 

@@ -164,6 +164,10 @@ class UserCalls(Calls):
         wanted = lms_pb2.Filter(enabled_role=lms_pb2.ROLE_STUDENT, without_work=assignment_id)
         return await self._list(token, User, lms_pb2.KIND_USER, wanted, page)
 
+    async def users_with_unused_links(self, token: str, *, page: str = "") -> Page[User]:
+        """Those who have a valid sign-in link, but neither a password nor a session."""
+        return await self._list(token, User, lms_pb2.KIND_USER, lms_pb2.Filter(unused_link=True), page)
+
     async def users_part(self, token: str, part: Part, words: str = "") -> Window[User]:
         return await self._window(token, User, lms_pb2.KIND_USER, lms_pb2.Filter(words=words), part)
 
@@ -210,9 +214,14 @@ class UserCalls(Calls):
         return await self._write(User, token, PostRequest(request_id=request_id, user=new))
 
     async def import_roster(
-        self, token: str, request_id: str, rows: Sequence[RosterRow], dry_run: bool
+        self,
+        token: str,
+        request_id: str,
+        rows: Sequence[RosterRow],
+        dry_run: bool,
+        renames: Iterable[Sequence[str]] = (),
     ) -> Receipt[ImportCounts]:
-        """Imports all rows or none."""
+        """Imports all rows or none. `renames`: pairs of an old and a new user name, changed first."""
         messages = [
             lms_pb2.RosterRow(
                 username=row.username,
@@ -222,7 +231,11 @@ class UserCalls(Calls):
             )
             for row in rows
         ]
-        new = lms_pb2.NewRoster(rows=messages, dry_run=dry_run)
+        new = lms_pb2.NewRoster(
+            rows=messages,
+            dry_run=dry_run,
+            renames=[lms_pb2.NewName(username=old, new_username=new) for old, new in renames],
+        )
         response = await self._post(token, PostRequest(request_id=request_id, roster=new))
         return Receipt(from_message(ImportCounts, response), response.index, response.term)
 

@@ -1,21 +1,23 @@
 """/importfeedback: attaches the files in a zip archive to the grades of many students, and imports the points
-in its CSV file."""
+in its CSV file: all of it or nothing."""
 
 from __future__ import annotations
 
 import json
 import mimetypes
+import secrets
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass, field
 from functools import partial
-from typing import Any
+from typing import NamedTuple
 
-from bot.client import File, Grade, LmsClient, LmsError, Receipt
+from bot.client import File, GradeImportOutcome, ImportedGrade, LmsClient, LmsError, Receipt
 from bot.commands.common.archives import UNPACKED_BYTES_MAX
 from bot.commands.common.arguments import number_of
 from bot.commands.common.dates import Calendar
 from bot.commands.common.replies import card, saved_card
+from bot.commands.common.upgrades import require_upgraded
 from bot.commands.grade_import import CheckedSheet, GradeImport
+from bot.commands.grade_requests import stage
 from bot.commands.grading import count_drafts, release_button
 from bot.commands.returned_feedback import Contents, FeedbackFile, Matched, ReturnedArchives, match
 from bot.commands.submission_folders import Work
@@ -26,21 +28,21 @@ from bot.core.messages import Button, Reply
 
 LINES_SHOWN = 10
 ANNOUNCED_BYTES_MIN = 16 * 1024 * 1024
-_REFUSALS = frozenset({"FAILED_PRECONDITION", "INVALID_ARGUMENT", "NOT_FOUND"})
-"""Errors about the feedback of one student. The others still get theirs."""
 
 Feedback = Mapping[str, tuple[Work, Sequence[FeedbackFile]]]
 """By submission id."""
 
 
-@dataclass(slots=True)
-class _Attached:
-    feedback: dict[str, tuple[Work, Sequence[FeedbackFile]]] = field(default_factory=dict)
-    """As Feedback."""
-    refused: list[str] = field(default_factory=list)
-    """The other students, with the reason."""
-    receipt: Receipt[Grade] | None = None
-    """Of the last write."""
+class _Chosen(NamedTuple):
+    """The feedback for one submission, as the card has shown it."""
+
+    submission_id: str
+    name: str
+    """Of the student."""
+    folder: str
+    """A key of Contents.folders."""
+    places: Sequence[int]
+    """Of the files in that folder."""
 
 
 class FeedbackImport:
@@ -75,8 +77,8 @@ class FeedbackImport:
         )
 
     async def preview(self, conversation: Conversation, values: Values) -> Card:
-        """The basis has a digest of the archive, the place and the basis of the sheet with new grades, and
-        the submissions that get feedback."""
+        """The basis has a digest of the archive, the place and the basis of the sheet with new grades, the
+        feedback, and its assignments."""
         archives = ReturnedArchives(conversation, values["files"])
         contents = await archives.contents()
         place, sheet = await self._check_sheets(conversation, contents)
@@ -90,7 +92,10 @@ class FeedbackImport:
             headline = ngettext("Import {count} grade?", "Import {count} grades?", len(sheet.graded))
         else:
             raise BadFiles("\n".join([_("This archive contains no new feedback."), *lines]))
-        basis = json.dumps([archives.digest, place, sheet.basis, list(matched.feedback)])
+        assignments = sorted({work.newest.assignment_id for work, _files in matched.feedback.values()})
+        basis = json.dumps(
+            [archives.digest, place, sheet.basis, _chosen(matched.feedback, contents), assignments]
+        )
         return Card(card(headline, *lines), basis)
 
     async def _check_sheets(self, conversation: Conversation, contents: Contents) -> tuple[int, CheckedSheet]:
@@ -106,86 +111,75 @@ class FeedbackImport:
         return place, found[place] if found else CheckedSheet()
 
     async def take(self, conversation: Conversation, values: Values) -> Reply:
-        """The grades come first, because feedback is attached to a grade."""
+        """Imports what the card has shown, so that a retry sends the same request."""
         archives = ReturnedArchives(conversation, values["files"])
         contents = await archives.contents()
-        digest, place, sheet_basis, chosen = json.loads(values[BASIS])
-        if archives.digest != digest:
+        digest, place, sheet_basis, shown, *rest = json.loads(values[BASIS])
+        # A card of an earlier release has no `rest`.
+        if archives.digest != digest or not rest:
             raise BadValue(
                 _("The file has changed since I checked it. Please start again with /importfeedback.")
             )
-        receipt: Receipt[Any] | None = None
-        assignments: set[str] = set()
-        done = []
+        feedback = {
+            chosen.submission_id: (chosen.name, [contents.folders[chosen.folder][at] for at in chosen.places])
+            for chosen in map(_Chosen._make, shown)
+        }
+        send = partial(self._import, conversation, archives, feedback) if feedback else None
+        done = [_("Attached {files}", files=_files_of_students(feedback))] if feedback else []
+        assignments = set(rest[0])
         if sheet_basis:
-            imported, graded = await self._grades.run_import(
-                conversation, contents.sheets[place], sheet_basis
+            receipt, graded = await self._grades.run_import(
+                conversation, contents.sheets[place], sheet_basis, send=send
             )
-            counts = imported.item.counts
+            counts = receipt.item.counts
             done.append(
                 ngettext("Imported {count} grade", "Imported {count} grades", counts.added + counts.changed)
             )
-            receipt = imported
             assignments.update(graded)
-        # Files that an earlier attempt of this command has attached are not among them.
-        matched = await match(self._client, conversation.token, contents, chosen)
-        feedback = {id_: found for id_, found in matched.feedback.items() if id_ in chosen}
-        attached = await self._attach_all(conversation, archives, feedback)
-        assignments |= {work.newest.assignment_id for work, _files in attached.feedback.values()}
-        receipt = attached.receipt or receipt
-        # The skipped ones include students who have handed in again since the card was shown.
-        missing = [*attached.refused, *matched.skipped]
-        if feedback:
-            done.insert(0, _("Attached {files}", files=_files_of_students(attached.feedback)))
-        elif not done:
-            done.append(_("No feedback was attached") if missing else _("This feedback is attached already."))
-        shown = card if receipt is None else partial(saved_card, receipt)
-        return shown(
+        else:
+            receipt = await self._import(conversation, archives, feedback, ())
+        return saved_card(
+            receipt,
             *done,
-            *_listed(_("Not attached:"), missing),
             _("Students see grades and feedback after you release them."),
             buttons=await self._releases(conversation, assignments),
         )
 
-    async def _attach_all(
-        self, conversation: Conversation, archives: ReturnedArchives, feedback: Feedback
-    ) -> _Attached:
-        size = sum(file.packed.size for _work, files in feedback.values() for file in files)
-        if size >= ANNOUNCED_BYTES_MIN:
-            attaching = _("Attaching {files}. This can take a minute.", files=_files_of_students(feedback))
-            await conversation.send(card(attaching))
-        result = _Attached()
-        uploaded: dict[FeedbackFile, File] = {}
-        for submission_id, (work, files) in feedback.items():
-            try:
-                result.receipt = await self._attach(conversation, archives, submission_id, files, uploaded)
-            except LmsError as error:
-                if error.code not in _REFUSALS:
-                    raise _interrupted(error, work) from error
-                who = phrases.name_and_username(work.name, work.student)
-                result.refused.append(f"{who}: {error.message}")
-            else:
-                result.feedback[submission_id] = work, files
-        return result
-
-    async def _attach(
+    async def _import(
         self,
         conversation: Conversation,
         archives: ReturnedArchives,
-        submission_id: str,
-        files: Sequence[FeedbackFile],
-        uploaded: dict[FeedbackFile, File],
-    ) -> Receipt[Grade]:
-        """`uploaded` are the files that somebody else in the team has got."""
-        for file in files:
-            if file not in uploaded:
-                media_type = mimetypes.guess_type(file.name)[0] or "application/octet-stream"
+        feedback: Mapping[str, tuple[str, Sequence[FeedbackFile]]],
+        grades: Sequence[ImportedGrade],
+    ) -> Receipt[GradeImportOutcome]:
+        """Uploads the files that the classroom does not have yet. Then one request imports everything."""
+        described = {id_: [_described(file) for file in files] for id_, (_name, files) in feedback.items()}
+        staged = await stage(self._client, conversation, grades, described)
+        try:
+            # A new request id each time, so that the dry run is not answered from the first one.
+            tried = await self._client.import_staged(
+                conversation.token, secrets.token_hex(16), staged, dry_run=True
+            )
+        except LmsError as error:
+            require_upgraded(error, "importfeedback")
+            raise
+        wanted = set(tried.item.missing_files)
+        missing = {
+            file.sha256: (name, file)
+            for name, files in feedback.values()
+            for file in files
+            if file.sha256 in wanted
+        }
+        if sum(file.packed.size for _name, file in missing.values()) >= ANNOUNCED_BYTES_MIN:
+            attaching = _("Attaching {files}. This can take a minute.", files=_files_of_students(feedback))
+            await conversation.send(card(attaching))
+        for name, file in missing.values():
+            try:
                 content = await archives.read(file)
-                uploaded[file] = await self._client.upload(conversation.token, file.name, media_type, content)
-        request_id = f"{conversation.request_id}-{submission_id}"
-        return await self._client.put_feedback(
-            conversation.token, request_id, submission_id, "", [uploaded[file] for file in files], version=0
-        )
+                await self._client.upload(conversation.token, file.name, _described(file).media_type, content)
+            except LmsError as error:
+                raise _interrupted(error, name) from error
+        return await self._client.import_staged(conversation.token, conversation.request_id, staged)
 
     async def _releases(self, conversation: Conversation, assignments: Collection[str]) -> list[Button]:
         buttons = []
@@ -195,20 +189,37 @@ class FeedbackImport:
         return buttons
 
 
-def _interrupted(error: LmsError, work: Work) -> LmsError:
-    """An error with a button that repeats the same requests. `work` is the first without its feedback."""
+def _described(file: FeedbackFile) -> File:
+    media_type = mimetypes.guess_type(file.name)[0] or "application/octet-stream"
+    return File(file.sha256, file.name, media_type, file.packed.size)
+
+
+def _chosen(feedback: Feedback, contents: Contents) -> list[_Chosen]:
+    places = {
+        file: (folder, place)
+        for folder, files in contents.folders.items()
+        for place, file in enumerate(files)
+    }
+    return [
+        _Chosen(id_, work.name, places[files[0]][0], [places[file][1] for file in files])
+        for id_, (work, files) in feedback.items()
+    ]
+
+
+def _interrupted(error: LmsError, name: str) -> LmsError:
+    """An error with a button that repeats the command. `name`: of the student whose file was not uploaded."""
     if error.code == "UNAUTHENTICATED":
         return error
     wait = [_("Try again in {span}.", span=duration(error.retry_after))] if error.retry_after else []
     message = [
-        _("I stopped before the feedback for {student}: {reason}", student=work.name, reason=error.message),
+        _("I stopped before the feedback for {student}: {reason}", student=name, reason=error.message),
         *wait,
-        _("Nothing is attached twice."),
+        _("Nothing is imported until all files are uploaded. “Try again” continues with this one."),
     ]
     return LmsError("UNAVAILABLE", "INTERRUPTED", "\n".join(message))
 
 
-def _files_of_students(feedback: Feedback) -> str:
+def _files_of_students(feedback: Mapping[str, tuple[object, Sequence[FeedbackFile]]]) -> str:
     """ "3 files for 2 students"."""
     # The members of a team get the same files.
     files = {file for _work, files in feedback.values() for file in files}

@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
 from bot.client import Grade, ImportedGrade, LmsClient
 from bot.commands.common.csv_files import Problem
 from bot.commands.grade_files import FoundGrade, students_by_assignment
 from bot.commands.gradebook import Gradebook
-from bot.commands.submissions import newest_attempts
 from bot.core.i18n import _
 from bot.core.richtext import without_control_characters
 
@@ -65,11 +64,12 @@ class Change:
     """The current grade, which is replaced."""
     newest: str
     """The student's newest submission; empty if there is none."""
+    known: Collection[str]
+    """All submissions of the student for the assignment."""
 
     def skip_reason(self, submission: str) -> Problem | None:
-        """The reason to skip the row: the file does not name the attempt, and there is a newer one than
-        `submission`."""
-        if self.found.submission or submission == self.newest:
+        """The reason to skip the row: the student has a newer attempt than `submission`."""
+        if submission == self.newest or (self.found.submission and submission not in self.known):
             return None
         return Problem(
             self.found.line,
@@ -88,16 +88,16 @@ async def find_changes(
 ) -> list[Change]:
     """The grades that differ from the gradebook."""
     differing = [(place, grade) for place, grade in enumerate(found) if not _is_unchanged(grade, book)]
-    newest = {
-        assignment_id: await newest_attempts(client, token, assignment_id, students)
-        for assignment_id, students in students_by_assignment(grade for _, grade in differing).items()
-    }
+    attempts: dict[tuple[str, str], list[str]] = {}
+    for assignment_id, students in students_by_assignment(grade for _place, grade in differing).items():
+        for each in await client.submissions_of(token, assignment_id, students):
+            attempts.setdefault((assignment_id, each.student), []).append(each.id)
     changes = []
     for place, grade in differing:
-        attempt = newest[grade.assignment_id].get(grade.student)
         current = book.grade_for(grade.student, grade.assignment_id)
         # Without an attempt, the current grade is for work that was not handed in here.
-        submission = attempt.id if attempt is not None else "" if current is None else current.id
+        known = [*([current.id] if current else []), *attempts.get((grade.assignment_id, grade.student), ())]
+        submission = known[-1] if known else ""
         meant = _attempt_for(grade, submission, book)
         before = book.attempts.get(meant)
         version = 0 if before is None else before.version
@@ -106,7 +106,8 @@ async def find_changes(
         with_feedback = bool(grade.feedback) and (
             before is None or not _is_same_feedback(grade.feedback, before.feedback)
         )
-        changes.append(Change(grade, SelectedGrade(place, meant, version, with_feedback), before, submission))
+        chosen = SelectedGrade(place, meant, version, with_feedback)
+        changes.append(Change(grade, chosen, before, submission, known))
     return changes
 
 

@@ -200,7 +200,7 @@ def read_wide_form(sheet: Sheet, reading: GradeReader, chosen: Mapping[str, str]
         if not given or students.is_no_person(row, given.values()):
             continue
         if students.is_test_student(row):
-            left_out.append(students.cell(row, "name"))
+            left_out.append(students.name(row))
             continue
         try:
             _read_row(row, students.username(row), given, reading)
@@ -216,22 +216,31 @@ class _GradebookRows(StudentRows):
         super().__init__(columns, students)
         self._has_met_somebody = False
 
+    def name(self, row: Row) -> str:
+        """Canvas has it in one column, or in two."""
+        return (
+            self.cell(row, "name")
+            or f"{self.cell(row, 'given_name')} {self.cell(row, 'family_name')}".strip()
+        )
+
     def is_no_person(self, row: Row, cells: Iterable[str]) -> bool:
         """Rows of Canvas with the maximum points and with how grades are posted, and the first rows of Google
         Classroom, with dates and points."""
         if any(self.cell(row, name) for name in ("sourced_id", "username", "email")):
             self._has_met_somebody = True
             return False
-        if name := self.cell(row, "name"):
-            return search_words(name) == search_words(POINTS_POSSIBLE)
+        if search_words(self.name(row)) == search_words(POINTS_POSSIBLE):
+            return True
+        if self.cell(row, "name"):
+            return False
         if (family_name := self.cell(row, "family_name")) and not self.cell(row, "given_name"):
             return "email" in self.columns and not self._has_met_somebody and not self.called(family_name)
         return all(each.endswith("Posting") for each in cells)
 
     def is_test_student(self, row: Row) -> bool:
-        """Canvas has one in every course."""
-        name = sorted(search_words(self.cell(row, "name")))
-        return name == ["student", "test"] and not self.cell(row, "sourced_id")
+        """Canvas has one in every course. It is no student here."""
+        name = sorted(search_words(self.name(row)))
+        return name == ["student", "test"] and not self.called(self.name(row))
 
 
 def _read_row(row: Row, student: str, given: Mapping[str, str], reading: GradeReader) -> None:

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import hashlib
 import secrets
-from collections.abc import Mapping, Sequence
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass
+from functools import partial
 from types import MappingProxyType
 
 from bot.client import (
@@ -14,6 +15,7 @@ from bot.client import (
     GradeImportOutcome,
     ImportCounts,
     ImportedChange,
+    ImportedGrade,
     LmsClient,
     LmsError,
     Receipt,
@@ -54,6 +56,8 @@ _THEY_BECOME_DRAFTS = N_("Imported grades are drafts: students see them after yo
 
 CHANGES_SHOWN = 10
 RELEASES_OFFERED = 4
+
+Sending = Callable[[Sequence[ImportedGrade]], Awaitable[Receipt[GradeImportOutcome]]]
 
 
 @dataclass(frozen=True, slots=True)
@@ -226,8 +230,10 @@ class GradeImport:
         content: bytes,
         basis: str,
         columns: Mapping[str, str] = MappingProxyType({}),
+        send: Sending | None = None,
     ) -> tuple[Receipt[GradeImportOutcome], list[str]]:
-        """Imports what `check` has found, and also returns the ids of the assignments."""
+        """Imports what `check` has found, and also returns the ids of the assignments. `send` replaces the
+        request, to import more with it."""
         seen, places = basis.split(":", 1)
         sheet = csv_files.read(content)
         book = await self._gradebook_for(conversation, sheet, columns)
@@ -239,9 +245,11 @@ class GradeImport:
         # Import what the card has shown, so that a retry sends the same request.
         taken = [parse_selected(each) for each in places.split(",")]
         grades = [found[each.place] for each in taken]
+        send = send or partial(import_all, self._client, conversation)
         try:
-            receipt = await import_all(self._client, conversation, [each.row(found) for each in taken])
+            receipt = await send([each.row(found) for each in taken])
         except LmsError as error:
+            require_upgraded(error, "importgrades")
             problems = row_problems(error, [grade.line for grade in grades])
             # An edit conflict: the core shows a new card.
             if error.code == "ABORTED" or not problems:

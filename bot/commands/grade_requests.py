@@ -1,11 +1,12 @@
-"""Sends imported grades to the classroom. A whole gradebook takes several requests, which are idempotent."""
+"""Sends imported grades to the classroom. A whole gradebook is checked in parts, and imported as one file."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from bot.client import (
+    File,
     GradeImportOutcome,
     ImportCounts,
     ImportedChange,
@@ -13,19 +14,20 @@ from bot.client import (
     LmsClient,
     LmsError,
     Receipt,
+    staged_import,
 )
 from bot.commands.common.arguments import number_of
 from bot.commands.common.csv_files import Problem, row_problems
 from bot.commands.common.replies import card
-from bot.core.command import Conversation
-from bot.core.i18n import _, duration
+from bot.core.command import BadFiles, Conversation
+from bot.core.i18n import _
 
 GRADES_MAX = 2_000
 FEEDBACK_BYTES_MAX = 300_000
 """The limits of one request."""
 REQUESTS_UNANNOUNCED = 3
-"""More take so long that the user gets a message first, and one after every REQUESTS_PER_MESSAGE."""
-REQUESTS_PER_MESSAGE = 10
+"""More take so long that the user gets a message first."""
+STAGED_GRADES_MAX = 100_000
 
 
 class InvalidGrades(Exception):
@@ -45,8 +47,16 @@ async def dry_run(
 ) -> GradeImportOutcome:
     """What an import would change. `lines` are the line numbers of the rows.
 
-    Raises InvalidGrades with the errors of all requests, otherwise LmsError.
+    Raises InvalidGrades with the errors of all requests, otherwise LmsError or BadFiles.
     """
+    if len(rows) > STAGED_GRADES_MAX:
+        raise BadFiles(
+            _(
+                "The file changes {count} grades; the limit is {limit}. Split it.",
+                count=len(rows),
+                limit=STAGED_GRADES_MAX,
+            )
+        )
     requests = list(_requests(rows))
     if len(requests) > REQUESTS_UNANNOUNCED:
         await conversation.send(
@@ -75,28 +85,32 @@ async def dry_run(
 
 
 async def import_all(
-    client: LmsClient, conversation: Conversation, rows: Sequence[ImportedGrade]
+    client: LmsClient,
+    conversation: Conversation,
+    rows: Sequence[ImportedGrade],
+    *,
+    missing_work: bool = False,
 ) -> Receipt[GradeImportOutcome]:
-    """Imports the rows as drafts. Raises LmsError, which says how many grades are saved if some are."""
-    requests = list(_requests(rows))
-    counts = ImportCounts(0, 0, 0)
-    saved = 0
-    receipt: Receipt[GradeImportOutcome] | None = None
-    for number, places in enumerate(requests):
-        if len(requests) > REQUESTS_UNANNOUNCED and number % REQUESTS_PER_MESSAGE == 0:
-            await conversation.send(card(_saved_so_far(saved, len(rows))))
-        sent = [rows[place] for place in places]
-        try:
-            receipt = await client.import_grades(
-                conversation.token, _numbered(conversation.request_id, number), sent, dry_run=False
-            )
-        except LmsError as error:
-            raise (_interrupted(error, saved, len(rows)) if len(requests) > 1 else error) from error
-        counts = _sum(counts, receipt.item.counts)
-        saved += len(sent)
-    if receipt is None:
-        raise ValueError("there are no grades to import")
-    return replace(receipt, item=GradeImportOutcome(counts, ()))
+    """Imports all rows as drafts, or none. Raises LmsError."""
+    token, request_id = conversation.token, conversation.request_id
+    requests = len(list(_requests(rows)))
+    if requests == 1:
+        return await client.import_grades(token, request_id, rows, dry_run=False, missing_work=missing_work)
+    if requests > REQUESTS_UNANNOUNCED:
+        await conversation.send(card(_("Importing {count} grades. This can take a minute.", count=len(rows))))
+    staged = await stage(client, conversation, rows, {})
+    return await client.import_staged(token, request_id, staged, missing_work=missing_work)
+
+
+async def stage(
+    client: LmsClient,
+    conversation: Conversation,
+    rows: Sequence[ImportedGrade],
+    feedback: Mapping[str, Sequence[File]],
+) -> File:
+    """Uploads the content of an import, which changes no grade yet."""
+    content = staged_import(rows, feedback)
+    return await client.upload(conversation.token, "import", "application/x-protobuf", content)
 
 
 def _requests(rows: Sequence[ImportedGrade]) -> Iterator[list[int]]:
@@ -126,23 +140,3 @@ def _numbered(request_id: str, number: int) -> str:
 
 def _sum(one: ImportCounts, other: ImportCounts) -> ImportCounts:
     return ImportCounts(one.added + other.added, one.changed + other.changed, one.unchanged + other.unchanged)
-
-
-def _saved_so_far(saved: int, count: int) -> str:
-    if not saved:
-        return _("Importing {count} grades. This can take a few minutes.", count=count)
-    return _("Imported {saved} of {count} grades so far.", saved=saved, count=count)
-
-
-def _interrupted(error: LmsError, saved: int, count: int) -> LmsError:
-    """If the classroom rejects a grade, the user gets a new card with the remaining grades. After a failure,
-    a button repeats the same requests."""
-    done = _("{saved} of {count} grades are imported.", saved=saved, count=count)
-    if error.code in {"ABORTED", "INVALID_ARGUMENT"}:
-        changed = _("Others have changed since I checked the file. This is what remains:")
-        return LmsError("ABORTED", error.reason, f"{done} {changed}")
-    if error.code == "UNAUTHENTICATED" or not saved:
-        return error
-    wait = [_("Try again in {span}.", span=duration(error.retry_after))] if error.retry_after else []
-    again = _("“Try again” imports the others. Nothing is imported twice.")
-    return LmsError("UNAVAILABLE", "INTERRUPTED", "\n".join([f"{done} {error.message}", *wait, again]))

@@ -16,6 +16,7 @@ from bot.commands.assignments import (
 from bot.commands.common.dates import Calendar
 from bot.commands.common.replies import all_pages, card, menu_button, saved_card
 from bot.commands.common.upgrades import require_upgraded
+from bot.commands.grade_requests import import_all
 from bot.commands.grading import count_drafts, release_button
 from bot.core import phrases
 from bot.core.command import BASIS, INSTRUCTORS, BadValue, Card, Command, Conversation, Values
@@ -84,14 +85,12 @@ class MissingWorkCommand:
             for student in values[BASIS].split(",")
         ]
         try:
-            receipt = await self._client.import_grades(
-                conversation.token, conversation.request_id, zeros, dry_run=False
-            )
+            receipt = await import_all(self._client, conversation, zeros, missing_work=True)
         except LmsError as error:
             require_upgraded(error, "missing")
             if error.code != "ABORTED":
                 raise
-            changed = _("Somebody has handed in work or got a grade in the meantime. Nothing was saved.")
+            changed = _("Somebody now has a submission, a grade or more time. Nothing was saved.")
             raise LmsError(error.code, error.reason, changed) from error
         drafts = (await count_drafts(self._client, conversation, assignment_id)).get(assignment_id, 0)
         return saved_card(

@@ -7,6 +7,7 @@ from bot.commands.assignments import find_assignment
 from bot.commands.common import arguments
 from bot.commands.common.dates import Calendar
 from bot.commands.common.replies import all_pages, card, menu_button, saved_card
+from bot.commands.common.upgrades import require_upgraded
 from bot.commands.grades import grade_details, grade_points
 from bot.commands.grading import (
     CONTINUE_ANYWAY_PROMPT,
@@ -16,7 +17,7 @@ from bot.commands.grading import (
     next_ungraded,
 )
 from bot.commands.submissions import grade_of
-from bot.commands.team_grades import release_for_others
+from bot.commands.team_grades import recipients_in, team_grades
 from bot.core import phrases
 from bot.core.command import INSTRUCTORS, Arg, BadValue, Choice, Command, Conversation, Values
 from bot.core.i18n import N_, _, ngettext
@@ -103,14 +104,20 @@ class ReleaseCommand:
         return saved_card(receipt, headline, title, buttons=[pending])
 
     async def _release_one(self, conversation: Conversation, values: Values) -> Reply:
+        team = await team_grades(self._client, conversation, values["item"])
         try:
             released = await self._client.release_grade(
-                conversation.token, conversation.request_id, values["item"], values["version"] or 0
+                conversation.token,
+                conversation.request_id,
+                values["item"],
+                values["version"] or 0,
+                team=bool(team),
             )
         except LmsError as error:
+            require_upgraded(error, "release")
             raise await self._version.conflict(error, conversation, values) from error
         grade = released.item
-        to = await release_for_others(self._client, conversation, grade)
+        to = recipients_in(team, grade)
         return saved_card(
             released,
             _(

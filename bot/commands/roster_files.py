@@ -67,6 +67,8 @@ class Roster:
     left_out: int
     """The number of skipped rows, which are not enabled."""
     remarks: tuple[AnyText, ...]
+    id_column: str = ""
+    """The name of the column with the student numbers."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -138,12 +140,14 @@ def read_roster(content: bytes, chosen: Mapping[str, str] = MappingProxyType({})
         remarks.append(_("The file contains passwords. They are not imported; please delete the file."))
     if unused := _unused(sheet.columns, columns):
         remarks.append(_("Not used: {columns}.", columns=", ".join(map(phrases.shorten, unused))))
+    id_column = phrases.shorten(sheet.columns[columns["sourced_id"]]) if "sourced_id" in columns else ""
     return Roster(
-        _rows(people),
+        _rows(people, id_column),
         tuple(line for line, _ in people),
         "role" in columns,
         len(cells) - len(enabled),
         tuple(remarks),
+        id_column,
     )
 
 
@@ -216,8 +220,12 @@ def _cells(row: Row, columns: Mapping[str, int]) -> dict[str, str]:
 def _is_of_gradebook(row: Row, cells: Mapping[str, str]) -> bool:
     """Rows of Canvas that are about no person: instructors also send its gradebook as a list of students."""
     if cells["username"]:
-        return search_words(cells.get("name", "")) == ["student", "test"]
-    return cells.get("name") == POINTS_POSSIBLE or all(cell.endswith("Posting") for cell in row.cells if cell)
+        return search_words(cells.get("name") or f"{cells.get('family_name')} {cells.get('given_name')}") == [
+            "student",
+            "test",
+        ]
+    names = {cells.get(meaning) for meaning in ("name", "family_name", "given_name")}
+    return POINTS_POSSIBLE in names or all(cell.endswith("Posting") for cell in row.cells if cell)
 
 
 def _is_enabled(cells: Mapping[str, str]) -> bool:
@@ -235,12 +243,12 @@ def _role(cells: Mapping[str, str]) -> str | None:
     return "" if word in _OTHER_ROLES else arguments.ROLE_NAMES.get(word)
 
 
-def _rows(enabled: Sequence[tuple[int, Mapping[str, str]]]) -> tuple[RosterRow, ...]:
+def _rows(enabled: Sequence[tuple[int, Mapping[str, str]]], id_column: str) -> tuple[RosterRow, ...]:
     problems: list[Problem] = []
     rows = []
     seen: dict[str, int] = {}
     for line, cells in enabled:
-        row = _row(line, cells, problems)
+        row = _row(line, cells, id_column, problems)
         if row.username in seen:
             problems.append(
                 Problem(
@@ -263,7 +271,7 @@ def _rows(enabled: Sequence[tuple[int, Mapping[str, str]]]) -> tuple[RosterRow, 
     return tuple(rows)
 
 
-def _row(line: int, cells: Mapping[str, str], problems: list[Problem]) -> RosterRow:
+def _row(line: int, cells: Mapping[str, str], id_column: str, problems: list[Problem]) -> RosterRow:
     """Errors are added to `problems`."""
 
     def wrong(field: str, sentence: AnyText) -> None:
@@ -304,14 +312,14 @@ def _row(line: int, cells: Mapping[str, str], problems: list[Problem]) -> Roster
     sourced_id = cells.get("sourced_id", "")
     if _ROUNDED.fullmatch(sourced_id):
         wrong(
-            "sourcedId",
+            id_column,
             _(
                 "a spreadsheet has rounded {value}; format the column as text and export it again",
                 value=sourced_id,
             ),
         )
     elif len(sourced_id) > SOURCED_ID_CHARACTERS_MAX:
-        wrong("sourcedId", _("an id has at most {count} characters", count=SOURCED_ID_CHARACTERS_MAX))
+        wrong(id_column, _("an id has at most {count} characters", count=SOURCED_ID_CHARACTERS_MAX))
     return RosterRow(username, name, role or "", sourced_id)
 
 

@@ -4,18 +4,21 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from dataclasses import replace
 
-from bot.client import LinkCode, LmsClient, LmsError, Receipt
+from bot.client import LinkCode, LmsClient, LmsError, Receipt, has_unknown_field
 from bot.commands.common import arguments, csv_files
 from bot.commands.common.dates import Calendar
 from bot.commands.common.people import all_users, named_users, require_user, unknown_users, user_exists
 from bot.commands.common.replies import (
+    all_pages,
     button,
     card,
     saved_card,
     saved_line,
 )
-from bot.core.command import ADMINISTRATORS, Arg, BadValue, Choice, Command, Conversation, Values
+from bot.core import phrases
+from bot.core.command import ADMINISTRATORS, BASIS, Arg, BadValue, Choice, Command, Conversation, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply
 from bot.core.richtext import Text, code
@@ -26,7 +29,6 @@ _LINK_COLUMNS = ("username", "name", "link", "expires")
 NEWCOMERS = "newcomers"
 PEOPLE_MAX = 1_000
 NAMES_SHOWN_MAX = 10
-"""In an error."""
 
 
 class SignInLinks:
@@ -74,8 +76,17 @@ class SignInLinks:
     async def make(self, conversation: Conversation, values: Values) -> Reply:
         who: tuple[str, ...] = values["who"]
         names = await self._names(conversation, who)
-        if who == (NEWCOMERS,):
-            receipt = await self._newcomers_links(conversation)
+        if BASIS in values:
+            receipt = await self._replace_links(conversation, values[BASIS].split())
+        elif who == (NEWCOMERS,):
+            try:
+                receipt = await self._client.make_links_for_newcomers(
+                    conversation.token, conversation.request_id
+                )
+            except LmsError as error:
+                if error.reason != "NOBODY_WITHOUT_ACCESS":
+                    raise
+                return await self._unused_links(conversation)
         else:
             receipt = await self._client.make_links(conversation.token, conversation.request_id, who)
         if len(receipt.item) == 1:
@@ -88,13 +99,43 @@ class SignInLinks:
             )
         return self._many(conversation, receipt, names)
 
-    async def _newcomers_links(self, conversation: Conversation) -> Receipt[tuple[LinkCode, ...]]:
+    async def _unused_links(self, conversation: Conversation) -> Reply:
+        """Offers to replace them. That is not done at once, because they may have been sent already."""
         try:
-            return await self._client.make_links_for_newcomers(conversation.token, conversation.request_id)
+            users = await all_pages(
+                lambda page: self._client.users_with_unused_links(conversation.token, page=page)
+            )
         except LmsError as error:
-            if error.reason != "NOBODY_WITHOUT_ACCESS":
+            if not has_unknown_field(error):
                 raise
-            raise BadValue(_("Everyone can already sign in.")) from error
+            users = []
+        if not users:
+            raise BadValue(_("Everyone can already sign in."))
+        basis = " ".join(user.username for user in users)
+        return card(
+            ngettext(
+                "{count} person has a sign-in link, but has not signed in yet",
+                "{count} people have a sign-in link, but have not signed in yet",
+                len(users),
+            ),
+            *(
+                phrases.name_and_username(user.display_name, user.username)
+                for user in users[:NAMES_SHOWN_MAX]
+            ),
+            *phrases.and_more(len(users) - NAMES_SHOWN_MAX),
+            _("If you create new links, the earlier ones no longer work."),
+            buttons=[conversation.again(_("Create new links for them"), basis)],
+        )
+
+    async def _replace_links(
+        self, conversation: Conversation, usernames: Sequence[str]
+    ) -> Receipt[tuple[LinkCode, ...]]:
+        links: list[LinkCode] = []
+        for first in range(0, len(usernames), PEOPLE_MAX):
+            request_id, part = f"{conversation.request_id}-{first}", usernames[first : first + PEOPLE_MAX]
+            receipt = await self._client.make_links(conversation.token, request_id, part)
+            links += receipt.item
+        return replace(receipt, item=tuple(links))
 
     def _many(
         self, conversation: Conversation, receipt: Receipt[tuple[LinkCode, ...]], names: dict[str, str]

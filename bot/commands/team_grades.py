@@ -121,22 +121,12 @@ class Recipients:
 async def recipients(client: LmsClient, conversation: Conversation, grade: Grade) -> Recipients:
     """Of a grade that was just given. If the other members cannot be read now, only one student."""
     try:
-        return _recipients(await team_grades(client, conversation, grade.id), grade)
+        return recipients_in(await team_grades(client, conversation, grade.id), grade)
     except LmsError:
         return Recipients(grade.student_name, grade.student_name)
 
 
-async def release_for_others(client: LmsClient, conversation: Conversation, grade: Grade) -> Recipients:
-    """Releases the drafts of the other members of the team. Raises LmsError."""
-    team = await team_grades(client, conversation, grade.id)
-    for each in team:
-        if each.is_newest and each.grade is not None and not each.grade.released:
-            request_id = f"{conversation.request_id}-{each.grade.id}"
-            await client.release_grade(conversation.token, request_id, each.grade.id, each.version)
-    return _recipients(team, grade)
-
-
-def _recipients(team: Sequence[MemberGrade], grade: Grade) -> Recipients:
+def recipients_in(team: Sequence[MemberGrade], grade: Grade) -> Recipients:
     if not team:
         return Recipients(grade.student_name, grade.student_name)
     given = grade_points(grade), grade.feedback

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass
 from functools import lru_cache
 from itertools import islice
@@ -13,8 +13,9 @@ from peewee import Expression, ModelSelect, fn
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, Search, without_index
 from lms_cluster.classroom.names import shown_name
-from lms_cluster.classroom.permissions import role_name, roles_of, visibility
+from lms_cluster.classroom.permissions import require_role, role_name, roles_of, visibility
 from lms_cluster.classroom.sign_in_links import (
+    has_unused_link,
     link_item,
     redeem_link,
     store_link,
@@ -263,7 +264,7 @@ def _add_user(
     )
 
 
-def import_roster(data: lms.NewRoster, context: ApplyContext) -> lms.PostResponse:
+def import_roster(data: lms.NewRoster, context: ApplyContext, renamed: Set[str]) -> lms.PostResponse:
     """New users get a sign-in link instead of a password. An empty sourced_id keeps the known one."""
     known = {
         user.username: user
@@ -277,7 +278,7 @@ def import_roster(data: lms.NewRoster, context: ApplyContext) -> lms.PostRespons
         if user is None:
             _add_imported(row, context.now_ms)
             response.added += 1
-        elif _update_imported(user, row):
+        elif _update_imported(user, row) or row.username in renamed:
             response.changed += 1
         else:
             response.unchanged += 1
@@ -450,10 +451,7 @@ def find_users(search: Search) -> list[lms.Item]:
         query = query.where(User.username.in_(search.keys))
     if search.after is not None:
         query = query.where(User.username > search.after)
-    if search.filter.person:
-        query = query.where(User.username == current_username(search.filter.person))
-    if search.filter.people:
-        query = query.where(_is_among(list(search.filter.people)))
+    query = _of_people(query, search)
     words = search.filter.words.casefold().split()
     past_term = search.filter.past_term
     if assignment_id := search.filter.without_team:
@@ -480,6 +478,18 @@ def find_users(search: Search) -> list[lms.Item]:
             # As they were in that term.
             item.user.disabled = item.user.left = False
     return items
+
+
+def _of_people(query: ModelSelect[User], search: Search) -> ModelSelect[User]:
+    """Applies the filters that do not depend on a term. Raises LmsError WRONG_ROLE."""
+    if search.filter.person:
+        query = query.where(User.username == current_username(search.filter.person))
+    if search.filter.people:
+        query = query.where(_is_among(list(search.filter.people)))
+    if search.filter.unused_link:
+        require_role("create_link_codes", search.principal.roles)
+        query = query.where(has_unused_link(search.now_ms))
+    return query
 
 
 def _is_among(people: Sequence[str]) -> Expression:

@@ -72,18 +72,23 @@ def all_attached(files: Sequence[lms.File], context: ApplyContext, fields: Field
 def attached(field: str, file: lms.File, context: ApplyContext, fields: Fields) -> lms.File:
     """The file with its stored size. The author must have uploaded it: otherwise, knowing the digest would be
     enough to read somebody else's work."""
-    fields.line(f"{field}.name", file.name, NAME_MAX)
-    if "/" in file.name or "\\" in file.name or file.name in {".", ".."}:
-        fields.wrong(f"{field}.name", "NOT_A_FILE_NAME")
-    fields.line(f"{field}.media_type", file.media_type, MEDIA_TYPE_MAX, optional=True)
     size = None
-    if fields.sha256(f"{field}.sha256", file.sha256):
+    if check_description(field, file, fields):
         size = blobs.owned_file_size(file.sha256, context.author.username)
         if size is None:
             fields.wrong(field, "NOT_UPLOADED")
         elif file.size not in {0, size}:
             fields.wrong(f"{field}.size", "WRONG_VALUE", expected=size, sent=file.size)
     return lms.File(sha256=file.sha256, name=file.name, media_type=file.media_type, size=size or 0)
+
+
+def check_description(field: str, file: lms.File, fields: Fields) -> bool:
+    """Returns whether the digest is well-formed."""
+    fields.line(f"{field}.name", file.name, NAME_MAX)
+    if "/" in file.name or "\\" in file.name or file.name in {".", ".."}:
+        fields.wrong(f"{field}.name", "NOT_A_FILE_NAME")
+    fields.line(f"{field}.media_type", file.media_type, MEDIA_TYPE_MAX, optional=True)
+    return fields.sha256(f"{field}.sha256", file.sha256)
 
 
 def files_of(owner: ForeignKeyField, numbers: Sequence[int]) -> Mapping[int, list[lms.File]]:

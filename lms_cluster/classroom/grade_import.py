@@ -6,8 +6,8 @@ The whole node waits while a command is applied, so the data for all rows is rea
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
-from dataclasses import dataclass
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
 from functools import cached_property
 
 from peewee import Expression
@@ -21,22 +21,41 @@ from lms_cluster.classroom.grades import Marks, marks_of
 from lms_cluster.classroom.points import hundredths_of, points_text
 from lms_cluster.classroom.submissions import record_submission
 from lms_cluster.classroom.validation import FEEDBACK_MAX, POINTS_MAX, Fields
-from lms_cluster.errors import Value, Violation, invalid_field, lms_error, violation
+from lms_cluster.errors import Value, Violation, lms_error, violation
 from protos import lms_pb2 as lms
+from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect, CompiledStatement
 from storage.state.models import Assignment, FeedbackFile, GradeVersion, RubricScore, Submission, User
 
 GRADES_MAX = 2_000
 VIOLATIONS_MAX = 20
-_INSERTED_TOGETHER = 500
 
 Key = tuple[int, str]
 """(assignment number, username)."""
 
 _TWO_IN_UTF_16 = re.compile("[\U00010000-\U0010ffff]")
 
+_insert_version = CompiledStatement(
+    GradeVersion.insert(
+        {
+            GradeVersion.submission: PARAMETER,
+            GradeVersion.version: PARAMETER,
+            GradeVersion.points: PARAMETER,
+            GradeVersion.feedback: PARAMETER,
+            GradeVersion.grader: PARAMETER,
+            GradeVersion.graded_ms: PARAMETER,
+            GradeVersion.deducted_hundredths: PARAMETER,
+            GradeVersion.late_percent: PARAMETER,
+            GradeVersion.hundredths: PARAMETER,
+            GradeVersion.excused: PARAMETER,
+        }
+    )
+)
+_feedback_files = CompiledSelect(FeedbackFile.select().where(FeedbackFile.submission.in_(LIST_PARAMETER)))
+_rubric_scores = CompiledSelect(RubricScore.select().where(RubricScore.submission.in_(LIST_PARAMETER)))
+
 
 @dataclass(frozen=True, slots=True)
-class _Row:
+class NewVersion:
     """A grade to write. What the row does not have is kept."""
 
     place: int
@@ -45,38 +64,30 @@ class _Row:
     marks: Marks
     feedback: str
     replaces: GradeVersion | None
+    files: Mapping[int, lms.File] = field(default_factory=dict)
+    """Those that are added, by their place."""
 
 
-def import_grades(data: lms.NewGradeImport, context: ApplyContext) -> lms.PostResponse:
-    if not data.grades:
-        raise invalid_field("grades", "EMPTY")
-    if len(data.grades) > GRADES_MAX:
-        raise invalid_field("grades", "TOO_MANY", max=GRADES_MAX, sent=len(data.grades))
-    check = _Check(data.grades, context)
-    changes = [check.row(place, grade) for place, grade in enumerate(data.grades)]
+def import_rows(
+    grades: Sequence[lms.ImportedGrade], options: lms.NewGradeImport, context: ApplyContext
+) -> tuple[lms.PostResponse, list[Submission]]:
+    """Also returns the submissions whose grades change. The state machine undoes a dry run."""
+    check = _Check(grades, context, missing_work=options.missing_work)
+    changes = [check.row(place, grade) for place, grade in enumerate(grades)]
     check.done()
     rows = [row for row in changes if row is not None]
-    if not data.dry_run:
-        _write(rows)
-    changed = sum(row.replaces is not None for row in rows)
-    context.detail = ", ".join(_touched(rows))
     accepted = context.accepted()
-    accepted.added = len(rows) - changed
-    accepted.changed = changed
-    accepted.unchanged = len(changes) - len(rows)
-    if data.dry_run:
+    if options.dry_run and not options.staged_sha256:
         accepted.changes.extend(_change(row) for row in rows)
-    return accepted
+    else:
+        write_versions(rows)
+    accepted.changed = sum(row.replaces is not None for row in rows)
+    accepted.added = len(rows) - accepted.changed
+    accepted.unchanged = len(changes) - len(rows)
+    return accepted, [row.submission for row in rows]
 
 
-def _touched(rows: Sequence[_Row]) -> list[str]:
-    """The ids of changed assignments and submissions, for the audit log."""
-    assignments = sorted({row.submission.assignment_id for row in rows})
-    submissions = sorted(row.submission.number for row in rows)
-    return [*map(ids.ASSIGNMENT.id, assignments), *map(ids.SUBMISSION.id, submissions)]
-
-
-def _change(row: _Row) -> lms.GradeChange:
+def _change(row: NewVersion) -> lms.GradeChange:
     marks = row.marks
     return lms.GradeChange(
         row=row.place,
@@ -91,8 +102,11 @@ def _change(row: _Row) -> lms.GradeChange:
 class _Check:
     """Validates rows against the stored data, which is loaded once for all rows."""
 
-    def __init__(self, grades: Sequence[lms.ImportedGrade], context: ApplyContext) -> None:
+    def __init__(
+        self, grades: Sequence[lms.ImportedGrade], context: ApplyContext, *, missing_work: bool
+    ) -> None:
         self._context = context
+        self._missing_work = missing_work
         numbers = {ids.ASSIGNMENT.number(grade.assignment_id) for grade in grades}
         named = sorted(number for number in numbers if number is not None)
         self._assignments = {
@@ -106,15 +120,15 @@ class _Check:
         """By the number of the term."""
         self._is_named = Submission.assignment.in_(named) & Submission.student.in_(usernames)
         """A condition on Submission."""
-        self._attempts = _attempts(self._is_named)
+        self._attempts = load_attempts(self._is_named)
         self._newest_attempts = {(row.assignment_id, row.student_id): row for row in self._attempts.values()}
-        self._grades = _newest_versions(self._is_named)
+        self._grades = newest_versions(self._is_named)
         self._extensions = Extensions(self._assignments)
         self._seen: dict[Key, int] = {}
         self._fields = Fields(VIOLATIONS_MAX)
         self._changed: list[Violation] = []
 
-    def row(self, place: int, grade: lms.ImportedGrade) -> _Row | None:
+    def row(self, place: int, grade: lms.ImportedGrade) -> NewVersion | None:
         """None if the row changes nothing or is invalid."""
         try:
             return self._row(place, grade)
@@ -122,7 +136,7 @@ class _Check:
             self._fields.wrong(f"grades[{place}]{error.field}", error.reason, **error.values)
             return None
 
-    def _row(self, place: int, grade: lms.ImportedGrade) -> _Row | None:
+    def _row(self, place: int, grade: lms.ImportedGrade) -> NewVersion | None:
         assignment, submission = self._target(place, grade)
         self._fields.text(f"grades[{place}].feedback", grade.feedback, FEEDBACK_MAX, optional=True)
         attempt = self._referenced_attempt(grade, submission)
@@ -140,10 +154,10 @@ class _Check:
             marks = self._marks(grade, assignment, submission)
         version = 0 if newest is None else newest.version
         if grade.version != version:
-            field = f"grades[{place}].version"
-            self._changed.append(violation(field, "WRONG_VALUE", expected=version, sent=grade.version))
+            at = f"grades[{place}].version"
+            self._changed.append(violation(at, "WRONG_VALUE", expected=version, sent=grade.version))
             return None
-        return _Row(
+        return NewVersion(
             place=place,
             submission=submission,
             version=version + 1,
@@ -213,15 +227,25 @@ class _Check:
         key = assignment.number, grade.student
         if self._seen.setdefault(key, place) != place:
             raise _InvalidRow("", "REPEATED_GRADE", student=grade.student, assignment=grade.assignment_id)
+        if self._missing_work:
+            self._check_missing(place, assignment, grade.student)
         submission = self._newest_attempts.get(key)
         if submission is None:
             if not grade.recorded:
                 raise _InvalidRow("", "NOT_SUBMITTED", student=grade.student, assignment=grade.assignment_id)
             submission = record_submission(assignment, grade.student)
         elif grade.recorded and submission.attempt:
-            field = f"grades[{place}].recorded"
-            self._changed.append(violation(field, "WRONG_VALUE", expected="false", sent="true"))
+            at = f"grades[{place}].recorded"
+            self._changed.append(violation(at, "WRONG_VALUE", expected="false", sent="true"))
         return assignment, submission
+
+    def _check_missing(self, place: int, assignment: Assignment, student: str) -> None:
+        at = f"grades[{place}].student"
+        if self._students[assignment.past_term][student].disabled and not assignment.past_term:
+            self._changed.append(violation(at, "USER_DISABLED", username=student))
+        elif not self._extensions.dates(assignment, student).is_late(self._context.now_ms):
+            id_ = ids.ASSIGNMENT.id(assignment.number)
+            self._changed.append(violation(at, "STILL_HAS_TIME", student=student, assignment=id_))
 
     def done(self) -> None:
         """Raises LmsError INVALID_FIELD, else IMPORTED_GRADE_CHANGED."""
@@ -231,11 +255,11 @@ class _Check:
 
 
 class _InvalidRow(Exception):
-    """`field` is appended to the name of the row."""
+    """`part` is appended to the name of the row."""
 
-    def __init__(self, field: str, reason: str, **values: Value) -> None:
+    def __init__(self, part: str, reason: str, **values: Value) -> None:
         super().__init__(reason)
-        self.field = field
+        self.field = part
         self.reason = reason
         self.values = values
 
@@ -273,7 +297,7 @@ def _out_of_range(
     return _InvalidRow(".points", reason, max=most, sent=sent, percent=late_percent)
 
 
-def _attempts(condition: Expression) -> dict[int, Submission]:
+def load_attempts(condition: Expression) -> dict[int, Submission]:
     """By number, without the submitted texts, which could be large."""
     wanted = (Submission.number, Submission.assignment, Submission.student, Submission.attempt)
     rows = Submission.select(*wanted, Submission.submitted_ms)
@@ -281,7 +305,7 @@ def _attempts(condition: Expression) -> dict[int, Submission]:
     return {row.number: row for row in rows}
 
 
-def _newest_versions(condition: Expression) -> dict[int, GradeVersion]:
+def newest_versions(condition: Expression) -> dict[int, GradeVersion]:
     """By submission number, joined with their graders."""
     rows = (
         GradeVersion.select(GradeVersion, User)
@@ -293,29 +317,26 @@ def _newest_versions(condition: Expression) -> dict[int, GradeVersion]:
     return {row.submission_id: row for row in rows}
 
 
-def _write(rows: Sequence[_Row]) -> None:
+def write_versions(rows: Sequence[NewVersion]) -> None:
     """Copies the feedback files, and the rubric's scores if the points are unchanged."""
-    for first in range(0, len(rows), _INSERTED_TOGETHER):
-        GradeVersion.insert_many(
-            [
-                {
-                    GradeVersion.submission: row.submission.number,
-                    GradeVersion.version: row.version,
-                    GradeVersion.points: row.marks.earned // 100,
-                    GradeVersion.hundredths: row.marks.earned % 100,
-                    GradeVersion.excused: row.marks.excused,
-                    GradeVersion.feedback: row.feedback,
-                    GradeVersion.grader: row.marks.grader,
-                    GradeVersion.graded_ms: row.marks.graded_ms,
-                    GradeVersion.deducted_hundredths: row.marks.deducted_hundredths,
-                    GradeVersion.late_percent: row.marks.late_percent,
-                }
-                for row in rows[first : first + _INSERTED_TOGETHER]
-            ]
-        ).execute()
+    for row in rows:
+        marks, number = row.marks, row.submission.number
+        _insert_version.run(
+            *(number, row.version, marks.earned // 100, row.feedback, marks.grader, marks.graded_ms),
+            *(marks.deducted_hundredths, marks.late_percent, marks.earned % 100, marks.excused),
+        )
+        for place, new in row.files.items():
+            FeedbackFile.create(
+                submission=number,
+                version=row.version,
+                place=place,
+                file=new.sha256,
+                name=new.name,
+                media_type=new.media_type,
+            )
     replaced = [(row, row.replaces) for row in rows if row.replaces is not None]
     before = {earlier.submission_id: earlier.version for _, earlier in replaced}
-    for file in list(FeedbackFile.select().where(FeedbackFile.submission.in_(list(before)))):
+    for file in list(_feedback_files.rows(list(before))):
         if file.version == before[file.submission_id]:
             FeedbackFile.create(
                 submission=file.submission_id,
@@ -326,7 +347,7 @@ def _write(rows: Sequence[_Row]) -> None:
                 media_type=file.media_type,
             )
     same_marks = [earlier.submission_id for row, earlier in replaced if row.marks == marks_of(earlier)]
-    for score in list(RubricScore.select().where(RubricScore.submission.in_(same_marks))):
+    for score in list(_rubric_scores.rows(same_marks)):
         if score.version == before[score.submission_id]:
             RubricScore.create(
                 submission=score.submission_id,

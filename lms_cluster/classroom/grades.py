@@ -21,7 +21,12 @@ from lms_cluster.classroom.files import FILES_MAX, all_attached, file_message
 from lms_cluster.classroom.grade_versions import is_newest, is_superseded
 from lms_cluster.classroom.names import shown_name, shown_names
 from lms_cluster.classroom.points import Scores, checked_points, hundredths_of, points_text
-from lms_cluster.classroom.submissions import newest_submission, of_students, record_submission
+from lms_cluster.classroom.submissions import (
+    newest_submission,
+    of_students,
+    record_submission,
+    with_same_work,
+)
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import FEEDBACK_MAX, Fields
 from lms_cluster.errors import LmsError, invalid_field, lms_error, violation
@@ -355,8 +360,8 @@ def release(data: lms.NewRelease, context: ApplyContext) -> lms.PostResponse:
     there is none."""
     if data.submission_id:
         return _release_one(data, context)
-    if data.version:
-        raise invalid_field("version", "ONLY_WITH_SUBMISSION")
+    if data.version or data.team:
+        raise invalid_field("version" if data.version else "team", "ONLY_WITH_SUBMISSION")
     assignment = existing_assignment(data.assignment_id)
     waiting = (
         (Submission.assignment == assignment)
@@ -390,7 +395,8 @@ def _release_one(data: lms.NewRelease, context: ApplyContext) -> lms.PostRespons
     if waiting:
         _require_newest_graded(submission)
         release_grade(newest, submission, context)
-    context.detail = f"{int(waiting)} released"
+    released = int(waiting) + (_release_for_partners(submission, context) if data.team else 0)
+    context.detail = f"{released} released"
     item = grade_item(
         newest,
         submission,
@@ -399,7 +405,19 @@ def _release_one(data: lms.NewRelease, context: ApplyContext) -> lms.PostRespons
         shown_name(newest.grader),
         details_of([newest])[submission.number],
     )
-    return context.accepted(item, released=int(waiting))
+    return context.accepted(item, released=released)
+
+
+def _release_for_partners(submission: Submission, context: ApplyContext) -> int:
+    """Returns the number of released grades."""
+    released = 0
+    for partner in with_same_work(submission):
+        draft = newest_version(partner)
+        is_newest_attempt = newest_submission(submission.assignment, partner.student_id) == partner
+        if draft is not None and draft.released_ms is None and is_newest_attempt:
+            release_grade(draft, partner, context)
+            released += 1
+    return released
 
 
 def _require_newest_graded(submission: Submission) -> None:

@@ -195,7 +195,15 @@ COLLECTIONS: Mapping[lms.Kind.ValueType, Collection] = {
     lms.KIND_ANNOUNCEMENT: _numbered(find_announcements, ids.ANNOUNCEMENT, "since"),
     lms.KIND_TERM: _numbered(find_terms, ids.TERM),
     lms.KIND_USER: _named(
-        find_users, "user", "words", "person", "people", "enabled_role", "without_team", "without_work"
+        find_users,
+        "user",
+        "words",
+        "person",
+        "people",
+        "enabled_role",
+        "without_team",
+        "without_work",
+        "unused_link",
     ),
     lms.KIND_PROGRESS: _named(find_progress, "student", "student"),
     lms.KIND_ACCOUNT: _named(find_account, "user"),

@@ -8,15 +8,17 @@ from dataclasses import replace
 from peewee import Field, ForeignKeyField, fn
 
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.accounts import check_new_username, existing_user, user_item
+from lms_cluster.classroom.accounts import check_new_username, existing_user, import_roster, user_item
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.validation import DISPLAY_NAME_MAX, Fields
-from lms_cluster.errors import lms_error
+from lms_cluster.errors import LmsError, invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.texts import ACTIONS
 from storage.state.events import Audience
 from storage.state.models import REPLICATED, Audit, Event, FormerUsername, User, UsernameField
 
+RENAMES_MAX = 50
+"""In one import."""
 _ABOUT_NODES = (ACTIONS["record_transfer"], ACTIONS["record_backup"])
 """The objects of these audit records are nodes."""
 
@@ -45,6 +47,25 @@ def rename_user(data: lms.NewName, context: ApplyContext) -> lms.PostResponse:
     context.detail = ", ".join(f"{before} → {after}" for before, after in changes)
     context.notify(lms.EVENT_KIND_USER_RENAMED, user.username, Audience.PERSON, user.username)
     return context.accepted(user_item(user))
+
+
+def rename_and_import(data: lms.NewRoster, context: ApplyContext) -> lms.PostResponse:
+    """Renamed users count as changed."""
+    if len(data.renames) > RENAMES_MAX:
+        raise invalid_field("renames", "TOO_MANY", max=RENAMES_MAX, sent=len(data.renames))
+    author, details = context.signed_in, []
+    try:
+        for each in data.renames:
+            rename_user(each, context)
+            details.append(context.detail)
+        response = import_roster(data, context, renamed={each.new_username for each in data.renames})
+    except LmsError:
+        context.signed_in = author
+        raise
+    if data.dry_run:
+        context.signed_in = author
+    context.detail = ", ".join([*details, context.detail])
+    return response
 
 
 def columns_with_usernames() -> Iterator[Field]:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from peewee import Expression, ModelSelect
+
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
@@ -12,13 +14,25 @@ from storage.state.models import LinkCode, Session, User
 def users_without_access(now_ms: int) -> list[str]:
     """Enabled users without a password, a session and a valid sign-in link, by username. Without students of
     past terms."""
-    signed_in = Session.select(Session.user)
-    invited = LinkCode.select(LinkCode.user).where(LinkCode.expires_ms > now_ms)
-    without = User.select(User.username).where(
-        (User.password_hash == "") & ~User.disabled & (User.left_term == 0) & (User.role != lms.ROLE_GROUP)
-    )
-    left = without.where(User.username.not_in(signed_in) & User.username.not_in(invited))
+    left = User.select(User.username).where(_cannot_sign_in() & User.username.not_in(_with_link(now_ms)))
     return [user.username for user in left.order_by(User.username)]
+
+
+def has_unused_link(now_ms: int) -> Expression:
+    """A condition on User: a valid link is their only way to sign in."""
+    condition: Expression = _cannot_sign_in() & User.username.in_(_with_link(now_ms))
+    return condition
+
+
+def _cannot_sign_in() -> Expression:
+    """Without a link."""
+    condition: Expression = (User.password_hash == "") & User.username.not_in(Session.select(Session.user))
+    condition &= ~User.disabled & (User.left_term == 0) & (User.role != lms.ROLE_GROUP)
+    return condition
+
+
+def _with_link(now_ms: int) -> ModelSelect[LinkCode]:
+    return LinkCode.select(LinkCode.user).where(LinkCode.expires_ms > now_ms)
 
 
 def store_link(code: LinkCodeDigest, expires_ms: int) -> None:

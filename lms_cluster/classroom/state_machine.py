@@ -18,7 +18,6 @@ from lms_cluster.classroom import (
     course_total,
     extensions,
     files,
-    grade_import,
     grades,
     groups,
     material_changes,
@@ -29,6 +28,7 @@ from lms_cluster.classroom import (
     regrades,
     renaming,
     sent_times,
+    staged_import,
     team_submissions,
     teams,
     terms,
@@ -91,7 +91,7 @@ _HANDLERS: Mapping[str, Callable[[Any, ApplyContext], lms.PostResponse]] = {
     "grade": grades.grade,
     "grade_team": team_submissions.grade_team,
     "release": grades.release,
-    "import_grades": grade_import.import_grades,
+    "import_grades": staged_import.import_grades,
     "set_grade_weights": course_total.set_weights,
     "review_totals": total_corrections.review_totals,
     "request_regrade": regrades.request_regrade,
@@ -115,7 +115,7 @@ _HANDLERS: Mapping[str, Callable[[Any, ApplyContext], lms.PostResponse]] = {
     "announce_opening": announcements.announce_opening,
     "remind_of_due": announcements.remind_of_due,
     "start_term": terms.start_term,
-    "import_roster": accounts.import_roster,
+    "import_roster": renaming.rename_and_import,
     "create_link_codes": accounts.create_link_codes,
     "set_password": accounts.set_password,
     "reset_password": accounts.reset_password,
@@ -130,8 +130,12 @@ _HANDLERS: Mapping[str, Callable[[Any, ApplyContext], lms.PostResponse]] = {
     "record_backup": audit.record_operation,
 }
 
-OPTIONAL_FIELDS: Mapping[str, str] = {"submit": "sent_at", "answer_quiz": "version"}
-"""By command: the field that is left out while a node does not know it, so that students can work during an
+OPTIONAL_FIELDS: Mapping[str, str] = {
+    "submit": "sent_at",
+    "answer_quiz": "version",
+    "import_grades": "missing_work",
+}
+"""By command: the field that is left out while a node does not know it, so that the command works during an
 upgrade. A retry is the same request with or without it."""
 
 _WITH_DRY_RUN = (

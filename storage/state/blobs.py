@@ -10,6 +10,7 @@ from operator import and_
 from peewee import Expression, fn
 
 from storage.errors import StateCorrupted
+from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models import (
     AssignmentFile,
     AssignmentVersionFile,
@@ -37,6 +38,9 @@ _FILE_TABLES = (
     MaterialVersion,
 )
 """The items that contain files."""
+_owned_files = CompiledSelect(
+    FileOwner.select(FileOwner.file).where(FileOwner.file.in_(LIST_PARAMETER) & (FileOwner.user == PARAMETER))
+)
 
 
 def put_chunk(data: bytes) -> bytes:
@@ -111,6 +115,11 @@ def owned_file_size(sha256: str, username: str) -> int | None:
     )
     size: int | None = query.scalar()
     return size
+
+
+def owned_files(sha256: Sequence[str], username: str) -> set[str]:
+    """Those that `username` has uploaded."""
+    return {digest for (digest,) in _owned_files.tuples(list(sha256), username)}
 
 
 def chunk_keys(sha256: str) -> list[bytes]:

@@ -324,13 +324,15 @@ def _cell_too_long(characters_max: int) -> str:
     return _("A cell has more than {characters_max} characters.", characters_max=characters_max)
 
 
-def row_problems(error: LmsError, lines: Sequence[int]) -> list[Problem]:
-    """The errors of single rows. `lines` are the line numbers of the rows in the request."""
+def row_problems(error: LmsError, lines: Sequence[int], id_column: str = "") -> list[Problem]:
+    """The errors of single rows. `lines` are the line numbers of the rows in the request. `id_column`: what
+    the file calls the field sourced_id."""
     problems = []
     for field, description in error.violations.items():
         row = _ROW_FIELD.fullmatch(field)
         if row is not None and int(row[1]) < len(lines):
             sentence = str(description)
-            named = (f"{row[2]}: {sentence}") if row[2] else sentence
+            column = id_column if row[2] == "sourced_id" else row[2]
+            named = f"{column}: {sentence}" if column else sentence
             problems.append(Problem(lines[int(row[1])], named))
     return problems

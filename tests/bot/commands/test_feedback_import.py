@@ -110,7 +110,7 @@ async def test_an_archive_that_is_sent_again_changes_nothing(grace: Chat, client
     await import_(grace, files, card.basis)
     values = {"files": (grace.attach("back.zip", packed(files)),), BASIS: card.basis}
     again = await grace.run_again("importfeedback", **values)
-    assert "is attached already" in again.text.plain
+    assert again.text.plain.startswith("Attached 1 feedback file")
     assert (await client.grade(grace.token, "S1")).version == 2
     with pytest.raises(BadFiles, match="1 file is attached already"):
         await card_of(grace, files)
@@ -134,10 +134,18 @@ async def test_an_interrupted_import_is_completed_by_a_retry(
         await import_(grace, files, card.basis)
     assert caught.value.code == "UNAVAILABLE"
     assert "I stopped before the feedback for Linus: You can upload 1 MB." in str(caught.value.message)
-    assert await attached(client, grace) == {"S1": ["a.pdf"], "S2": []}
-    monkeypatch.undo()
+    assert await attached(client, grace) == {"S1": [], "S2": []}
+    uploaded = []
+
+    async def working(token: str, name: str, media_type: str, content: bytes) -> File:
+        uploaded.append(name)
+        return await upload(token, name, media_type, content)
+
+    monkeypatch.setattr(client, "upload", working)
     values = {"files": (grace.attach("back.zip", packed(files)),), BASIS: card.basis}
-    await grace.run_again("importfeedback", **values)
+    again = await grace.run_again("importfeedback", **values)
+    assert again.text.plain.startswith("Attached 2 feedback files for 2 students")
+    assert ("a.pdf" in uploaded, "b.pdf" in uploaded) == (False, True)
     assert await attached(client, grace) == {"S1": ["a.pdf"], "S2": ["b.pdf"]}
     assert (await client.grade(grace.token, "S1")).version == 2
 
@@ -210,16 +218,22 @@ async def test_a_sheet_can_be_saved_as_a_workbook(grace: Chat, client: LmsClient
     assert (await client.grade(grace.token, "S2")).earned == 700
 
 
-async def test_work_that_was_handed_in_since_the_card_is_named(grace: Chat, chat: Chats) -> None:
-    files = {f"{ADA}/a.pdf": b"a"}
+async def test_work_that_was_handed_in_since_the_card_keeps_all_out_and_is_named_on_the_next(
+    grace: Chat, chat: Chats, client: LmsClient
+) -> None:
+    sheet = "username,assignment,submission,points\nada,A1,S1,8\nlinus,A1,S2,7\n"
+    files = {f"{ADA}/a.pdf": b"a", f"{LINUS}/b.pdf": b"b", "A1-grades.csv": sheet}
     card = await card_of(grace, files)
     await (await chat("ada")).run("submit", assignment="A1", text="Tocks.")
-    reply = await import_(grace, files, card.basis)
-    assert reply.text.plain.splitlines()[:3] == [
-        "No feedback was attached",
-        "Not attached:",
-        "Ada (ada): the newest attempt is S3. Use /feedback S3",
-    ]
+    with pytest.raises(LmsError, match="nothing was imported") as caught:
+        await import_(grace, files, card.basis)
+    assert (caught.value.code, await attached(client, grace)) == ("ABORTED", {"S1": []})
+    files["A1-grades.csv"] = sheet.replace("S1,8", "S1,9")
+    shown = (await card_of(grace, files)).reply.text.plain
+    assert "Ada (ada): the newest attempt is S3. Use /feedback S3" in shown
+    assert "line 2: the grade is for S1, but ada has since handed in S3: use /grade S3" in shown
+    await import_(grace, files)
+    assert await attached(client, grace) == {"S1": [], "S2": ["b.pdf"]}
 
 
 async def test_several_archives_can_be_sent_together(grace: Chat, client: LmsClient) -> None:

@@ -4,12 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Awaitable, Callable
 from datetime import timedelta
-from itertools import count
-from typing import Any
 
 import pytest
 
-from bot.client import Grade, GradeImportOutcome, LatePolicy, LmsClient, LmsError, Receipt
+from bot.client import Grade, LatePolicy, LmsClient, LmsError
 from bot.commands import grade_import, grade_requests
 from bot.commands.common import csv_files
 from bot.commands.common.csv_files import BadSheet, row_problems
@@ -17,8 +15,10 @@ from bot.commands.rubric_input import Marks
 from bot.core.command import BASIS, BadValue, Card
 from bot.core.i18n import N_, using_language
 from bot.core.messages import Reply
+from storage.state.models import GradeVersion
 from tests.bot.commands.chat import Chat
 from tests.bot.commands.conftest import Clock
+from tests.solo.classroom import SoloClassroom
 
 Chats = Callable[[str], Awaitable[Chat]]
 BOTH = b"SIS Login ID,Clocks (A1)\nada,8\nlinus,7\n"
@@ -115,6 +115,14 @@ async def test_work_that_was_not_handed_in_gets_its_grade_once_the_card_has_said
         await card_of(grace, content)
 
 
+@pytest.mark.parametrize("header", ["LastName,FirstName", "Student,Section"])
+async def test_the_rows_of_canvas_that_are_about_nobody_are_skipped(grace: Chat, header: str) -> None:
+    test_student = "Student,Test" if header.startswith("Last") else '"Student, Test",'
+    rows = [f"{header},ID,SIS Login ID,Clocks (77)", "    Points Possible,,,,10", "Lovelace,Ada,5,ada,8"]
+    card = await card_of(grace, "\n".join([*rows, f"{test_student},6,3f2a,1"]).encode())
+    assert card.reply.text.plain.startswith("Import 1 grade")
+
+
 async def test_a_version_that_the_file_was_made_from_guards_its_row(grace: Chat) -> None:
     await grace.run("grade", submission="S1", points=Marks(500))
     with pytest.raises(BadSheet) as caught:
@@ -128,7 +136,6 @@ async def test_more_grades_than_fit_one_request_are_imported_with_one_command(
 ) -> None:
     monkeypatch.setattr(grade_requests, limit, most)
     monkeypatch.setattr(grade_requests, "REQUESTS_UNANNOUNCED", 1)
-    monkeypatch.setattr(grade_requests, "REQUESTS_PER_MESSAGE", 1)
     content = b"username,assignment,points,version,feedback\nada,A1,8,,Good.\nlinus,A1,7,,Fine.\n"
     with pytest.raises(BadSheet) as caught:
         await card_of(grace, content.replace(b",8,,", b",8,3,").replace(b",7,,", b",7,3,"))
@@ -141,34 +148,26 @@ async def test_more_grades_than_fit_one_request_are_imported_with_one_command(
     grace.said.clear()
     assert "Imported 2 grades\n2 new, 0 changed" in await take(grace, content, card.basis)
     assert [each.text.plain for each in grace.said if isinstance(each, Reply)] == [
-        "Importing 2 grades. This can take a few minutes.",
-        "Imported 1 of 2 grades so far.",
+        "Importing 2 grades. This can take a minute.",
     ]
     assert await points(client, grace) == {"S1": (8, 1), "S2": (7, 1)}
 
 
-async def test_an_import_that_stops_halfway_says_what_is_saved_and_can_be_continued(
-    grace: Chat, client: LmsClient, monkeypatch: pytest.MonkeyPatch
+async def test_a_large_import_takes_effect_with_one_entry_and_only_once(
+    grace: Chat, classroom: SoloClassroom, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(grade_requests, "GRADES_MAX", 1)
-    import_grades, calls = client.import_grades, count()
+    values = {"file": (grace.attach("grades.csv", BOTH),), BASIS: (await card_of(grace, BOTH)).basis}
+    counts = set()
 
-    async def failing_once(*arguments: Any, **options: Any) -> Receipt[GradeImportOutcome]:
-        if not options["dry_run"] and next(calls) == 1:
-            raise LmsError("UNAVAILABLE", "NO_QUORUM", "No quorum of the course servers answered.")
-        return await import_grades(*arguments, **options)
+    def count_grades(_: object) -> None:
+        with classroom.reading():
+            counts.add(GradeVersion.select().count())
 
-    monkeypatch.setattr(
-        LmsClient, "import_grades", lambda _client, *each, **more: failing_once(*each, **more)
-    )
-    card = await card_of(grace, BOTH)
-    values = {"file": (grace.attach("grades.csv", BOTH),), BASIS: card.basis}
-    with pytest.raises(LmsError, match=r"1 of 2 grades are imported\. No quorum") as caught:
-        await grace.run("importgrades", **values)
-    assert caught.value.reason == "INTERRUPTED"
-    assert await points(client, grace) == {"S1": (8, 1)}
-    assert "Imported 2 grades" in (await grace.run_again("importgrades", **values)).text.plain
-    assert await points(client, grace) == {"S1": (8, 1), "S2": (7, 1)}
+    classroom.after_each(count_grades)
+    first = await grace.run("importgrades", **values)
+    assert await grace.run_again("importgrades", **values) == first
+    assert counts == {0, 2}
 
 
 async def test_a_grade_given_while_a_large_file_is_imported_leads_to_a_new_card(
@@ -177,10 +176,10 @@ async def test_a_grade_given_while_a_large_file_is_imported_leads_to_a_new_card(
     monkeypatch.setattr(grade_requests, "GRADES_MAX", 1)
     card = await card_of(grace, BOTH)
     await grace.run("grade", submission="S2", points=Marks(500))
-    with pytest.raises(LmsError, match=r"1 of 2 grades are imported\. Others have changed") as caught:
+    with pytest.raises(LmsError, match="nothing was imported") as caught:
         await take(grace, BOTH, card.basis)
     assert caught.value.code == "ABORTED"
-    assert await points(client, grace) == {"S1": (8, 1), "S2": (5, 1)}
+    assert await points(client, grace) == {"S2": (5, 1)}
 
 
 async def test_of_many_changes_the_card_shows_some_and_counts_the_rest(
@@ -221,7 +220,7 @@ async def test_a_grade_of_an_attempt_that_is_no_longer_the_newest_is_not_taken_f
     (file,) = (await grace.run("gradebook", form="long")).files
     clock.pass_by(timedelta(minutes=1))
     await (await chat("ada")).run("submit", assignment="A1", text="Ticks and tocks.")
-    with pytest.raises(BadSheet, match="line 2: is about S1; S3 was handed in since: name that"):
+    with pytest.raises(BadSheet, match="line 2: the grade is for S1, but ada has since handed in S3"):
         await card_of(grace, file.content.replace(b",8,10,", b",9,10,"))
 
 
@@ -270,7 +269,7 @@ async def test_who_has_handed_in_again_keeps_nobody_else_s_grade_out(
 @pytest.mark.parametrize(
     ("row", "complaint"),
     [
-        ("linus,A1,S2,8", "is about S2; S3 was handed in since"),
+        ("linus,A1,S2,8", "linus has since handed in S3: use /grade S3"),
         ("linus,A1,S1,8", "must be an attempt of linus at A1"),
         ("linus,A1,S99,8", "must be an attempt of linus at A1"),
     ],

@@ -218,7 +218,7 @@ async def test_what_the_classroom_has_against_a_row_is_told_by_its_line(chat: Ch
     assert str(refused.value).splitlines() == [
         "The file has 2 errors. Nothing was changed.",
         "line 3: role: grace is an instructor; a role is not changed",
-        "line 4: sourced_id: is the id of dora",
+        "line 4: sourcedId: is the id of dora",
     ]
 
 

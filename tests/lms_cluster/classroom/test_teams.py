@@ -375,6 +375,16 @@ def test_a_grade_is_for_all_and_a_different_one_stays_unless_it_is_replaced(team
     assert all(teams.events(who)[-1].kind == EVENT_KIND_GRADE_RELEASED for who in ("ann", "bob", "cem"))
 
 
+def test_one_command_releases_the_grades_of_all_who_have_not_handed_in_again(teams: Course) -> None:
+    set_team(teams, "ann", "bob", "cem")
+    hand_in(teams, "ann")
+    teams.accepted("grace", grade_team=NewTeamGrade(grade=NewGrade(submission_id="S1", points=18)))
+    set_team(teams, "cem")
+    hand_in(teams, "cem", text="Mine.")
+    assert teams.accepted("grace", release=NewRelease(submission_id="S2", team=True)).released == 2
+    assert [teams.ids(student, KIND_GRADE) for student in ("ann", "bob", "cem")] == [["S1"], ["S2"], []]
+
+
 def test_a_teams_grade_is_not_for_who_has_handed_in_again_alone(teams: Course) -> None:
     set_team(teams, "ann", "bob")
     hand_in(teams, "ann")
