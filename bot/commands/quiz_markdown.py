@@ -19,7 +19,7 @@ from markdown_it.rules_block import StateBlock, fence
 
 from bot.core.richtext import Span, Style, Text, code, lines
 
-_OPENS_CODE = re.compile(r"(?:`{3,}|~{3,})[\w+#-]*$")
+_OPENS_CODE = re.compile(r"(?<![`~])(?:`{3,}+|~{3,}+)[\w+#-]*+$")
 _RULE = re.compile(r"-{3,}|\*{3,}|([-*])(?: \1){2,}")
 _BARE_MARK = re.compile(r"[-*]|(?:[-*] )?\[[ xX]\]|\d{1,2}\.(?: \([^()]*\))?")
 _ANSWER_START = re.compile(r"[-*=\[]")
@@ -99,6 +99,8 @@ def _closed_fence(state: StateBlock, start: int, end: int, _silent: bool) -> boo
     opening = _OPENS_CODE.search(line)
     is_late = opening and not line.startswith(">") and opening[0][:3] not in line[: opening.start()]
     shift = opening.start() if opening and is_late else 0
+    if line[shift:][:3] in state.env.setdefault("without end", set()):
+        return False
     state.tShift[start] += shift
     found = fence(state, start, end, False)
     state.tShift[start] -= shift
@@ -107,7 +109,8 @@ def _closed_fence(state: StateBlock, start: int, end: int, _silent: bool) -> boo
     markup, closing = state.tokens[-1].markup, _line(state, state.line - 1)
     if state.line - 1 > start and closing.startswith(markup) and not closing.strip(markup[0]):
         return True
-    state.tokens.pop()
+    # Otherwise each further opening would search the rest of the text again.
+    state.env["without end"].add(state.tokens.pop().markup[:3])
     return False
 
 

@@ -52,6 +52,8 @@ CHOICE_CHARACTERS_MAX = 200
 EXPLANATION_CHARACTERS_MAX = 1_000
 
 LINES_MAX = 3_000
+LINE_CHARACTERS_MAX = 2_000
+"""These two bound the time for reading a file."""
 
 _POINTS_LAST = re.compile(rf"{POINTS}$")
 _POINTS_FIRST = re.compile(rf"^{POINTS}")
@@ -72,7 +74,11 @@ class ReadQuiz:
 def read_quiz(words: str) -> ReadQuiz:
     """Raises BadValue, which names the lines."""
     words = without_control_characters(words).replace("\xa0", " ")
-    if (count := len(words.splitlines())) > LINES_MAX:
+    lengths = [len(line) for line in words.splitlines()]
+    if (longest := max(lengths, default=0)) > LINE_CHARACTERS_MAX:
+        too_long = phrases.too_long(longest, QUESTION_CHARACTERS_MAX)
+        raise BadValue(_listed([Problem(lengths.index(longest) + 1, too_long)]))
+    if (count := len(lengths)) > LINES_MAX:
         raise BadValue(
             _("The text has {count} lines; the limit is {count_max}.", count=count, count_max=LINES_MAX)
         )

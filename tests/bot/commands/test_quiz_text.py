@@ -56,6 +56,8 @@ def test_the_source_is_read_as_the_same_questions() -> None:
     ("words", "problem"),
     [
         ("", "There are no questions."),
+        pytest.param("Who?\n" + "~" * 2_001, "Line 2: The limit is 1000", id="long line"),
+        pytest.param("Who?\n" * 3_001, "The text has 3001 lines", id="many lines"),
         ("Who?", "Line 1: “Who?” has no answers"),
         ("- a\n* b", "Line 1: Write the question above its answers."),
         ("\nWho?\n- a\n- b", "Line 2: No choice is marked as right"),
