@@ -378,7 +378,11 @@ class AskCommand:
             for each in reversed(own.items)
             if each.id not in known_ids and (answers := [one for one in each.answers if one.is_complete])
         ]
-        return found[:SIMILAR_MAX]
+        # Several questions may have got the same answer together.
+        by_answer: dict[str, Similar] = {}
+        for each in found:
+            by_answer.setdefault(each.answer, each)
+        return list(by_answer.values())[:SIMILAR_MAX]
 
 
 async def _known_recipient(conversation: Conversation) -> str | None:
