@@ -173,6 +173,7 @@ class BotStore:
     def _prepare(self) -> None:
         self._database.execute("PRAGMA journal_mode=WAL")
         self._database.execute("PRAGMA synchronous=FULL")
+        self._database.execute("PRAGMA fullfsync=ON")  # macOS needs it to flush the drive's cache
         self._database.execute("PRAGMA busy_timeout=5000")
         (version,) = self._database.execute("PRAGMA user_version").fetchone()
         if version == 0:
