@@ -97,16 +97,20 @@ def find_progress(search: Search) -> list[lms.Item]:
     if search.filter.student:
         query = query.where(User.username == search.filter.student)
     students = list(search.page(query, User.username))
-    return _progress(students, search.past_term, with_drafts=not search.own) if students else []
+    if not students:
+        return []
+    return _progress(students, search.past_term, search.principal.left_term, with_drafts=not search.own)
 
 
-def _progress(students: Sequence[User], past_term: int, *, with_drafts: bool) -> list[lms.Item]:
-    """Withdrawn assignments count in no total."""
+def _progress(
+    students: Sequence[User], past_term: int, left_term: int, *, with_drafts: bool
+) -> list[lms.Item]:
+    """Withdrawn assignments count in no total. `left_term`: that of the reader."""
     counts = Assignment.withdrawn_ms.is_null() & (Assignment.past_term == past_term)
     usernames = [student.username for student in students]
     readable = ~Material.withdrawn & Material.only_term.in_((0, past_term))
-    if past_term:
-        readable &= material_existed_in(past_term)
+    if left_term:
+        readable &= material_existed_in(left_term)
     materials = Material.select().where(readable).count()
     assignments = Assignment.select().where(counts).count()
     read = _counts(
