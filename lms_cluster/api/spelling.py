@@ -303,6 +303,8 @@ class Spelling:
         fields.text("text", request.text, QUESTION_MAX)
         fields.done()
         principal = await self._reader.principal(token_sha256, deadline)
+        if principal.left_term:  # the vocabulary has the words of later materials
+            return lms.CorrectSpellingResponse(text=request.text)
         with self._admission.admitted(principal.username):
             correction = await self._corrector.correct(request.text, deadline)
         if len(correction.text) > QUESTION_MAX:  # too long for a question

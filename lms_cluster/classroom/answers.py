@@ -15,6 +15,7 @@ from lms_cluster.classroom.outdated_answers import (
     require_current,
     reword_citations,
 )
+from lms_cluster.classroom.past_terms import faq_existed_in
 from lms_cluster.classroom.questions import (
     Thread,
     existing_question,
@@ -386,6 +387,8 @@ def find_faq(search: Search) -> list[lms.Item]:
 
 def _faq_page(search: Search) -> list[KnownAnswer]:
     query = KnownAnswer.select().where(KnownAnswer.known_ms >= search.since_ms)
+    if search.principal.left_term:
+        query = query.where(faq_existed_in(search.principal.left_term))
     return list(search.page(query, KnownAnswer.query))
 
 
@@ -401,6 +404,10 @@ def _matching_faq(search: Search) -> list[KnownAnswer]:
     by_meaning = faq_meant(words, search.meaning, newest_faq())
     both = {row.query_id: row for row in (*by_meaning, *by_words)}
     found = [row for row in both.values() if row.known_ms >= search.since_ms]
+    if search.principal.left_term:
+        earlier = KnownAnswer.select(KnownAnswer.query).where(faq_existed_in(search.principal.left_term))
+        readable = {number for (number,) in earlier.tuples().iterator()}
+        found = [row for row in found if row.query_id in readable]
     places = {row.query_id: place for place, row in enumerate(found)}
     after = places.get(search.after, -1) if isinstance(search.after, int) else -1
     return found[after + 1 :][: search.limit]

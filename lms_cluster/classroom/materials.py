@@ -12,6 +12,7 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.files import EARLIER_FILES_MAX, attached
 from lms_cluster.classroom.names import shown_name
+from lms_cluster.classroom.past_terms import material_existed_in
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.tutoring import passages_meant, unquotable_materials
 from lms_cluster.classroom.validation import TITLE_MAX, Fields
@@ -91,6 +92,8 @@ def find_materials(search: Search) -> list[lms.Item]:
         query = query.where(~Material.withdrawn)
     if search.keys is None or search.principal.sees_only_open:
         query = query.where((Material.only_term == 0) | search.may_read(Material.only_term))
+    if search.principal.left_term:
+        query = query.where(material_existed_in(search.principal.left_term))
     if search.since_ms:
         query = query.where(Material.published_ms >= search.since_ms)
     if search.filter.words:

@@ -16,9 +16,10 @@ import structlog
 from lms_cluster.api.limits import Deadline
 from lms_cluster.classroom.announcements import assignments_to_announce, due_reminders
 from lms_cluster.classroom.quizzes import quizzes_to_close
+from lms_cluster.classroom.total_corrections import totals_need_review
 from lms_cluster.errors import LmsError
-from lms_cluster.node.replication import Proposer, Reader, new_command
-from protos.command_pb2 import AnnounceOpening, CloseQuiz, Command, RemindOfDue
+from lms_cluster.node.replication import RULES_VERSION, Proposer, Reader, new_command
+from protos.command_pb2 import AnnounceOpening, CloseQuiz, Command, RemindOfDue, ReviewTotals
 from raft import Role
 from raft.runtime.raft_node import RaftNode
 
@@ -52,9 +53,11 @@ class ReminderScheduler:
         command = new_command("", b"")
         command.MergeFrom(scheduled)
         kind = str(scheduled.WhichOneof("data"))
+        if kind == "review_totals" and self._proposer.rules_version() < RULES_VERSION:
+            return
         if kind == "close_quiz":
             command.utc_offset_changes.extend(self._reader.utc_offset_changes())
-        log = _log.bind(kind=kind, assignment_id=getattr(scheduled, kind).assignment_id)
+        log = _log.bind(kind=kind, assignment_id=getattr(getattr(scheduled, kind), "assignment_id", ""))
         try:
             await self._proposer.propose(command, Deadline.after(PROPOSE_SECONDS))
         except LmsError as refused:
@@ -75,4 +78,5 @@ def scheduled_commands(now_ms: int) -> list[Command]:
         for assignment_id, student in due_reminders(now_ms)
     ]
     closings = [Command(close_quiz=CloseQuiz(assignment_id=id_)) for id_ in quizzes_to_close(now_ms)]
-    return openings + reminders + closings
+    reviews = [Command(review_totals=ReviewTotals())] if totals_need_review() else []
+    return openings + reminders + closings + reviews

@@ -12,8 +12,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from lms_cluster.classroom.course_total import Result, course_total
-from lms_cluster.classroom.total_corrections import totals_need_review
-from protos.command_pb2 import ReviewTotals
+from lms_cluster.node.scheduler import scheduled_commands
+from protos.command_pb2 import Command, ReviewTotals
 from protos.lms_pb2 import (
     EVENT_KIND_GRADE_WEIGHTS_CHANGED,
     EVENT_KIND_TOTALS_CORRECTED,
@@ -230,7 +230,7 @@ def test_instructors_are_told_once_of_totals_that_an_earlier_release_had_lower(
     course.accepted("grace", set_grade_weights=weights, version=version)
     for needed in (version == 8, False):
         with course.classroom.reading():
-            assert totals_need_review() == needed
+            assert (Command(review_totals=ReviewTotals()) in scheduled_commands(course.now_ms)) == needed
         course.accepted("", review_totals=ReviewTotals())
     events = [each for each in course.events("alan") if each.kind == EVENT_KIND_TOTALS_CORRECTED]
     totals = [total for event in events for total in event.item.corrected_totals.totals]
