@@ -7,6 +7,7 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.materials import checked_file, extraction_of, material_item, sections_of
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.outdated_answers import current_text, mark_replaced, mark_withdrawn
+from lms_cluster.classroom.past_terms import last_ended_term
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import ReplaceMaterial
@@ -47,6 +48,7 @@ def replace_material(data: ReplaceMaterial, context: ApplyContext) -> lms.PostRe
     material.unquotable = new.unquotable
     material.version += 1
     material.extraction = extraction_of(context)
+    material.after_term = last_ended_term(context)
     material.passages = replace_passages(material.number, sections_of(data.version))
     material.save()
     mark_replaced(ids.MATERIAL.id(material.number), current_text(material.number))

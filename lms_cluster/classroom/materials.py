@@ -12,7 +12,7 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.files import EARLIER_FILES_MAX, attached
 from lms_cluster.classroom.names import shown_name
-from lms_cluster.classroom.past_terms import material_existed_in
+from lms_cluster.classroom.past_terms import last_ended_term, material_existed_in
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.tutoring import passages_meant, unquotable_materials
 from lms_cluster.classroom.validation import TITLE_MAX, Fields
@@ -43,6 +43,7 @@ def publish_material(data: PublishMaterial, context: ApplyContext) -> lms.PostRe
         published_ms=context.now_ms,
         unquotable=data.material.unquotable,
         extraction=extraction_of(context),
+        after_term=last_ended_term(context),
     )
     material.passages = add_passages(material.number, sections_of(data))
     material.save()

@@ -2,33 +2,36 @@
 
 from __future__ import annotations
 
+from typing import Final
+
 from peewee import Expression, fn
 
-from lms_cluster.classroom import ids
-from lms_cluster.classroom.context import without_index
-from protos.texts import ACTIONS
-from storage.state.models import Audit, KnownAnswer, Material, Query
+from lms_cluster.classroom.context import ApplyContext
+from storage.state.models import CourseTerm, KnownAnswer, Material, Query
 
-_PUBLISHING = (ACTIONS["publish_material"], ACTIONS["replace_material"])
+AFTER_TERM_VERSION: Final = 9
+"""The first version of the rules that records in which term a material or a question was added."""
+
+
+def last_ended_term(context: ApplyContext) -> int:
+    """For `after_term` of materials and questions."""
+    if context.version < AFTER_TERM_VERSION:
+        return 0
+    ended = CourseTerm.select(fn.MAX(CourseTerm.number)).where(CourseTerm.ended_ms.is_null(False))
+    return int(ended.scalar() or 0)
 
 
 def material_existed_in(past_term: int) -> Expression:
-    """A condition on Material: it was neither published nor replaced after that term. The audit log has the
-    order of both, which times do not have if they are equal or were reset."""
-    next_term = (Audit.object == ids.TERM.id(past_term + 1)) & (Audit.deed == ACTIONS["start_term"])
-    ended = Audit.select(Audit.log_index).where(next_term).scalar() or 0
-    later = Audit.select(Audit.log_index).where(
-        (Audit.object == fn.PRINTF(f"{ids.MATERIAL.letter}%d", Material.number))
-        & (without_index(Audit.log_index) > ended)
-        & Audit.deed.in_(_PUBLISHING)
-    )
-    condition: Expression = ~fn.EXISTS(later)
+    """A condition on Material: it was neither published nor replaced after that term. Of those that earlier
+    releases have stored, only solutions are known to be later: they would belong to a past term otherwise."""
+    is_current_solution = Material.unquotable & (Material.only_term == 0)
+    condition: Expression = (Material.after_term < past_term) & ~is_current_solution
     return condition
 
 
 def faq_existed_in(past_term: int) -> Expression:
-    """A condition on KnownAnswer: its question was asked in that term or before."""
+    """A condition on KnownAnswer: its question is not known to be from a later term."""
     condition: Expression = KnownAnswer.query.in_(
-        Query.select(Query.number).where(Query.past_term.between(1, past_term))
+        Query.select(Query.number).where(Query.after_term < past_term)
     )
     return condition

@@ -15,6 +15,7 @@ from lms_cluster.classroom.context import UNSURE_ANSWERS_VERSION, ApplyContext, 
 from lms_cluster.classroom.gaps import dismiss
 from lms_cluster.classroom.logistics_answers import LogisticsAnswers
 from lms_cluster.classroom.names import shown_name, students_named_in
+from lms_cluster.classroom.past_terms import last_ended_term
 from lms_cluster.classroom.text_versions import describe_edits, edits_of
 from lms_cluster.classroom.times import HOUR_MS, timestamp
 from lms_cluster.classroom.tutoring import ahead_of, handed_over, tutor_policy
@@ -247,6 +248,7 @@ def ask(data: lms.NewQuery, context: ApplyContext) -> lms.PostResponse:
         delay_reported=False,
         asked_ms=context.now_ms,
         private=data.private,
+        after_term=last_ended_term(context),
     )
     if data.recipient == lms.RECIPIENT_INSTRUCTOR:
         _notify_instructors(lms.EVENT_KIND_QUERY_ASKED, query, context)

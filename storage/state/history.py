@@ -152,8 +152,8 @@ _ADDED_IN_7: _Defaults = {
 }
 _ADDED_IN_8: _Defaults = {
     Assignment: (0,),
-    Material: (1,),
-    Query: (0,),
+    Material: (1, 0),
+    Query: (0, 0),
     Submission: (0, 0),
     GradeWeights: (0,),
 }

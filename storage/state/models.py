@@ -173,6 +173,8 @@ class Material(BaseModel):
     """The number of the past CourseTerm to which the material belongs. 0 for those of the whole course."""
     extraction = IntegerField(default=1)
     """The newest version of the text extraction that has read the file."""
+    after_term = IntegerField(default=0)
+    """The number of the last CourseTerm that had ended when this version was published; 0 if none had."""
 
 
 class MaterialVersion(BaseModel):
@@ -676,6 +678,8 @@ class Query(BaseModel):
     """The question in the FAQ, if an instructor has reworded it."""
     dismissed = BooleanField(default=False)
     """An instructor has decided that it is no gap in the materials."""
+    after_term = IntegerField(default=0)
+    """As in Material."""
 
 
 class TextVersion(BaseModel):

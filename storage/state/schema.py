@@ -376,11 +376,17 @@ def _add_review_of_totals(database: Database) -> None:
     database.execute_sql("ALTER TABLE grade_weights ADD COLUMN reviewed INTEGER NOT NULL DEFAULT 0")
 
 
+def _add_after_term(database: Database) -> None:
+    database.execute_sql("ALTER TABLE material ADD COLUMN after_term INTEGER NOT NULL DEFAULT 0")
+    database.execute_sql("ALTER TABLE query ADD COLUMN after_term INTEGER NOT NULL DEFAULT 0")
+
+
 def _migrate_to_8(database: Database) -> None:
     _add_gaps(database)
     _add_extraction_version(database)
     _add_sent_times(database)
     _add_review_of_totals(database)
+    _add_after_term(database)
     _add_fractions_of_quizzes(database)
 
 
