@@ -18,6 +18,7 @@ from bot.commands.download import DownloadCommand
 from bot.commands.exposed_secrets import ExposedSecrets
 from bot.commands.extensions import Extensions
 from bot.commands.feedback_import import FeedbackImport
+from bot.commands.gaps import Gaps
 from bot.commands.grade_import import GradeImport
 from bot.commands.gradebook import GradebookCommand
 from bot.commands.grades import Grades, Regrades
@@ -88,7 +89,7 @@ def build_registry(client: LmsClient, calendar: Calendar, shown_answers: ShownAn
     registry.add(Questions(client, calendar).commands())
     registry.add(Sources(client, calendar).commands())
     registry.add(Faq(client, calendar).commands())
-    registry.add(Inbox(client, calendar).commands())
+    registry.add((*Inbox(client, calendar).commands(), *Gaps(client).commands()))
     registry.add(ResolveCommand(client).commands())
     registry.add(RevealCommand(client).commands())
     registry.add(Announcements(client, calendar).commands())

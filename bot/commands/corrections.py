@@ -209,7 +209,7 @@ class Corrections:
 
     async def _public_question(self, conversation: Conversation, query_id: str) -> Query:
         query = await self._client.query(conversation.token, query_id)
-        if query.private:
+        if query.private and not query.wording:
             raise BadValue(_("{query} is private, so it is never in the FAQ.", query=query.id))
         return query
 

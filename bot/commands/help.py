@@ -41,7 +41,10 @@ ESSENTIALS: Mapping[frozenset[Role], Sequence[str]] = {
 TOPICS: Mapping[str, tuple[LazyText, Sequence[str]]] = {
     "materials": (
         N_("Materials"),
-        ("materials", "upload", "withdrawmaterial", "announcements", "announce", "edit"),
+        (
+            *("materials", "upload", "withdrawmaterial", "announcements", "announce", "edit"),
+            *("gaps", "answergap", "dismissgap"),
+        ),
     ),
     "assignments": (
         N_("Assignments"),

@@ -13,6 +13,7 @@ from bot.commands.common import arguments
 from bot.commands.common.dates import Calendar
 from bot.commands.common.replies import PAGE, all_pages, button, card, menu_button, read_page, saved_card
 from bot.commands.corrections import names_card, names_warning, rephrase_button
+from bot.commands.gaps import GAPS_HINT
 from bot.commands.questions import DRAFT, QUESTION_ID, WHICH_QUESTION, rating_remark, withdraw_button
 from bot.core import phrases
 from bot.core.command import ADMINISTRATORS, INSTRUCTORS, Arg, BadValue, Choice, Command, Conversation, Values
@@ -117,13 +118,15 @@ class Inbox:
         waiting = partial(self._client.waiting_queries, conversation.token)
         page = await read_page(waiting, values["page"], "inbox", size=INBOX_ITEMS)
         if not page.total:
-            return card(_("No questions are waiting for an answer."), buttons=[menu_button("questions")])
+            nothing = _("No questions are waiting for an answer.")
+            return card(nothing, GAPS_HINT, buttons=[menu_button("questions")])
         for query in page.items:
             await conversation.send(self._item(query))
         return card(
             ngettext("{count} unanswered question", "{count} unanswered questions", page.total),
             *page.place,
             _("Reply to one of these messages to answer it."),
+            GAPS_HINT,
             pager=page.pager,
         )
 

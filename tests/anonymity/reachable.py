@@ -67,6 +67,8 @@ def _filters(course: Course, kind: int) -> list[Filter]:
         "words": list(WORDS),
         "pending": [True],
         "without_counts": [True],
+        "sent_earlier": [True],
+        "unused_link": [True],
         "since": [at(course.now_ms - 10_000), at(course.now_ms + 1)],
         "student": ["ann", "bob", "cid"],
         "person": ["ann", "bob", "grace", ""],

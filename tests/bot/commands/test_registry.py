@@ -51,6 +51,7 @@ COMMANDS = {
         ),
         *("progress", "questions", "inbox", "answer", "announce", "announcements"),
         *("faq", "publish", "endorse", "correct", "resolve", "source", "tutor"),
+        *("gaps", "answergap", "dismissgap"),
         *("feedback", "regrades", "gradebook", "importgrades", "stats", "term", "newterm"),
         *("download", "importfeedback", "allowattempt"),
         *("quiz", "newquiz", "changequiz", "draftquiz"),
