@@ -320,7 +320,8 @@ def node_table(node_id: str, address: str, data_folder: str = "") -> str:
 
 def local_time_zone() -> str:
     """That of this machine; UTC if it has no name."""
-    found = re.search(r"zoneinfo/(?:posix/|right/)?(.+)$", str(_ZONE_FILE.resolve()))
+    # macOS also has a folder zoneinfo.default.
+    found = re.search(r"zoneinfo[^/]*/(?:posix/|right/)?(.+)$", str(_ZONE_FILE.resolve()))
     for name in (os.environ.get("TZ", ""), found[1] if found else ""):
         with suppress(ZoneInfoNotFoundError, ValueError, OSError):
             return ZoneInfo(name).key

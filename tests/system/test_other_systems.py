@@ -15,6 +15,7 @@ import pytest
 from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
 
+from lms_cluster import config
 from lms_cluster.dev_cluster import process
 from lms_cluster.dev_cluster.process import Process
 from storage import files
@@ -79,6 +80,16 @@ def test_the_classroom_is_flushed_to_the_drive(tmp_path: Path) -> None:
     database = open_database(tmp_path / files.STATE_FILE, read_only=False)
     assert database.execute_sql("PRAGMA fullfsync").fetchone() == (1,)
     database.close()
+
+
+@pytest.mark.parametrize("folder", ["zoneinfo", "tz/2026a.1.0/zoneinfo", "zoneinfo.default"])
+def test_the_time_zone_of_the_machine_is_found(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, folder: str
+) -> None:
+    (tmp_path / "localtime").symlink_to(tmp_path / folder / "Europe/Berlin")
+    monkeypatch.setattr(config, "_ZONE_FILE", tmp_path / "localtime")
+    monkeypatch.delenv("TZ", raising=False)
+    assert config.local_time_zone() == "Europe/Berlin"
 
 
 @pytest.mark.parametrize(
