@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ctypes
 import io
+import unicodedata
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import closing
 from dataclasses import dataclass
@@ -37,6 +38,32 @@ class Document:
     """False if the text is longer than PAGES_MAX. The last page says so."""
 
 
+async def can_be_typeset(title: str, blocks: Sequence[Block]) -> bool:
+    """Whether the fonts have all characters, and the text runs from left to right."""
+    return await in_worker("the characters of a PDF", lambda: _can_be_typeset(title, blocks)) is not False
+
+
+def _can_be_typeset(title: str, blocks: Sequence[Block]) -> bool:
+    from matplotlib.ft2font import FT2Font  # noqa: PLC0415
+
+    used: dict[Kind, set[str]] = {kind: set() for kind in _FONTS}
+    used[Kind.HEADING].update(title)
+    for block in blocks:
+        used[block.kind].update(block.text.plain)
+    for kind, characters in used.items():
+        known = FT2Font(str(_font_folder() / _FONTS[kind][0])).get_charmap()
+        for character in characters - set("\n\t"):
+            if ord(character) not in known or unicodedata.bidirectional(character) in ("R", "AL"):
+                return False
+    return True
+
+
+def _font_folder() -> Path:
+    import matplotlib as mpl  # noqa: PLC0415 (takes long)
+
+    return Path(mpl.get_data_path()) / "fonts" / "ttf"
+
+
 async def pdf(name: str, title: str, blocks: Sequence[Block]) -> Document | None:
     """None after an error, which is logged."""
     drawn = await in_worker(name, lambda: _pdf(title, blocks))
@@ -49,10 +76,9 @@ async def pdf(name: str, title: str, blocks: Sequence[Block]) -> Document | None
 def _pdf(title: str, blocks: Sequence[Block]) -> tuple[bytes, bool]:
     """Returns also whether the text is complete."""
     # Imported when needed, because it takes long.
-    import matplotlib as mpl  # noqa: PLC0415
     from pypdfium2 import PdfDocument, raw  # noqa: PLC0415
 
-    folder = Path(mpl.get_data_path()) / "fonts" / "ttf"
+    folder = _font_folder()
     sheets = list(islice(_sheets(_lines(title, blocks, folder)), PAGES_MAX + 1))
     is_complete = len(sheets) <= PAGES_MAX
     if not is_complete:

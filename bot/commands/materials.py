@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import asyncio
 import logging
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 
-from bot.client import LmsClient, LmsError, Material
+from bot.client import LmsClient, LmsError, Material, Receipt
 from bot.commands.common import arguments, spelling
 from bot.commands.common.dates import Calendar
 from bot.commands.common.replies import (
@@ -22,7 +23,7 @@ from bot.commands.common.replies import (
     upload_files,
 )
 from bot.commands.documents import PAGES_MAX as PDF_PAGES_MAX
-from bot.commands.documents import pdf
+from bot.commands.documents import can_be_typeset, pdf
 from bot.commands.earlier_files import EARLIER, EarlierFiles
 from bot.commands.material_replacement import Replacement, title_of
 from bot.commands.reading import Block, is_markdown, pages, read_blocks
@@ -45,6 +46,7 @@ from bot.core.richtext import Text, italic, quote
 log = logging.getLogger(__name__)
 
 BEGINNING_CHARACTERS = 600
+SKIPPED_SHOWN_MAX = 20
 
 
 class Materials:
@@ -207,7 +209,7 @@ class Materials:
         if material.file is not None and is_markdown(material.file.name):
             name = material.file.name
             _file, content = await self._client.download(conversation.token, material.id)
-        blocks = read_blocks(name, content, material.text)
+        blocks = await asyncio.to_thread(read_blocks, name, content, material.text)
         return blocks[1:] if blocks and blocks[0].text.plain == material.title else blocks
 
     async def _read_on(self, conversation: Conversation, material_id: str, values: Values) -> Reply:
@@ -222,6 +224,9 @@ class Materials:
             raise BadValue(_("{material} has no text that I can show.", material=material.id))
         if not values["pdf"]:
             return self._page(conversation, material, text, values["read"])
+        if not await can_be_typeset(label, blocks):
+            note = _("My PDF cannot show all characters of this text, so here is the original file.")
+            return card(label, note, files=await self._original(conversation, material))
         document = await pdf(f"{material.id}.pdf", label, blocks)
         if document is None:
             raise BadValue(_("The PDF could not be made. Please try again later."))
@@ -288,8 +293,21 @@ class Materials:
             receipt,
             headline(material.id, material.title),
             *self._details(material),
+            *_skipped_files(receipt),
             buttons=[button(_("Open"), "materials", material.id), button(_("Upload another"), "upload")],
         )
+
+
+def _skipped_files(receipt: Receipt[Material]) -> list[str]:
+    shown = receipt.skipped_files[:SKIPPED_SHOWN_MAX]
+    if not shown:
+        return []
+    headline = ngettext(
+        "I did not read this file. It is in the archive, but the search and the tutor do not use it:",
+        "I did not read these files. They are in the archive, but the search and the tutor do not use them:",
+        receipt.skipped_count,
+    )
+    return [headline, *shown, *phrases.and_more(receipt.skipped_count - len(shown))]
 
 
 def _original_button(material: Material) -> list[Button]:

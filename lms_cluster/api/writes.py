@@ -22,7 +22,7 @@ from lms_cluster.classroom.submissions import has_unlimited_attempts, submission
 from lms_cluster.classroom.validation import LINK_CODES_MAX, Fields
 from lms_cluster.errors import invalid_field, lms_error
 from lms_cluster.node.replication import RULES_VERSION, Proposer, Reader
-from lms_cluster.text_extraction import ExtractionError, Section
+from lms_cluster.text_extraction import Extracted, ExtractionError
 from lms_cluster.text_extraction.sandbox import Extractor, ExtractorBusy
 from protos import lms_pb2 as lms
 from protos.command_pb2 import (
@@ -31,7 +31,6 @@ from protos.command_pb2 import (
     CreateLinkCodes,
     LinkCodeDigest,
     PublishMaterial,
-    ReplaceMaterial,
     ResetPassword,
     SetPassword,
 )
@@ -141,6 +140,8 @@ WITH_LATENESS = frozenset(
 )
 """Fields of PostRequest for which late penalties are calculated."""
 
+NOTHING_EXTRACTED = Extracted([], [], 0)
+
 LINK_DAYS = 7
 LINK_MS = LINK_DAYS * 24 * 3_600 * 1000
 Codes = dict[str, str]
@@ -174,19 +175,18 @@ class Writes:
             return await self._accounts.kinds[kind](request, token_sha256, deadline)
         command = self._proposer.command_for(request, token_sha256)
         if kind == "material":
-            await self._publish(request.material, command, deadline)
-        elif kind == "material_version":
-            await self._replace(request.material_version, command, deadline)
-        else:
-            await self._require_session(token_sha256, deadline)
-            optional = OPTIONAL_FIELDS.get(REPLICATED_AS_POSTED[kind])
-            if optional and self._proposer.rules_version() < RULES_VERSION:
-                getattr(request, kind).ClearField(optional)
-            getattr(command, REPLICATED_AS_POSTED[kind]).CopyFrom(getattr(request, kind))
-            if not self._proposer.all_nodes_know_the_rules() and has_newer_fields(request):
-                await self._proposer.require_current_nodes()
-            if kind in WITH_LATENESS and self._proposer.all_nodes_know_the_rules():
-                command.utc_offset_changes.extend(self._reader.utc_offset_changes())
+            return await self._publish(request.material, command, deadline)
+        if kind == "material_version":
+            return await self._replace(request.material_version, command, deadline)
+        await self._require_session(token_sha256, deadline)
+        optional = OPTIONAL_FIELDS.get(REPLICATED_AS_POSTED[kind])
+        if optional and self._proposer.rules_version() < RULES_VERSION:
+            getattr(request, kind).ClearField(optional)
+        getattr(command, REPLICATED_AS_POSTED[kind]).CopyFrom(getattr(request, kind))
+        if not self._proposer.all_nodes_know_the_rules() and has_newer_fields(request):
+            await self._proposer.require_current_nodes()
+        if kind in WITH_LATENESS and self._proposer.all_nodes_know_the_rules():
+            command.utc_offset_changes.extend(self._reader.utc_offset_changes())
         if self._has_hourly_limit(kind, request):
             with self._below_limit(request.request_id, token_sha256):
                 return await self._proposer.propose(command, deadline)
@@ -229,30 +229,40 @@ class Writes:
                 self._seen.popitem(last=False)
             self._seen[token_sha256] = None
 
-    async def _publish(self, new: lms.NewMaterial, command: Command, deadline: Deadline) -> None:
+    async def _publish(self, new: lms.NewMaterial, command: Command, deadline: Deadline) -> lms.PostResponse:
         await require_permission(self._reader, command.token_sha256, "publish_material", deadline)
-        command.publish_material.CopyFrom(await self._with_text(new, deadline))
+        return await self._propose_with_text(new, command.publish_material, command, deadline)
 
-    async def _replace(self, new: lms.NewMaterialVersion, command: Command, deadline: Deadline) -> None:
+    async def _replace(
+        self, new: lms.NewMaterialVersion, command: Command, deadline: Deadline
+    ) -> lms.PostResponse:
         await require_permission(self._reader, command.token_sha256, "replace_material", deadline)
         await self._proposer.require_current_nodes()
-        version = await self._with_text(new.material, deadline)
-        command.replace_material.CopyFrom(ReplaceMaterial(material_id=new.material_id, version=version))
+        command.replace_material.material_id = new.material_id
+        return await self._propose_with_text(
+            new.material, command.replace_material.version, command, deadline
+        )
 
-    async def _with_text(self, new: lms.NewMaterial, deadline: Deadline) -> PublishMaterial:
-        sections = await self._sections(new.file, deadline) if new.HasField("file") else []
-        messages = [SectionMessage(place=s.place, heading=s.heading, text=s.text) for s in sections]
-        return PublishMaterial(material=new, sections=messages)
+    async def _propose_with_text(
+        self, new: lms.NewMaterial, part: PublishMaterial, command: Command, deadline: Deadline
+    ) -> lms.PostResponse:
+        """Fills `part` of the command. The response also names the files of an archive that were not read."""
+        found = await self._extracted(new.file, deadline) if new.HasField("file") else NOTHING_EXTRACTED
+        messages = [SectionMessage(place=s.place, heading=s.heading, text=s.text) for s in found.sections]
+        part.CopyFrom(PublishMaterial(material=new, sections=messages))
+        response = lms.PostResponse(skipped_files=found.skipped_files, skipped_count=found.skipped_count)
+        response.MergeFrom(await self._proposer.propose(command, deadline))
+        return response
 
-    async def _sections(self, file: lms.File, deadline: Deadline) -> list[Section]:
+    async def _extracted(self, file: lms.File, deadline: Deadline) -> Extracted:
         def content() -> bytes:
             return b"".join(blobs.read_file(file.sha256))
 
         if not self._reader.read_now(lambda: blobs.file_exists(file.sha256)):
-            return []  # apply refuses it
+            return NOTHING_EXTRACTED  # apply refuses it
         try:
             async with deadline.limit():
-                return await self._extractor.sections(
+                return await self._extractor.extracted(
                     file.name, file.sha256, lambda: self._reader.read(content)
                 )
         except ExtractionError as error:

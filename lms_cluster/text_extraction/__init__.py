@@ -18,6 +18,8 @@ EXTRACTION_VERSION = 2
 TEXT_BYTES_MAX = 2 * 1024 * 1024
 """Of all headings and texts of a file, in UTF-8."""
 
+SKIPPED_FILES_MAX = 50
+
 PDF_SIGNATURE = b"%PDF-"
 PDF_SIGNATURE_WITHIN = 1024
 """PDF readers accept this much before the signature."""
@@ -44,6 +46,14 @@ class Section:
     """As in "page 2", "slide 4", "section 3", "lines 1-38"."""
     heading: str
     text: str
+
+
+@dataclass(frozen=True, slots=True)
+class Extracted:
+    sections: list[Section]
+    skipped_files: list[str]
+    """Of a zip archive: the first SKIPPED_FILES_MAX files that were not read."""
+    skipped_count: int
 
 
 class Format(StrEnum):

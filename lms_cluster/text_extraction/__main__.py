@@ -1,17 +1,20 @@
 """`python -m lms_cluster.text_extraction FORMAT CPU_SECONDS MEMORY_BYTES` reads a file from stdin and prints
 its sections as JSON.
 
-Prints {"sections": [[place, heading, text], …]} or {"unreadable": reason, "values": {…}} and exits with 0.
-Anything else is a crash.
+Prints {"sections": [[place, heading, text], …], "skipped_files": […], "skipped_count": n} or
+{"unreadable": reason, "values": {…}} and exits with 0. Anything else is a crash.
 """
 
 from __future__ import annotations
 
 import json
 import sys
+from collections.abc import Callable
+from functools import partial
 from importlib import import_module
 
 from lms_cluster.text_extraction import (
+    SKIPPED_FILES_MAX,
     TEXT_BYTES_MAX,
     ExtractionError,
     Format,
@@ -46,9 +49,12 @@ READERS = {
 MARKDOWN = (Format.MARKDOWN, Format.NOTEBOOK)
 
 
-def extract(format_: Format, content: bytes) -> list[Section]:
-    """The sections with text. Raises ExtractionError."""
-    found = _read(format_, content)
+def extract(
+    format_: Format, content: bytes, skip: Callable[[str], None] = lambda _name: None
+) -> list[Section]:
+    """The sections with text. `skip` gets the names of the files in an archive that are not read. Raises
+    ExtractionError."""
+    found = _read(format_, content, skip)
     cleaned = (Section(s.place, clean(s.heading).replace("\n", " "), clean(arrange(s.text))) for s in found)
     sections = [section for section in cleaned if section.heading or section.text]
     if not sections:
@@ -61,11 +67,11 @@ def extract(format_: Format, content: bytes) -> list[Section]:
     return sections
 
 
-def _read(format_: Format, content: bytes) -> list[Section]:
+def _read(format_: Format, content: bytes, skip: Callable[[str], None]) -> list[Section]:
     check_content(format_, content)
     try:
         if format_ is Format.ZIP:
-            return read_zip(content, _read)
+            return read_zip(content, partial(_read, skip=skip), skip)
         module, read = READERS[format_]
         found: list[Section] = getattr(import_module(f"lms_cluster.text_extraction.{module}"), read)(content)
     except MemoryError:
@@ -82,9 +88,14 @@ def _read(format_: Format, content: bytes) -> list[Section]:
 def main() -> None:
     format_, cpu_seconds, memory_bytes = sys.argv[1:]
     limit_resources(int(cpu_seconds), int(memory_bytes))
+    skipped: list[str] = []
     try:
-        sections = extract(Format(format_), sys.stdin.buffer.read())
-        answer: dict[str, object] = {"sections": [[s.place, s.heading, s.text] for s in sections]}
+        sections = extract(Format(format_), sys.stdin.buffer.read(), skipped.append)
+        answer: dict[str, object] = {
+            "sections": [[s.place, s.heading, s.text] for s in sections],
+            "skipped_files": skipped[:SKIPPED_FILES_MAX],
+            "skipped_count": len(skipped),
+        }
     except ExtractionError as error:
         answer = {"unreadable": error.reason, "values": error.values}
     sys.stdout.buffer.write(json.dumps(answer, ensure_ascii=False).encode())

@@ -17,9 +17,9 @@ PROLOGUE_BYTES = 4096
 METHODS = (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED)
 
 
-def check_archive(content: bytes) -> None:
-    """Raises ExtractionError for zip bombs, encrypted and broken archives, and XML with entities. `zipfile`
-    reads no member beyond its declared size, so the sum of those sizes is a limit."""
+def check_archive(content: bytes, *, is_document: bool = True) -> None:
+    """Raises ExtractionError for zip bombs, encrypted and broken archives, and for XML with entities in a
+    document. `zipfile` reads no member beyond its declared size, so the sum of those sizes is a limit."""
     try:
         with zipfile.ZipFile(io.BytesIO(content)) as archive:
             members = archive.infolist()
@@ -29,7 +29,7 @@ def check_archive(content: bytes) -> None:
                     raise ExtractionError("ENCRYPTED")
                 if member.compress_type not in METHODS:
                     raise ExtractionError("BROKEN_ARCHIVE")
-                if member.filename.endswith((".xml", ".rels")):
+                if is_document and member.filename.endswith((".xml", ".rels")):
                     with archive.open(member) as part:
                         _check_prologue(part.read(PROLOGUE_BYTES))
     except (zipfile.BadZipFile, zlib.error, EOFError, OSError, ValueError, NotImplementedError) as error:

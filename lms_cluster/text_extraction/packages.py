@@ -6,6 +6,8 @@ import io
 import posixpath
 import zipfile
 from collections.abc import Callable, Iterator
+from contextlib import suppress
+from functools import partial
 from pathlib import PurePosixPath
 from urllib.parse import unquote
 
@@ -14,7 +16,11 @@ from lxml import etree
 from lms_cluster.text_extraction import EXTENSIONS, ExtractionError, Format, Section
 from lms_cluster.text_extraction.archives import check_archive
 from lms_cluster.text_extraction.html import read_html
+from lms_cluster.text_extraction.text import clean
 
+NAME_CHARACTERS_MAX = 100
+
+_UTF_8_FLAG = 0x800
 _CONTAINER = "META-INF/container.xml"
 _CHAPTERS = frozenset({"application/xhtml+xml", "text/html"})
 
@@ -47,25 +53,64 @@ def _chapter(page: bytes) -> list[Section]:
         return []  # a cover without text
 
 
-def read_zip(content: bytes, read: Callable[[Format, bytes], list[Section]]) -> list[Section]:
-    """The course files in an archive, in the order of their names; pictures and other files are left out.
-    `read` reads a single file. Raises ExtractionError."""
-    check_archive(content)
-    found = []
+def read_zip(
+    content: bytes, read: Callable[[Format, bytes], list[Section]], skip: Callable[[str], None]
+) -> list[Section]:
+    """The course files in an archive, in the order of their names. `read` reads a single file, and `skip`
+    gets the name of each other file. Raises ExtractionError, also if no file can be read."""
+    check_archive(content, is_document=False)
+    found, unread, hidden = [], [], set()
     with zipfile.ZipFile(io.BytesIO(content)) as archive:
-        for name in sorted(archive.namelist()):
-            path = PurePosixPath(name)
-            format_ = EXTENSIONS.get(path.suffix.lower())
-            if format_ in (None, Format.ZIP) or any(
-                part.startswith((".", "__MACOSX")) for part in path.parts
-            ):
+        members = [(_path(member), member) for member in archive.infolist() if not member.is_dir()]
+        for path, member in sorted(members, key=lambda each: str(each[0])):
+            if "__MACOSX" in path.parts:  # attributes of the other files, which macOS never shows
                 continue
-            try:
-                sections = read(format_, archive.read(name))
-            except ExtractionError as error:
-                raise ExtractionError("BROKEN_MEMBER", member=name) from error
-            found += [(path.name, section) for section in sections]
+            if start := _hidden_start(path):
+                hidden.add(start)
+            elif sections := _member_sections(path, partial(archive.read, member), read):
+                found += [(path.name, section) for section in sections]
+            else:
+                unread.append(str(path))
+    skipped = [_shortened(name) for name in (*unread, *sorted(hidden))]
+    if skipped and not found:
+        raise ExtractionError("BROKEN_MEMBER", member=skipped[0])
+    for name in skipped:
+        skip(name)
     return [
         Section(f"section {number}", f"{name}: {each.heading}".removesuffix(": "), each.text)
         for number, (name, each) in enumerate(found, 1)
     ]
+
+
+def _path(member: zipfile.ZipInfo) -> PurePosixPath:
+    name = member.filename
+    if not member.flag_bits & _UTF_8_FLAG:
+        with suppress(UnicodeError):  # macOS writes UTF-8 without the flag
+            name = name.encode("cp437").decode()
+    return PurePosixPath(name.replace("\\", "/"))
+
+
+def _hidden_start(path: PurePosixPath) -> str:
+    """The path up to its first hidden name, so that a folder such as .git is named once."""
+    for at, part in enumerate(path.parts, 1):
+        if part.startswith((".", "~$")):
+            return "/".join(path.parts[:at])
+    return ""
+
+
+def _member_sections(
+    path: PurePosixPath, content: Callable[[], bytes], read: Callable[[Format, bytes], list[Section]]
+) -> list[Section]:
+    """Empty if the file has no text that can be read."""
+    format_ = EXTENSIONS.get(path.suffix.lower())
+    if format_ is None or format_ is Format.ZIP:
+        return []
+    try:
+        return [each for each in read(format_, content()) if each.heading or each.text.strip()]
+    except ExtractionError:
+        return []
+
+
+def _shortened(name: str) -> str:
+    shown = " ".join(clean(name).split())
+    return shown if len(shown) <= NAME_CHARACTERS_MAX else f"…{shown[1 - NAME_CHARACTERS_MAX :]}"

@@ -17,7 +17,14 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, cast
 
-from lms_cluster.text_extraction import TEXT_BYTES_MAX, ExtractionError, Format, Section, format_named
+from lms_cluster.text_extraction import (
+    TEXT_BYTES_MAX,
+    Extracted,
+    ExtractionError,
+    Format,
+    Section,
+    format_named,
+)
 from lms_cluster.text_extraction.limits import OUT_OF_MEMORY
 
 PROCESSES_MAX = 2
@@ -57,11 +64,15 @@ class Extractor:
     def __init__(self, limits: Limits = Limits()) -> None:
         self._limits = limits
         self._slots = asyncio.Semaphore(PROCESSES_MAX)
-        self._readings: OrderedDict[tuple[Format, str], asyncio.Task[list[Section]]] = OrderedDict()
+        self._readings: OrderedDict[tuple[Format, str], asyncio.Task[Extracted]] = OrderedDict()
 
     async def sections(
         self, name: str, sha256: str, content: Callable[[], Awaitable[bytes]]
     ) -> list[Section]:
+        """As `extracted`, for callers that need only the text."""
+        return (await self.extracted(name, sha256, content)).sections
+
+    async def extracted(self, name: str, sha256: str, content: Callable[[], Awaitable[bytes]]) -> Extracted:
         """The text of the file `name`. `content` is called only if the result for `sha256` is not known.
         Cancelling the caller does not stop the process. Raises ExtractionError and ExtractorBusy."""
         key = (format_named(name), sha256)
@@ -88,7 +99,7 @@ class Extractor:
             task = self._readings.pop(key)
             task.cancelled() or task.exception()  # retrieves the exception, to avoid a warning
 
-    async def _read(self, format_: Format, content: Callable[[], Awaitable[bytes]]) -> list[Section]:
+    async def _read(self, format_: Format, content: Callable[[], Awaitable[bytes]]) -> Extracted:
         async with self._slots:
             try:
                 async with asyncio.timeout(self._limits.wall_seconds):
@@ -97,10 +108,11 @@ class Extractor:
                 raise ExtractionError(TOO_SLOW) from None
         if "unreadable" in answer:
             raise ExtractionError(answer["unreadable"], **answer["values"])
-        return [Section(place, heading, text) for place, heading, text in answer["sections"]]
+        sections = [Section(place, heading, text) for place, heading, text in answer["sections"]]
+        return Extracted(sections, answer["skipped_files"], answer["skipped_count"])
 
 
-def _may_be_retried(reading: asyncio.Task[list[Section]]) -> bool:
+def _may_be_retried(reading: asyncio.Task[Extracted]) -> bool:
     """Whether the failure was not due to the file, so that a retry may succeed."""
     if not reading.done():
         return False

@@ -416,6 +416,24 @@ def test_a_zip_of_course_files_names_them_in_its_headings() -> None:
     ]
 
 
-def test_an_unreadable_file_in_a_zip_is_named() -> None:
+def test_a_zip_is_read_without_its_stray_files_and_each_is_named() -> None:
+    stray = {
+        "broken.pdf": "x",
+        "empty.txt": "",
+        "inner.zip": "x",
+        "lab/rules.xml": "<!DOCTYPE rules>",
+        "lab/sort.py": "pass",
+        "lab/Thumbs.db": "x",
+        "lab/~$notes.docx": "x",
+    }
+    content = zipped(
+        {**stray, "notes.txt": "Logs.", ".git/HEAD": "x", ".git/a.txt": "x", "__MACOSX/._a": "x"}
+    )
+    skipped: list[str] = []
+    assert extract(Format.ZIP, content, skipped.append) == [Section("section 1", "notes.txt", "Logs.")]
+    assert sorted(skipped) == sorted([*stray, ".git"])
+
+
+def test_a_zip_without_a_readable_file_is_refused() -> None:
     with pytest.raises(ExtractionError, match=r"contains old\.pdf"):
-        extract(Format.ZIP, zipped({"old.pdf": "x", "new.txt": "x"}))
+        extract(Format.ZIP, zipped({"old.pdf": "x", ".DS_Store": "x"}))
