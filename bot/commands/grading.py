@@ -7,6 +7,7 @@ from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from bot.client import File, Grade, LmsClient, LmsError, Part, Receipt, Submission
+from bot.commands import sent_earlier
 from bot.commands.assignments import ASSIGNMENT, find_assignment
 from bot.commands.common import arguments
 from bot.commands.common.dates import Calendar
@@ -382,20 +383,24 @@ class Grading:
         )
         unreleased = await count_drafts(self._client, conversation, wanted)
         releases = [release_button(each, count) for each, count in unreleased.items()]
+        sent, sent_buttons = await sent_earlier.waiting(self._client, conversation, wanted)
         if not shown.total:
             submissions = menu_button("submissions")
             return card(
                 _("Nothing to grade."),
+                *sent,
                 *_drafts_waiting(unreleased),
-                buttons=releases or [submissions],
+                buttons=[*sent_buttons, *(releases or [submissions])],
             )
         return card(
             ngettext("{count} submission to grade", "{count} submissions to grade", shown.total),
             *(submission_line(each, self._calendar, instructor=True) for each in shown.items),
             *shown.place,
+            *sent,
             *_drafts_waiting(unreleased),
             buttons=[
                 *(button(phrases.open_item(each.id), "submissions", each.id) for each in shown.items),
+                *sent_buttons,
                 *releases,
             ],
             pager=shown.pager,

@@ -210,6 +210,8 @@ async def test_work_that_was_sent_before_the_cut_off_is_held_for_an_instructor(
         await ada.hears("A1 closed on")
         ada.say("/submissions")
         await ada.hears("1 submission was sent earlier")
+        grace.say("/pending")
+        await grace.hears("1 submission was sent earlier")
         grace.say("/submissions")
         grace.tap(await grace.hears("1 submission was sent earlier"), "Sent earlier")
         grace.tap(await grace.hears("S1: A1, Ada (ada), sent in time"), "Accept S1 as in time")
