@@ -335,12 +335,14 @@ class Calls:
         request = lms_pb2.GetRequest(kind=kind, filter=wanted, page_size=part.size, window=window)
         return await self._get(token, request)
 
-    async def _post(self, token: str, request: lms_pb2.PostRequest) -> lms_pb2.PostResponse:
+    async def _post(
+        self, token: str, request: lms_pb2.PostRequest, try_seconds: float | None = None
+    ) -> lms_pb2.PostResponse:
         if first_sent := FIRST_SENT.get():
             request.first_sent.FromSeconds(int(first_sent))
         return await self._nodes.call(
             lambda stub, seconds: stub.Post(request, timeout=seconds, metadata=bearer(token)),
-            WRITE_SECONDS,
+            try_seconds or WRITE_SECONDS,
             writes=True,
         )
 

@@ -11,6 +11,9 @@ from bot.client.types import File, ImportCounts, Page, Part, Receipt, Window, fr
 from protos import lms_pb2
 from protos.lms_pb2 import PostRequest
 
+STAGED_SECONDS = 60.0
+"""The nodes need seconds to apply a large import."""
+
 
 @dataclass(frozen=True, slots=True)
 class RubricScore:
@@ -347,9 +350,8 @@ class GradingCalls(Calls):
     ) -> Receipt[GradeImportOutcome]:
         """As `import_grades`. `staged` is the uploaded result of `staged_import`."""
         new = lms_pb2.NewGradeImport(staged_sha256=staged.sha256, dry_run=dry_run, missing_work=missing_work)
-        return _import_receipt(
-            await self._post(token, PostRequest(request_id=request_id, exact_grade_import=new))
-        )
+        request = PostRequest(request_id=request_id, exact_grade_import=new)
+        return _import_receipt(await self._post(token, request, STAGED_SECONDS))
 
     async def request_regrade(
         self, token: str, request_id: str, assignment_id: str, reason: str
