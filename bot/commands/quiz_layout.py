@@ -18,11 +18,13 @@ from bot.core.command import BadValue
 from bot.core.i18n import N_, _, words_in_all_languages
 
 _POINTS_WORDS = "|".join(sorted(words_in_all_languages(N_("point points pt pts mark marks"))))
-POINTS = rf"[(\[] ?(?P<points>[\d.,/½¼¾]{{1,9}}) ?(?i:{_POINTS_WORDS})\.?[)\]]"
-LABEL = re.compile(r"(?:(?P<word>Q|Question |Frage )(?=\d))?(?P<place>\d{1,3})(?(word)[.):]?|[.)])(?: +|$)")
+POINTS = rf"[(\[]\s?(?P<points>[\d.,/½¼¾]{{1,9}})\s?(?i:{_POINTS_WORDS})\.?[)\]]"
+LABEL = re.compile(
+    r"(?:(?P<word>Q|Question\s|Frage\s)(?=\d))?(?P<place>\d{1,3})(?(word)[.):]?|[.)])(?:\s+|$)"
+)
 """The number of a question."""
 
-_BOX = re.compile(r"(?:(?P<bullet>[-–—•*+]|\d{1,2}[.)])\s*)?\[(?P<mark>[ xX]?)\]\s*(?P<text>.*)")
+_BOX = re.compile(r"(?:(?P<bullet>[-–—•*+]|\d{1,2}[.)])\s*)?\[(?P<mark>[ \xa0xX]?)\]\s*(?P<text>.*)")
 _CHOICE = re.compile(r"(?P<mark>[-–—•*])\s+(?P<text>.*)")
 _LETTERED = re.compile(r"(?P<mark>\*?)[a-zA-Z]\)\s+(?P<text>.*)")
 _TIGHT = re.compile(r"(?P<mark>[-–—•*])(?P<text>[^\d\s].*)")
@@ -93,7 +95,7 @@ class Layout:
 
     def _read(self, block: Block, at: int) -> None:
         draft = self.drafts[-1] if self._is_open else None
-        if block.kind is Kind.RULE or _underlines_title(block, draft):
+        if block.kind is Kind.RULE or _underlines_title(block, draft) or self._is_low_rule(at, draft):
             if not self._answer_follows(at):
                 self._close()
         elif block.kind is Kind.HEADING and not self._is_comment_in_code(at, draft):
@@ -124,7 +126,7 @@ class Layout:
     def _read_below_answer(self, block: Block, at: int, draft: Draft) -> None:
         last = draft.choices[-1] if draft.choices else None
         if block.first.startswith(">") and not (block.first.startswith(">>>") and block.gap):
-            draft.explanation.append(block.first[1:].removeprefix(" "))
+            draft.explanation.append(re.sub(r"^>[ \xa0]?", "", block.first))
         elif choice := _choice(block) or _further_tight_choice(block, last):
             if last is None:
                 raise BadValue(_("A question has either choices or a number."))
@@ -134,6 +136,13 @@ class Layout:
             raise BadValue(_("This question already has an answer."))
         elif last is not None and not draft.explanation and self._continues(at, draft):
             _continue(last, block)
+        elif last is not None and not draft.explanation and self._may_be_code_of_choice(at, draft):
+            raise BadValue(
+                _(
+                    "Does this code belong to the choice above it? Then indent all its lines. If it belongs "
+                    "to a question, write the question above it, after a blank line."
+                )
+            )
         elif not block.gap and self._may_continue(at, draft):
             raise BadValue(
                 _(
@@ -174,6 +183,13 @@ class Layout:
         is_waiting = self._is_open and not self.drafts[-1].has_answer
         return is_waiting and after is not None and _is_answer(after)
 
+    def _is_low_rule(self, at: int, draft: Draft | None) -> bool:
+        """`___` between two questions. Within a question it is a gap to fill in."""
+        block, below = self._blocks[at], self._next(at)
+        is_between = draft is None or (draft.has_answer and block.indent < 2)
+        is_question = below is not None and _is_answer(below)
+        return is_between and not is_question and re.fullmatch(r"_{3,}", block.first) is not None
+
     def _is_comment_in_code(self, at: int, draft: Draft | None) -> bool:
         if draft is None or draft.has_answer or not draft.text:
             return False
@@ -205,7 +221,7 @@ class Layout:
         block = self._blocks[at]
         choice = _tight_choice(block)
         if choice is None or draft is None or block.first.startswith(("--", "**")):
-            if self._begins_tight_list(at):
+            if self._begins_tight_list(at, draft):
                 raise _choice_or_text(block)
             return None
         run = list(takewhile(lambda each: _choice(each) or _tight_choice(each), self._blocks[at:][:30]))
@@ -220,11 +236,13 @@ class Layout:
         code_below = below is not None and not below.gap and looks_like_code(below.first)
         return None if (is_code or block.indent > 1) and (len(run) < 2 or code_below) else choice
 
-    def _begins_tight_list(self, at: int) -> bool:
-        """As `-4` above `*5`, which can be the numbers 4 and 5, or the number -4."""
+    def _begins_tight_list(self, at: int, draft: Draft | None) -> bool:
+        """As `-4` above `*5`, which can be the numbers 4 and 5, or the number -4. Or as `*a*b` above `-c`."""
         lines = (each.first for each in self._blocks[at:][:30] if each.kind is not Kind.RULE)
         run = list(takewhile(lambda line: re.match(r"-\S|\*[^\s*]", line) and not line.endswith(";"), lines))
-        return len(run) > 1 and any(line[0] == "*" for line in run) and not starts_with_emphasis(run[0])
+        if len(run) < 2 or all(map(starts_with_emphasis, run)):
+            return False
+        return any(line[0] == "*" for line in run) and (draft is not None or not starts_with_emphasis(run[0]))
 
     def _continues(self, at: int, draft: Draft) -> bool:
         """Whether it is part of the last choice. Code need not be indented if every choice has some."""
@@ -233,6 +251,17 @@ class Layout:
             return True
         is_code = block.kind is Kind.CODE and block.first.startswith(("```", "~~~"))
         return is_code and not last.has_code and (not last.text or all(each.has_code for each in others))
+
+    def _may_be_code_of_choice(self, at: int, draft: Draft) -> bool:
+        """Code that is not indented. After a blank line it can also begin a question, or explain one that is
+        a heading."""
+        block, below = self._blocks[at], self._next(at)
+        if block.kind is not Kind.CODE or not block.first.startswith(("```", "~~~")):
+            return False
+        if not block.gap or any(choice.has_code for choice in draft.choices[:-1]):
+            return True
+        ends_question = below is None or below.kind in {Kind.HEADING, Kind.RULE} or LABEL.match(below.first)
+        return bool(ends_question) and not draft.heading
 
     def _may_continue(self, at: int, draft: Draft) -> bool:
         """For a line directly below an answer, where a question can begin too."""

@@ -132,7 +132,8 @@ _EMPHASIS = MarkdownIt("zero").enable(["backticks", "emphasis"])
 
 def blocks(text: str) -> list[Block]:
     typed = [line.rstrip() for line in text.splitlines()]
-    tokens = _BLOCKS.parse("".join(f"{line}\n" for line in typed))
+    # Markdown needs an ordinary space after the marks of a heading.
+    tokens = _BLOCKS.parse("".join(re.sub(r"^(#+)\xa0", r"\1 ", line) + "\n" for line in typed))
     found, done = [], 0
     for at, token in enumerate(tokens):
         if token.map is not None and token.type != "inline":

@@ -55,6 +55,8 @@ LINES_MAX = 3_000
 LINE_CHARACTERS_MAX = 2_000
 """These two bound the time for reading a file."""
 
+_MARGIN = re.compile(r"^[ \t\xa0]+", re.MULTILINE)
+"""Text that is copied from a web page is indented with no-break spaces. Within a line, they stay."""
 _POINTS_LAST = re.compile(rf"{POINTS}$")
 _POINTS_FIRST = re.compile(rf"^{POINTS}")
 _LETTER = re.compile(r"[a-zA-Z]\)\s+")
@@ -73,7 +75,7 @@ class ReadQuiz:
 
 def read_quiz(words: str) -> ReadQuiz:
     """Raises BadValue, which names the lines."""
-    words = without_control_characters(words).replace("\xa0", " ")
+    words = _MARGIN.sub(lambda margin: margin[0].replace("\xa0", " "), without_control_characters(words))
     lengths = [len(line) for line in words.splitlines()]
     if (longest := max(lengths, default=0)) > LINE_CHARACTERS_MAX:
         too_long = phrases.too_long(longest, QUESTION_CHARACTERS_MAX)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import random
+import re
 
 import pytest
 
@@ -21,6 +22,7 @@ ANSWERS = "\n- no\n* yes"
     [
         *("sin(x) cos(x)", "O(n) space", "a) and b)", "**", "--", "*p", "-1", "x**2 + y**2", "__init__"),
         *("[]", "[x]", "[] + []", r"\*", "&lt;", "<b>", "# 1", "a  b", "`a`", "= 3", "> 3", "___"),
+        "5\xa0km",
     ],
 )
 def test_a_choice_is_kept_as_typed(choice: str) -> None:
@@ -42,6 +44,8 @@ def test_a_choice_is_kept_as_typed(choice: str) -> None:
         ">>> 1 + 1",
         "**Not** the first.\n*Hint:* none.",
         "___",
+        "Is it 5\xa0km\xa0?",
+        "*Hint:* none.\n*Note:* this.",
     ],
 )
 def test_the_lines_of_a_question_are_kept_as_typed(code: str) -> None:
@@ -57,6 +61,8 @@ def test_the_lines_of_a_question_are_kept_as_typed(code: str) -> None:
         ("**One?**{}\n\n**Two?**{}", ()),
         ("One?{}\n**2. Two?**{}", ()),
         ("# Birds\n\nOne?{}\n\n---\n\n## Trees\nTwo?{}\n***", ("Birds", "Trees")),
+        ("___\n\nOne?{}\n\n___\n\nTwo?{}\n_____", ()),
+        ("One?{}\n___\n## Two?{}", ()),
         ("Birds\n=====\nOne?\n---{}\n* * *\nTwo?{}", ("Birds",)),
         ("---\ntitle: Birds\n---\n### Q1. One?\n{}\n### Q2. Two?\n{}", ("title: Birds",)),
         ("# Birds\nGood luck!\n## Question 1\nOne?{}\n## Question 2\n\nTwo?{}", ("Birds", "Good luck!")),
@@ -88,6 +94,16 @@ def test_choices_are_read_in_the_ways_that_people_write_them(words: str, choices
     assert (first.text, first.choices, first.right, second.text) == ("Which?", choices, (0,), "Next?")
 
 
+def test_no_break_spaces_in_the_layout_count_as_spaces() -> None:
+    typed = "## Question 1\nWhy? (2 points)\n- [ ] no\n- [x] if:\n      b\n> c\n\n2. Who?\n= 1 ± 2"
+    assert parse_questions(typed.replace(" ", "\xa0")) == parse_questions(typed)
+
+
+def test_code_after_a_blank_line_can_begin_a_question() -> None:
+    _first, second = parse_questions(f"One?{ANSWERS}\n\n```\nf()\n```\nTwo?{ANSWERS}")
+    assert second.text == "```\nf()\n```\nTwo?"
+
+
 def test_text_below_the_answers_of_a_heading_explains_them() -> None:
     first, _second = parse_questions(f"## One?{ANSWERS}\n\nSee week 2.\n\n## Two?{ANSWERS}")
     assert first.explanation == "See week 2."
@@ -109,6 +125,16 @@ def test_text_below_the_answers_of_a_heading_explains_them() -> None:
             "Line 5: Does “**Explanation:** b is.” explain",
         ),
         ("1. Why?\n- a\n* b\n\nBecause b is.\n\n2. Who?\n= 1", "Line 5: “Because b is.” has no answers"),
+        ("Which?\n*x*y\n-z", "Line 2: Is “*x*y” a choice"),
+        ("Which?\n*x*y\n-z\n*all", "Line 2: Is “*x*y” a choice"),
+        ("Which?\n- a\n* b\n```\nf()\n```", "Line 4: Does this code belong"),
+        ("Which?\n- a\n* b\n```\nf()\n```\nWho?\n= 1", "Line 4: Does this code belong"),
+        ("Which?\n- a\n* b\n\n```\nf()\n```", "Line 5: Does this code belong"),
+        ("1. Which?\n- a\n* b\n\n```\nf()\n```\n\n2. Who?\n= 1", "Line 5: Does this code belong"),
+        (
+            "Which?\n- a\n  ```\n  g()\n  ```\n- b\n* c\n\n```\nf()\n```\n\nWho?\n= 1",
+            "Line 9: Does this code",
+        ),
         ("Why? (1/2 point)\n= 1", "Line 1: “1/2” is not a number of points"),
     ],
 )
@@ -187,6 +213,8 @@ PIECES = (
         "# ",
         "## ",
         "---",
+        "___",
+        "\xa0",
         "===",
         "```",
         "~~~",
@@ -197,9 +225,14 @@ PIECES = (
 
 
 def any_text(rng: random.Random) -> str:
-    """Without white space at its ends and those of its lines, which a chat does not keep."""
+    """Without white space at its ends and those of its lines, which a chat does not keep, and without
+    no-break spaces in its margin."""
     text = "".join(rng.choices(PIECES, k=rng.choice([1, 2, 4, 12])))
-    return "\n".join(line.rstrip() for line in text.strip().splitlines()) or "word"
+    lines = (
+        re.sub(r"^\s+", lambda margin: margin[0].replace("\xa0", " "), line)
+        for line in text.strip().splitlines()
+    )
+    return "\n".join(line.rstrip() for line in lines) or "word"
 
 
 def any_question(rng: random.Random) -> QuizQuestion:
