@@ -92,9 +92,7 @@ async def check(say: Say, client: LmsClient, random: Random) -> None:
         assert "Publish the quiz" in card, written
         await say("grace", ":press Confirm")
         (stored,) = (await client.quiz(token, f"A{number + 1}")).questions
-        # Word processors indent with no-break spaces, so in a quiz these are spaces.
-        expected = [each.replace("\u00a0", " ") for each in (asked, *choices, explanation)]
-        assert [stored.text, *stored.choices, stored.explanation] == expected
+        assert [stored.text, *stored.choices, stored.explanation] == [asked, *choices, explanation]
         assert stored.right == (0,)
 
 
