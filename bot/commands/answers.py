@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import groupby, islice, pairwise
 
 from bot.client import Answer, Citation, LmsClient, LmsError, Outdated, Query
@@ -142,16 +142,34 @@ def cited_places(answers: Iterable[Answer]) -> list[list[Citation]]:
     return list(found.values())
 
 
-def source_buttons(query_id: str, answers: Sequence[Answer]) -> list[Button]:
-    """One button for each cited place, and for each earlier answer. None for withdrawn sources."""
+async def withdrawn_sources(client: LmsClient, token: str, answers: Sequence[Answer]) -> set[str]:
+    """The ids of the cited materials that were withdrawn. An answer only says that one of them was."""
+    outdated = [answer for answer in answers if answer.outdated is Outdated.WITHDRAWN]
+    withdrawn = set()
+    for id_ in dict.fromkeys(cited[0].material_id for cited in cited_places(outdated)):
+        try:
+            if arguments.is_item_id(id_, "M") and (await client.material(token, id_)).withdrawn:
+                withdrawn.add(id_)
+        except LmsError as error:
+            if error.code != "NOT_FOUND":
+                raise
+            withdrawn.add(id_)
+    return withdrawn
+
+
+def source_buttons(
+    query_id: str, answers: Sequence[Answer], withdrawn: Collection[str] | None = None
+) -> list[Button]:
+    """One button for each cited place, and for each earlier answer. None for `withdrawn` materials.
+    If they are not known, all sources of an answer count as withdrawn if one was."""
     buttons = []
     places = cited_places(answers)
     names = Counter(source(cited[0]) for cited in places)
     for number, cited in enumerate(places, start=1):
         outdated = {answer.outdated for answer in answers if cited[0] in answer.citations}
-        if Outdated.WITHDRAWN in outdated:
-            continue
         id_ = cited[0].material_id
+        if (Outdated.WITHDRAWN in outdated) if withdrawn is None else (id_ in withdrawn):
+            continue
         of_material = arguments.is_item_id(id_, "M")
         named = source(cited[0]) if of_material else id_
         if names[named] > 1 and cited[0].heading:

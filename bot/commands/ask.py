@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import logging
 import time
-from collections.abc import AsyncIterator, Iterable, Sequence
+from collections.abc import AsyncIterator, Collection, Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime
 
@@ -210,9 +210,9 @@ class TutorReplies:
             return None
 
 
-def answer_buttons(query: Query) -> tuple[tuple[Button, ...], ...]:
+def answer_buttons(query: Query, withdrawn: Collection[str] | None = None) -> tuple[tuple[Button, ...], ...]:
     """The buttons for the student below the tutor's answer, or without one."""
-    rows: list[tuple[Button, ...]] = [(each,) for each in source_buttons(query.id, query.answers)]
+    rows: list[tuple[Button, ...]] = [(each,) for each in source_buttons(query.id, query.answers, withdrawn)]
     if (answer := query.tutor_answer) is not None and answer.can_be_rated:
         wrong = _("Not helpful") if answer.abstained else _("Wrong")
         rows.append((_rate(_("Helpful"), query, Rating.HELPFUL), _rate(wrong, query, Rating.WRONG)))

@@ -7,7 +7,7 @@ from dataclasses import replace
 from functools import partial
 
 from bot.client import KnownAnswer, LmsClient, LmsError, Query, QueryState, Rating, Recipient
-from bot.commands.answers import answer_text, source_buttons, tutor_draft
+from bot.commands.answers import answer_text, source_buttons, tutor_draft, withdrawn_sources
 from bot.commands.ask import ANONYMOUS, PRIVATE, answer_buttons, handover_button
 from bot.commands.common import arguments, spelling
 from bot.commands.common.dates import Calendar
@@ -119,7 +119,8 @@ class Questions:
     async def read(self, conversation: Conversation, values: Values) -> Reply:
         if values["question"]:
             query = await self._client.query(conversation.token, values["question"])
-            return self._thread(conversation.role, query)
+            withdrawn = await withdrawn_sources(self._client, conversation.token, query.answers)
+            return self._thread(conversation.role, query, withdrawn)
         page = await read_page(
             partial(self._client.queries_part, conversation.token),
             values["page"],
@@ -176,7 +177,7 @@ class Questions:
             ],
         )
 
-    def _thread(self, role: Role, query: Query) -> Reply:
+    def _thread(self, role: Role, query: Query, withdrawn: set[str]) -> Reply:
         when = self._calendar.absolute(query.asked_at)
         to_whom = query.recipient.value
         headline = (
@@ -192,7 +193,7 @@ class Questions:
             *_remarks(query),
         )
         instructor = role is Role.INSTRUCTOR
-        buttons = _instructor_buttons(query) if instructor else _student_buttons(query)
+        buttons = _instructor_buttons(query, withdrawn) if instructor else _student_buttons(query, withdrawn)
         begun = "answer" if instructor else "followup"
         return replace(shown, buttons=buttons, on_reply=f"{begun}:{query.id}")
 
@@ -276,15 +277,15 @@ def rating_remark(query: Query, rating: Rating) -> AnyText:
     return (_OWN_RATINGS if query.own else _RATINGS)["unhelpful" if unhelpful else rating.value]
 
 
-def _student_buttons(query: Query) -> tuple[tuple[Button, ...], ...]:
-    rows = list(answer_buttons(query)) if query.recipient is Recipient.TUTOR else []
+def _student_buttons(query: Query, withdrawn: set[str]) -> tuple[tuple[Button, ...], ...]:
+    rows = list(answer_buttons(query, withdrawn)) if query.recipient is Recipient.TUTOR else []
     last = [button(_("Follow up"), "followup", query.id)]
     if query.state is not QueryState.RESOLVED:
         last.append(button(_("Resolved"), "resolve", query.id))
     return (*rows, tuple(last), (menu_button("questions"),))
 
 
-def _instructor_buttons(query: Query) -> tuple[tuple[Button, ...], ...]:
+def _instructor_buttons(query: Query, withdrawn: set[str]) -> tuple[tuple[Button, ...], ...]:
     by_instructor = any(not answer.by_tutor for answer in query.answers)
     rows = [button(_("Answer {query}", query=query.id), "answer", query.id)]
     if (draft := tutor_draft(query)) is not None:
@@ -301,7 +302,7 @@ def _instructor_buttons(query: Query) -> tuple[tuple[Button, ...], ...]:
         rows.append(button(_("Edit the answer"), "edit", query.id))
     if query.answers and query.state is not QueryState.RESOLVED:
         rows.append(button(_("Resolve"), "resolve", query.id))
-    rows += source_buttons(query.id, query.answers)
+    rows += source_buttons(query.id, query.answers, withdrawn)
     return (*((each,) for each in rows), (menu_button("inbox"),))
 
 

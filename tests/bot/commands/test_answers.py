@@ -121,6 +121,25 @@ def test_passages_of_one_page_are_told_apart_by_their_headings() -> None:
     ]
 
 
+@pytest.mark.parametrize("is_sure", [True, False])
+async def test_only_the_withdrawn_source_loses_its_button(
+    opened: Opened, chat: Chats, classroom: SoloClassroom, is_sure: bool
+) -> None:
+    await opened(FIRST)
+    ada, grace = await chat("ada"), await chat("grace")
+    await grace.run(
+        "upload", title="Copy", notify=False, file=(grace.attach("copy.txt", f"{TEXT} Again.".encode()),)
+    )
+    answer = replace(QUOTED, abstained=not is_sure, citations=(FIRST, replace(SECOND, material_id="M2")))
+    classroom.set_tutor(lambda _question, _passages: answer)
+    await ada.run("ask", to=Recipient.TUTOR, question="Who sets clocks anew?")
+    await grace.run("withdrawmaterial", material="M1")
+    for reader in (ada, grace):
+        reply = await reader.run("questions", question="Q2")
+        sources = [each for row in reply.buttons for each in row if each.label.startswith("Open M")]
+        assert sources == [Button("Open M2, page 1", "source:Q2:2")]
+
+
 async def test_a_quote_is_still_marked_after_its_file_was_read_again(opened: Opened) -> None:
     assert marked(await opened(replace(FIRST, quote="Clo-\ncks  drift"))) == ["Clocks drift."]
 
