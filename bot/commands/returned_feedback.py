@@ -151,8 +151,8 @@ class _Known:
         """By submission id."""
 
     async def works(self, submission_id: str) -> list[Work]:
-        """Of the student or the team whose newest attempt is this one, or else of its student. Empty if there
-        is no such submission."""
+        """Of the student or the team with this attempt, also of those who have handed in again. Empty if
+        there is no such submission."""
         if submission_id not in self._works:
             await self._read_with_others(submission_id)
         owner = self._works.get(submission_id)
@@ -162,7 +162,7 @@ class _Known:
         await self._read_students(owner.newest.assignment_id, partners)
         original = next(original_id(each) for each in owner.attempts if each.id == submission_id)
         everybody = {work.newest.id: work for work in self._works.values()}.values()
-        return [work for work in everybody if original_id(work.newest) == original] or [owner]
+        return [work for work in everybody if original in map(original_id, work.attempts)]
 
     async def _read_with_others(self, submission_id: str) -> None:
         try:

@@ -204,6 +204,21 @@ async def test_the_members_of_a_team_get_the_same_feedback(
     assert (found["S3"], found["S4"]) == (["remarks.pdf"], ["remarks.pdf"])
 
 
+@pytest.mark.parametrize(("again", "other"), [("ada", "Linus"), ("linus", "Ada")])
+async def test_a_member_who_has_handed_in_again_without_the_team_is_named(
+    grace: Chat, chat: Chats, clock: Clock, client: LmsClient, again: str, other: str
+) -> None:
+    await grace.run("newassignment", title="Locks", points=10, due=clock() + timedelta(days=1))
+    await client.set_teams(grace.token, "0" * 32, team_change("A2", [["ada", "linus"]], None))
+    await (await chat("linus")).run("submit", assignment="A2", text="Ours.")
+    await client.set_teams(grace.token, "1" * 32, team_change("A2", [[again]], None))
+    await (await chat(again)).run("submit", assignment="A2", text="Mine.")
+    with pytest.raises(BadFiles) as bad:
+        await card_of(grace, {"Linus, Ada (linus) S3/remarks.pdf": b"pdf"})
+    assert f"has to wait:\n{other} (" in str(bad.value)
+    assert f"({again}): the newest attempt is S5. Use /feedback S5" in str(bad.value)
+
+
 async def test_a_sheet_can_be_saved_as_a_workbook(grace: Chat, client: LmsClient) -> None:
     files = await downloaded(grace)
     sheet = csv_files.read(files["A1-grades.csv"])
