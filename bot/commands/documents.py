@@ -40,7 +40,7 @@ class Document:
 
 async def can_be_typeset(title: str, blocks: Sequence[Block]) -> bool:
     """Whether the fonts have all characters, and the text runs from left to right."""
-    return await in_worker("the characters of a PDF", lambda: _can_be_typeset(title, blocks)) is not False
+    return await in_worker("fonts", lambda: _can_be_typeset(title, blocks)) is not False
 
 
 def _can_be_typeset(title: str, blocks: Sequence[Block]) -> bool:

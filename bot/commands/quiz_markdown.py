@@ -99,7 +99,7 @@ def _closed_fence(state: StateBlock, start: int, end: int, _silent: bool) -> boo
     opening = _OPENS_CODE.search(line)
     is_late = opening and not line.startswith(">") and opening[0][:3] not in line[: opening.start()]
     shift = opening.start() if opening and is_late else 0
-    if line[shift:][:3] in state.env.setdefault("without end", set()):
+    if line[shift:][:3] in state.env.setdefault("unclosed", set()):
         return False
     state.tShift[start] += shift
     found = fence(state, start, end, False)
@@ -110,7 +110,7 @@ def _closed_fence(state: StateBlock, start: int, end: int, _silent: bool) -> boo
     if state.line - 1 > start and closing.startswith(markup) and not closing.strip(markup[0]):
         return True
     # Otherwise each further opening would search the rest of the text again.
-    state.env["without end"].add(state.tokens.pop().markup[:3])
+    state.env["unclosed"].add(state.tokens.pop().markup[:3])
     return False
 
 
