@@ -1,7 +1,8 @@
 """The tutor's two models compared with `transformers`: `python -m bench.models`.
 
-Needs `pip install -e .[torch]`, and downloads GPT-2 on first use. The reader scores as many sentences
-as for one question; GPT-2 drafts short answers. Times are processor times, so other load matters little.
+Needs `pip install -e .[torch]`, and downloads GPT-2 on first use. The reader scores as many windows
+and units as for one question; GPT-2 drafts short answers. Times are processor times, so other load matters
+little.
 """
 
 from __future__ import annotations
@@ -9,7 +10,7 @@ from __future__ import annotations
 import argparse
 import json
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from itertools import islice
 from pathlib import Path
 from statistics import median
@@ -21,20 +22,20 @@ from torch.nn.utils.rnn import pad_sequence
 from transformers import BertConfig, BertForSequenceClassification
 
 from tutor.__main__ import WEIGHTS, WRITER
-from tutor.backends.base import RerankRequest
 from tutor.backends.cross_encoder import CrossEncoder
 from tutor.backends.gpt2 import Writer, load_prepared
 from tutor.backends.gpt2_transformers import load_gpt2
 from tutor.backends.gpt2_weights import ADAPTER, gpt2
 from tutor.cancellation import Stop
-from tutor.pipeline import SHORTLIST_SIZE
+from tutor.ranking import UNITS_READ, WINDOWS_READ
 from tutor.service.loading import READER
-from tutor.text import sentences
+from tutor.units import under_heading, windows
 
 COURSE = Path(__file__).parent.parent / "demo" / "course"
 ROUNDS = 5
-BATCH_SIZES = (1, 4, SHORTLIST_SIZE)
-"""Sentences that `transformers` reads at once, padded to the longest."""
+QUESTION = "Why does a follower become a candidate?"
+BATCH_SIZES = (1, 4, WINDOWS_READ + UNITS_READ)
+"""Texts that `transformers` reads at once, padded to the longest."""
 ANSWERS = 12
 
 
@@ -42,13 +43,14 @@ def compare_readers() -> dict[str, float]:
     """Milliseconds for one question, by engine; the tutor's own first."""
     torch.set_num_threads(1)
     pages = sorted((COURSE / "materials").glob("*.md"))
-    texts = (sentence.text for page in pages for sentence in sentences(page.read_text()))
-    evidence = tuple(("Raft", text) for text in islice(texts, SHORTLIST_SIZE))
-    question = RerankRequest("Why does a follower become a candidate?", evidence)
+    found = [window for page in pages for window in windows(page.read_text(encoding="utf-8"))]
+    units = (unit.in_context for window in found for unit in window.answers)
+    read = [*(window.text for window in found[:WINDOWS_READ]), *islice(units, UNITS_READ)]
+    texts = [under_heading("Raft", text) for text in read]
     reader = CrossEncoder(WEIGHTS / READER)
     engines: dict[str, Callable[[], object]] = {
-        "tutor": lambda: reader.rerank([question], Stop()),
-        **{f"transformers, batches of {size}": _bert(question, size) for size in BATCH_SIZES},
+        "tutor": lambda: reader.rerank(QUESTION, texts, Stop()),
+        **{f"transformers, batches of {size}": _bert(texts, size) for size in BATCH_SIZES},
     }
     return {name: 1000 * min(_seconds(engine) for _ in range(ROUNDS + 1)) for name, engine in engines.items()}
 
@@ -69,11 +71,11 @@ def compare_writers() -> dict[str, float]:
     return {name: 1000 * median(seconds) for name, seconds in spent.items()}
 
 
-def _bert(question: RerankRequest, batch_size: int) -> Callable[[], object]:
+def _bert(texts: Sequence[str], batch_size: int) -> Callable[[], object]:
     """A model of the reader's size, with random weights."""
     tokenizer = Tokenizer.from_file(str(WEIGHTS / READER / "tokenizer.json"))
     tokenizer.no_padding()
-    pairs = tokenizer.encode_batch([(question.query, text) for text in question.texts])
+    pairs = tokenizer.encode_batch([(QUESTION, text) for text in texts])
     pairs.sort(key=lambda pair: len(pair.ids))
     model: Any = BertForSequenceClassification(
         BertConfig(

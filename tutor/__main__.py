@@ -9,6 +9,7 @@ import logging
 import os
 import sys
 from collections.abc import Sequence
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -17,11 +18,11 @@ import structlog
 from protos.tls import TUTOR, Certificate
 from tutor.backends.chat_completion import CONTEXT_LENGTH, MAX_TOKENS, PROMPT_TOKENS_MIN
 from tutor.cancellation import Stop
-from tutor.evaluation import BASELINES, RETIRED_BASELINE
+from tutor.evaluation import BASELINES
 from tutor.pipeline import Pipeline
 
 if TYPE_CHECKING:
-    from tutor.service.loading import WriterLoader
+    from tutor.service.loading import HubLoader
 
 WEIGHTS = Path(__file__).parent / "weights"
 WRITER = WEIGHTS / "writer"
@@ -42,6 +43,7 @@ def main(arguments: list[str] | None = None) -> int:
         "train": _train,
         "tune": _tune,
         "tune-finder": _tune_finder,
+        "tune-embedder": _tune_embedder,
         "calibrate": _calibrate,
         "drafts": _drafts,
         "evaluate": _evaluate,
@@ -53,11 +55,7 @@ def main(arguments: list[str] | None = None) -> int:
         return 1
 
 
-def _parser() -> argparse.ArgumentParser:
-    parser = argparse.ArgumentParser(prog="tutor", description=__doc__)
-    commands = parser.add_subparsers(dest="command", required=True)
-
-    serve = commands.add_parser("serve", help="answer questions over gRPC")
+def _add_serve_options(serve: argparse.ArgumentParser) -> None:
     serve.add_argument("--port", type=_port, required=True, help="0 lets the system choose")
     serve.add_argument("--host", default="127.0.0.1")
     serve.add_argument(
@@ -110,7 +108,8 @@ def _parser() -> argparse.ArgumentParser:
         "--quotes-only",
         action="store_true",
         default=bool(os.environ.get("HOMEROOM_QUOTES_ONLY")),
-        help="write no short answers, which saves 400 MB of memory (also: HOMEROOM_QUOTES_ONLY=1)",
+        help="use no model from the hub: no short answers, no search by meaning, 450 MB less memory "
+        "(also: HOMEROOM_QUOTES_ONLY=1)",
     )
     serve.add_argument(
         "--queue", type=_positive, default=32, metavar="N", help="maximum number of waiting questions"
@@ -122,7 +121,12 @@ def _parser() -> argparse.ArgumentParser:
         help="serve Prometheus metrics at this address",
     )
 
-    commands.add_parser("fetch", help="download the models for short answers, so that `serve` need not")
+
+def _parser() -> argparse.ArgumentParser:
+    parser = argparse.ArgumentParser(prog="tutor", description=__doc__)
+    commands = parser.add_subparsers(dest="command", required=True)
+    _add_serve_options(commands.add_parser("serve", help="answer questions over gRPC"))
+    commands.add_parser("fetch", help="download the models from the hub, so that `serve` need not")
 
     train = commands.add_parser("train", help="fine-tune GPT-2 on short answers")
     train.add_argument("--data", type=Path, default=DEFAULT_DATA)
@@ -144,6 +148,11 @@ def _parser() -> argparse.ArgumentParser:
     finder.add_argument("--from", dest="start", type=Path, metavar="FILE", help="an adapter to continue from")
     finder.add_argument("--minutes", type=float, help="time limit (default: the full schedule)")
 
+    embedder = commands.add_parser("tune-embedder", help="fine-tune the model for the search by meaning")
+    embedder.add_argument("--data", type=Path, default=DEFAULT_DATA)
+    embedder.add_argument("--out", type=Path, required=True)
+    embedder.add_argument("--minutes", type=float, help="time limit (default: the full schedule)")
+
     calibrate = commands.add_parser(
         "calibrate", help="fit the ranking and its threshold to students' questions"
     )
@@ -156,9 +165,9 @@ def _parser() -> argparse.ArgumentParser:
     calibrate.add_argument(
         "--read",
         type=_positive,
-        default=1000,
+        default=1400,
         metavar="N",
-        help="maximum number of questions to rerank, for the fit and again for the report (1000)",
+        help="the number of questions to fit to, without near misses (1400)",
     )
 
     drafts = commands.add_parser(
@@ -175,15 +184,24 @@ def _parser() -> argparse.ArgumentParser:
     )
 
     evaluate = commands.add_parser("evaluate", help="evaluate the tutor on a course")
-    evaluate.add_argument("--course", type=Path, required=True, metavar="DIR", help="a folder of .md pages")
+    evaluate.add_argument(
+        "--course",
+        type=Path,
+        required=True,
+        metavar="DIR",
+        help="a folder of files in any format that /upload takes",
+    )
     evaluate.add_argument(
         "--questions", type=Path, required=True, metavar="FILE.jsonl", help="one JSON object per line"
     )
     evaluate.add_argument(
         "--baseline",
-        choices=(*BASELINES, RETIRED_BASELINE),
+        choices=BASELINES,
         action="append",
         help="may be repeated (default: all that can run here)",
+    )
+    evaluate.add_argument(
+        "--replies", type=Path, metavar="FILE.jsonl", help="write the tutor's replies there"
     )
     evaluate.add_argument("--model", help="as for serve")
     return parser
@@ -246,6 +264,8 @@ def _lengths(options: argparse.Namespace) -> tuple[int, int]:
 
 def _serve(options: argparse.Namespace) -> int:
     _log_to_stderr()
+    _save_memory()
+    _avoid_busy_waiting()
     return _serve_remote(options) if options.backend == "openai" else _serve_local(options)
 
 
@@ -268,7 +288,8 @@ def _serve_remote(options: argparse.Namespace) -> int:
                 options.queue,
                 load,
                 options.metrics,
-                certificate=_certificate(options),
+                _loader(options),
+                _certificate(options),
                 accepts_plaintext=options.accept_plaintext,
             )
         )
@@ -278,8 +299,6 @@ def _serve_remote(options: argparse.Namespace) -> int:
 
 
 def _serve_local(options: argparse.Namespace) -> int:
-    _save_memory()
-    _avoid_busy_waiting()
     from tutor.backends.base import ModelUnusable
     from tutor.ranking import CalibrationUnreadable
     from tutor.service.loading import load_pipeline
@@ -295,7 +314,7 @@ def _serve_local(options: argparse.Namespace) -> int:
                 options.queue,
                 lambda stop: load_pipeline(options.model, WEIGHTS, mode),
                 options.metrics,
-                _writer(options),
+                _loader(options),
                 _certificate(options),
                 accepts_plaintext=options.accept_plaintext,
             )
@@ -310,27 +329,34 @@ def _certificate(options: argparse.Namespace) -> Certificate | None:
     return Certificate.load(options.tls, TUTOR) if options.tls else None
 
 
-def _writer(options: argparse.Namespace) -> WriterLoader | None:
-    """None if the tutor's own GPT-2 is not needed."""
+def _loader(options: argparse.Namespace) -> HubLoader | None:
+    """None if no model from the hub is used."""
     from tutor.backends.cross_encoder import is_cross_encoder
-    from tutor.service.loading import WriterLoader
+    from tutor.service.loading import HubLoader
 
-    has_own_writer = options.model is not None and not is_cross_encoder(options.model)
-    if options.quotes_only or options.mode == "free" or has_own_writer:
+    if options.quotes_only:
         return None
-    return WriterLoader(WRITER)
+    has_other_writer = options.model is not None and not is_cross_encoder(options.model)
+    return HubLoader(WEIGHTS, writes=options.mode != "free" and not has_other_writer)
 
 
 def _fetch(options: argparse.Namespace) -> int:
-    from tutor.backends.hub import HubUnreachable
-    from tutor.service.loading import prepare_all, short_answer_models
+    from tutor.backends.hub import HubModel, HubUnreachable
+    from tutor.service.loading import hub_models, total_percent
 
-    def progress(percent: int) -> None:
-        print(f"\rdownloading the models for short answers: {percent} %", end="", file=sys.stderr, flush=True)
+    models = hub_models(WEIGHTS)
 
-    models = short_answer_models(WRITER)
+    def progress(model: HubModel, percent: int) -> None:
+        print(
+            f"\rdownloading the models: {total_percent(models, model, percent)} %",
+            end="",
+            file=sys.stderr,
+            flush=True,
+        )
+
     try:
-        prepare_all(models, progress)
+        for model in models:
+            model.prepare(partial(progress, model))
     except (HubUnreachable, OSError) as error:
         return _failed(error)
     print(f"the models are ready in {models[0].folder.parent}")
@@ -375,15 +401,19 @@ def _train(options: argparse.Namespace) -> int:
 
 
 def _tune(options: argparse.Namespace) -> int:
-    from tutor.ranking import CALIBRATION_FILE, load_calibrations
+    from tutor.backends.base import ModelUnusable
+    from tutor.backends.cross_encoder import UNTUNED
+    from tutor.backends.hub import HubUnreachable
+    from tutor.service.loading import load_index
     from tutor.training.data import ANSWERS, FILES, HARD_NEGATIVES, DataMissing, check
-    from tutor.training.reranker import download_pretrained, tune
+    from tutor.training.reranker import tune
 
-    lexical = load_calibrations(WEIGHTS / CALIBRATION_FILE).words
     try:
         check(options.data, (*FILES, ANSWERS[0], HARD_NEGATIVES[0]))
-        tune(options.data, download_pretrained(), options.out, options.minutes, lexical, options.start)
-    except (DataMissing, OSError) as error:
+        tune(
+            options.data, UNTUNED.download(), options.out, options.minutes, load_index(WEIGHTS), options.start
+        )
+    except (DataMissing, HubUnreachable, ModelUnusable, OSError) as error:
         return _failed(error)
     return 0
 
@@ -391,15 +421,27 @@ def _tune(options: argparse.Namespace) -> int:
 def _tune_finder(options: argparse.Namespace) -> int:
     from tutor.backends.answer_finder import answer_finder
     from tutor.backends.hub import HubUnreachable
-    from tutor.ranking import CALIBRATION_FILE, load_calibrations
     from tutor.training.answer_finder import tune_finder
     from tutor.training.data import ANSWERS, FILES, HARD_NEGATIVES, DataMissing, check
 
-    lexical = load_calibrations(WEIGHTS / CALIBRATION_FILE).words
     try:
         check(options.data, (*FILES, ANSWERS[0], HARD_NEGATIVES[0]))
         base = answer_finder(None).download()
-        tune_finder(options.data, base, options.out, options.minutes, lexical, options.start)
+        tune_finder(options.data, base, options.out, options.minutes, options.start)
+    except (DataMissing, HubUnreachable, OSError) as error:
+        return _failed(error)
+    return 0
+
+
+def _tune_embedder(options: argparse.Namespace) -> int:
+    from tutor.backends.embedder import embedder
+    from tutor.backends.hub import HubUnreachable
+    from tutor.training.data import DataMissing, check
+    from tutor.training.embedder import tune_embedder
+
+    try:
+        check(options.data)
+        tune_embedder(options.data, embedder(None).download(), options.out, options.minutes)
     except (DataMissing, HubUnreachable, OSError) as error:
         return _failed(error)
     return 0
@@ -407,13 +449,15 @@ def _tune_finder(options: argparse.Namespace) -> int:
 
 def _calibrate(options: argparse.Namespace) -> int:
     from tutor.backends.base import ModelUnusable
-    from tutor.service.loading import READER, load_finder, load_verifier
+    from tutor.backends.cross_encoder import CrossEncoder
+    from tutor.service.loading import READER, load_finder, load_index
     from tutor.training.calibrate import calibrate
-    from tutor.training.data import DataMissing
+    from tutor.training.data import FILES, HARD_NEGATIVES, DataMissing, check
 
     try:
-        reranker, out = options.model or WEIGHTS / READER, options.model or WEIGHTS
-        calibrate(options.data, reranker, load_verifier(WEIGHTS), load_finder(WRITER), out, options.read)
+        check(options.data, (*FILES, HARD_NEGATIVES[1]))
+        reranker, out = CrossEncoder(options.model or WEIGHTS / READER), options.model or WEIGHTS
+        calibrate(options.data, reranker, load_index(WEIGHTS), load_finder(WRITER), out, options.read)
     except (DataMissing, ModelUnusable) as error:
         return _failed(error)
     return 0
@@ -421,7 +465,7 @@ def _calibrate(options: argparse.Namespace) -> int:
 
 def _drafts(options: argparse.Namespace) -> int:
     from tutor.backends.base import ModelUnusable
-    from tutor.service.loading import load_pipeline, load_short_answers
+    from tutor.service.loading import load_index, load_pipeline, load_short_answers
     from tutor.training.data import FILES, HARD_NEGATIVES, DataMissing, check
     from tutor.training.draft_check import fit_check, held_out_questions, write_drafts
     from tutor.types import Mode
@@ -433,7 +477,8 @@ def _drafts(options: argparse.Namespace) -> int:
             check(options.data, (*FILES, HARD_NEGATIVES[1]))
             pipeline = load_pipeline(None, WEIGHTS, Mode.QUOTED)
             pipeline.short_answers = short_answers = load_short_answers(WRITER)
-            questions = held_out_questions(options.data)
+            pipeline.index = load_index(WEIGHTS)
+            questions = held_out_questions(options.data, pipeline.index)
             write_drafts(pipeline, short_answers, questions, options.questions, options.out)
     except (DataMissing, ModelUnusable, OSError) as error:
         return _failed(error)
@@ -452,13 +497,14 @@ def _evaluate(options: argparse.Namespace) -> int:
 
     try:
         baselines = _baselines(options.baseline)
-        evaluate(options.course, options.questions, options.model, WEIGHTS, baselines)
+        evaluate(options.course, options.questions, options.model, WEIGHTS, baselines, options.replies)
     except (
         CourseUnreadable,
         QuestionsUnreadable,
         ModelUnusable,
         CalibrationUnreadable,
         ServerNotReady,
+        OSError,
     ) as error:
         return _failed(error)
     return 0
@@ -466,19 +512,15 @@ def _evaluate(options: argparse.Namespace) -> int:
 
 def _baselines(requested: Sequence[str] | None) -> Sequence[str]:
     """The requested baselines, or all that can run here."""
-    from tutor.backends.gpt2_weights import ADAPTER, gpt2
+    from tutor.service.loading import hub_models
 
-    if requested:
-        if RETIRED_BASELINE in requested:
-            print(
-                f"tutor: skipped the baseline {RETIRED_BASELINE}, which is no longer supported",
-                file=sys.stderr,
-            )
-        return [each for each in requested if each != RETIRED_BASELINE]
-    if gpt2(WRITER / ADAPTER).is_prepared():
-        return BASELINES
-    print("tutor: skipped the baseline free: download its GPT-2 with `tutor fetch`", file=sys.stderr)
-    return [each for each in BASELINES if each != "free"]
+    if requested or all(each.is_prepared() for each in hub_models(WEIGHTS)):
+        return requested or BASELINES
+    print(
+        "tutor: skipped the baselines untuned and free: download the models with `tutor fetch`",
+        file=sys.stderr,
+    )
+    return [each for each in BASELINES if each not in ("untuned", "free")]
 
 
 def _failed(error: Exception) -> int:

@@ -2,7 +2,6 @@
 
 import threading
 import time
-from collections.abc import Iterable
 
 
 class Stopped(Exception):
@@ -31,18 +30,6 @@ class Stop:
         """Raises Stopped if the flag is set."""
         if self.is_set:
             raise Stopped
-
-
-class StopWhenAll(Stop):
-    """For work shared by several callers: set once all of their flags are set."""
-
-    def __init__(self, stops: Iterable[Stop]) -> None:
-        super().__init__()
-        self._stops = tuple(stops)
-
-    @property
-    def is_set(self) -> bool:
-        return super().is_set or all(stop.is_set for stop in self._stops)
 
 
 class StopAfter(Stop):

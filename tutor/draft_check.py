@@ -13,9 +13,9 @@ from pathlib import Path
 from statistics import fmean
 
 from tutor.drafting import NO, YES, Span, term_probabilities, without_verdict, words
+from tutor.keywords import terms
 from tutor.question_type import is_choice, is_yes_no, parse_question
 from tutor.ranking import CalibrationUnreadable, log_odds
-from tutor.retrieval import terms
 from tutor.types import QuestionType
 
 CHECK_FILE = "check.json"

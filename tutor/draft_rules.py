@@ -16,16 +16,17 @@ from tutor.drafting import (
     without_verdict,
     words,
 )
+from tutor.keywords import terms
 from tutor.question_type import (
     alternatives,
     asks_meaning,
+    asks_reason,
     asks_two_things,
-    expected_kinds,
     is_choice,
     parse_question,
     proper_names,
 )
-from tutor.retrieval import terms
+from tutor.text import sentences
 from tutor.types import QuestionType
 
 _REFERENCE = re.compile(
@@ -41,12 +42,36 @@ _FRAGMENT = re.compile(
 )
 """A relative clause, or a phrase that runs on into the next verb of the sentence."""
 _TWO_SENTENCES = re.compile(r"[a-z]{4}\. [a-z]")
+_MONTH = r"(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]{0,6}\.? "
+_NUMBER = (
+    rf"(?:(?:{_MONTH})?(?:(?<!\S)[-−])?[$€£#(]?\w*\d[\w%+)]*"
+    r"|(?:two|three|four|five|six|seven|eight|nine|ten|twelve|fifteen|twenty)\b)"
+    r"(?: ?(?:%|(?:percent|thousand|million|billion|[ap]\.?m)\b))?"
+)
+_ADDRESS = re.compile(r"(?<!\S)[^\s@]*(?:@|://|www\.|\w\.(?:com|edu|org|net|io)\b)\S*", re.IGNORECASE)
+_VALUE = re.compile(
+    rf"{_ADDRESS.pattern}|(?<=between ){_NUMBER}(?:[.,:]\d+)* and {_NUMBER}(?:[.,:]\d+)*"
+    rf"|(?<!\w){_NUMBER}(?:(?:[.,:/]|\.? ?[-–—] ?|\.? to |(?<=\)) ){_NUMBER})*",
+    re.IGNORECASE,
+)
+"""An address, or a number with all its parts, such as "10:30 am - 11:45 am" and "(555) 010-2030"."""
+_LIGHT_TERMS = frozenset(
+    terms("able actually class course get go going happen ok okay possible really still student true")
+)
+"""No yes or no depends on these words of a question."""
+_CONDITIONS = frozenset(
+    words("but cannot except however if never no not only provided t unless until without")
+)
+_PEOPLE = frozenset(words("i we you your our"))
 
 
 def is_acceptable(draft: str, question: str, evidence: Evidence) -> bool:
     statement = without_verdict(draft)
     return (
         _is_well_formed(draft, question, evidence)
+        and _keeps_values_whole(draft, question, evidence)
+        and (statement == draft or _supports_verdict(question, evidence))
+        and (not evidence.is_rule or _keeps_rule_whole(statement, question, evidence.text))
         and _says_something_new(draft, question, evidence.text)
         and not _refers_elsewhere(statement, question)
         and _answers_whole_question(statement, question, evidence.text)
@@ -64,6 +89,40 @@ def _is_well_formed(draft: str, question: str, evidence: Evidence) -> bool:
         and not _lacks_verb(used, evidence.text)
         and not _FRAGMENT.match(draft)
     )
+
+
+def _keeps_values_whole(draft: str, question: str, evidence: Evidence) -> bool:
+    """Whether each address and number is one of the quote's, and the draft does not stop at the dot of an
+    abbreviation such as "Dr."."""
+    ending = re.escape(draft.rsplit(maxsplit=1)[-1])
+    is_cut = any(re.search(rf"(?<!\S){ending} \w", each.text) for each in sentences(evidence.text))
+    if is_cut and not draft.endswith((" a.m.", " p.m.")):
+        return False
+    outside_addresses = permitted_words(question, _ADDRESS.sub(" ", str(evidence)))
+    return _values(draft) <= _values(str(evidence)) and outside_addresses.issuperset(
+        words(_ADDRESS.sub(" ", draft))
+    )
+
+
+def _keeps_rule_whole(statement: str, question: str, text: str) -> bool:
+    """Whether the statement goes on to the end of the quote's, has its conditions and denials, and speaks of
+    the same people."""
+    ours, theirs = set(words(statement)), set(words(text))
+    ending = r"\W+".join(map(re.escape, words(statement)[-COPIED_WORDS_MIN:]))
+    reaches_end = re.search(rf"\b{ending}[%+)\]”\"']*(?:\.(?!\w)|[!;]| \||$)", text, re.IGNORECASE)
+    return (
+        bool(reaches_end) and theirs & _CONDITIONS <= ours | set(words(question)) and ours & _PEOPLE <= theirs
+    )
+
+
+def _values(text: str) -> set[str]:
+    return {"".join(each.lower().split()).strip('.,;:()<>“”"') for each in _VALUE.findall(text)}
+
+
+def _supports_verdict(question: str, evidence: Evidence) -> bool:
+    """Whether the quote has every word that a yes or no may depend on. The models cannot tell a synonym from
+    an opposite: is a "cumulative" exam "comprehensive"?"""
+    return set(terms(question)) - _LIGHT_TERMS <= set(terms(str(evidence)))
 
 
 def _lacks_verb(draft: list[str], text: str) -> bool:
@@ -110,7 +169,7 @@ def _answers_whole_question(statement: str, question: str, text: str) -> bool:
     if parsed.type is QuestionType.COMPARISON:
         one, other = (set(terms(subject)) for subject in parsed.subjects)
         return one ^ other <= used
-    if "reason" in expected_kinds(question) and _only_describes(statement, text):
+    if asks_reason(question) and _only_describes(statement, text):
         return False
     if offered := alternatives(question):
         return not used.isdisjoint(offered)

@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from difflib import SequenceMatcher
 from typing import NamedTuple, Protocol
 
-from tutor.retrieval import terms
+from tutor.keywords import terms
 from tutor.text import sentences
 
 END_OF_TEXT = "<|endoftext|>"
@@ -18,7 +18,7 @@ MARKS = ("«", "»")
 COPIED_WORDS_MIN = 2
 """In a row, for a part of a draft to count as copied."""
 QUALIFIER = r",? (?:but|although|so that|unless|provided)\b"
-"""Begins a part of a sentence without which a definition is incomplete."""
+"""Begins a part of a sentence without which a definition or a rule is incomplete."""
 
 _WORD = re.compile(r"[^\W_]+")
 _REST_OF_WORD = re.compile(r"\w*")
@@ -79,6 +79,8 @@ class Evidence:
 
     heading: str
     text: str
+    is_rule: bool = False
+    """It says how the course is run, so none of its conditions may be left out."""
 
     @classmethod
     def parse(cls, line: str) -> Evidence:
@@ -150,10 +152,10 @@ def first_sentence(text: str) -> str:
     return first if first.rstrip(")”\"'").endswith(".") else ""
 
 
-def completed(draft: str, text: str, span: Span, *, is_definition: bool = False) -> str:
+def completed(draft: str, text: str, span: Span, *, with_qualifier: bool = False) -> str:
     """The draft's own beginning, up to where it starts to copy the marked words of `text`, and from there
     `text` verbatim: at least to the end of `span`. This restores what GPT-2 has dropped, such as a "not" or
-    a condition. A definition also gets the QUALIFIER that follows. Empty if the draft copies none of the
+    a condition. `with_qualifier`: also the QUALIFIER that follows. Empty if the draft copies none of the
     marked words."""
     ours, theirs = list(_WORD.finditer(draft)), list(_WORD.finditer(text))
     matcher = SequenceMatcher(None, words(draft), words(text), autojunk=False)
@@ -166,7 +168,7 @@ def completed(draft: str, text: str, span: Span, *, is_definition: bool = False)
         return ""
     first, last = copied[0], copied[-1]
     end = max(span.end, theirs[last.b + last.size - 1].end())
-    for pattern in (_REST_OF_PHRASE, _QUALIFYING_PHRASE) if is_definition else (_REST_OF_PHRASE,):
+    for pattern in (_REST_OF_PHRASE, _QUALIFYING_PHRASE) if with_qualifier else (_REST_OF_PHRASE,):
         end = rest.end() if (rest := pattern.match(text, end)) else end
     body = _OPEN_END.sub("", text[theirs[first.b].end() : end].rstrip(".,;: "))
     return _one_line(f"{draft[: ours[first.a].end()]}{body}.")

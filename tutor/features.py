@@ -1,138 +1,158 @@
-"""Measures each candidate: one row of numbers, which the ranking models weigh."""
+"""Finds the candidates for an answer, and measures them by their words."""
 
 import math
 from collections import Counter
-from collections.abc import Callable, Collection, Iterable, Sequence
-from dataclasses import dataclass, fields, replace
+from collections.abc import Collection, Iterable, Mapping, Sequence, Set
+from dataclasses import dataclass
+from itertools import pairwise
 
-from tutor.backends.base import Relevance
-from tutor.question_type import ANSWER_KINDS, definition_overlap, expected_kinds, proper_names
-from tutor.retrieval import Bm25, Candidate, similar_terms, terms
-from tutor.types import Question
+from tutor.keywords import Bm25, terms
+from tutor.question_type import definition_overlap, proper_names
+from tutor.types import Passage
+from tutor.units import Unit, Window, under_heading, windows
+from tutor.wording import Query
+
+FEATURES = {
+    "words": "BM25 of the window with its heading, relative to the best",
+    "retrieval": "the passage's score in the request, relative to the best",
+    "phrases": "share of the query's pairs of terms in the window, as of a pasted error",
+    "context": "share of the question's terms in the window or its heading, weighted by their rarity",
+    "coverage": "the same for the unit with its lead",
+    "heading": "share of the heading's terms in the query",
+    "opening": "share of the question's terms at the beginning of the unit, the subject of definitions",
+    "defines": "overlap of the question with what the unit defines, if it asks for a definition",
+    "length": "logarithm of the unit's length in characters, relative to 100",
+    "cell": "for a table row: 1 if the question names one of its cells, 2 if another column as well",
+    "fragment": "1 unless the unit is a complete sentence",
+    "unnamed": "1 if a proper name of the question is in no passage, not even spelled out",
+    "background": "logarithm of the query's number of terms, relative to the question's alone",
+    "meaning": "the window's similarity to the query minus the best one's, times 10; 0 without the index",
+    "window": "the reranker's log odds that the window answers, or contradicts",
+    "unit": "the same for the unit",
+    "found": "the answer finder's score for the unit",
+}
+"""By their names in calibration.json. Each step of the ranking adds one of the last three."""
+WINDOWS_MAX = 200
+"""The best by their words are candidates. The passages that a node sends have fewer."""
+RULE_TERMS_MIN = 2
+"""In a passage about how the course is run."""
+
+_RULES = frozenset(
+    terms(
+        "absence assignment attendance campus certificate class classroom course credit deadline email exam "
+        "grade homework instructor lab lecture midterm office prerequisite professor quiz quizzes semester "
+        "student submission submit syllabus ta teacher textbook university week"
+    )
+)
 
 
 @dataclass(frozen=True, slots=True)
-class Features:
-    """The features of one candidate; 0 if a feature does not apply. An endorsed answer is measured together
-    with its question.
+class Candidate:
+    """A unit that may answer, in passage number `passage`."""
 
-    Query terms match synonyms too, with their similarity, and are weighted by their rarity (IDF). The names
-    are those of calibration.json.
+    passage: int
+    heading: str
+    window: Window
+    unit: Unit
+    features: Mapping[str, float]
+    is_about_rules: bool = False
+    """The question or the passage is about how the course is run, rather than about its subject."""
 
-    lexical      BM25, relative to the best candidate's
-    retrieval    the passage's retrieval score, relative to the best passage's
-    names        share of the query's proper names in the passage, its heading or title; 1 if there are none
-    coverage     weighted share of the query's terms in the sentence, or in the one before if it needs that
-    related      the part of `coverage` that comes from synonyms
-    found        unweighted share of the query's terms that match at all
-    context      as `coverage`, with discounted matches in the surroundings and the heading
-    heading      share of the heading's terms in the query
-    opening      share of the query's terms at the beginning of the sentence, the subject of definitions
-    defines      overlap of the query's terms with the subject that the sentence defines, if the query
-                 asks for a definition
-    first        1 for the first candidate of its passage
-    length       logarithm of the length in characters, relative to 100
-    number, time, reason, manner, denial, comparison, condition
-                 1 if the question expects that kind of answer (see `question_type`) and the sentence has it
-    unknown      number of query terms without a match in any passage, divided by 10
-    unnamed      1 if a proper name of the query is in no passage, not even spelled out
-    relevance    the reranker's log odds that the sentence answers, divided by 10
-    """
+    @property
+    def window_text(self) -> str:
+        return under_heading(self.heading, self.window.text)
 
-    lexical: float
-    retrieval: float
-    names: float
-    coverage: float
-    related: float
-    found: float
-    context: float
-    heading: float
-    opening: float
-    defines: float
-    first: float
-    length: float
-    number: float
-    time: float
-    reason: float
-    manner: float
-    denial: float
-    comparison: float
-    condition: float
-    unknown: float
-    unnamed: float
-    relevance: float = 0.0
+    @property
+    def unit_text(self) -> str:
+        return under_heading(self.heading, self.unit.in_context)
 
 
-FEATURES = tuple(field.name for field in fields(Features))
-RERANKER_FEATURES = ("relevance",)
-LEXICAL_FEATURES = tuple(name for name in FEATURES if name not in RERANKER_FEATURES)
-TERMS_MAX = 32
-"""Only the query's last terms count, because each is compared with every term of the passages."""
-CONTEXT_WEIGHT = 0.7
-"""For a match in the surroundings or in the heading."""
-
-
-def extract_features(question: Question, candidates: Sequence[Candidate]) -> tuple[Features, ...]:
-    """The lexical features of each candidate; `relevance` is 0."""
-    if not candidates:
-        return ()
-    texts = [f"{candidate.question} {candidate.text}".lstrip() for candidate in candidates]
-    text_terms = [terms(text) for text in texts]
-    passages = [frozenset(terms(passage.text)) for passage in question.passages]
-    headings = [
-        frozenset(terms(f"{passage.material_title}\n{passage.heading}")) for passage in question.passages
+def find_candidates(
+    query: Query, passages: Sequence[Passage], similarities: Mapping[tuple[int, int], float]
+) -> list[Candidate]:
+    """In the order of the passages, without repetitions. `similarities`: of the query and each window, by the
+    numbers of passage and window; may be empty."""
+    found = [
+        ((number, place), window)
+        for number, passage in enumerate(passages)
+        for place, window in enumerate(windows(passage.text))
     ]
-    vocabulary = frozenset().union(*passages, *headings)
-    query = _QueryTerms(question.query, Bm25(text_terms).idf, vocabulary)
-    kinds = expected_kinds(question.query)
-    names = proper_names(question.query)
-    is_unnamed = any(
-        not is_abbreviation(
-            name, (f"{each.material_title} {each.heading} {each.text}" for each in question.passages)
-        )
-        for name in names - vocabulary
+    window_terms = [terms(under_heading(passages[number].heading, each.text)) for (number, _), each in found]
+    index, asked = Bm25(window_terms), terms(query.text)
+    scores = index.scores(asked)
+    core = terms(query.core) or asked
+    weights = {term: index.idf(term) for term in core}
+    pairs = set(pairwise(asked))
+    common = {
+        "unnamed": float(_has_unknown_name(query.core, index, passages)),
+        "background": math.log((1 + len(asked)) / (1 + len(core))),
+    }
+    best_score, best_similarity = max(scores, default=0.0), max(similarities.values(), default=0.0)
+    best_retrieval = max((passage.score for passage in passages), default=0.0)
+    about_rules = _are_about_rules(passages) if _RULES.isdisjoint(core) else [True] * len(passages)
+    candidates: dict[tuple[str, str], Candidate] = {}
+    for at in sorted(sorted(range(len(found)), key=lambda at: -scores[at])[:WINDOWS_MAX]):
+        (number, place), window = found[at]
+        passage, heading = passages[number], set(terms(passages[number].heading))
+        of_window = common | {
+            "words": _share(scores[at], best_score),
+            "retrieval": _share(passage.score, best_retrieval),
+            "phrases": _share(len(pairs.intersection(pairwise(window_terms[at]))), len(pairs)),
+            "context": _coverage(weights, window_terms[at]),
+            "heading": _share(len(heading.intersection(asked)), len(heading)),
+            "meaning": 10.0 * (similarities.get((number, place), best_similarity) - best_similarity),
+        }
+        for unit in window.answers:
+            features = of_window | _unit_features(query.core, weights, unit)
+            candidate = Candidate(number, passage.heading, window, unit, features, about_rules[number])
+            candidates.setdefault((passage.heading, unit.in_context), candidate)
+    return list(candidates.values())
+
+
+def _are_about_rules(passages: Sequence[Passage]) -> list[bool]:
+    """By their own words, or because most passages of their material are, as in a syllabus."""
+    own = [
+        len(_RULES.intersection(terms(f"{each.heading} {each.text}"))) >= RULE_TERMS_MIN for each in passages
+    ]
+    votes: Counter[str] = Counter()
+    for passage, is_about_rules in zip(passages, own, strict=True):
+        votes[passage.material_id] += 1 if is_about_rules else -1
+    return [
+        is_about_rules or votes[each.material_id] >= 0
+        for each, is_about_rules in zip(passages, own, strict=True)
+    ]
+
+
+def _unit_features(question: str, weights: Mapping[str, float], unit: Unit) -> dict[str, float]:
+    text = unit.alone
+    opening = terms(text)[: len(weights) + 1]
+    return {
+        "coverage": _coverage(weights, terms(unit.in_context)),
+        "opening": _share(len(weights.keys() & opening), len(weights)),
+        "defines": definition_overlap(question, text),
+        "length": math.log((1 + len(text)) / 100.0),
+        "cell": float(_named_cells(weights.keys(), unit)),
+        "fragment": float(not text.endswith(".")),
+    }
+
+
+def _named_cells(asked: Set[str], unit: Unit) -> int:
+    named = [bool(words := set(terms(value))) and words <= asked for _, value in unit.cells]
+    others = " ".join(name for (name, _), is_named in zip(unit.cells, named, strict=True) if not is_named)
+    return any(named) * (1 + (not asked.isdisjoint(terms(others))))
+
+
+def _coverage(weights: Mapping[str, float], present: Collection[str]) -> float:
+    return _share(math.fsum(weights[term] for term in weights.keys() & present), math.fsum(weights.values()))
+
+
+def _has_unknown_name(question: str, index: Bm25, passages: Sequence[Passage]) -> bool:
+    titles = {term for passage in passages for term in terms(passage.material_title)}
+    return any(
+        not is_abbreviation(name, (f"{each.material_title} {each.heading} {each.text}" for each in passages))
+        for name in proper_names(question) - titles
+        if not index.has(name) and not name.isdigit()
     )
-    names_in_passage = [
-        _share(len(names & (text | heading)), len(names)) if names else 1.0
-        for text, heading in zip(passages, headings, strict=True)
-    ]
-    best_bm25 = max(candidate.bm25 for candidate in candidates)
-    best_retrieval = max(passage.score for passage in question.passages)
-    first_of_passage = {candidate.passage: at for at, candidate in reversed(list(enumerate(candidates)))}
-    rows = []
-    for at, (candidate, text, words) in enumerate(zip(candidates, texts, text_terms, strict=True)):
-        heading = headings[candidate.passage]
-        matches = query.matches(frozenset(terms(candidate.in_context)))
-        context_matches = query.matches(frozenset(terms(candidate.surroundings)) | heading)
-        opening = frozenset(words[: len(matches) + 1])
-        rows.append(
-            Features(
-                lexical=_share(candidate.bm25, best_bm25),
-                retrieval=_share(question.passages[candidate.passage].score, best_retrieval),
-                names=names_in_passage[candidate.passage],
-                coverage=query.coverage(matches),
-                related=query.coverage([match if match < 1.0 else 0.0 for match in matches]),
-                found=_share(sum(match > 0.0 for match in matches), len(matches)),
-                context=query.coverage(
-                    [
-                        max(match, CONTEXT_WEIGHT * other)
-                        for match, other in zip(matches, context_matches, strict=True)
-                    ]
-                ),
-                heading=_share(len(heading.intersection(query.terms)), len(heading)),
-                opening=_share(len(opening.intersection(query.terms)), len(matches)),
-                defines=definition_overlap(question.query, text),
-                first=float(first_of_passage[candidate.passage] == at),
-                length=math.log(len(text) / 100.0),
-                **{
-                    name: float(name in kinds and kind.answer.search(text) is not None)
-                    for name, kind in ANSWER_KINDS.items()
-                },
-                unknown=query.unknown / 10.0,
-                unnamed=float(is_unnamed),
-            )
-        )
-    return tuple(rows)
 
 
 def is_abbreviation(name: str, texts: Iterable[str]) -> bool:
@@ -146,37 +166,6 @@ def is_abbreviation(name: str, texts: Iterable[str]) -> bool:
             phrases[" ".join(words[found : found + len(name)])] += 1
             found = initials.find(name, found + 1)
     return any(count > 1 for count in phrases.values())
-
-
-class _QueryTerms:
-    """The terms of a query, their weights, and the terms of the passages that match them."""
-
-    def __init__(self, query: str, idf: Callable[[str], float], vocabulary: Collection[str]) -> None:
-        self.terms = tuple(dict.fromkeys(reversed(terms(query))))[:TERMS_MAX]
-        self._weights = [idf(term) for term in self.terms]
-        self._similar = [similar_terms(term, vocabulary) for term in self.terms]
-        self.unknown = sum(not similar for similar in self._similar)
-
-    def matches(self, words: frozenset[str]) -> list[float]:
-        """For each term, the similarity of the most similar of `words`, 0 to 1."""
-        return [
-            max((similar[word] for word in words.intersection(similar)), default=0.0)
-            for similar in self._similar
-        ]
-
-    def coverage(self, matches: Sequence[float]) -> float:
-        """The weighted share of terms that match, 0 to 1."""
-        return _share(
-            math.fsum(weight * match for weight, match in zip(self._weights, matches, strict=True)),
-            math.fsum(self._weights),
-        )
-
-
-def with_relevance(rows: Sequence[Features], relevance: Relevance) -> tuple[Features, ...]:
-    """`rows` with the reranker's scores for the same candidates."""
-    return tuple(
-        replace(row, relevance=log_odds / 10.0) for row, log_odds in zip(rows, relevance.answers, strict=True)
-    )
 
 
 def _share(value: float, whole: float) -> float:

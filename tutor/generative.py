@@ -1,6 +1,6 @@
-"""Answers from a chat model on another server, checked against the passages.
+"""Answers that a language model writes: GPT-2's free text, or a chat model's, checked against the passages.
 
-A sentence of the reply becomes a quote if the passages have the same quotable sentence, up to white space and
+A sentence of a chat model's reply becomes a quote if the passages have the same one, up to white space and
 the shape of quotation marks. The quote is cut out of the passage. All other sentences are marked as not
 quoted.
 """
@@ -11,16 +11,17 @@ from dataclasses import dataclass
 
 import structlog
 
-from tutor.answer import cut_quote, render
-from tutor.backends.base import Backend
+from tutor.answer import cut_quote, passage_reference, render
+from tutor.backends.base import Generator
 from tutor.backends.chat_completion import NOT_COVERED
 from tutor.cancellation import Stop
-from tutor.features import extract_features
-from tutor.pipeline import Part, Pipeline, answer_parts
-from tutor.ranking import Calibrations, Decision, Span, rank
-from tutor.retrieval import find_candidates, quotable_sentences
+from tutor.pipeline import Part, Pipeline, Sources, Text, answer_parts
+from tutor.ranking import Calibration
+from tutor.selection import Selection, Span, select_suggestions
 from tutor.text import sentences, visible
 from tutor.types import Answer, Mode, Passage, Policy, Question
+from tutor.units import SENTENCE_WORDS_MIN, Kind, units
+from tutor.wording import as_one_query
 
 UNQUOTED_MARK = "(not from the course's materials)"
 MAX_REPLY_CHARS = 2_000
@@ -34,13 +35,47 @@ _LIST_MARKER = re.compile(r"\s*(?:[-*+•]|\d{1,3}[.)])\s*")
 log = structlog.get_logger("tutor")
 
 
-class GenerativePipeline(Pipeline):
-    """The answer is QUOTED if all sentences are quotes, otherwise FREE. If the policy allows only hints,
-    the quotes become references. The confidence comes from the lexical features, because chat servers
-    report none."""
+class FreePipeline(Pipeline):
+    """The answer is free text. Its confidence is 0, and its sources have no quotes."""
 
-    def __init__(self, backend: Backend, calibrations: Calibrations) -> None:
-        super().__init__(backend, calibrations, Mode.FREE)
+    mode = Mode.FREE
+
+    def __init__(self, backend: Generator, calibration: Calibration) -> None:
+        super().__init__(None, calibration)
+        self.model, self.concurrency = backend.name, backend.concurrency
+        self._backend = backend
+
+    def generates(self, question: Question) -> bool:
+        """Hints are never generated."""
+        return question.policy is not Policy.HINT
+
+    def stream(self, question: Question, stop: Stop, *, quotes_only: bool = False) -> Iterator[Part]:
+        """Raises Stopped."""
+        if not self.generates(question):
+            yield from super().stream(question, stop)
+            return
+        stop.check()
+        sources = tuple(passage_reference(number, each) for number, each in enumerate(question.passages))
+        yield Sources(sources)
+        pieces = []
+        for piece in self._backend.generate(
+            question.query, [each.text for each in self._best_last(question, stop)], stop
+        ):
+            pieces.append(piece)
+            yield Text(piece)
+        yield Answer(Mode.FREE, "".join(pieces).strip(), sources, 0.0)
+
+    def _best_last(self, question: Question, stop: Stop) -> list[Passage]:
+        """By words and meaning, because the first ones are dropped from a prompt that is too long."""
+        ranking = self.rank(as_one_query(question.query), question.passages, stop)
+        order = dict.fromkeys([*(each.candidate.passage for each in ranking), *range(len(question.passages))])
+        return [question.passages[number] for number in reversed(order)]
+
+
+class GenerativePipeline(FreePipeline):
+    """The answer is QUOTED if all sentences are quotes, otherwise FREE. If the policy allows only hints,
+    the quotes become references. The confidence comes from words and meaning, because chat servers report
+    none."""
 
     def generates(self, question: Question) -> bool:
         """Always, also for hints."""
@@ -49,8 +84,7 @@ class GenerativePipeline(Pipeline):
     def stream(self, question: Question, stop: Stop, *, quotes_only: bool = False) -> Iterator[Part]:
         """Raises Stopped, and what the backend raises."""
         stop.check()
-        best_last = sorted(question.passages, key=lambda passage: passage.score)
-        texts = [f"{passage.heading}\n{passage.text}" for passage in best_last]
+        texts = [f"{passage.heading}\n{passage.text}" for passage in self._best_last(question, stop)]
         try:
             answer = self._checked(question, "".join(self._backend.generate(question.query, texts, stop)))
         except TimeoutError:
@@ -65,17 +99,19 @@ class GenerativePipeline(Pipeline):
         spans = tuple(each.span for each in found if each.span is not None)
         if len(spans) < len(found) and question.policy is not Policy.HINT:
             return mark_unquoted(found, question.passages)
-        return render(question.passages, self._decision(question, spans), question.policy, question.query)
-
-    def _decision(self, question: Question, spans: Sequence[Span]) -> Decision:
-        candidates = find_candidates(question.query, question.passages)
-        ranking = rank(candidates, extract_features(question, candidates), self._lexical)
-        candidate_spans = [Span(each.passage, each.sentence.start, each.sentence.end) for each in candidates]
-        probabilities = dict(zip(candidate_spans, ranking.probabilities, strict=True))
-        closest = candidate_spans[ranking.order[0]] if candidate_spans else None
-        relevant = spans or ([closest] if closest else [])
-        confidence = max((probabilities.get(span, 0.0) for span in relevant), default=0.0)
-        return Decision(tuple(spans), confidence, closest.passage if closest else None)
+        ranking = self.rank(as_one_query(question.query), question.passages, Stop())
+        if not spans:
+            return render(question, select_suggestions(question.query, question.passages, ranking))
+        quoted = (
+            each.probability
+            for each in ranking
+            if any(
+                span.passage == each.candidate.passage
+                and each.candidate.unit.start <= span.start < each.candidate.unit.end
+                for span in spans
+            )
+        )
+        return render(question, Selection(spans, max(quoted, default=0.0)))
 
 
 @dataclass(frozen=True, slots=True)
@@ -90,10 +126,12 @@ def match_quotes(reply: str, passages: Sequence[Passage]) -> tuple[ReplySentence
     """The sentences of `reply` in order, without duplicates, white space and list markers."""
     known: dict[str, Span] = {}
     for number, passage in enumerate(passages):
-        for sentence, _, _ in quotable_sentences(passage):
-            span = Span(number, sentence.start, sentence.end)
-            for key in (_key(sentence.text), _bare_key(sentence.text)):
-                known.setdefault(key, span)
+        for unit in (each for each in units(passage.text) if each.kind is not Kind.LEAD):
+            # A "Yes." is no evidence for anything.
+            parts = [each for each in sentences(unit.text) if len(each.text.split()) >= SENTENCE_WORDS_MIN]
+            for start, end in (*((each.start, each.end) for each in parts), (0, len(unit.text))):
+                for key in (_key(unit.text[start:end]), _bare_key(unit.text[start:end])):
+                    known.setdefault(key, Span(number, unit.start + start, unit.start + end))
     found = (
         ReplySentence(text, known.get(_key(text)) or known.get(_bare_key(text)))
         for text in _reply_sentences(reply)

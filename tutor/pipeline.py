@@ -1,48 +1,45 @@
-"""Answers a question: retrieval, reranking, answer. The parts of the answer are streamed as they are made."""
+"""Answers a message: finds its questions, ranks the candidates, selects quotes, and adds the short answer."""
 
-import math
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
-from itertools import chain
+from functools import partial
 
-from tutor.answer import (
-    complete_names,
-    compose_answer,
-    passage_reference,
-    rank_sections,
-    section_of,
-    select_spans,
-)
-from tutor.backends.base import Backend, RerankRequest
+from tutor.answer import combine, render
+from tutor.backends.base import LEXICAL_MODEL_NAME, Reranker
 from tutor.cancellation import Stop
-from tutor.drafting import Evidence, Finder, Span
-from tutor.features import Features, extract_features, with_relevance
-from tutor.question_type import parse_question
-from tutor.ranking import Calibration, Calibrations, Ranking, adjust_best, rank
-from tutor.retrieval import Candidate, find_candidates
+from tutor.drafting import Evidence
+from tutor.features import find_candidates
+from tutor.index import Index
+from tutor.long_answers import (
+    about_subject,
+    complete_names,
+    mentions_all,
+    select_comparison,
+    select_long_answer,
+)
+from tutor.question_type import is_yes_no, parse_question
+from tutor.ranking import (
+    UNITS_READ,
+    WINDOWS_READ,
+    Calibration,
+    Ranked,
+    Ranking,
+    find_answers,
+    rank,
+    read_units,
+    read_windows,
+    sigmoid,
+)
+from tutor.selection import SUGGESTIONS_MAX, Selection, select_answer, select_correction, select_suggestions
 from tutor.short_answer import ShortAnswers
-from tutor.types import Answer, Mode, Policy, Question, QuestionType, Quote
-from tutor.wording import main_question
+from tutor.types import Answer, Mode, Passage, Question, QuestionType, Quote
+from tutor.units import Kind
+from tutor.wording import Query, queries_in
 
-SHORTLIST_SIZE = 30
-"""Candidates for the reranker, which scores them in less than half a second."""
-FOUND_WEIGHT = 0.3
-"""Of the answer finder's log odds that a sentence answers, relative to those that it contradicts."""
-AGREEMENT = 3
-"""The best sentence for a part of a message is among so many for the whole message."""
-REREAD_SENTENCES = 3
-REREAD_GAP_MAX = 3.0
-"""The answer finder reads at most REREAD_SENTENCES, whose log odds are this close to the best."""
-REREAD_WEIGHT = 0.6
-"""Of its score, in the order of these sentences. On held-out courses, anything from 0.35 to 0.8 does as
-well."""
-OTHER_SECTION_PENALTY = 2.0
-"""Log odds, for a sentence under another heading than the best. On held-out courses anything up to 3 does as
-well; the value was chosen with the demo courses."""
-FINDER_PROBABILITY_MIN = 0.02
-"""The answer finder does not read sentences that are less likely to answer."""
-SECTION_CANDIDATES_MAX = 200
-"""Candidates considered where whole sections are ranked, including sentences without a word of the query."""
+CONCURRENCY = 3
+"""While one question is reranked, the candidates of others are found."""
+DELICATE_PROBABILITY_MIN = 0.9
+"""For a short answer from a fragment, or from a rule of the course."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,71 +61,59 @@ Part = Sources | Text | Answer
 
 
 @dataclass(frozen=True, slots=True)
-class Shortlist:
-    """The candidates for the reranker, best first by their lexical features."""
+class Result:
+    """For one question of a message."""
 
-    question: Question
-    candidates: tuple[Candidate, ...]
-    features: tuple[Features, ...]
-
-    @property
-    def request(self) -> RerankRequest:
-        headings = [passage.heading for passage in self.question.passages]
-        evidence = ((headings[each.passage], each.in_context) for each in self.candidates)
-        return RerankRequest(self.question.query, tuple(evidence))
-
-    def rank_lexically(self, calibration: Calibration) -> Ranking:
-        return rank(self.candidates, self.features, calibration)
+    query: Query
+    ranking: Ranking
+    selection: Selection
+    evidence: Evidence | None = None
+    """The best unit, if it answers by itself, so that a short answer can be written from it."""
 
 
 class Pipeline:
-    """Answers questions with one backend. Thread-safe; deterministic: equal questions get equal answers."""
+    """Quotes the passages. Thread-safe. With the same models, equal questions get equal answers."""
 
-    def __init__(
-        self, backend: Backend, calibrations: Calibrations, mode: Mode, verifier: Backend | None = None
-    ) -> None:
-        """`mode`: QUOTED or FREE. `verifier` rereads the best sentence."""
-        self.model = backend.name
-        self.concurrency = backend.concurrency
-        self.mode = mode
+    mode = Mode.QUOTED
+    concurrency = CONCURRENCY
+
+    def __init__(self, reranker: Reranker | None, calibration: Calibration) -> None:
+        self.model = reranker.name if reranker else LEXICAL_MODEL_NAME
+        self.index: Index | None = None
         self.short_answers: ShortAnswers | None = None
-        """Set once its models are loaded; quotes do not wait for them."""
-        self._backend = backend
-        self._verifier = verifier
-        self._lexical = calibrations.words
-        self._calibration = calibrations.relevance if backend.can_rerank else calibrations.words
+        """Both are set once their models are loaded; quotes do not wait for them."""
+        self._reranker = reranker
+        self._calibration = calibration
 
     @property
     def models(self) -> str:
-        """The names of all models in use."""
+        """The names of the models that answer."""
         writer = self.short_answers
         return self.model if writer is None else f"{self.model}, {writer.name}"
 
     def generates(self, question: Question) -> bool:
-        """Whether the answer is free text. Hints never are."""
-        return self.mode is Mode.FREE and question.policy is not Policy.HINT
+        """Whether the answer is free text."""
+        return False
 
     def stream(self, question: Question, stop: Stop, *, quotes_only: bool = False) -> Iterator[Part]:
         """`quotes_only`: without a short answer. Raises Stopped."""
-        if self.generates(question):
-            yield from self._generate(question, stop)
-        else:
-            (ranking,) = self.rank([question], stop)
-            yield from self.stream_quotes(question, ranking, stop, quotes_only=quotes_only)
+        yield from self.stream_results(question, self.results(question, stop), stop, quotes_only=quotes_only)
 
-    def stream_quotes(
-        self, question: Question, ranking: Ranking, stop: Stop, *, quotes_only: bool = False
+    def stream_results(
+        self, question: Question, results: Sequence[Result], stop: Stop, *, quotes_only: bool = False
     ) -> Iterator[Part]:
-        """The answer to a ranked question, with the short answer before the quotes. Raises Stopped."""
-        question = replace(question, query=ranking.query or question.query)
-        answer = compose_answer(question, ranking)
-        yield Sources(answer.quotes)
-        if self.short_answers and not quotes_only and allows_short_answer(ranking, answer):
-            answer = self.short_answers.add_to(answer, question, ranking.lead, stop)
-        if answer.short_answer:
-            yield Text(f"{answer.short_answer}\n\n")
-        yield Text(answer.text)
-        yield answer
+        """The sources come at once, the text when the short answers are written. Raises Stopped."""
+        answers = [(each.query.core, render(question, each.selection)) for each in results]
+        yield Sources(combine(answers).quotes)
+        for number, (result, (asked, answer)) in enumerate(zip(results, answers, strict=True)):
+            if self.short_answers and not quotes_only and result.evidence and answer.mode is Mode.QUOTED:
+                lead = result.ranking[0].lead
+                answers[number] = asked, self.short_answers.add_to(answer, asked, result.evidence, lead, stop)
+        reply = combine(answers)
+        if reply.short_answer:
+            yield Text(f"{reply.short_answer}\n\n")
+        yield Text(reply.text)
+        yield reply
 
     def answer(self, question: Question, stop: Stop) -> Answer:
         """Raises Stopped."""
@@ -137,149 +122,90 @@ class Pipeline:
 
     def answer_lexically(self, question: Question) -> Answer:
         """An answer without any model, for when time is short."""
-        rankings = [each.rank_lexically(self._lexical) for each in shortlists(question, self._lexical)]
-        return replace(compose_answer(question, combine(question, rankings)), lexical_only=True)
+        return replace(Pipeline(None, self._calibration).answer(question, Stop()), lexical_only=True)
 
-    def rank(self, questions: Sequence[Question], stop: Stop) -> list[Ranking]:
-        """Ranks the candidates of all questions. Raises Stopped.
-
-        The words around a question in a message hide it from the models. So if they find no answer, the main
-        part of the message is ranked alone. It only counts if it leads to one of the best sentences for the
-        whole message, which may say more about the topic.
-        """
-        rankings = self._rank(questions, stop)
-        parts = {
-            at: replace(question, query=main_question(question.query))
-            for at, (question, ranking) in enumerate(zip(questions, rankings, strict=True))
-            if not select_spans(question, ranking).spans
-        }
-        parts = {at: part for at, part in parts.items() if part.query != questions[at].query}
-        if parts:
-            for (at, part), ranking in zip(parts.items(), self._rank([*parts.values()], stop), strict=True):
-                if ranking.candidates and ranking.best.position in rankings[at].positions(AGREEMENT):
-                    rankings[at] = replace(ranking, query=part.query)
-        return rankings
-
-    def _rank(self, questions: Sequence[Question], stop: Stop) -> list[Ranking]:
-        """With one call of the backend. A reranker without weight in the calibration is not called."""
-        by_question = []
-        for question in questions:
-            stop.check()
-            by_question.append(shortlists(question, self._lexical))
-        rankings = iter(self._rerank(list(chain.from_iterable(by_question)), stop))
-        combined = []
-        for question, (own, *sides) in zip(questions, by_question, strict=True):
-            ranking = self._verify(own, next(rankings), stop)
-            whole = combine(question, [ranking, *(next(rankings) for _ in sides)])
-            combined.append(self._confirm(own, whole, stop))
-        return combined
-
-    def _rerank(self, shortlists: Sequence[Shortlist], stop: Stop) -> list[Ranking]:
-        if self._calibration == self._lexical:
-            return [each.rank_lexically(self._lexical) for each in shortlists]
-        requests = [each.request for each in shortlists if each.candidates]
-        results = iter(self._backend.rerank(requests, stop) if requests else ())
-        return [
-            rank(each.candidates, with_relevance(each.features, next(results)), self._calibration)
-            if each.candidates
-            else each.rank_lexically(self._lexical)
-            for each in shortlists
+    def results(self, question: Question, stop: Stop) -> list[Result]:
+        """For each question of the message, unless an earlier one has the same answer. Those without a sure
+        answer share the passages that may help. Raises Stopped."""
+        passages, results = question.passages, list[Result]()
+        for query in queries_in(question.query):
+            result = self._result(query, passages, stop)
+            if result.selection.spans not in [
+                each.selection.spans for each in results if each.selection.spans
+            ]:
+                results.append(result)
+        unsure = [
+            at for at, each in enumerate(results) if not each.selection.is_sure and each.selection.spans
         ]
+        for place, at in enumerate(unsure if len(unsure) > 1 else ()):
+            count = len(range(place, SUGGESTIONS_MAX, len(unsure)))
+            fewer = select_suggestions(results[at].query.text, passages, results[at].ranking, count)
+            results[at] = replace(results[at], selection=fewer)
+        return results
 
-    def _verify(self, shortlist: Shortlist, ranking: Ranking, stop: Stop) -> Ranking:
-        """`ranking`, with `contradiction` if its best sentence probably contradicts the question."""
-        if self._verifier is None or not ranking.candidates:
-            return ranking
-        if ranking.best_probability < ranking.threshold:
-            return ranking
-        log_odds = contradiction(shortlist, ranking, self._verifier, self._finder, stop)
-        calibration = self._calibration
-        if log_odds < (calibration.contradiction_with_finder if self._finder else calibration.contradiction):
-            return ranking
-        return replace(ranking, contradiction=1.0 / (1.0 + math.exp(-log_odds)))
+    def _result(self, query: Query, passages: Sequence[Passage], stop: Stop) -> Result:
+        parsed = parse_question(query.text)
+        if parsed.type is QuestionType.SENTENCE:
+            parsed = parse_question(query.core)
+        is_comparison = parsed.type is QuestionType.COMPARISON
+        is_long = parsed.type is not QuestionType.SENTENCE and not is_comparison
+        asked = about_subject(query, parsed) if is_long else query
+        ranking = self.rank(asked, passages, stop)
+        if not ranking:
+            return Result(query, ranking, select_suggestions(query.text, passages, ranking))
+        best = ranking[0]
+        if best.contradicts and not is_yes_no(query.core):
+            return Result(query, ranking, select_correction(passages, ranking))
+        selection = None
+        if is_comparison:
+            definitions = [f"What is {name}?" for name in complete_names(parsed.subjects, passages)]
+            sides = [self.rank(Query(each, each), passages, stop, is_quick=True) for each in definitions]
+            selection = select_comparison(passages, sides, ranking)
+        elif is_long and not passages[best.candidate.passage].endorsed:
+            selection = select_long_answer(parsed.type, passages, ranking, partial(self._read, asked, stop))
+        if selection:
+            return Result(query, ranking, selection)
+        if not best.is_sure or (is_comparison and not mentions_all(parsed.subjects, passages)):
+            return Result(query, ranking, select_suggestions(query.text, passages, ranking))
+        return Result(
+            query, ranking, select_answer(query.text, passages, ranking), None if is_long else _evidence(best)
+        )
 
-    def _confirm(self, shortlist: Shortlist, ranking: Ranking, stop: Stop) -> Ranking:
-        """`ranking`, with its best sentence chosen by the answer finder as well, once that is loaded, and
-        the probability of that sentence adjusted. Raises Stopped."""
-        if self._finder is None or not self._calibration.finder_weight or not ranking.candidates:
-            return ranking
-        if ranking.question_type is not QuestionType.SENTENCE or ranking.contradiction is not None:
-            return ranking
-        if ranking.best_probability < FINDER_PROBABILITY_MIN:
-            return ranking
-        best_before = ranking.best
-        ranking = reread(shortlist, ranking, self._finder, stop)
-        if ranking.best != best_before:
-            ranking = self._verify(shortlist, ranking, stop)
-        if ranking.contradiction is not None:
-            return ranking
-        found = find_in_best(shortlist, ranking, self._finder)
-        return adjust_best(ranking, self._calibration.log_odds_of(found.score)) if found else ranking
+    def _read(self, query: Query, stop: Stop, texts: Sequence[str]) -> list[float]:
+        """For each text, the probability that it answers; without a reranker, 0."""
+        if self._reranker is None:
+            return [0.0] * len(texts)
+        return [sigmoid(each.answers) for each in self._reranker.rerank(query.core, texts, stop)]
 
-    @property
-    def _finder(self) -> Finder | None:
-        return self.short_answers.finder if self.short_answers else None
-
-    def _generate(self, question: Question, stop: Stop) -> Iterator[Part]:
-        """Free text. Its confidence is 0, and its sources have no quotes."""
+    def rank(
+        self, query: Query, passages: Sequence[Passage], stop: Stop, *, is_quick: bool = False
+    ) -> Ranking:
+        """With all models that are loaded. `is_quick`: the reranker reads half as much, and the answer finder
+        nothing. Raises Stopped."""
         stop.check()
-        best_last = sorted(question.passages, key=lambda passage: passage.score)
-        texts = [passage.text for passage in best_last]
-        sources = tuple(passage_reference(number, each) for number, each in enumerate(question.passages))
-        yield Sources(sources)
-        pieces = []
-        for piece in self._backend.generate(question.query, texts, stop):
-            pieces.append(piece)
-            yield Text(piece)
-        yield Answer(Mode.FREE, "".join(pieces).strip(), sources, 0.0)
+        steps, divisor = self._calibration, 2 if is_quick else 1
+        similarities = self.index.similarities(query.text, passages) if self.index else {}
+        ranking = rank(find_candidates(query, passages, similarities), steps["words"])
+        if self._reranker is None:
+            return ranking
+        read = read_windows(query, ranking, self._reranker, stop, WINDOWS_READ // divisor)
+        ranking = rank(read, steps["window"], ranking)
+        ranking = rank(
+            read_units(query, ranking, self._reranker, stop, UNITS_READ // divisor), steps["unit"], ranking
+        )
+        if self.short_answers is None or is_quick:
+            return ranking
+        return rank(find_answers(query, ranking, self.short_answers.finder, stop), steps["found"], ranking)
 
 
-def allows_short_answer(ranking: Ranking, answer: Answer) -> bool:
-    """`answer`: composed from `ranking`. Corrections and longer answers get no short answer, nor do
-    comparisons with a quote for each side."""
-    kind = ranking.question_type
-    is_short = kind is QuestionType.SENTENCE or (kind is QuestionType.COMPARISON and len(answer.quotes) == 1)
-    return is_short and ranking.contradiction is None and answer.mode is Mode.QUOTED
-
-
-def reread(shortlist: Shortlist, ranking: Ranking, finder: Finder, stop: Stop) -> Ranking:
-    """Orders the best sentences by the answer finder's score as well. Raises Stopped."""
-    best = ranking.order[0]
-    if ranking.best.is_requested or ranking.best.question:  # the finder was trained on sentences only
-        return ranking
-    request, totals = shortlist.request, {}
-    for at in ranking.order[:REREAD_SENTENCES]:
-        stop.check()
-        if ranking.scores[best] - ranking.scores[at] < REREAD_GAP_MAX and (
-            found := Evidence(*request.evidence[at]).find_answer(finder, request.query)
-        ):
-            has_other_heading = request.evidence[at][0] != request.evidence[best][0]
-            totals[at] = (
-                ranking.scores[at] + REREAD_WEIGHT * found.score - OTHER_SECTION_PENALTY * has_other_heading
-            )
-    # The winner gets the best score so far, so that it stays ahead of the sentences that were not read.
-    shift = ranking.scores[best] - max(totals.values(), default=0.0)
-    scores = (totals[at] + shift if at in totals else score for at, score in enumerate(ranking.scores))
-    return replace(ranking, scores=tuple(scores))
-
-
-def contradiction(
-    shortlist: Shortlist, ranking: Ranking, verifier: Backend, finder: Finder | None, stop: Stop
-) -> float:
-    """The log odds that the best sentence contradicts a presupposition of the question, according to
-    `verifier`; with `finder`, the sum of both models' estimates, and less if it finds an answer. Raises
-    Stopped."""
-    request = shortlist.request
-    best = request.evidence[ranking.order[0]]
-    (relevance,) = verifier.rerank([RerankRequest(request.query, (best,))], stop)
-    log_odds = max(relevance.contradicts, default=-math.inf)
-    found = find_in_best(shortlist, ranking, finder) if finder else None
-    return log_odds + found.contradicts - FOUND_WEIGHT * found.score if found else log_odds
-
-
-def find_in_best(shortlist: Shortlist, ranking: Ranking, finder: Finder) -> Span | None:
-    request = shortlist.request
-    return Evidence(*request.evidence[ranking.order[0]]).find_answer(finder, request.query)
+def _evidence(best: Ranked) -> Evidence | None:
+    """None if the unit gets no short answer. That would claim that it answers, which a fragment such as "Lab:
+    Thursday 6 pm" may only seem to."""
+    candidate = best.candidate
+    is_delicate = candidate.is_about_rules or candidate.features["fragment"]
+    if candidate.unit.kind is Kind.CODE or (is_delicate and best.probability < DELICATE_PROBABILITY_MIN):
+        return None
+    return Evidence(candidate.heading, candidate.unit.in_context, candidate.is_about_rules)
 
 
 def answer_parts(answer: Answer) -> Iterator[Part]:
@@ -287,61 +213,3 @@ def answer_parts(answer: Answer) -> Iterator[Part]:
     yield Sources(answer.quotes)
     yield Text(answer.text)
     yield answer
-
-
-def shortlists(question: Question, calibration: Calibration) -> Sequence[Shortlist]:
-    """The shortlists of `question`, with SHORTLIST_SIZE candidates together. A comparison has three: for the
-    question, and for the definition of each side."""
-    parsed = parse_question(question.query)
-    if parsed.type is QuestionType.COMPARISON:
-        names = complete_names(parsed.subjects, question.passages)
-        queries = [question.query, *(f"What is {name}?" for name in names)]
-        size = SHORTLIST_SIZE // len(queries)
-        return [shortlist(replace(question, query=query), calibration, size) for query in queries]
-    about_subject = replace(question, query=parsed.subjects[0])
-    if parsed.type in (QuestionType.EXPLANATION, QuestionType.EXAMPLE):
-        return [shortlist_by_section(about_subject, calibration, parsed.type)]
-    return [shortlist(about_subject, calibration, question_type=parsed.type)]
-
-
-def combine(question: Question, rankings: Sequence[Ranking]) -> Ranking:
-    """The ranking of a question, from those of its shortlists."""
-    own, *sides = rankings
-    return replace(own, question_type=parse_question(question.query).type, sides=tuple(sides))
-
-
-def shortlist(
-    question: Question,
-    calibration: Calibration,
-    size: int = SHORTLIST_SIZE,
-    question_type: QuestionType = QuestionType.SENTENCE,
-) -> Shortlist:
-    """The `size` best candidates by their lexical features."""
-    candidates = find_candidates(question.query, question.passages, question_type=question_type)
-    features = extract_features(question, candidates)
-    return _select(question, candidates, features, rank(candidates, features, calibration).order[:size])
-
-
-def shortlist_by_section(
-    question: Question, calibration: Calibration, question_type: QuestionType
-) -> Shortlist:
-    """The candidates of the best section by lexical features, then those of the next, up to
-    SHORTLIST_SIZE."""
-    candidates = find_candidates(question.query, question.passages, SECTION_CANDIDATES_MAX, question_type)
-    features = extract_features(question, candidates)
-    ranking = rank(candidates, features, calibration)
-    sections = rank_sections(question.passages, candidates, ranking.scores)
-    order = sorted(
-        ranking.order,
-        key=lambda at: sections.index(section_of(question.passages[candidates[at].passage])),
-    )
-    return _select(question, candidates, features, order[:SHORTLIST_SIZE])
-
-
-def _select(
-    question: Question,
-    candidates: Sequence[Candidate],
-    features: Sequence[Features],
-    numbers: Sequence[int],
-) -> Shortlist:
-    return Shortlist(question, tuple(candidates[at] for at in numbers), tuple(features[at] for at in numbers))

@@ -3,60 +3,10 @@
 import re
 from dataclasses import dataclass
 
-from tutor.retrieval import terms
+from tutor.keywords import terms
 from tutor.types import QuestionType
 
 _WORD = re.compile(r"\w+(?:['’]\w+)?")
-
-
-@dataclass(frozen=True, slots=True)
-class AnswerKind:
-    """A kind of answer, such as a number or a reason, with patterns for the question and for the answer."""
-
-    question: re.Pattern[str]
-    answer: re.Pattern[str]
-
-
-def _answer_kind(question: str, answer: str) -> AnswerKind:
-    return AnswerKind(re.compile(question, re.IGNORECASE), re.compile(answer, re.IGNORECASE))
-
-
-ANSWER_KINDS = {
-    "number": _answer_kind(
-        r"\bhow (?:many|much|long|old|far|often|large|big|fast|high|tall|hot|deep|heavy|small|wide|slow)\b"
-        r"|\bwhat (?:percentage|share|number|size|temperature)\b",
-        r"\d|\b(?:zero|one|two|three|four|five|six|seven|eight|nine|ten|dozen|hundred|thousand|million|half"
-        r"|none|few|several|many|most|majority|percent)\b",
-    ),
-    "time": _answer_kind(
-        r"\bwhen\b|\b(?:what|which) (?:year|date|century)\b",
-        r"\d|\b(?:when|once|after|before|until|during|while|if|as soon as)\b",
-    ),
-    "reason": _answer_kind(
-        r"\bwhy\b|\bhow come\b|\breasons?\b|\bpoint of\b|\bwhat for\b",
-        r"\b(?:because|since|so|therefore|thus|due to|reasons?|as a result|in order to|to avoid|caused?"
-        r"|causes|leads? to|allows?|prevents?|ensures?|helps?|makes?|means that)\b",
-    ),
-    "manner": _answer_kind(
-        r"^\W*how (?:do|can|should|does|did|to|would)\b",
-        r"\b(?:by \w+ing|using|used?|uses|with|through|via|steps?|first|then|method|way)\b",
-    ),
-    "denial": _answer_kind(
-        r"^\W*(?:is|are|can|could|do|does|did|will|would|should|must|may|has|have|was|were|am)\b"
-        r"|\bis it true\b",
-        r"\b(?:not|no|never|cannot|without|only|none|neither|nor|fails?|unable)\b|n['’]t\b",
-    ),
-    "comparison": _answer_kind(
-        r"\bdiffer|\bvs\b|\bversus\b|\bcompared\b|\bor\b|\bbetter\b"
-        r"|\bsame (?:thing )?as\b|\bdistinguish\b|\bapart\b",
-        r"\b(?:whereas|while|unlike|than|but|however|in contrast|on the other hand|differs?|differences?"
-        r"|rather than|instead|both|more|less)\b",
-    ),
-    "condition": _answer_kind(
-        r"\bwhat (?:happens|if|becomes|goes|would happen|will)\b|\beffects? of\b",
-        r"\b(?:when|once|after|before|until|during|while|if|as soon as|whenever|unless)\b",
-    ),
-}
 _AUXILIARY = (
     r"(?:is|are|was|were|am|do|does|did|can|could|will|would|should|may|might|must|has|have|had"
     r"|isn['’]?t|aren['’]?t|don['’]?t|doesn['’]?t|can['’]?t|won['’]?t|shouldn['’]?t)\b"
@@ -77,7 +27,7 @@ _SECOND_QUESTION = re.compile(rf"\b{_QUESTION_WORD}[^.?!]{{0,200}} and {_QUESTIO
 _WHAT_IS_TERM = re.compile(
     r"\W*(?:what(?:['’]?s| (?:exactly )?(?:is|are))|define) (?:[\w'’-]+ ){0,4}[\w'’-]++\W*", re.IGNORECASE
 )
-_WHY = re.compile(r"\bwhy\b|\bhow come\b|\breasons?\b", re.IGNORECASE)
+_WHY = re.compile(r"\bwhy\b|\bhow come\b|\breasons?\b|\bpoint of\b|\bwhat for\b", re.IGNORECASE)
 _ASKS_DEFINITION = re.compile(
     r"^\W*(?:whats?\b|define\b|explain what\b|how (?:is|are)\b.*\bdefined\b)", re.IGNORECASE
 )
@@ -103,11 +53,6 @@ def proper_names(query: str) -> frozenset[str]:
         and not _NO_NAME.fullmatch(word)
         and (_is_name(word[1:]) or (_is_name(word[0]) and (number or word[0].isdigit())))
     )
-
-
-def expected_kinds(query: str) -> tuple[str, ...]:
-    """The names of the ANSWER_KINDS that `query` asks for; often none."""
-    return tuple(name for name, kind in ANSWER_KINDS.items() if kind.question.search(query))
 
 
 def definition_overlap(query: str, sentence: str) -> float:
@@ -244,11 +189,15 @@ def asks_meaning(question: str) -> bool:
     return _WHAT_IS_TERM.fullmatch(question) is not None
 
 
+def asks_reason(question: str) -> bool:
+    return _WHY.search(question) is not None
+
+
 def asks_two_things(question: str) -> bool:
     """As in "Who defined it, and when?"."""
     return _SECOND_QUESTION.search(question) is not None
 
 
 def is_yes_no(question: str) -> bool:
-    is_open = is_choice(question) or _WHY.search(question)
+    is_open = is_choice(question) or asks_reason(question)
     return bool(_YES_NO.search(question.strip())) and not is_open

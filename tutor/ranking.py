@@ -1,229 +1,207 @@
-"""Ranks candidates with calibrated linear models, and decides which sentences to quote, or to abstain.
+"""Orders the candidates in up to four steps, each with a costlier model for fewer of them.
 
-Works on numbers and offsets only. A model contributes one feature at most, so an answer is always a quote.
+words    all candidates, by their words and the similarity of their meaning
+window   the reranker reads the best windows
+unit     it reads the best units in these
+found    the answer finder reads the best three
+
+After each step, one linear model orders the candidates, and another estimates whether they answer. So the
+ranking can end after any step. A model contributes only a number: an answer is always a quote.
 """
+
+from __future__ import annotations
 
 import json
 import math
-from collections.abc import Sequence
-from dataclasses import dataclass, fields, replace
+from collections.abc import Mapping, Sequence
+from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 from typing import Any
 
-from tutor.features import FEATURES, Features
-from tutor.retrieval import Candidate
-from tutor.types import QuestionType
+from tutor.backends.base import Reranker
+from tutor.cancellation import Stop
+from tutor.drafting import Evidence, Finder
+from tutor.features import FEATURES, Candidate
+from tutor.wording import Query
 
 CALIBRATION_FILE = "calibration.json"
-ANSWER_SENTENCES_MAX = 3
-ANSWER_CHARS_MAX = 600
-KEEP_RATIO = 0.9
-"""A further sentence is quoted if its odds reach this share of the best one's. Most answers are one
-sentence."""
-UNNAMED_LOG_ODDS = -3.0
-"""For a question with a name that no passage has. On held-out courses, this is true of 15 % of the questions
-without an answer, and of 0.5 % of the others."""
-REQUESTED_LOG_ODDS = 2.0
-"""Bonus for a table row or code that the question asks for. The calibration was fitted to sentences only."""
-CLOSEST_PROBABILITY_MIN = 0.05
-"""Below this probability, the best sentence's section is not worth mentioning."""
+STEPS = ("words", "window", "unit", "found")
+WINDOWS_READ = 12
+UNITS_READ = 10
+FINDER_UNITS = 3
+FINDER_GAP_MAX = 3.0
+"""The answer finder reads only units whose log odds are this close to the best."""
+LEAD = "lead"
+"""A feature of the second model: the candidate's score minus the best one in another window."""
+LEAD_MAX = 4.0
+FOUND_WEIGHT = 0.3
+"""Of the answer finder's log odds that a unit answers, relative to those that it contradicts."""
+CONTRADICTS = "contradicts"
+"""Kept with the features, without a weight: the log odds that the unit contradicts the question."""
 
 
 class CalibrationUnreadable(Exception):
     """A calibration file is missing, is not JSON, or has weights for unknown features."""
 
 
-_OPTIONAL = ("contradiction", "contradiction_with_finder", "finder_weight", "finder_bias")
-
-
 @dataclass(frozen=True, slots=True)
-class Calibration:
-    """Two linear models over `Features`. One ranks the sentences, the other estimates whether the best one
-    answers. There are two because the features that distinguish the sentences of a course are not those that
-    show whether the course has an answer.
+class Estimate:
+    """A logistic model of whether a candidate answers."""
 
-    `order` are the weights of the first; `weights` and `bias` give the second one's log odds. The tutor
-    abstains below a probability of `threshold`. From log odds of `contradiction`, according to the verifier,
-    the best sentence contradicts a presupposition of the query; of `contradiction_with_finder`, according to
-    the verifier and the answer finder.
-
-    Once the answer finder is loaded, its score times `finder_weight`, plus `finder_bias`, is added to the log
-    odds that the best sentence answers.
-    """
-
-    order: tuple[float, ...]
-    weights: tuple[float, ...]
+    weights: Mapping[str, float]
     bias: float
-    threshold: float
-    contradiction: float = math.inf
-    contradiction_with_finder: float = math.inf
-    finder_weight: float = 0.0
-    finder_bias: float = 0.0
-
-    def score(self, features: Features) -> float:
-        """Log odds against the question's other candidates, up to a constant."""
-        return _dot(self.order, features)
-
-    def probability(self, features: Features) -> float:
-        """The estimated probability that the sentence answers the query, if it is the best one."""
-        odds = self.bias + _dot(self.weights, features)
-        return 1.0 / (1.0 + math.exp(-odds)) if odds >= 0 else math.exp(odds) / (1.0 + math.exp(odds))
-
-    def log_odds_of(self, found: float) -> float:
-        """What the answer finder's score `found` adds to the log odds that the best sentence answers."""
-        return self.finder_weight * found + self.finder_bias
+    sure: float
+    """From this probability on, the best candidate is the answer."""
+    related: float
+    """Below this one, it is not worth showing."""
 
 
 @dataclass(frozen=True, slots=True)
-class Calibrations:
-    """`words` is for lexical features alone, which also select the shortlist; `relevance` adds the
-    reranker."""
+class Step:
+    """The linear models of a step, with weights by the names in FEATURES. The order has its own, because the
+    features that distinguish the sentences of a course are not those that show whether it has an answer."""
 
-    words: Calibration
-    relevance: Calibration
+    order: Mapping[str, float]
+    subject: Estimate
+    rules: Estimate
+    """For how the course is run. It is stricter: near misses are common, and a wrong deadline does harm."""
+    contradiction: float | None = None
+    """From these log odds on, the best candidate contradicts a presupposition of the question."""
 
 
-def load_calibrations(path: Path) -> Calibrations:
+Calibration = Mapping[str, Step]
+"""By the names in STEPS."""
+
+
+def load_calibration(path: Path) -> Calibration:
     """Raises CalibrationUnreadable, naming the file."""
     try:
         stored = json.loads(path.read_text(encoding="utf-8"))
-        return Calibrations(
-            **{each.name: _from_json(path, stored[each.name]) for each in fields(Calibrations)}
+        calibration = {name: _step(**stored[name]) for name in STEPS}
+        known = all(
+            {*each.order, *each.subject.weights, *each.rules.weights} <= {*FEATURES, LEAD}
+            for each in calibration.values()
         )
     except (OSError, ValueError, KeyError, TypeError) as error:
         raise CalibrationUnreadable(f"{path}: {error}") from error
+    if not known:
+        raise CalibrationUnreadable(f"{path} has weights for features that this version does not know")
+    return calibration
 
 
-def load_calibrations_for(model: str | None, weights: Path) -> Calibrations:
-    """From the folder `model` if it has a calibration, otherwise from `weights`. Raises
-    CalibrationUnreadable."""
-    own = Path(model or weights) / CALIBRATION_FILE
-    return load_calibrations(own if own.exists() else weights / CALIBRATION_FILE)
+def _step(subject: Mapping[str, Any], rules: Mapping[str, Any], **others: Any) -> Step:
+    return Step(subject=Estimate(**subject), rules=Estimate(**rules), **others)
 
 
-def save_calibrations(path: Path, calibrations: Calibrations) -> None:
-    """Features without weight are omitted."""
-    stored = {each.name: _to_json(getattr(calibrations, each.name)) for each in fields(Calibrations)}
+def save_calibration(path: Path, calibration: Calibration) -> None:
+    stored = {name: asdict(step) for name, step in calibration.items()}
     path.write_text(json.dumps(stored, indent=2) + "\n", encoding="utf-8")
 
 
-def _dot(weights: Sequence[float], features: Features) -> float:
-    return math.fsum(weight * getattr(features, name) for name, weight in zip(FEATURES, weights, strict=True))
+@dataclass(frozen=True, slots=True)
+class Ranked:
+    """A candidate after the last step that it reached."""
+
+    candidate: Candidate
+    step: Step
+    score: float
+    """Log odds against the other candidates of that step, up to a constant."""
+    lead: float
+
+    @property
+    def estimate(self) -> Estimate:
+        return self.step.rules if self.candidate.is_about_rules else self.step.subject
+
+    @property
+    def probability(self) -> float:
+        """That it answers."""
+        estimate = self.estimate
+        return sigmoid(estimate.bias + _dot(estimate.weights, {**self.candidate.features, LEAD: self.lead}))
+
+    @property
+    def is_sure(self) -> bool:
+        return self.probability >= self.estimate.sure
+
+    @property
+    def is_related(self) -> bool:
+        return self.probability >= self.estimate.related
+
+    @property
+    def contradicts(self) -> bool:
+        """The answer finder's doubt is no objection: it finds no answer to a question with a false
+        premise."""
+        limit, features = self.step.contradiction, self.candidate.features
+        return (
+            limit is not None
+            and features[CONTRADICTS] >= limit
+            and features["unit"] > 0
+            and not features["unnamed"]
+        )
 
 
-def _from_json(path: Path, stored: dict[str, Any]) -> Calibration:
-    order, weights = stored["order"], stored["weights"]
-    if not {*order, *weights} <= set(FEATURES):
-        raise CalibrationUnreadable(f"{path} has weights for features that this version does not know")
-    return Calibration(
-        tuple(float(order.get(name, 0.0)) for name in FEATURES),
-        tuple(float(weights.get(name, 0.0)) for name in FEATURES),
-        float(stored["bias"]),
-        float(stored["threshold"]),
-        **{name: float(stored[name]) for name in _OPTIONAL if name in stored},
+Ranking = Sequence[Ranked]
+"""Best first."""
+
+
+def rank(candidates: Sequence[Candidate], step: Step, before: Ranking = ()) -> Ranking:
+    """Orders `candidates`; ties keep their order. The others of the step `before` follow them."""
+    scored = sorted(
+        ((_dot(step.order, each.features), each) for each in candidates), key=lambda each: -each[0]
     )
+    ranking = []
+    for score, candidate in scored:
+        place = candidate.passage, candidate.window.units[0].start
+        rivals = (value for value, each in scored if (each.passage, each.window.units[0].start) != place)
+        other = next(rivals, -math.inf)
+        lead = max(-LEAD_MAX, min(score - other, LEAD_MAX))
+        ranking.append(Ranked(candidate, step, score, lead))
+    taken = {(each.passage, id(each.unit)) for each in candidates}
+    return ranking + [
+        each for each in before if (each.candidate.passage, id(each.candidate.unit)) not in taken
+    ]
 
 
-def _to_json(calibration: Calibration) -> dict[str, Any]:
-    stored = {
-        "order": _nonzero(calibration.order),
-        "weights": _nonzero(calibration.weights),
-        "bias": calibration.bias,
-        "threshold": calibration.threshold,
-    }
-    optional = {name: getattr(calibration, name) for name in _OPTIONAL}
-    return stored | {name: value for name, value in optional.items() if value and math.isfinite(value)}
+def read_windows(
+    query: Query, ranking: Ranking, reranker: Reranker, stop: Stop, count: int = WINDOWS_READ
+) -> list[Candidate]:
+    """The candidates in the `count` best windows, with the feature "window". Raises Stopped."""
+    texts = list(dict.fromkeys(each.candidate.window_text for each in ranking))[:count]
+    relevance = dict(zip(texts, reranker.rerank(query.text, texts, stop), strict=True))
+    return [
+        _with(each.candidate, window=_either(*relevance[text]))
+        for each in ranking
+        if (text := each.candidate.window_text) in relevance
+    ]
 
 
-def _nonzero(weights: Sequence[float]) -> dict[str, float]:
-    return {name: weight for name, weight in zip(FEATURES, weights, strict=True) if weight}
+def read_units(
+    query: Query, ranking: Ranking, reranker: Reranker, stop: Stop, count: int = UNITS_READ
+) -> list[Candidate]:
+    """The `count` best candidates, with the feature "unit". Raises Stopped."""
+    best = [each.candidate for each in ranking[:count] if "window" in each.candidate.features]
+    relevance = reranker.rerank(query.text, [each.unit_text for each in best], stop)
+    return [
+        _with(candidate, unit=_either(*each), **{CONTRADICTS: each.contradicts})
+        for candidate, each in zip(best, relevance, strict=True)
+    ]
 
 
-@dataclass(frozen=True, slots=True)
-class Span:
-    """Characters `start` to `end` of the text of passage number `passage`."""
-
-    passage: int
-    start: int
-    end: int
-
-
-@dataclass(frozen=True, slots=True)
-class Ranking:
-    """The candidates of a question with their scores, in the order of the candidates."""
-
-    candidates: tuple[Candidate, ...]
-    scores: tuple[float, ...]
-    """Log odds against the other candidates."""
-    probabilities: tuple[float, ...]
-    """That the candidate answers, if it is the best one."""
-    threshold: float
-    """The tutor abstains if the best candidate's probability is lower."""
-    question_type: QuestionType = QuestionType.SENTENCE
-    sides: tuple["Ranking", ...] = ()
-    """For a comparison: the rankings of "What is A?" and "What is B?"."""
-    contradiction: float | None = None
-    """The probability that the best candidate contradicts a presupposition of the question; None if it is
-    low."""
-    query: str = ""
-    """The part of the question that was ranked; empty if that is all of it."""
-
-    @property
-    def best(self) -> Candidate:
-        return self.candidates[self.order[0]]
-
-    @property
-    def best_probability(self) -> float:
-        return self.probabilities[self.order[0]]
-
-    @property
-    def lead(self) -> float:
-        """The log odds of the best candidate against the second best."""
-        best, second = sorted((*self.scores, -math.inf), reverse=True)[:2]
-        return best - second
-
-    def positions(self, count: int) -> list[tuple[int, int]]:
-        """Of the `count` best candidates."""
-        return [self.candidates[number].position for number in self.order[:count]]
-
-    @property
-    def order(self) -> tuple[int, ...]:
-        """The candidates' numbers, best first; ties keep the order of the candidates."""
-        return tuple(sorted(range(len(self.candidates)), key=lambda at: (-self.scores[at], at)))
+def find_answers(query: Query, ranking: Ranking, finder: Finder, stop: Stop) -> list[Candidate]:
+    """The best candidates, with the feature "found". Raises Stopped."""
+    candidates = []
+    for ranked in ranking[:FINDER_UNITS]:
+        stop.check()
+        each = ranked.candidate
+        if ranked.step is not ranking[0].step or ranking[0].score - ranked.score > FINDER_GAP_MAX:
+            break
+        if span := Evidence(each.heading, each.unit.in_context).find_answer(finder, query.core):
+            contradicts = each.features[CONTRADICTS] + span.contradicts - FOUND_WEIGHT * span.score
+            candidates.append(_with(each, found=span.score, **{CONTRADICTS: contradicts}))
+    return candidates
 
 
-@dataclass(frozen=True, slots=True)
-class Decision:
-    """The spans to quote, best first. None means to abstain."""
-
-    spans: tuple[Span, ...]
-    confidence: float
-    """The probability of the best candidate."""
-    closest: int | None
-    """The passage of the best candidate; None if it is unrelated."""
-    corrects: bool = False
-    """The spans contradict a presupposition of the question instead of answering it."""
-
-
-def rank(candidates: Sequence[Candidate], features: Sequence[Features], calibration: Calibration) -> Ranking:
-    bonuses = [REQUESTED_LOG_ODDS * candidate.is_requested for candidate in candidates]
-    return Ranking(
-        tuple(candidates),
-        tuple(calibration.score(row) + bonus for row, bonus in zip(features, bonuses, strict=True)),
-        tuple(
-            _add_log_odds(calibration.probability(row), bonus + UNNAMED_LOG_ODDS * row.unnamed)
-            for row, bonus in zip(features, bonuses, strict=True)
-        ),
-        calibration.threshold,
-    )
-
-
-def adjust_best(ranking: Ranking, change: float) -> Ranking:
-    """Adds `change` to the log odds that the best candidate answers."""
-    best = ranking.order[0]
-    probabilities = list(ranking.probabilities)
-    probabilities[best] = _add_log_odds(probabilities[best], change)
-    return replace(ranking, probabilities=tuple(probabilities))
+def sigmoid(odds: float) -> float:
+    return 1.0 / (1.0 + math.exp(-odds)) if odds >= 0 else math.exp(odds) / (1.0 + math.exp(odds))
 
 
 def log_odds(probability: float) -> float:
@@ -232,54 +210,14 @@ def log_odds(probability: float) -> float:
     return math.log(bounded / (1.0 - bounded))
 
 
-def _add_log_odds(probability: float, change: float) -> float:
-    odds = probability * math.exp(change)
-    return min(1.0, odds / (odds + 1.0 - probability))
+def _either(one: float, other: float) -> float:
+    """The log odds of either of two events that are rare or exclude each other."""
+    return max(one, other) + math.log1p(math.exp(-abs(one - other)))
 
 
-def decide(ranking: Ranking) -> Decision:
-    """Chooses the best sentence, the previous one if needed to understand it, and further ones that are
-    nearly as likely, within the limits. Deterministic.
-
-    If the previous sentence is already quoted, a sentence that needs it is added only directly after it.
-    """
-    candidates, scores, order = ranking.candidates, ranking.scores, ranking.order
-    if not candidates:
-        return Decision((), 0.0, None)
-    best = order[0]
-    confidence = ranking.probabilities[best]
-    if confidence < ranking.threshold:
-        is_close = confidence >= CLOSEST_PROBABILITY_MIN
-        return Decision((), confidence, candidates[best].passage if is_close else None)
-    if ranking.contradiction is not None:
-        spans = _spans_that_fit(candidates[best])
-        return Decision(spans, ranking.contradiction, candidates[best].passage, corrects=True)
-    minimum = scores[best] + math.log(KEEP_RATIO)
-    chosen: list[Span] = []
-    for number in order:
-        if scores[number] < minimum:
-            break
-        spans = _spans(candidates[number]) if chosen else _spans_that_fit(candidates[number])
-        if chosen and chosen[-1] == spans[0]:
-            spans = spans[1:]
-        if (not chosen or _fits([*chosen, *spans])) and not set(spans).intersection(chosen):
-            chosen += spans
-    return Decision(tuple(chosen), confidence, candidates[best].passage)
+def _with(candidate: Candidate, **features: float) -> Candidate:
+    return replace(candidate, features={**candidate.features, **features})
 
 
-def _spans_that_fit(candidate: Candidate) -> tuple[Span, ...]:
-    """The sentence, after the previous one if that is needed and both fit."""
-    spans = _spans(candidate)
-    return spans if _fits(spans) else spans[-1:]
-
-
-def _spans(candidate: Candidate) -> tuple[Span, ...]:
-    parts = (candidate.previous, candidate.sentence)
-    return tuple(Span(candidate.passage, part.start, part.end) for part in parts if part is not None)
-
-
-def _fits(spans: Sequence[Span]) -> bool:
-    return (
-        len(spans) <= ANSWER_SENTENCES_MAX
-        and sum(span.end - span.start for span in spans) <= ANSWER_CHARS_MAX
-    )
+def _dot(weights: Mapping[str, float], features: Mapping[str, float]) -> float:
+    return sum(weight * features[name] for name, weight in weights.items())

@@ -24,7 +24,7 @@ from tutor.drafting import (
     without_verdict,
 )
 from tutor.question_type import asks_meaning
-from tutor.types import Answer, Question
+from tutor.types import Answer
 
 SECONDS_MAX = 4.0
 """On a busy machine the answer is sent without a short answer rather than late."""
@@ -56,10 +56,10 @@ class ShortAnswers:
         """The log probability of `text`. Too slow for the event loop."""
         return self._writer.log_likelihood(text)
 
-    def add_to(self, answer: Answer, question: Question, lead: float, stop: Stop) -> Answer:
-        """Returns `answer` unchanged if there is no time. `lead`: see `Ranking.lead`. Raises Stopped."""
+    def add_to(self, answer: Answer, question: str, evidence: Evidence, lead: float, stop: Stop) -> Answer:
+        """Returns `answer` unchanged if there is no time. `lead`: see `Ranked.lead`. Raises Stopped."""
         try:
-            drafts = self.drafts(answer, question, lead, StopAfter(SECONDS_MAX, stop))
+            drafts = self.drafts(question, evidence, answer.confidence, lead, StopAfter(SECONDS_MAX, stop))
         except Stopped:
             stop.check()
             return answer
@@ -67,23 +67,24 @@ class ShortAnswers:
         best, text = max(rated, key=itemgetter(0), default=(0.0, ""))
         return replace(answer, short_answer=text if best >= self._check.threshold else "", writer=self.name)
 
-    def drafts(self, answer: Answer, question: Question, lead: float, stop: Stop) -> Sequence[Draft]:
+    def drafts(
+        self, question: str, evidence: Evidence, confidence: float, lead: float, stop: Stop
+    ) -> Sequence[Draft]:
         """Raises Stopped."""
-        evidence = quoted_evidence(answer, question)
-        span = evidence.find_answer(self.finder, question.query)
+        span = evidence.find_answer(self.finder, question)
         if span is None:
             return ()
-        written = self._writer.draft(question.query, evidence.marked(span), stop)
-        is_definition = asks_meaning(question.query)
+        written = self._writer.draft(question, evidence.marked(span), stop)
+        with_qualifier = asks_meaning(question) or evidence.is_rule
         # A text that results from several drafts gets the highest log probability, which comes last.
         log_probs = {
             text: log_prob
             for whole, log_prob in sorted(written.items(), key=itemgetter(1))
-            for version in (whole, completed(whole, evidence.text, span, is_definition=is_definition))
+            for version in (whole, completed(whole, evidence.text, span, with_qualifier=with_qualifier))
             for text in _with_each_verdict(first_sentence(version))
-            if is_acceptable(text, question.query, evidence)
+            if is_acceptable(text, question, evidence)
         }
-        quoted = Quoted(question.query, evidence.text, span, answer.confidence, lead)
+        quoted = Quoted(question, evidence.text, span, confidence, lead)
         return [quoted.measure(text, log_prob) for text, log_prob in log_probs.items()]
 
 
@@ -94,8 +95,3 @@ def _with_each_verdict(text: str) -> Iterator[str]:
         yield from (YES + statement, NO + statement, statement[0].upper() + statement[1:])
     else:
         yield text
-
-
-def quoted_evidence(answer: Answer, question: Question) -> Evidence:
-    heading = question.passages[answer.quotes[0].passage].heading
-    return Evidence(heading, " ".join(quote.text for quote in answer.quotes))

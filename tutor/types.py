@@ -8,9 +8,9 @@ class Mode(Enum):
     """How an answer was made."""
 
     QUOTED = "quoted"
-    """Sentences of the passages, verbatim."""
+    """The parts of the passages that answer, verbatim."""
     ABSTAINED = "abstained"
-    """The passages do not answer."""
+    """No sure answer. The quotes are passages that may help; without any, nothing is related."""
     FREE = "free"
     """Generated text, which may be wrong."""
     HINT = "hint"
@@ -39,7 +39,7 @@ class QuestionType(Enum):
 
 @dataclass(frozen=True, slots=True)
 class Passage:
-    """A retrieved piece of course material. Scores are comparable within one question; higher is better."""
+    """A retrieved piece of course material. `score` is that of the search by words; higher is better."""
 
     material_id: str
     material_title: str
@@ -76,6 +76,16 @@ class Quote:
 
 
 @dataclass(frozen=True, slots=True)
+class AnswerPart:
+    """The answer to one of several questions in a message. Its quotes follow those of the part before."""
+
+    question: str
+    mode: Mode
+    short_answer: str
+    quotes: int
+
+
+@dataclass(frozen=True, slots=True)
 class Answer:
     """An answer with its sources. `confidence` is the estimated probability that it is right."""
 
@@ -92,3 +102,5 @@ class Answer:
     """`text` says, in the language of the question, that the passages are in another one."""
     writer: str = ""
     """The model that generated or checked the short answer."""
+    parts: tuple[AnswerPart, ...] = ()
+    """Only for a message with several questions."""

@@ -1,11 +1,21 @@
-"""Questions as students type them in a chat: shorthand, and sentences around the question itself."""
+"""Questions as students type them in a chat: shorthand, greetings, background, and several in one message."""
 
 from __future__ import annotations
 
 import re
+from dataclasses import dataclass
+
+from tutor.keywords import terms
+from tutor.question_type import parse_question
+from tutor.text import sentences
+from tutor.types import QuestionType
 
 WORDS_MIN = 3
 """A question has at least so many words, or it is not cut out of its message."""
+QUERIES_MAX = 3
+"""Of one message. The last one takes the rest."""
+SUBJECT_WORDS_MAX = 4
+"""That a question with a pronoun gets from the one before."""
 
 _SHORTHAND = {
     "ur": "your",
@@ -73,6 +83,100 @@ _CLOSING = re.compile(
     r"|i(?:['’]m| am) (?:lost|confused|stuck|not sure))\b",
     re.IGNORECASE,
 )
+_COURTESY = re.compile(
+    r"^(?:[ ,.!]*(?:(?:hi|hello|hey|dear|good (?:morning|afternoon|evening|day))\b(?!-| world)"
+    r"(?: (?:everyone|everybody|all|guys|there|team|folks|prof(?:essor)?)\b)?"
+    r"|@\w+(?=[,!:]| (?-i:[A-Z]))))+[ ,.!:]*"
+    r"|(?<![\w:]):[a-z_]{3,30}:(?!\w)|(?<=[.!?]) @\w+$"
+    r"|(?:^|(?<=[.!?,)] )|(?<=\n))(?:many thanks|thanks?|thx|cheers)\b[\w @]{0,30}\W*$",
+    re.IGNORECASE,
+)
+"""Greetings, mentions at either end, names of emoji, and thanks."""
+_STATEMENT_END = re.compile(
+    rf"(?<=[.!?])\s+|\n+|,? (?:and|also|plus),? (?=(?:what|why|how|when|where|which|who)\b|{_VERB} "
+    r"(?:i|we|there|it|you)\b)",
+    re.IGNORECASE,
+)
+_OPENS_QUESTION = re.compile(
+    rf"(?:(?:and|also|plus|btw|\d[.)])\W+)*(?:(?:what|how|which|why|explain|describe|define|compare)\b|"
+    rf"(?:when|where|who)(?:['’]?s| {_VERB})"
+    rf"|{_VERB} (?:i|we|there|it|you|the)\b)",
+    re.IGNORECASE,
+)
+_GOES_ON = re.compile(r"(?:or|if (?:so|yes|not?)|i mean|like|e\.g|i\.e|right)\b", re.IGNORECASE)
+_PRONOUN = re.compile(
+    r"\b(?:it(?! (?:be )?\w+ (?:to|if|that)\b)|its|they|them|their|that one)\b", re.IGNORECASE
+)
+_ASKS_FOR_HELP = frozenset(
+    terms(
+        "advice anybody anyone correct else experience experienced facing fine fix help hints ideas issue "
+        "know missing ok okay possible problem right similar solution solve somebody someone suggestions "
+        "thoughts tips wrong ask question quick error"
+    )
+)
+"""A question of only these words, such as "Any ideas?", has no subject of its own."""
+
+
+@dataclass(frozen=True, slots=True)
+class Query:
+    """One question of a message."""
+
+    text: str
+    """With its background, such as a pasted error."""
+    core: str
+    """The question alone."""
+
+
+def queries_in(message: str) -> list[Query]:
+    """The questions of a message in order, at least one."""
+    text = _COURTESY.sub("", message).strip() or message
+    is_one_request = parse_question(text).type is not QuestionType.SENTENCE and len(sentences(text)) == 1
+    parts = [] if is_one_request else _parts(text)
+    if len(parts) < 2:
+        return [Query(text, _core(text))]
+    queries: list[Query] = []
+    for part in parts:
+        core = _core(part)
+        if queries and _PRONOUN.search(core):
+            subject = [word for word in re.findall(r"[\w'’-]+", queries[-1].text) if terms(word)]
+            part = f"{' '.join(subject[-SUBJECT_WORDS_MAX:])}: {part}"  # noqa: PLW2901
+        queries.append(Query(part, core))
+    return queries
+
+
+def as_one_query(message: str) -> Query:
+    """For a message whose questions are not answered one by one."""
+    first, *others = queries_in(message)
+    return Query(message, first.core) if others else first
+
+
+def _core(text: str) -> str:
+    """After a pasted error, "Has anyone else had this problem?" is not what the message is about."""
+    question = main_question(text)
+    return question if _has_subject(question) else text
+
+
+def _has_subject(question: str) -> bool:
+    return not _ASKS_FOR_HELP.issuperset(terms(question))
+
+
+def _parts(text: str) -> list[str]:
+    """Each has one question with a subject of its own, after the statements that lead to it."""
+    parts: list[str] = []
+    pending = ""
+    for statement in filter(None, _STATEMENT_END.sub("\0", text.replace("\0", " ")).split("\0")):
+        pending = f"{pending} {statement}".lstrip()
+        if not (statement.endswith("?") or _OPENS_QUESTION.match(statement)):
+            continue
+        has_subject = _has_subject(statement)
+        if parts and (not has_subject or _GOES_ON.match(statement) or len(parts) == QUERIES_MAX):
+            parts[-1] += f" {pending}"
+        elif has_subject:
+            parts.append(pending)
+        else:
+            continue
+        pending = ""
+    return [*parts[:-1], f"{parts[-1]} {pending}".rstrip()] if parts else []
 
 
 def expand_shorthand(text: str) -> str:

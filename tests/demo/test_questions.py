@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from tutor.retrieval import terms
+from tutor.keywords import terms
 
 DEMO = Path(__file__).parents[2] / "demo"
 COURSES = {"distributed-systems": DEMO / "course", "soils": DEMO / "soils"}

@@ -1,32 +1,35 @@
-"""Passages of a small course, fake backends, tiny random models, and a running server.
+"""Passages of a small course, fake models, tiny random models, and a running server.
 
 Only the fixtures that need PyTorch import it, because that takes seconds.
 """
 
 import asyncio
 import threading
-from collections.abc import AsyncIterator, Callable, Iterator, Sequence
+import zlib
+from collections.abc import AsyncIterator, Callable, Iterator, Mapping, Sequence
 from contextlib import asynccontextmanager
-from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 import grpc
+import numpy as np
 import pytest
 
 from protos import tutor_pb2
 from protos.tutor_pb2_grpc import TutorServiceStub
-from tutor.__main__ import WRITER
+from tutor.__main__ import WEIGHTS, WRITER
+from tutor.backends import embedder
 from tutor.backends.answer_finder import ADAPTER, answer_finder, convert
-from tutor.backends.base import Relevance, RerankRequest
+from tutor.backends.base import Relevance
 from tutor.cancellation import Stop
-from tutor.features import FEATURES, LEXICAL_FEATURES
+from tutor.features import FEATURES
+from tutor.index import Vectors
+from tutor.keywords import terms
 from tutor.pipeline import Pipeline
-from tutor.ranking import Calibration, Calibrations
-from tutor.retrieval import similar_terms
-from tutor.service.loading import WriterLoader
+from tutor.ranking import STEPS, Calibration, Estimate, Step
+from tutor.service.loading import HubLoader, embedding_model
 from tutor.service.server import Running, listen
-from tutor.types import Mode, Passage
+from tutor.types import Passage
 
 if TYPE_CHECKING:
     from protos.tutor_pb2_grpc import TutorServiceAsyncStub
@@ -54,39 +57,47 @@ CLOCKS = Passage(
 COURSE = (ELECTION, CLOCKS)
 
 
-def weighted(threshold: float, **weights: float) -> Calibration:
-    """A calibration with the given weights in both models, 0 for all others, and a bias of -2."""
-    given = tuple(weights.get(name, 0.0) for name in FEATURES)
-    return Calibration(given, given, -2.0, threshold)
+SURE = 0.5
+RELATED = 0.15
+"""A little more than the probability of a candidate whose features are 0."""
 
 
-def always(calibration: Calibration) -> Calibrations:
-    """Uses `calibration` with a reranker, and its lexical part without one."""
-    by_words = tuple(
-        weight if name in LEXICAL_FEATURES else 0.0
-        for name, weight in zip(FEATURES, calibration.order, strict=True)
-    )
-    words = replace(calibration, order=by_words, weights=by_words)
-    return Calibrations(words, calibration)
+def weighted(
+    sure: float = SURE, related: float = RELATED, contradiction: float | None = None, **weights: float
+) -> Calibration:
+    """All models of each step have the given weights for the features of that step, and a bias of -2."""
+    assert weights.keys() <= FEATURES.keys()
+    steps = {}
+    for number, step in enumerate(STEPS):
+        later = STEPS[number + 1 :]
+        known = {name: weight for name, weight in weights.items() if name not in later}
+        estimate = Estimate(known, -2.0, sure, related)
+        steps[step] = Step(known, estimate, estimate, None if "unit" in later else contradiction)
+    return steps
 
 
-LEXICAL = weighted(0.5, coverage=4.0, lexical=1.0, relevance=1e-9)
+LEXICAL = weighted(coverage=4.0, words=1.0)
 
 
 class WordBackend:
-    """Scores relevance by shared words, generates a fixed sentence, and counts requests."""
+    """Scores relevance by shared words, generates a fixed sentence, and records the queries of its calls."""
 
     name = "words"
-    can_rerank = True
     concurrency = 1
 
     def __init__(self) -> None:
-        self.asked = 0
+        self.queries: list[str] = []
 
-    def rerank(self, requests: Sequence[RerankRequest], stop: Stop) -> Sequence[Relevance]:
+    @property
+    def asked(self) -> int:
+        """A question takes two calls: one for windows and one for units."""
+        return len(self.queries)
+
+    def rerank(self, query: str, texts: Sequence[str], stop: Stop) -> Sequence[Relevance]:
         stop.check()
-        self.asked += len(requests)
-        return [_shared_words(each) for each in requests]
+        self.queries.append(query)
+        wanted = set(query.lower().split())
+        return [Relevance(float(len(wanted & set(text.lower().split())))) for text in texts]
 
     def generate(self, query: str, passages: Sequence[str], stop: Stop) -> Iterator[str]:
         for piece in ("Perhaps ", "a leader."):
@@ -94,15 +105,19 @@ class WordBackend:
             yield piece
 
 
-class FixedScores(WordBackend):
-    """Returns the same scores for every request."""
+class FixedScores:
+    """A text gets the scores of the first key that it contains; without one, very low ones."""
 
-    def __init__(self, relevance: Relevance) -> None:
-        super().__init__()
-        self._relevance = relevance
+    name = "fixed"
 
-    def rerank(self, requests: Sequence[RerankRequest], stop: Stop) -> Sequence[Relevance]:
-        return [self._relevance for _ in requests]
+    def __init__(self, scores: Mapping[str, Relevance]) -> None:
+        self._scores = scores
+
+    def rerank(self, query: str, texts: Sequence[str], stop: Stop) -> Sequence[Relevance]:
+        return [
+            next((scores for key, scores in self._scores.items() if key in text), Relevance(-9.0))
+            for text in texts
+        ]
 
 
 class HeldBackend(WordBackend):
@@ -113,20 +128,31 @@ class HeldBackend(WordBackend):
         self.release = threading.Event()
         self.stopped = threading.Event()
 
-    def rerank(self, requests: Sequence[RerankRequest], stop: Stop) -> Sequence[Relevance]:
-        self.asked += 1
+    def rerank(self, query: str, texts: Sequence[str], stop: Stop) -> Sequence[Relevance]:
+        scores = super().rerank(query, texts, stop)
         try:
             while not self.release.wait(0.01):
                 stop.check()
         except BaseException:
             self.stopped.set()
             raise
-        return super().rerank(requests, stop)
+        return scores
 
 
-def _shared_words(asked: RerankRequest) -> Relevance:
-    wanted = set(asked.query.lower().split())
-    return Relevance(tuple(float(len(wanted & set(each.lower().split()))) for _, each in asked.evidence))
+class WordEmbedder:
+    """A vector has a dimension for each term, and records its text. Of synonyms, it knows only that a "boss"
+    is a leader and a "ticker" a clock."""
+
+    def __init__(self) -> None:
+        self.texts: list[str] = []
+
+    def embed(self, text: str) -> Vectors:
+        self.texts.append(text)
+        vector = np.zeros(4096, np.float32)
+        for term in terms(text.replace("boss", "leader").replace("ticker", "clock")) or [""]:
+            vector[zlib.crc32(term.encode()) % len(vector)] = 1.0
+        vector /= np.linalg.norm(vector)
+        return vector
 
 
 def request(
@@ -156,13 +182,10 @@ def context_of(passages: Sequence[Passage]) -> tutor_pb2.Context:
 
 @asynccontextmanager
 async def serving(
-    pipeline: Pipeline, limit: int = 4, writer: WriterLoader | None = None
+    pipeline: Pipeline, limit: int = 4, loader: HubLoader | None = None
 ) -> AsyncIterator[tuple["TutorServiceAsyncStub", Running]]:
     """A running server on a free port, and a stub for it."""
-    similar_terms(
-        "leader", ()
-    )  # a warm server has read the thesaurus, or its first answer seems to cost a lot
-    running = await listen("127.0.0.1", 0, limit, writer)
+    running = await listen("127.0.0.1", 0, limit, loader)
     try:
         await running.load(lambda: pipeline)
         async with grpc.aio.insecure_channel(f"127.0.0.1:{running.port}") as channel:
@@ -175,6 +198,15 @@ async def until(holds: Callable[[], bool], seconds: float = 60) -> None:
     async with asyncio.timeout(seconds):
         while not holds():  # noqa: ASYNC110  (what is waited for has no event)
             await asyncio.sleep(0.01)
+
+
+@pytest.fixture(autouse=True)
+def _no_downloads(tmp_path_factory: pytest.TempPathFactory, monkeypatch: pytest.MonkeyPatch) -> None:
+    """No test reaches the hub, or finds models that were downloaded on this machine."""
+    empty = tmp_path_factory.getbasetemp() / "no-models"
+    monkeypatch.setenv("HF_HUB_OFFLINE", "1")
+    monkeypatch.setenv("HF_HOME", str(empty))
+    monkeypatch.setenv("HOMEROOM_CACHE", str(empty))
 
 
 @pytest.fixture(scope="session")
@@ -212,8 +244,26 @@ def untrained(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 @pytest.fixture(scope="session")
+def tiny_embedder(untrained: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """A random embedding model, in the format of the model hub."""
+    from tests.tutor.untrained import write_untrained_embedder  # noqa: PLC0415
+
+    return write_untrained_embedder(untrained, tmp_path_factory.mktemp("embedder"))
+
+
+@pytest.fixture
+def prepared_embedder(tiny_embedder: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """The same model in the cache, as if it had been downloaded."""
+    monkeypatch.setenv("HOMEROOM_CACHE", str(tmp_path / "cache"))
+    folder = embedding_model(WEIGHTS).folder
+    folder.mkdir(parents=True)
+    embedder.convert(None, tiny_embedder, folder)
+    return folder
+
+
+@pytest.fixture(scope="session")
 def cross_encoder(untrained: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """The same model, packed for the tutor."""
+    """The random cross-encoder, packed for the tutor."""
     from transformers import BertForSequenceClassification  # noqa: PLC0415
 
     from tutor.training.reranker import pack  # noqa: PLC0415
@@ -237,4 +287,4 @@ def held() -> Iterator[HeldBackend]:
 
 @pytest.fixture
 def pipeline(words: WordBackend) -> Pipeline:
-    return Pipeline(words, always(LEXICAL), Mode.QUOTED)
+    return Pipeline(words, LEXICAL)

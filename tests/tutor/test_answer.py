@@ -5,12 +5,12 @@ from dataclasses import replace
 import pytest
 
 from tutor.__main__ import WEIGHTS
-from tutor.answer import LONG_ANSWER_CHARS_MAX
 from tutor.cancellation import Stop
-from tutor.pipeline import SHORTLIST_SIZE, Pipeline, shortlists
+from tutor.pipeline import Pipeline
 from tutor.service.loading import load_pipeline
 from tutor.text import sentences
 from tutor.types import Answer, Mode, Passage, Policy, Question
+from tutor.units import BLOCK_CHARS_MAX
 
 BREAD = Passage(
     "M1",
@@ -140,7 +140,7 @@ def test_a_list_that_is_too_long_is_not_truncated(tutor: Pipeline) -> None:
         f"- Step {number} is to fold the dough {'again ' * 20}and wait." for number in range(30)
     )
     long = replace(BREAD, text=f"A loaf is made in thirty steps.\n\n{items}")
-    assert len(long.text) > LONG_ANSWER_CHARS_MAX
+    assert len(long.text) > BLOCK_CHARS_MAX
     assert ask(tutor, "What are the steps of making a loaf?", (long,)).text.count("Step") <= 3
 
 
@@ -163,9 +163,11 @@ def test_a_worked_example_is_quoted_completely(tutor: Pipeline) -> None:
     "query", ["Which temperature does the fan oven need?", "how many minutes in a deck oven"]
 )
 def test_a_table_row_is_quoted_with_its_header(tutor: Pipeline, query: str) -> None:
-    header, row = ask(tutor, query).quotes
-    assert header.text == "| Oven | Temperature | Minutes |"
-    assert row.text == ("| Fan oven | 220 | 40 |" if "fan" in query else "| Deck oven | 250 | 35 |")
+    made = ask(tutor, query)
+    assert made.mode is Mode.QUOTED
+    header, row = (line for line in made.text.splitlines() if line.strip("|-"))
+    assert header == "| Oven | Temperature | Minutes |"
+    assert row == ("| Fan oven | 220 | 40 |" if "fan" in query else "| Deck oven | 250 | 35 |")
 
 
 def test_the_heading_can_name_the_subject_of_an_example(tutor: Pipeline) -> None:
@@ -214,16 +216,6 @@ def test_a_hint_for_a_long_answer_has_no_quotes(tutor: Pipeline, query: str) -> 
     made = tutor.answer(Question(query, COURSE, Policy.HINT), Stop())
     assert made.mode is Mode.HINT
     assert not any(quote.text for quote in made.quotes)
-
-
-@pytest.mark.parametrize(
-    "query",
-    ["What is sourdough?", "Explain sourdough", "sourdough vs yeast", "example of bread", "list all breads"],
-)
-def test_every_type_of_question_respects_the_size_of_the_shortlist(tutor: Pipeline, query: str) -> None:
-    many = " ".join(f"The bread number {number} is a sourdough with yeast in it." for number in range(90))
-    found = shortlists(Question(query, (*COURSE, replace(BREAD, text=many))), tutor._lexical)
-    assert 0 < sum(len(each.candidates) for each in found) <= SHORTLIST_SIZE
 
 
 def test_long_answers_work_without_the_reranker(tutor: Pipeline) -> None:

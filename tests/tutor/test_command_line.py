@@ -14,7 +14,7 @@ import grpc
 import pytest
 
 from protos.tutor_pb2_grpc import TutorServiceStub
-from tests.tutor.conftest import LEXICAL, always, request
+from tests.tutor.conftest import LEXICAL, request
 from tutor import ranking
 from tutor.__main__ import main
 
@@ -24,7 +24,7 @@ SECRET = "What is a Lamport clock?"
 @pytest.fixture
 def tutor(cross_encoder: Path, tmp_path: Path) -> Iterator[subprocess.Popen[str]]:
     model = shutil.copytree(cross_encoder, tmp_path / "model")
-    ranking.save_calibrations(model / ranking.CALIBRATION_FILE, always(LEXICAL))
+    ranking.save_calibration(model / ranking.CALIBRATION_FILE, LEXICAL)
     process = subprocess.Popen(
         [sys.executable, "-m", "tutor", "serve", "--port", "0", "--model", str(model)],
         stdout=subprocess.PIPE,
@@ -55,7 +55,7 @@ def test_reports_ready_answers_and_ends_on_sigterm(tutor: subprocess.Popen[str],
 
 
 def test_an_invalid_model_is_one_line_of_output(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    ranking.save_calibrations(tmp_path / ranking.CALIBRATION_FILE, always(LEXICAL))
+    ranking.save_calibration(tmp_path / ranking.CALIBRATION_FILE, LEXICAL)
     assert main(["serve", "--port", "0", "--model", str(tmp_path)]) == 1
     assert "cannot load a model" in capsys.readouterr().err
 
@@ -75,7 +75,7 @@ def test_training_names_missing_data(tmp_path: Path, capsys: pytest.CaptureFixtu
     assert "no training data" in capsys.readouterr().err
 
 
-@pytest.mark.parametrize("command", ["train", "tune"])
+@pytest.mark.parametrize("command", ["train", "tune", "tune-embedder"])
 def test_names_a_missing_package(command: str, tmp_path: Path) -> None:
     program = (
         "import sys\n"

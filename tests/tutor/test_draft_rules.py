@@ -109,3 +109,98 @@ def test_a_draft_must_be_understood_alone_and_answer_the_whole_question(
 def test_a_message_with_two_questions_gets_no_short_answer(question: str, is_accepted: bool) -> None:
     evidence = Evidence("", "Herlihy and Wing defined it in 1990.")
     assert is_acceptable("Herlihy and Wing.", question, evidence) == is_accepted
+
+
+@pytest.mark.parametrize("verdict", ["Yes", "No"])
+@pytest.mark.parametrize(
+    ("question", "text", "statement", "has_verdict"),
+    [
+        ("Is the final comprehensive?", "The final is cumulative.", "it is cumulative.", False),
+        ("Is attendance mandatory?", "Attendance is expected each week.", "it is expected.", False),
+        (
+            "Can I use a laptop in the quiz?",
+            "Phones stay outside in the quiz.",
+            "phones stay outside.",
+            False,
+        ),
+        ("Is the midterm cumulative?", "The final is cumulative this year.", "it is cumulative.", False),
+        ("Is the final cumulative?", "The final is cumulative this year.", "it is cumulative.", True),
+        (
+            "Are the finals really cumulative?",
+            "The final is cumulative this year.",
+            "it is cumulative.",
+            True,
+        ),
+    ],
+)
+def test_no_yes_or_no_hangs_on_a_word_that_the_quote_lacks(
+    verdict: str, question: str, text: str, statement: str, has_verdict: bool
+) -> None:
+    assert is_acceptable(f"{verdict}, {statement}", question, Evidence("", text)) == has_verdict
+
+
+def test_the_statement_remains_without_its_yes_or_no() -> None:
+    assert is_acceptable(
+        "It is cumulative.", "Is the final comprehensive?", Evidence("", "The final is cumulative.")
+    )
+
+
+def test_the_heading_can_have_a_word_for_the_yes_or_no() -> None:
+    evidence = Evidence("Final exam", "It is cumulative and takes two hours.")
+    assert is_acceptable("Yes, it is cumulative.", "Is the final exam cumulative?", evidence)
+
+
+@pytest.mark.parametrize(
+    ("whole", "cut"),
+    [
+        ("ada.byron@cs.example.edu", "ada.byron@cs.example"),
+        ("ada.byron@cs.example.edu", "byron@cs.example.edu"),
+        ("ada.byron@cs.example.edu", "ada"),
+        ("https://example.org/cs101/slides", "https://example.org/cs101"),
+        ("https://example.org/cs101/slides", "example.org"),
+        ("(555) 010-2030", "010-2030"),
+        ("(555) 010-2030", "(555) 010"),
+        ("10:30 am", "10"),
+        ("10:30 am", "10:30"),
+        ("10:30 am - 11:45 am", "10:30 am"),
+        ("2–4 pm", "4 pm"),
+        ("3 to 5 pages", "5 pages"),
+        ("five to eight hours", "eight hours"),
+        ("between 800 and 1,200 words", "800 words"),
+        ("March 28 - April 2", "March 28"),
+        ("12/15/2026", "12/15"),
+        ("$1,200", "$1"),
+        ("$1,200", "200"),
+        ("92.5%", "92"),
+        ("92.5%", "5%"),
+        ("2.5 million", "2.5"),
+        ("-18 degrees", "18 degrees"),
+        ("Dr. Byron", "Dr"),
+    ],
+)
+def test_addresses_times_ranges_and_numbers_are_never_cut(whole: str, cut: str) -> None:
+    evidence = Evidence("", f"As the sheet says, it is {whole} for now.")
+    accepted = [is_acceptable(f"It is {each}.", "What do I note down?", evidence) for each in (whole, cut)]
+    assert accepted == [True, False]
+
+
+@pytest.mark.parametrize(
+    ("rule", "whole", "misleading"),
+    [
+        (
+            "In labs, AI is allowed for ideas, but never for text.",
+            "For ideas, but never for text.",
+            "For ideas.",
+        ),
+        (
+            "If 90% take the survey, all get five points.",
+            "If 90% take the survey, five points.",
+            "Five points.",
+        ),
+        ("The assistants are Ada, Lin and Omar.", "Ada, Lin and Omar.", "Ada."),
+        ("As a rule I use paper tests.", "I use paper tests.", "You use paper tests."),
+    ],
+)
+def test_a_rule_keeps_its_conditions_and_its_people(rule: str, whole: str, misleading: str) -> None:
+    evidence = Evidence("", rule, is_rule=True)
+    assert [is_acceptable(each, "What applies?", evidence) for each in (whole, misleading)] == [True, False]

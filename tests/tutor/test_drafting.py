@@ -65,7 +65,7 @@ def test_completion_restores_what_a_draft_has_dropped(draft: str, text: str, ans
 @pytest.mark.parametrize("rest", [", unless, of course, it expires.", " provided (1) that clocks agree."])
 def test_a_completed_definition_does_not_end_with_a_conjunction(rest: str) -> None:
     text = f"A lease is a right to lead{rest}"
-    assert completed("A right.", text, span_of(text, "a right"), is_definition=True) == "A right to lead."
+    assert completed("A right.", text, span_of(text, "a right"), with_qualifier=True) == "A right to lead."
 
 
 def test_only_a_definition_is_completed_with_its_qualifier() -> None:
@@ -73,7 +73,7 @@ def test_only_a_definition_is_completed_with_its_qualifier() -> None:
     draft, span = "A promise of money.", span_of(text, "a promise of money")
     assert completed(draft, text, span) == draft
     whole = "A promise of money, but no court enforces it."
-    assert completed(draft, text, span, is_definition=True) == whole
+    assert completed(draft, text, span, with_qualifier=True) == whole
 
 
 @pytest.mark.parametrize(

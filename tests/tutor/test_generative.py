@@ -61,6 +61,17 @@ def test_partial_and_changed_sentences_are_not_quotes(reply: str) -> None:
     assert mark_unquoted(match_quotes(reply, COURSE), COURSE).text == f"{reply} {UNQUOTED_MARK}"
 
 
+def test_a_bare_yes_is_not_a_quote_of_an_answer_to_another_question() -> None:
+    entry = replace(CLOCKS, heading="Is there parking?", text="Yes. Use the lot behind the gym.")
+    assert [piece.span for piece in match_quotes("Yes.", [entry])] == [None]
+
+
+@pytest.mark.parametrize("reply", ["Room: 12", "3 credits", "Midterm on October 3"])
+def test_fragments_and_list_items_are_quotes(reply: str) -> None:
+    facts = replace(CLOCKS, text="Room: 12\n3 credits\n\n- Midterm on October 3\n- Final in December")
+    assert [quote.text for quote in mark_unquoted(match_quotes(reply, [facts]), [facts]).quotes] == [reply]
+
+
 def test_marks_exactly_the_sentences_that_are_not_quotes() -> None:
     answer = mark_unquoted(match_quotes(f"Sure! {LEADER} It was written. By me.", COURSE), COURSE)
     assert answer.mode is Mode.FREE
@@ -97,7 +108,7 @@ PASSAGES = st.lists(
 )
 
 
-@settings(max_examples=200, deadline=None)
+@settings(max_examples=100, deadline=None)
 @given(passages=PASSAGES, reply=st.one_of(TEXTS, NASTY), planted=TEXTS)
 def test_only_text_from_a_passage_can_appear_as_a_quote(
     passages: list[Passage], reply: str, planted: str

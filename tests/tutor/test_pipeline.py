@@ -1,19 +1,18 @@
 """Quotes are verbatim, whatever the materials and the question contain."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from tests.tutor.conftest import always, weighted
+from tests.tutor.conftest import weighted
+from tests.tutor.quotes.oracle import unquoted
 from tests.tutor.test_text import NASTY
-from tutor.answer import LONG_ANSWER_CHARS_MAX
-from tutor.backends.base import Relevance, RerankRequest
+from tutor.backends.base import Relevance
 from tutor.cancellation import Stop
 from tutor.pipeline import Pipeline
-from tutor.question_type import parse_question
-from tutor.ranking import ANSWER_CHARS_MAX, ANSWER_SENTENCES_MAX
-from tutor.types import Mode, Passage, Policy, Question, QuestionType
+from tutor.selection import SUGGESTIONS_MAX
+from tutor.types import Mode, Passage, Policy, Question
 
 SENTENCES = st.sampled_from(
     [
@@ -48,21 +47,13 @@ class Capricious:
     """Returns arbitrary log odds, which must not affect the correctness of quotes."""
 
     name = "capricious"
-    can_rerank = True
-    concurrency = 1
 
     def __init__(self, odds: list[float]) -> None:
         self._odds = odds
 
-    def rerank(self, requests: Sequence[RerankRequest], stop: Stop) -> Sequence[Relevance]:
+    def rerank(self, query: str, texts: Sequence[str], stop: Stop) -> Sequence[Relevance]:
         odds = self._odds
-        return [
-            Relevance(tuple(odds[number % len(odds)] for number in range(len(each.evidence))))
-            for each in requests
-        ]
-
-    def generate(self, query: str, passages: Sequence[str], stop: Stop) -> Iterator[str]:
-        raise NotImplementedError
+        return [Relevance(odds[at % len(odds)], odds[~(at % len(odds))]) for at in range(len(texts))]
 
 
 REQUESTS = st.builds(
@@ -79,15 +70,20 @@ REQUESTS = st.builds(
     ),
     st.sampled_from(["a leader", "the log", "followers", "the answer", "| a cell", "漢字"]),
 )
+SEVERAL = st.lists(
+    st.sampled_from(["Who sends the log?", "When is an entry committed?", "Who votes?", "What is 漢字?"]),
+    min_size=2,
+    max_size=4,
+).map(" ".join)
 QUESTIONS = st.builds(
     Question,
-    st.one_of(SENTENCES, NASTY, REQUESTS),
+    st.one_of(SENTENCES, NASTY, REQUESTS, SEVERAL),
     st.lists(PASSAGES, max_size=6).map(tuple),
     st.sampled_from(Policy),
 )
 
 
-@settings(max_examples=300, deadline=None)
+@settings(max_examples=200, deadline=None)
 @given(
     question=QUESTIONS,
     odds=st.lists(NUMBERS, min_size=1, max_size=5),
@@ -96,27 +92,20 @@ QUESTIONS = st.builds(
 def test_quotes_are_verbatim_and_the_text_has_nothing_else(
     question: Question, odds: list[float], threshold: float
 ) -> None:
-    calibration = weighted(threshold, coverage=2.0, relevance=10.0, retrieval=1.0)
-    pipeline = Pipeline(Capricious(odds), always(calibration), Mode.QUOTED)
-    answer = pipeline.answer(question, Stop())
+    calibration = weighted(threshold, 0.0, 1.0, coverage=2.0, window=0.5, unit=1.0, retrieval=1.0)
+    answer = Pipeline(Capricious(odds), calibration).answer(question, Stop())
 
     assert 0.0 <= answer.confidence <= 1.0
-    assert (answer.mode is Mode.QUOTED) == any(quote.text for quote in answer.quotes)
-    if parse_question(question.query).type is QuestionType.SENTENCE:
-        assert len(answer.quotes) <= ANSWER_SENTENCES_MAX
-    if len(answer.quotes) > 1:
-        asked_for_more = parse_question(question.query).type is not QuestionType.SENTENCE
-        assert sum(len(quote.text) for quote in answer.quotes) <= (
-            LONG_ANSWER_CHARS_MAX if asked_for_more else ANSWER_CHARS_MAX
-        )
     assert not any(set(quote.text) & set("\u200b\u202e\x1b") for quote in answer.quotes)
-    rest = answer.text
     for quote in answer.quotes:
         passage = question.passages[quote.passage]
         meant = passage.text[quote.start - passage.offset : quote.end - passage.offset]
         assert meant == (quote.text or passage.text)
-        rest = rest.lstrip().removeprefix(quote.text)
-    if answer.mode is Mode.QUOTED:
-        assert question.policy is Policy.QUOTE
-        assert all(quote.text for quote in answer.quotes)
-        assert rest == ""
+        assert bool(quote.text) == (question.policy is Policy.QUOTE)
+    if answer.mode is Mode.ABSTAINED:
+        assert len({quote.passage for quote in answer.quotes}) <= SUGGESTIONS_MAX
+    else:
+        assert answer.mode is (Mode.QUOTED if question.policy is Policy.QUOTE else Mode.HINT)
+        assert answer.quotes
+    if question.policy is Policy.QUOTE:
+        assert unquoted(question, answer) == ""

@@ -1,12 +1,10 @@
-"""Parsing questions: names, expected kinds of answer, and types."""
+"""Parsing questions: names, definitions and types."""
 
 import pytest
 
 from tutor.question_type import (
-    ANSWER_KINDS,
     ParsedQuestion,
     definition_overlap,
-    expected_kinds,
     is_yes_no,
     parse_question,
     proper_names,
@@ -27,33 +25,6 @@ from tutor.types import QuestionType
 )
 def test_proper_names_have_capitals_or_digits(query: str, found: set[str]) -> None:
     assert proper_names(query) == found
-
-
-@pytest.mark.parametrize(
-    ("query", "kind", "holds", "lacks"),
-    [
-        (
-            "how many servers vote",
-            "number",
-            "A majority of three servers votes.",
-            "Servers vote for a leader.",
-        ),
-        ("When does a term end?", "time", "A term ends when an election begins.", "A term is a period."),
-        ("Why add jitter?", "reason", "Jitter helps: clients would retry together.", "Jitter is randomness."),
-        ("How do I stop a node?", "manner", "Nodes are stopped with a signal.", "A node may stop."),
-        ("Can two leaders commit?", "denial", "The older one cannot commit.", "A leader commits entries."),
-        ("Is 2PC better than a saga?", "comparison", "A saga locks less.", "A saga is a chain of steps."),
-        ("What happens if it dies?", "condition", "Once it dies, another is elected.", "It is elected."),
-    ],
-)
-def test_recognises_the_expected_kind_of_answer(query: str, kind: str, holds: str, lacks: str) -> None:
-    assert kind in expected_kinds(query)
-    assert ANSWER_KINDS[kind].answer.search(holds)
-    assert not ANSWER_KINDS[kind].answer.search(lacks)
-
-
-def test_some_questions_expect_no_special_kind_of_answer() -> None:
-    assert expected_kinds("What is a quorum?") == ()
 
 
 @pytest.mark.parametrize(

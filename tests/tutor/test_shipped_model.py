@@ -3,6 +3,7 @@
 import hashlib
 import subprocess
 import sys
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from pathlib import Path
 
@@ -12,7 +13,7 @@ from tests.tutor.conftest import COURSE
 from tutor.__main__ import WEIGHTS
 from tutor.cancellation import Stop
 from tutor.pipeline import Pipeline
-from tutor.service.loading import READER, WRITER, load_pipeline
+from tutor.service.loading import load_pipeline
 from tutor.types import Mode, Passage, Question
 
 LARGEST_FILE = 15_000_000
@@ -24,7 +25,7 @@ def shipped() -> Pipeline:
 
 
 def test_the_model_cards_have_the_digests_of_the_weights() -> None:
-    for weights in (*(WEIGHTS / WRITER).glob("*.safetensors"), *(WEIGHTS / READER).glob("model.bin.*")):
+    for weights in (*WEIGHTS.glob("*/*.safetensors"), *WEIGHTS.glob("*/model.bin.*")):
         card = (weights.parent / "MODEL_CARD.md").read_text(encoding="utf-8")
         assert hashlib.sha256(weights.read_bytes()).hexdigest() in card
 
@@ -35,13 +36,14 @@ def test_the_weights_are_in_memory_only_once() -> None:
 from pathlib import Path
 from tutor.__main__ import WEIGHTS, _save_memory
 _save_memory()
-from tutor.backends.cross_encoder import CrossEncoder
-from tutor.service.loading import READER, load_verifier
+from tutor.backends.base import usable_threads
+from tutor.backends.cross_encoder import CrossEncoder, _load_encoder
+from tutor.service.loading import READER
 def peak():
     return 1024 * int(Path("/proc/self/status").read_text().split("VmHWM:")[1].split()[0])
 reranker = CrossEncoder(WEIGHTS / READER)
 before = peak()
-verifier = load_verifier(WEIGHTS)
+second = _load_encoder(WEIGHTS / READER, usable_threads())
 print((peak() - before) / sum(file.stat().st_size for file in (WEIGHTS / READER).glob("model.bin.*")))
 """
     run = subprocess.run(
@@ -77,6 +79,33 @@ def test_quotes_an_endorsed_answer_to_the_same_question(shipped: Pipeline, query
     assert shipped.answer(Question(query, (known, *COURSE)), Stop()).text == "Three."
 
 
+ERRORS = {
+    "ModuleNotFoundError: No module named 'yaml'": "Activate the environment. Then install the requirements.",
+    "docker: permission denied while trying to connect": "Add your user to the group. Log in again.",
+    "psql: connection refused on port 5432": "Start the database first. It takes a minute.",
+}
+
+
+@pytest.mark.parametrize("error", ERRORS)
+@pytest.mark.parametrize("is_heading", [True, False])
+def test_a_pasted_error_finds_the_passage_that_names_it(
+    shipped: Pipeline, error: str, is_heading: bool
+) -> None:
+    passages = tuple(
+        Passage(
+            "M1",
+            "Setup",
+            "",
+            *((named, fix) if is_heading else ("", f"If you see {named}, do this: {fix}")),
+            1.0,
+        )
+        for named, fix in ERRORS.items()
+    )
+    message = f"Hi all, I followed the guide, but I get:\n$ ./load.sh\n{error}\nAny ideas? Thanks!"
+    made = shipped.answer(Question(message, (*passages, *COURSE)), Stop())
+    assert [quote.passage for quote in made.quotes[:1]] == [list(ERRORS).index(error)]
+
+
 @pytest.mark.parametrize("query", ["Who wrote Hamlet?", "How do I bake bread with yeast?"])
 def test_abstains_from_unrelated_questions(shipped: Pipeline, query: str) -> None:
     assert shipped.answer(Question(query, COURSE), Stop()).mode is Mode.ABSTAINED
@@ -87,7 +116,7 @@ def test_the_model_is_deterministic(shipped: Pipeline) -> None:
     assert shipped.answer(question, Stop()) == shipped.answer(question, Stop())
 
 
-def test_batching_does_not_change_answers(shipped: Pipeline) -> None:
+def test_concurrent_questions_get_the_same_answers(shipped: Pipeline) -> None:
     subjects = (
         "a leader",
         "a follower",
@@ -97,13 +126,10 @@ def test_batching_does_not_change_answers(shipped: Pipeline) -> None:
         "a heartbeat",
         "Hamlet",
     )
-    forms = ("What is {}?", "Why would one want {}, and what does it cost?", "Who votes for {}?", "define {}")
+    forms = ("What is {}?", "Why would one want {}, and what does it cost?")
     passages = [COURSE, COURSE[:1], COURSE[1:], COURSE[::-1], ()]
     texts = [form.format(subject) for form in forms for subject in subjects]
     questions = [Question(text, passages[number % 5]) for number, text in enumerate(texts)]
-    together = [
-        judgement
-        for first in range(0, len(questions), 8)
-        for judgement in shipped.rank(questions[first : first + 8], Stop())
-    ]
-    assert together == [shipped.rank([question], Stop())[0] for question in questions]
+    with ThreadPoolExecutor(shipped.concurrency) as pool:
+        together = list(pool.map(lambda question: shipped.answer(question, Stop()), questions))
+    assert together == [shipped.answer(question, Stop()) for question in questions]

@@ -1,8 +1,10 @@
 """Questions as students type them in a chat."""
 
 import pytest
+from hypothesis import given
 
-from tutor.wording import expand_shorthand, main_question
+from tests.tutor.test_text import NASTY
+from tutor.wording import QUERIES_MAX, Query, expand_shorthand, main_question, queries_in
 
 
 @pytest.mark.parametrize(
@@ -56,3 +58,83 @@ def test_a_question_alone_stays_whole(text: str) -> None:
 )
 def test_shorthand_is_expanded_where_it_can_mean_nothing_else(typed: str, expanded: str) -> None:
     assert expand_shorthand(typed) == expanded
+
+
+EXAM, LAB = "When is the exam?", "Where is the lab?"
+TRACEBACK = """I ran the script and got this:
+Traceback (most recent call last):
+  File "load.py", line 1, in <module>
+ModuleNotFoundError: No module named 'yaml'"""
+
+
+@pytest.mark.parametrize(
+    "around",
+    ["Hi everyone! {}", "hello, {} Thanks in advance!", "Good morning all, {} :pray:", "@staff {} Cheers"],
+)
+def test_greetings_and_thanks_are_no_part_of_the_question(around: str) -> None:
+    assert queries_in(around.format(EXAM)) == [Query(EXAM, EXAM)]
+
+
+@pytest.mark.parametrize(
+    "question",
+    [
+        "What does @property do?",
+        "Why do I need @Override here?",
+        "Hi-res images allowed?",
+        "Hello World does not compile, why?",
+        "Can I write to ada@example.edu?",
+        "What does std::vector::size return?",
+        "hi",
+        "thanks!",
+    ],
+)
+def test_words_that_only_look_like_courtesy_stay(question: str) -> None:
+    assert [each.text for each in queries_in(question)] == [question]
+
+
+@pytest.mark.parametrize(
+    ("message", "cores"),
+    [
+        (f"Hi all! {EXAM} {LAB} Thanks!", [EXAM, LAB]),
+        (f"1. {EXAM}\n2. {LAB}", [EXAM, LAB]),
+        (f"I joined late. {EXAM} My timetable is empty. {LAB}", [EXAM, LAB]),
+        ("when is the exam and where is the lab", ["when is the exam", "where is the lab"]),
+        (f"{EXAM} Explain how a leader is elected.", [EXAM, "Explain how a leader is elected"]),
+        (f"{EXAM} Or is that not fixed yet?", [EXAM]),
+        (f"{EXAM} Any ideas?", [EXAM]),
+        (
+            "What is the difference between a term and an epoch?",
+            ["What is the difference between a term and an epoch?"],
+        ),
+    ],
+)
+def test_a_message_has_a_query_for_each_of_its_questions(message: str, cores: list[str]) -> None:
+    assert [each.core.rstrip(".") for each in queries_in(message)] == cores
+
+
+def test_a_question_with_a_pronoun_gets_the_subject_of_the_one_before() -> None:
+    _, second = queries_in("When is the midterm? Where is it held?")
+    assert second.core == "Where is it held?"
+    assert "midterm" in second.text
+
+
+def test_the_last_query_takes_the_questions_beyond_the_limit() -> None:
+    asked = [f"When is quiz {number}?" for number in range(QUERIES_MAX + 2)]
+    found = queries_in(" ".join(asked))
+    assert len(found) == QUERIES_MAX
+    assert " ".join(each.text for each in found) == " ".join(asked)
+
+
+@pytest.mark.parametrize(
+    "plea", ["", "Any ideas?", "How do I fix it?", "Has anyone had this problem? Any hints?"]
+)
+def test_a_pasted_error_stays_with_its_question(plea: str) -> None:
+    (query,) = queries_in(f"{TRACEBACK}\n{plea}")
+    assert "No module named 'yaml'" in query.text
+
+
+@given(NASTY.filter(str.strip))
+def test_any_message_has_a_query(message: str) -> None:
+    found = queries_in(message)
+    assert 1 <= len(found) <= QUERIES_MAX
+    assert all(each.text.strip() and each.core.strip() for each in found)

@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 from pathlib import Path
+from shutil import copyfile
 
 import torch
 from tokenizers import Tokenizer, decoders, models, pre_tokenizers, processors, trainers
@@ -9,6 +10,7 @@ from torch.nn.utils.rnn import pad_sequence
 from transformers import (
     BertConfig,
     BertForSequenceClassification,
+    BertModel,
     GPT2Config,
     GPT2LMHeadModel,
     PreTrainedTokenizerFast,
@@ -40,10 +42,17 @@ def write_untrained(texts: Sequence[str], folder: Path) -> Path:
         num_attention_heads=2,
         intermediate_size=128,
         initializer_range=0.1,
-        hidden_act="gelu_pytorch_tanh",
     )
     configuration.num_labels = 1
     BertForSequenceClassification(configuration).save_pretrained(folder)
+    return folder
+
+
+def write_untrained_embedder(cross_encoder: Path, folder: Path) -> Path:
+    """A BERT without a classifier, with the size and vocabulary of `cross_encoder`."""
+    torch.manual_seed(2)
+    BertModel(BertConfig.from_pretrained(cross_encoder)).save_pretrained(folder)
+    copyfile(cross_encoder / "tokenizer.json", folder / "tokenizer.json")
     return folder
 
 

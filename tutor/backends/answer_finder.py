@@ -9,19 +9,17 @@ estimate from that token whether the text contradicts the question, and whether 
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Mapping
 from functools import lru_cache, partial
 from pathlib import Path
-from typing import Any
 
 import ctranslate2
 import numpy as np
-from numpy.typing import NDArray
 from safetensors import safe_open
 from tokenizers import AddedToken, Tokenizer, decoders, models, pre_tokenizers, processors
 
 from tutor.backends.base import ModelUnusable, usable_threads
-from tutor.backends.hub import CONFIG, WEIGHTS, HubModel
+from tutor.backends.encoder_weights import Matrix, adapter_changes, write_encoder
+from tutor.backends.hub import WEIGHTS, HubModel
 from tutor.drafting import Span, Token
 
 NAME = "deepset/roberta-base-squad2"
@@ -34,12 +32,9 @@ OUTPUT = "output.npy"
 """Weights and bias of the four outputs."""
 ADAPTER = "answer_finder.safetensors"
 OUTPUTS = "outputs"
-"""The name of the outputs in the adapter. The other names are those of the changed matrices, with FACTORS."""
-FACTORS = (".down", ".up")
+"""The name of the outputs in the adapter."""
 
 _VOCABULARY = ("vocab.json", "merges.txt")
-
-Matrix = NDArray[np.float32]
 
 
 class AnswerFinder:
@@ -100,53 +95,16 @@ def _inside_probabilities(scores: Matrix) -> list[float]:
 
 def convert(adapter: Path | None, base: Path, out: Path) -> None:
     """Converts the original model in the folder `base`, with `adapter` merged, and writes it into `out`."""
-    from ctranslate2.specs import (  # noqa: PLC0415  (imports PyTorch)
-        TransformerEncoderModelSpec,
-        TransformerEncoderSpec,
-        common_spec,
-    )
-
-    config = json.loads((base / CONFIG).read_text(encoding="utf-8"))
-    encoder = TransformerEncoderSpec(
-        config["num_hidden_layers"],
-        config["num_attention_heads"],
-        pre_norm=False,
-        activation=common_spec.Activation.GELU,
-        layernorm_embedding=True,
-    )
-    spec = TransformerEncoderModelSpec(encoder, pooling_layer=False)
-    changes = _changes(adapter)
+    changes = adapter_changes(adapter)
     with safe_open(base / WEIGHTS, "numpy") as weights:
-        _fill(
-            encoder,
-            lambda name: weights.get_tensor(f"roberta.{name}") + changes.get(name, np.float32(0)),
-            config["pad_token_id"],
+        write_encoder(
+            base, out, lambda name: weights.get_tensor(f"roberta.{name}") + changes.get(name, np.float32(0))
         )
         span = np.hstack(
             [weights.get_tensor("qa_outputs.weight"), weights.get_tensor("qa_outputs.bias")[:, None]]
         )
-    output = changes.get(OUTPUTS, np.vstack([span, np.zeros_like(span)]))
-    tokenizer = read_tokenizer(base)
-    spec.register_vocabulary([str(tokenizer.id_to_token(number)) for number in range(config["vocab_size"])])
-    spec.config.unk_token = "<unk>"  # noqa: S105
-    spec.config.layer_norm_epsilon = config["layer_norm_eps"]
-    spec.validate()
-    spec.optimize(quantization="int8")
-    spec.save(str(out))
-    np.save(out / OUTPUT, output)
-    tokenizer.save(str(out / TOKENIZER))
-
-
-def _changes(adapter: Path | None) -> Mapping[str, Matrix]:
-    """What to add to each adapted matrix, by its name, and the new OUTPUTS."""
-    if adapter is None:
-        return {}
-    down, up = FACTORS
-    with safe_open(adapter, "numpy") as stored:
-        factors = {name: stored.get_tensor(name).astype(np.float32) for name in stored.keys()}  # noqa: SIM118
-    names = [name.removesuffix(down) for name in factors if name.endswith(down)]
-    changes = {name: (factors[name + down] @ factors[name + up]).T for name in names}
-    return changes | {OUTPUTS: factors[OUTPUTS]} if OUTPUTS in factors else changes
+    np.save(out / OUTPUT, changes.get(OUTPUTS, np.vstack([span, np.zeros_like(span)])))
+    read_tokenizer(base).save(str(out / TOKENIZER))
 
 
 def read_tokenizer(base: Path) -> Tokenizer:
@@ -160,36 +118,6 @@ def read_tokenizer(base: Path) -> Tokenizer:
     tokenizer.add_special_tokens([AddedToken(name, special=True) for name, _ in (start, end)])
     tokenizer.post_processor = processors.RobertaProcessing(end, start)
     return tokenizer
-
-
-def _fill(encoder: Any, weight: Callable[[str], Matrix], padding: int) -> None:
-    from ctranslate2.converters.utils import fuse_linear  # noqa: PLC0415  (imports PyTorch)
-    from ctranslate2.specs.common_spec import LinearSpec  # noqa: PLC0415
-
-    def linear(part: Any, name: str) -> None:
-        part.weight, part.bias = weight(f"{name}.weight"), weight(f"{name}.bias")
-
-    def norm(part: Any, name: str) -> None:
-        part.gamma, part.beta = weight(f"{name}.weight"), weight(f"{name}.bias")
-
-    encoder.scale_embeddings = False
-    encoder.embeddings[0].weight = weight("embeddings.word_embeddings.weight")
-    # All tokens have the same type, so its embedding can be added to those of the positions. The first
-    # positions are reserved for padding.
-    positions = weight("embeddings.position_embeddings.weight")[padding + 1 :]
-    encoder.position_encodings.encodings = positions + weight("embeddings.token_type_embeddings.weight")[0]
-    norm(encoder.layernorm_embedding, "embeddings.LayerNorm")
-    for number, layer in enumerate(encoder.layer):
-        name = f"encoder.layer.{number}"
-        parts = [LinearSpec() for _ in range(3)]
-        for part, each in zip(parts, ("query", "key", "value"), strict=True):
-            linear(part, f"{name}.attention.self.{each}")
-        fuse_linear(layer.self_attention.linear[0], parts)
-        linear(layer.self_attention.linear[1], f"{name}.attention.output.dense")
-        norm(layer.self_attention.layer_norm, f"{name}.attention.output.LayerNorm")
-        linear(layer.ffn.linear_0, f"{name}.intermediate.dense")
-        linear(layer.ffn.linear_1, f"{name}.output.dense")
-        norm(layer.ffn.layer_norm, f"{name}.output.LayerNorm")
 
 
 def answer_finder(adapter: Path | None) -> HubModel:

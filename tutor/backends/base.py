@@ -1,11 +1,11 @@
 """The interface between the pipeline and its models, with the errors they raise and their number of
 threads."""
 
+import math
 import os
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
 from pathlib import Path
-from typing import Protocol
+from typing import NamedTuple, Protocol
 
 from tutor.cancellation import Stop
 
@@ -15,49 +15,39 @@ LEXICAL_MODEL_NAME = "words alone"
 """Reported as the model's name if no model was involved."""
 
 
-@dataclass(frozen=True, slots=True)
-class RerankRequest:
-    """A query, and the evidence to score as pairs of heading and sentence in context."""
+class Relevance(NamedTuple):
+    """Log odds for one text."""
 
-    query: str
-    evidence: tuple[tuple[str, str], ...]
-
-    @property
-    def texts(self) -> tuple[str, ...]:
-        return tuple(f"{heading}: {sentence}" if heading else sentence for heading, sentence in self.evidence)
-
-
-@dataclass(frozen=True, slots=True)
-class Relevance:
-    """Log odds for each piece of evidence; empty if the model lacks that output."""
-
-    answers: tuple[float, ...]
+    answers: float
     """That it answers the query."""
-    contradicts: tuple[float, ...] = ()
+    contradicts: float = -math.inf
     """That it contradicts a presupposition of the query."""
 
 
-class Backend(Protocol):
-    """A loaded model, or the client of a model server."""
-
-    @property
-    def can_rerank(self) -> bool:
-        """If false, `rerank` is never called."""
-        ...
-
-    @property
-    def concurrency(self) -> int:
-        """How many threads may use it at once. With 1, several queries are reranked in one call instead."""
-        ...
+class Reranker(Protocol):
+    """A model that reads a query together with a text. Thread-safe."""
 
     @property
     def name(self) -> str:
         """The model's name in answers and in the status."""
         ...
 
-    def rerank(self, requests: Sequence[RerankRequest], stop: Stop) -> Sequence[Relevance]:
-        """One result for each request. Deterministic, and independent of the other requests. Raises
-        Stopped."""
+    def rerank(self, query: str, texts: Sequence[str], stop: Stop) -> Sequence[Relevance]:
+        """Deterministic, and independent of the other texts. Raises Stopped."""
+        ...
+
+
+class Generator(Protocol):
+    """A language model, or the client of a model server."""
+
+    @property
+    def concurrency(self) -> int:
+        """How many threads may use it at once."""
+        ...
+
+    @property
+    def name(self) -> str:
+        """The model's name in answers and in the status."""
         ...
 
     def generate(self, query: str, passages: Sequence[str], stop: Stop) -> Iterator[str]:
@@ -66,20 +56,6 @@ class Backend(Protocol):
         If the prompt is too long, the first passages are dropped.
         """
         ...
-
-
-class LexicalBackend:
-    """Replaces the model if only lexical features are used."""
-
-    name = LEXICAL_MODEL_NAME
-    can_rerank = False
-    concurrency = 1
-
-    def rerank(self, requests: Sequence[RerankRequest], stop: Stop) -> Sequence[Relevance]:
-        raise NotImplementedError
-
-    def generate(self, query: str, passages: Sequence[str], stop: Stop) -> Iterator[str]:
-        raise NotImplementedError
 
 
 class ModelUnusable(Exception):

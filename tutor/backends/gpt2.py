@@ -13,7 +13,7 @@ import numpy as np
 from numpy.typing import NDArray
 from tokenizers import Tokenizer
 
-from tutor.backends.base import ModelUnusable, Relevance, RerankRequest
+from tutor.backends.base import ModelUnusable
 from tutor.backends.cross_encoder import is_cross_encoder
 from tutor.backends.gpt2_weights import TOKENIZER
 from tutor.cancellation import Stop
@@ -142,15 +142,11 @@ class CTranslate2Engine:
 class FreeBackend:
     """The backend of a pipeline that writes free answers."""
 
-    can_rerank = False
     concurrency = 1
 
     def __init__(self, writer: Writer) -> None:
         self.name = writer.name
         self._writer = writer
-
-    def rerank(self, requests: Sequence[RerankRequest], stop: Stop) -> Sequence[Relevance]:
-        raise NotImplementedError
 
     def generate(self, query: str, passages: Sequence[str], stop: Stop) -> Iterator[str]:
         yield self._writer.write(query, "\n".join(passages), stop)

@@ -23,8 +23,6 @@ import structlog
 from tutor.backends.base import (
     RETRY_SECONDS,
     GenerationFailed,
-    Relevance,
-    RerankRequest,
     ServerFailed,
     ServerUnavailable,
 )
@@ -118,8 +116,6 @@ class OpenAIBackend:
     question, `load` runs again in the background, and further questions are rejected until it ends.
     """
 
-    can_rerank = False
-    """Chat servers do not report the likelihood of a given text."""
     concurrency = 8
 
     def __init__(
@@ -144,9 +140,6 @@ class OpenAIBackend:
     @property
     def name(self) -> str:
         return self._server.model
-
-    def rerank(self, requests: Sequence[RerankRequest], stop: Stop) -> Sequence[Relevance]:
-        raise NotImplementedError
 
     def generate(self, query: str, passages: Sequence[str], stop: Stop) -> Iterator[str]:
         """Yields the whole answer at once, without the model's reasoning.

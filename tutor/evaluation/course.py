@@ -6,7 +6,7 @@ from __future__ import annotations
 import asyncio
 import hashlib
 import tempfile
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
@@ -16,26 +16,31 @@ from lms_cluster.api.limits import Deadline
 from lms_cluster.api.spelling import SpellingCorrector
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.tutoring import passages_for
-from lms_cluster.text_extraction import ExtractionError
+from lms_cluster.text_extraction import EXTENSIONS, ExtractionError, Format
 from lms_cluster.text_extraction import Section as Extracted
+from lms_cluster.text_extraction.markdown import read_markdown
 from lms_cluster.text_extraction.sandbox import Extractor
+from lms_cluster.text_extraction.text import clean
 from lms_cluster.tutor_client.client import TutorClient
+from lms_cluster.tutor_client.meaning_search import MeaningSearch
 from protos import tutor_pb2
 from storage.state.connection import bound_to, open_database
 from storage.state.models import Material, MaterialText, StoredFile, User
 from storage.state.models import Passage as StoredPassage
 from storage.state.schema import SCHEMA
-from storage.state.search import Section, add_passages
+from storage.state.search import Section, add_passages, split_passages
+from tutor.pipeline import Pipeline
 from tutor.service.codec import question
+from tutor.service.server import listen
 from tutor.types import Passage, Question
 
 T = TypeVar("T")
 
 AUTHOR = "author"
-MEDIA_TYPE = "text/markdown"
+MEDIA_TYPE = "application/octet-stream"
 NOW_MS = 0
 """Any time will do: nothing in the course depends on it."""
-CORRECTION_SECONDS = 60.0
+SECONDS = 60.0
 """Longer than in a node, so that the result does not depend on the machine's load."""
 
 
@@ -53,10 +58,17 @@ class Course:
     """Extracted texts by material id. The offsets of quotes refer to them."""
     passages: tuple[Passage, ...]
     """All passages in the order of the pages, with a score of 0."""
+    pipeline: Pipeline | None = None
+    """Its index, if it has one, is used to search by meaning."""
 
     def ask(self, query: str) -> Question:
         """The query with the passages that a node would send to the tutor."""
-        return _to_question(query, passages_for(query, now_ms=NOW_MS))
+        return self.ask_all([query])[0]
+
+    def ask_all(self, queries: Sequence[str]) -> list[Question]:
+        if self.pipeline is None or self.pipeline.index is None:
+            return [_to_question(query, passages_for(query, now_ms=NOW_MS)) for query in queries]
+        return asyncio.run(_asked_by_meaning(queries, self.pipeline))
 
     def corrected(self, texts: Sequence[str], tutor: str) -> list[str]:
         """Corrects typos as a node does, with the help of the tutor at the address `tutor`."""
@@ -64,12 +76,17 @@ class Course:
 
 
 @contextmanager
-def open_course(folder: Path, kinds: Collection[str] = ("md",)) -> Iterator[Course]:
-    """Loads all files with the suffixes `kinds` in `folder` and below. Raises CourseUnreadable."""
-    found = sorted(path for path in folder.rglob("*.*") if path.suffix.removeprefix(".") in kinds)
+def open_course(folder: Path, pipeline: Pipeline | None = None, only: str = "") -> Iterator[Course]:
+    """Loads all files in `folder` and below that have the name of a supported format, or `only` the one with
+    that path. Raises CourseUnreadable."""
+    found = (
+        [folder / only]
+        if only
+        else sorted(each for each in folder.rglob("*.*") if each.suffix.lower() in EXTENSIONS)
+    )
     pages = {path.relative_to(folder).as_posix(): path for path in found}
     if not pages:
-        raise CourseUnreadable(f"there are no .{', .'.join(kinds)} pages in {folder}")
+        raise CourseUnreadable(f"there are no files in {folder} that a course can have: {', '.join(Format)}")
     extracted = asyncio.run(_extracted(pages))
     with tempfile.TemporaryDirectory() as temporary:
         database = open_database(Path(temporary) / "classroom.db", read_only=False)
@@ -78,19 +95,43 @@ def open_course(folder: Path, kinds: Collection[str] = ("md",)) -> Iterator[Cour
             with bound_to(database):
                 User.create(username=AUTHOR, display_name=AUTHOR, role=1, password_hash="", created_ms=0)
                 documents = {_publish(name, sections): name for name, sections in extracted.items()}
-                yield Course(documents, _texts(), _passages())
+                yield Course(documents, _texts(), _passages(), pipeline)
         finally:
             database.close()
 
 
-async def _corrected(texts: Sequence[str], tutor: str) -> list[str]:
-    async def read(view: Callable[[], T]) -> T:
-        return view()
+def markdown_passages(pages: Sequence[str]) -> tuple[Passage, ...]:
+    """The passages that a node would store. Quick, because it trusts the pages."""
+    return tuple(
+        Passage(f"M{number}", "", section.place, clean(section.heading), text, 0.0, offset)
+        for number, page in enumerate(pages, 1)
+        for section in read_markdown(page.encode())
+        for offset, text in split_passages(clean(section.text))
+    )
 
-    client = TutorClient(tutor)
-    corrector = SpellingCorrector(read, client)
+
+async def _read(view: Callable[[], T]) -> T:
+    return view()
+
+
+async def _asked_by_meaning(queries: Sequence[str], pipeline: Pipeline) -> list[Question]:
+    running = await listen("127.0.0.1", 0, 1)
+    client = TutorClient(f"127.0.0.1:{running.port}")
     try:
-        return [(await corrector.correct(text, Deadline.after(CORRECTION_SECONDS))).text for text in texts]
+        await running.load(lambda: pipeline)
+        search = MeaningSearch(_read, client)
+        await search.complete_index(NOW_MS)
+        return [_to_question(query, await search.passages(query, NOW_MS, SECONDS)) for query in queries]
+    finally:
+        await client.close()
+        await running.stop()
+
+
+async def _corrected(texts: Sequence[str], tutor: str) -> list[str]:
+    client = TutorClient(tutor)
+    corrector = SpellingCorrector(_read, client)
+    try:
+        return [(await corrector.correct(text, Deadline.after(SECONDS))).text for text in texts]
     finally:
         await client.close()
 

@@ -5,16 +5,19 @@ from __future__ import annotations
 import json
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
+from functools import cache
 from pathlib import Path, PurePosixPath
 from typing import Any
 
 from lms_cluster.text_extraction.markdown import read_markdown
 from lms_cluster.text_extraction.text import clean
 from tutor.evaluation.course import Course
-from tutor.text import quotable, sentences
+from tutor.text import sentences
 from tutor.types import Passage
 
 UNSPECIFIED = "unspecified"
+SENTENCE_CHARS_MIN = 20
+"""A shorter text may be part of an answer by chance."""
 
 
 class QuestionsUnreadable(Exception):
@@ -42,6 +45,12 @@ class LabelledQuestion:
     """Sentences that may be quoted in addition, such as the introduction of a list."""
     contradicting_sentences: tuple[str, ...] = ()
     """For a false premise: each of these sentences contradicts it."""
+    spans: tuple[str, ...] = ()
+    """Instead of sentences: marked text that answers."""
+    gold_headings: tuple[str, ...] = ()
+    """Instead of sentences: the headings of the FAQ entries that answer."""
+    file: str = ""
+    """The question is about this file alone; empty for the whole folder."""
 
 
 def read_questions(path: Path) -> tuple[LabelledQuestion, ...]:
@@ -55,7 +64,7 @@ def read_questions(path: Path) -> tuple[LabelledQuestion, ...]:
         if not line.strip():
             continue
         try:
-            question = _question(json.loads(line))
+            question = _question(json.loads(line), number)
         except (ValueError, KeyError, TypeError) as error:
             reason = f"{error} is missing" if isinstance(error, KeyError) else error
             raise QuestionsUnreadable(f"{path}, line {number}: {reason}") from error
@@ -72,18 +81,19 @@ def questions_about(questions: Sequence[LabelledQuestion], course: str) -> tuple
     return tuple(question for question in questions if question.course == course) or tuple(questions)
 
 
-def _question(row: Any) -> LabelledQuestion:
+def _question(row: Any, line: int) -> LabelledQuestion:
     """Raises ValueError, KeyError and TypeError."""
     if not isinstance(row, dict):
         raise TypeError("is no JSON object")
-    answerable = row["answerable"]
+    spans, headings = _text_list(row, "spans"), _text_list(row, "gold_headings")
+    answerable = bool(spans) if "spans" in row else row["answerable"]
     if not isinstance(answerable, bool):
         raise TypeError("'answerable' must be true or false")
     gold = _text_list(row, "gold_sentences") if answerable else ()
-    if answerable and not gold:
-        raise ValueError("an answerable question needs 'gold_sentences'")
+    if answerable and not (gold or spans or headings):
+        raise ValueError("an answerable question needs 'gold_sentences', 'spans' or 'gold_headings'")
     return LabelledQuestion(
-        id=_text(row, "id"),
+        id=_text(row, "id", f"line {line}"),
         course=_text(row, "course", ""),
         text=_text(row, "question"),
         answerable=answerable,
@@ -93,6 +103,9 @@ def _question(row: Any) -> LabelledQuestion:
         asks_for=_text(row, "asks_for", ""),
         fitting_sentences=_text_list(row, "fitting_sentences"),
         contradicting_sentences=_text_list(row, "contradicting_sentences"),
+        spans=spans,
+        gold_headings=headings,
+        file=_text(row, "file", ""),
     )
 
 
@@ -140,12 +153,12 @@ class GoldIndex:
     def __init__(self, course: Course) -> None:
         self._documents = course.documents
         self._passages = [
-            (passage, single_spaced(passage.text), _quotable_sentences(passage.text))
+            (passage, single_spaced(passage.text), _long_sentences(passage.text))
             for passage in course.passages
         ]
 
     def find(self, question: LabelledQuestion) -> Gold:
-        gold = _as_extracted(question.gold_sentences)
+        gold = as_extracted(question.gold_sentences)
         named = frozenset(
             material for material, path in self._documents.items() if _is_named(path, question.gold_docs)
         )
@@ -163,23 +176,30 @@ class GoldIndex:
             frozenset((passage.material_id, passage.text) for passage in matching),
             frozenset((passage.material_id, passage.place) for passage in matching),
             named or frozenset(passage.material_id for passage in matching),
-            _as_extracted(question.fitting_sentences),
-            _as_extracted(question.contradicting_sentences),
+            as_extracted(question.fitting_sentences),
+            as_extracted(question.contradicting_sentences),
         )
 
 
-def _as_extracted(texts: Sequence[str]) -> tuple[str, ...]:
-    return tuple(single_spaced(_without_markup(text)) for text in texts)
+@cache
+def as_extracted(texts: tuple[str, ...]) -> tuple[str, ...]:
+    return tuple(single_spaced(_without_markup(text)).strip("| ") for text in texts)
 
 
-def _quotable_sentences(text: str) -> list[str]:
-    return [single_spaced(sentence.text) for sentence in sentences(text) if quotable(sentence)]
+def _long_sentences(text: str) -> list[str]:
+    return [
+        single_spaced(sentence.text)
+        for sentence in sentences(text)
+        if len(sentence.text) >= SENTENCE_CHARS_MIN
+    ]
 
 
 def matches_any(sentence: str, others: Sequence[str]) -> bool:
     """Whether one contains the other, because programs split text differently. All must be
     `single_spaced`."""
-    return any(text in sentence or sentence in text for text in others)
+    return any(
+        text in sentence or (len(sentence) >= SENTENCE_CHARS_MIN and sentence in text) for text in others
+    )
 
 
 def _is_named(path: str, names: Iterable[str]) -> bool:

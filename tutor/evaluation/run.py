@@ -5,13 +5,16 @@ from __future__ import annotations
 import json
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from functools import cache
 from pathlib import Path
 from typing import Any
 
-from tutor.backends.cross_encoder import is_cross_encoder
+from tutor.backends.cross_encoder import UNTUNED, CrossEncoder, is_cross_encoder
+from tutor.backends.embedder import Embedder, embedder
 from tutor.evaluation.course import Course, open_course
 from tutor.evaluation.dataset import Gold, GoldIndex, LabelledQuestion, questions_about, read_questions
 from tutor.evaluation.messages import measure_messages
+from tutor.evaluation.replies import Reply, measure_replies
 from tutor.evaluation.scoring import (
     COVERAGES,
     GATES,
@@ -28,19 +31,36 @@ from tutor.evaluation.scoring import (
 from tutor.evaluation.systems import (
     Bm25Baseline,
     PipelineSystem,
+    Response,
     System,
     TwoStageBaseline,
+    UntunedBaseline,
     abstain_below,
-    lexical_pipeline,
     run_server,
 )
-from tutor.service.loading import WRITER, load_pipeline, load_short_answers, short_answer_models
+from tutor.index import Index
+from tutor.pipeline import Pipeline
+from tutor.ranking import CALIBRATION_FILE, load_calibration
+from tutor.service.loading import WRITER, download, hub_models, load_index, load_pipeline, load_short_answers
 from tutor.types import Mode, Question
 
 SERVER_QUESTIONS = 20
 PROGRESS_EVERY = 50
 
 _LABEL, _CELL = 32, 13
+_REPLY_ROWS = {
+    "answer in the first passage": "in_first_passage",
+    "answer in the reply": "in_reply",
+    "sure, of answerable": "sure",
+    "right, of these": "right_of_sure",
+    "with a short answer, of these": "short_answers",
+    "sure, of unanswerable": "sure_on_unanswerable",
+    "nothing shown, of answerable": "nothing_related",
+    "nothing shown, of unanswerable": "nothing_related_on_unanswerable",
+    "words if not sure, p50": "unsure_words_p50",
+    "reply, p50 (s)": "p50_seconds",
+    "reply, p95 (s)": "p95_seconds",
+}
 _METRIC_ROWS = {
     "right sentence first": "sentence_at_1",
     "right sentence among three": "sentence_at_3",
@@ -81,6 +101,10 @@ _LONG_ANSWER_ROWS = {
     "answer, p95 (s)": "p95_seconds",
 }
 
+Replies = dict[str, list[Reply]]
+"""By the name of the system."""
+SystemsFor = Callable[[Course], Sequence[System]]
+
 
 class QuestionSet:
     """Questions about one course, with the passages retrieved for them and the gold."""
@@ -89,7 +113,7 @@ class QuestionSet:
         index = GoldIndex(course)
         self._texts = course.texts
         self.labelled = labelled
-        self.questions = [course.ask(each.text) for each in labelled]
+        self.questions = course.ask_all([each.text for each in labelled])
         self.gold = [index.find(each) for each in labelled]
 
     @property
@@ -97,7 +121,7 @@ class QuestionSet:
         rows = zip(self.labelled, self.questions, self.gold, strict=True)
         return [(question, gold) for each, question, gold in rows if each.answerable]
 
-    def run(self, system: System) -> list[Outcome]:
+    def respond(self, system: System) -> list[Response]:
         responses = []
         for number, question in enumerate(self.questions):
             if number % PROGRESS_EVERY == 0:
@@ -105,27 +129,91 @@ class QuestionSet:
             responses.append(system.respond(question))
         if isinstance(system, TwoStageBaseline):
             responses = abstain_below(responses, [each.answerable for each in self.labelled])
-        rows = zip(self.labelled, responses, self.gold, strict=True)
+        return responses
+
+    def run(self, system: System) -> list[Outcome]:
+        rows = zip(self.labelled, self.respond(system), self.gold, strict=True)
         return [score(each, response, gold, self._texts) for each, response, gold in rows]
 
 
-def evaluate(folder: Path, file: Path, model: str | None, weights: Path, baselines: Sequence[str]) -> None:
-    """Prints the report as a table and as one JSON line; progress goes to standard error.
+def evaluate(
+    folder: Path,
+    file: Path,
+    model: str | None,
+    weights: Path,
+    baselines: Sequence[str],
+    out: Path | None = None,
+) -> None:
+    """Prints the report as a table and as one JSON line; progress goes to standard error. `out`: a file for
+    the tutor's replies. Uses the models from the hub if they are downloaded.
 
-    Raises CourseUnreadable, QuestionsUnreadable, ModelUnusable, CalibrationUnreadable and ServerNotReady.
+    Raises CourseUnreadable, QuestionsUnreadable, ModelUnusable, CalibrationUnreadable, ServerNotReady and
+    OSError.
     """
     name = folder.resolve().name
     questions = questions_about(read_questions(file), name)
-    with open_course(folder) as course:
+    tutor = load_pipeline(model, weights, Mode.QUOTED)
+    if all(each.is_prepared() for each in hub_models(weights)):
+        tutor.index = load_index(weights)
+        tutor.short_answers = tutor.short_answers or load_short_answers(weights / WRITER)
+
+    def systems_for(course: Course) -> list[System]:
+        return [
+            PipelineSystem("tutor", tutor),
+            *(_BASELINES[each](course, model, weights) for each in baselines),
+        ]
+
+    if any(each.spans or each.gold_headings or each.file for each in questions):
+        replies = _replies_by_file(folder, questions, tutor, systems_for)
+        answerable = sum(each.answerable for each in questions)
+        report: dict[str, Any] = {
+            "course": name,
+            "questions": len(questions),
+            "answerable": answerable,
+            "model": tutor.model,
+        }
+        print(_headline(report))
+    else:
+        report, replies = _evaluate_sentences(folder, questions, tutor, systems_for, model)
+    if tutor.index is None:
+        print("tutor: measured without the models from the hub; `tutor fetch` gets them", file=sys.stderr)
+    report["replies"] = {system: measure_replies(each) for system, each in replies.items()}
+    print(f"\n{_row('', [*replies])}")
+    for label, figure in _REPLY_ROWS.items():
+        print(_row(label, [_number(each[figure]) for each in report["replies"].values()]))
+    print(json.dumps(report))
+    if out is not None:
+        lines = (json.dumps(each.as_json(), ensure_ascii=False) + "\n" for each in replies["tutor"])
+        out.write_text("".join(lines), encoding="utf-8")
+
+
+def _replies_by_file(
+    folder: Path, questions: Sequence[LabelledQuestion], tutor: Pipeline, systems_for: SystemsFor
+) -> Replies:
+    """Each file that questions name is a course of its own."""
+    replies: Replies = {}
+    for only in dict.fromkeys(each.file for each in questions):
+        with open_course(folder, tutor, only) as course:
+            asked = QuestionSet(course, [each for each in questions if each.file == only])
+            for system in systems_for(course):
+                replies.setdefault(system.name, []).extend(map(Reply, asked.labelled, asked.respond(system)))
+    return replies
+
+
+def _evaluate_sentences(
+    folder: Path,
+    questions: Sequence[LabelledQuestion],
+    tutor: Pipeline,
+    systems_for: SystemsFor,
+    model: str | None,
+) -> tuple[dict[str, Any], Replies]:
+    """Prints the figures that need gold sentences."""
+    with open_course(folder, tutor) as course:
         short = QuestionSet(course, [each for each in questions if not each.asks_for])
         long = QuestionSet(course, [each for each in questions if each.asks_for])
         _warn_of_missing_gold(short)
         _warn_of_missing_gold(long)
-        tutor = load_pipeline(model, weights, Mode.QUOTED)
-        if all(each.is_prepared() for each in short_answer_models(weights / WRITER)):
-            tutor.short_answers = load_short_answers(weights / WRITER)
-        systems: list[System] = [PipelineSystem("tutor", tutor)]
-        systems += [_BASELINES[each](course, model, weights) for each in baselines]
+        systems = systems_for(course)
         outcomes = {system.name: short.run(system) for system in systems}
         long_answers = measure_long_answers(long.run(systems[0]), long.gold) if long.labelled else None
         ours = outcomes["tutor"]
@@ -135,7 +223,7 @@ def evaluate(folder: Path, file: Path, model: str | None, weights: Path, baselin
             corrected_by = "GPT-2" if server.has_writer() else "the frequency of words"
             typos = {"corrected_by": corrected_by, **measure_typos(course, ours, systems[0], server.address)}
     report: dict[str, Any] = {
-        "course": next((each.course for each in short.labelled if each.course), name),
+        "course": next((each.course for each in short.labelled if each.course), folder.resolve().name),
         "questions": len(short.labelled),
         "answerable": len(short.answerable),
         "model": tutor.model,
@@ -158,7 +246,9 @@ def evaluate(folder: Path, file: Path, model: str | None, weights: Path, baselin
         print(f"\n{len(long.labelled)} questions that ask for more than one sentence")
         for line in format_long_answers(long_answers):
             print(line)
-    print(json.dumps(report))
+    return report, {
+        name: [Reply(each.question, each.response) for each in of] for name, of in outcomes.items()
+    }
 
 
 def _warn_of_missing_gold(question_set: QuestionSet) -> None:
@@ -171,25 +261,43 @@ def _warn_of_missing_gold(question_set: QuestionSet) -> None:
         print(f"tutor: no page contains a gold sentence of {', '.join(missing)}", file=sys.stderr)
 
 
-def _free_system(course: Course, model: str | None, weights: Path) -> System:
+@cache
+def _untuned_models() -> tuple[Embedder, CrossEncoder]:
+    return Embedder(download(embedder(None))), CrossEncoder(download(UNTUNED))
+
+
+def _untuned_system(course: Course) -> System:
+    embedding, reranker = _untuned_models()
+    return UntunedBaseline(course.passages, Index(embedding), reranker)
+
+
+@cache
+def _free_system(model: str | None, weights: Path) -> System:
     writer = None if model and is_cross_encoder(model) else model
     return PipelineSystem("free", load_pipeline(writer, weights, Mode.FREE))
 
 
 _BASELINES: dict[str, Callable[[Course, str | None, Path], System]] = {
     "bm25": lambda course, model, weights: Bm25Baseline(course.passages),
+    "untuned": lambda course, model, weights: _untuned_system(course),
     "two-stage": lambda course, model, weights: TwoStageBaseline(),
-    "words": lambda course, model, weights: PipelineSystem("words", lexical_pipeline(model, weights)),
-    "free": _free_system,
+    "words": lambda course, model, weights: PipelineSystem(
+        "words", Pipeline(None, load_calibration(weights / CALIBRATION_FILE))
+    ),
+    "free": lambda course, model, weights: _free_system(model, weights),
 }
+
+
+def _headline(report: Mapping[str, Any]) -> str:
+    counts = f"{report['questions']} questions, {report['answerable']} of them answerable"
+    return f"{report['course']}: {counts}; model {report['model']}"
 
 
 def format_report(report: Mapping[str, Any]) -> Iterator[str]:
     """The lines of the main table. The first of the systems is the tutor."""
     systems: Mapping[str, Figures] = report["systems"]
     ours = next(iter(systems.values()))
-    counts = f"{report['questions']} questions, {report['answerable']} of them answerable"
-    yield f"{report['course']}: {counts}; model {report['model']}"
+    yield _headline(report)
     yield "retrieval: " + "   ".join(
         f"{name} {_number(value)}" for name, value in report["retrieval"].items()
     )

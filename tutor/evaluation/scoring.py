@@ -23,7 +23,7 @@ from tutor.evaluation.statistics import (
     token_f1,
 )
 from tutor.evaluation.systems import Response, System
-from tutor.retrieval import terms
+from tutor.keywords import terms
 from tutor.text import sentences
 from tutor.types import Passage, Question, Quote
 
@@ -306,7 +306,7 @@ def coverage_of(outcome: Outcome, gold: Gold) -> QuoteCoverage:
     return QuoteCoverage(
         sum(found) / len(found) if found else None,
         len(quoted),
-        sum(not matches_any(sentence, gold.sentences + gold.fitting) for sentence in quoted),
+        sum(not any(one in each or each in one for each in gold.sentences + gold.fitting) for one in quoted),
     )
 
 
@@ -339,7 +339,7 @@ def _measure(pairs: Sequence[tuple[Outcome, Gold]]) -> Figures:
 
 def _quoted_sentences(quote: str) -> list[str]:
     """The rows of a table, the sentences of a text, or code as a whole."""
-    if quote.startswith("|"):
+    if " | " in quote.partition("\n")[0]:
         return [single_spaced(line) for line in quote.splitlines() if any(map(str.isalnum, line))]
     return [single_spaced(each.text) for each in sentences(quote)] or [single_spaced(quote)]
 

@@ -13,21 +13,28 @@ import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
+from itertools import groupby
 from pathlib import Path
-from typing import IO, Protocol, cast
+from typing import IO, Protocol, TypeVar, cast
 
 import grpc
 
 from protos import tutor_pb2
 from protos.tutor_pb2_grpc import TutorServiceStub
 from tutor.answer import CONTRADICTION_HEADING
-from tutor.backends.base import LexicalBackend
+from tutor.backends.base import Reranker
 from tutor.cancellation import Stop
+from tutor.index import Index
+from tutor.keywords import Bm25, terms
 from tutor.pipeline import Pipeline, Text
-from tutor.ranking import Ranking, load_calibrations_for
-from tutor.retrieval import Candidate, find_candidates, terms
+from tutor.selection import SUGGESTIONS_MAX
 from tutor.types import Answer, Mode, Passage, Question, Quote
+from tutor.units import Unit, under_heading, units, windows
 
+T = TypeVar("T")
+
+UNTUNED_WINDOWS = 20
+"""The untuned reranker reads so many of the closest windows."""
 BASELINE_ANSWERED_SHARE = 0.8
 ANSWER_SECONDS_MAX = 60.0
 WRITER_SECONDS_MAX = 600.0
@@ -45,8 +52,19 @@ class RankedSentence:
 
 
 @dataclass(frozen=True, slots=True)
+class Excerpt:
+    """What a reply shows of one passage."""
+
+    heading: str
+    text: str
+
+    def __str__(self) -> str:
+        return f"{self.heading} {self.text}"
+
+
+@dataclass(frozen=True, slots=True)
 class Response:
-    """A system's response to one question. `text` and `quotes` are empty if it abstains."""
+    """A system's response to one question. `text` and `quotes` are empty if it is not sure."""
 
     ranking: tuple[RankedSentence, ...]
     """Best first, also if the system abstains; empty if it ranks no sentences."""
@@ -61,6 +79,9 @@ class Response:
     """Until the end, without retrieval."""
     corrects: bool = False
     """The quotes contradict a presupposition of the question."""
+    shown: tuple[Excerpt, ...] = ()
+    """The answer, or the passages that may help."""
+    short_answers: tuple[str, ...] = ()
 
     @property
     def tokens(self) -> int:
@@ -85,14 +106,14 @@ class PipelineSystem:
 
     def respond(self, question: Question) -> Response:
         started = time.perf_counter()
-        sentences: tuple[RankedSentence, ...] = ()
-        ranking: Ranking | None = None
+        ranked: list[RankedSentence] = []
         if self._pipeline.generates(question):
             parts = self._pipeline.stream(question, Stop())
         else:
-            (ranking,) = self._pipeline.rank([question], Stop())
-            parts = self._pipeline.stream_quotes(question, ranking, Stop())
-            sentences = _ranked_sentences(question, ranking)
+            results = self._pipeline.results(question, Stop())
+            parts = self._pipeline.stream_results(question, results, Stop())
+            candidates = (each.candidate for each in results[0].ranking)
+            ranked = [RankedSentence(each.unit.text, question.passages[each.passage]) for each in candidates]
         text_seconds = []
         for part in parts:
             if isinstance(part, Text):
@@ -101,56 +122,93 @@ class PipelineSystem:
                 answer = part
         seconds = time.perf_counter() - started
         quotes = answer.quotes if answer.mode is Mode.QUOTED else ()
-        corrects = ranking is not None and answer.short_answer == CONTRADICTION_HEADING
+        lines = [answer.short_answer, *(each.short_answer for each in answer.parts)]
         return Response(
-            sentences,
-            ranking.best_probability if ranking and corrects else answer.confidence,
-            "" if answer.mode is Mode.ABSTAINED else answer.text,
+            tuple(ranked),
+            answer.confidence,
+            "" if answer.mode is Mode.ABSTAINED else "\n\n".join(each.text for each in quotes) or answer.text,
             tuple((question.passages[quote.passage], quote) for quote in quotes),
             min(text_seconds, default=seconds),
             seconds,
-            corrects,
+            CONTRADICTION_HEADING in lines,
+            tuple(
+                Excerpt(question.passages[number].heading, "\n".join(each.text for each in some))
+                for number, some in groupby(
+                    (each for each in answer.quotes if each.text), lambda each: each.passage
+                )
+            ),
+            tuple(each for each in lines if each and each != CONTRADICTION_HEADING),
         )
 
 
-def _ranked_sentences(question: Question, ranking: Ranking) -> tuple[RankedSentence, ...]:
-    ordered = (ranking.candidates[at] for at in ranking.order)
-    return tuple(RankedSentence(each.sentence.text, question.passages[each.passage]) for each in ordered)
-
-
-def lexical_pipeline(model: str | None, weights: Path) -> Pipeline:
-    """The pipeline without a reranker. Raises CalibrationUnreadable."""
-    return Pipeline(LexicalBackend(), load_calibrations_for(model, weights), Mode.QUOTED)
-
-
 class Bm25Baseline:
-    """Always answers with the course's best sentence by BM25."""
+    """Always answers with the course's best unit by BM25, and shows its three best windows."""
 
     name = "bm25"
 
     def __init__(self, passages: Sequence[Passage]) -> None:
-        self._passages = tuple(passages)
+        self._units = [(passage, unit) for passage in passages for unit in units(passage.text)]
+        self._by_unit = Bm25([terms(unit.alone) for _, unit in self._units])
+        self._windows = [
+            Excerpt(each.heading, window.text) for each in passages for window in windows(each.text)
+        ]
+        self._by_window = Bm25([terms(str(each)) for each in self._windows])
+
+    def respond(self, question: Question) -> Response:
+        started, asked = time.perf_counter(), terms(question.query)
+        scores = self._by_unit.scores(asked)
+        shown = _best_first(self._windows, self._by_window.scores(asked))[:SUGGESTIONS_MAX]
+        return _response(_best_first(self._units, scores), max(scores, default=0.0), started, shown)
+
+
+class UntunedBaseline:
+    """The embedding model and the reranker as they come from the hub. Always answers with the best window,
+    and shows the best three."""
+
+    name = "untuned"
+
+    def __init__(self, passages: Sequence[Passage], index: Index, reranker: Reranker) -> None:
+        self._passages, self._index, self._reranker = passages, index, reranker
+        for each in passages:
+            index.add(each.heading, each.text)
 
     def respond(self, question: Question) -> Response:
         started = time.perf_counter()
-        found = find_candidates(question.query, self._passages, limit=len(self._passages) * 100)
-        ranked = sorted(found, key=lambda candidate: -candidate.bm25)
-        confidence = ranked[0].bm25 if ranked else 0.0
-        return _response(self._passages, ranked, confidence, started)
+        similarities = self._index.similarities(question.query, self._passages)
+        closest = [
+            (self._passages[number], found[place])
+            for number, place in _best_first([*similarities], [*similarities.values()])[:UNTUNED_WINDOWS]
+            if (found := windows(self._passages[number].text))
+        ]
+        texts = [under_heading(passage.heading, window.text) for passage, window in closest]
+        scores = [each.answers for each in self._reranker.rerank(question.query, texts, Stop())]
+        ranked, wholes = _best_first(closest, scores), []
+        for passage, window in ranked:
+            start, end = window.units[0].start, window.units[-1].end
+            wholes.append((passage, replace(window.units[0], end=end, text=passage.text[start:end])))
+        shown = [Excerpt(passage.heading, window.text) for passage, window in ranked[:SUGGESTIONS_MAX]]
+        return _response(wholes, max(scores, default=0.0), started, shown)
 
 
 class TwoStageBaseline:
-    """Answers with the best sentence of the best passage. The confidence is the share of the query's terms
+    """Answers with the best unit of the best passage. The confidence is the share of the query's terms
     in that passage; `abstain_below` applies a threshold to it."""
 
     name = "two-stage"
 
     def respond(self, question: Question) -> Response:
-        started = time.perf_counter()
-        found = find_candidates(question.query, question.passages)
-        ranked = sorted(found, key=lambda candidate: (candidate.passage, -candidate.bm25))
-        confidence = _coverage(question.query, question.passages[ranked[0].passage]) if ranked else 0.0
-        return _response(question.passages, ranked, confidence, started)
+        started, asked = time.perf_counter(), terms(question.query)
+        ranked = []
+        for passage in question.passages:
+            found = units(passage.text)
+            scores = Bm25([terms(each.alone) for each in found]).scores(asked)
+            ranked += [(passage, unit) for unit in _best_first(found, scores)]
+        shown = [Excerpt(passage.heading, unit.text) for passage, unit in ranked[:1]]
+        return _response(ranked, _coverage(question.query, ranked[0][0]) if ranked else 0.0, started, shown)
+
+
+def _best_first(things: Sequence[T], scores: Sequence[float]) -> list[T]:
+    return [things[at] for at in sorted(range(len(things)), key=lambda at: -scores[at])]
 
 
 def abstain_below(
@@ -174,24 +232,22 @@ def _coverage(query: str, passage: Passage) -> float:
 
 
 def _response(
-    passages: Sequence[Passage], ranked: Sequence[Candidate], confidence: float, started: float
+    ranked: Sequence[tuple[Passage, Unit]], confidence: float, started: float, shown: Sequence[Excerpt]
 ) -> Response:
-    quotes = tuple((passages[each.passage], _candidate_quote(passages, each)) for each in ranked[:1])
+    quotes = tuple(
+        (passage, Quote(0, unit.text, passage.offset + unit.start, passage.offset + unit.end))
+        for passage, unit in ranked[:1]
+    )
     seconds = time.perf_counter() - started
     return Response(
-        tuple(RankedSentence(each.sentence.text, passages[each.passage]) for each in ranked),
+        tuple(RankedSentence(unit.text, passage) for passage, unit in ranked),
         confidence,
         quotes[0][1].text if quotes else "",
         quotes,
         seconds,
         seconds,
+        shown=tuple(shown),
     )
-
-
-def _candidate_quote(passages: Sequence[Passage], candidate: Candidate) -> Quote:
-    offset = passages[candidate.passage].offset
-    sentence = candidate.sentence
-    return Quote(candidate.passage, sentence.text, offset + sentence.start, offset + sentence.end)
 
 
 class ServerNotReady(Exception):

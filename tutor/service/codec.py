@@ -2,8 +2,18 @@
 
 import hashlib
 import math
+from collections.abc import Sequence
 
 from protos import tutor_pb2
+from protos.tutor_index import (
+    INDEXED_AT_ONCE_MAX,
+    INDEXED_CHARS_MAX,
+    KEY_BYTES,
+    KEYS_MAX,
+    MATCHES_MAX,
+    QUERY_CHARS_MAX,
+    QUESTIONS_MAX,
+)
 from tutor.backends.base import LEXICAL_MODEL_NAME
 from tutor.service.loading import WriterState
 from tutor.types import Answer, Mode, Passage, Policy, Question, Quote
@@ -11,7 +21,6 @@ from tutor.wording import expand_shorthand
 
 MAX_CONTEXT_BYTES = 1024 * 1024
 MAX_PASSAGES = 64
-MAX_QUERY_CHARS = 2_000
 MAX_QUERY_ID_CHARS = 128
 MAX_OFFSET = 2**31 - 1
 MAX_TEXTS = 16
@@ -44,8 +53,8 @@ def violations(request: Request) -> dict[str, str]:
         found["query_id"] = f"must have 1 to {MAX_QUERY_ID_CHARS} characters"
     if not request.query.strip():
         found["query"] = "must not be empty"
-    elif len(request.query) > MAX_QUERY_CHARS:
-        found["query"] = f"must have at most {MAX_QUERY_CHARS:,} characters"
+    elif len(request.query) > QUERY_CHARS_MAX:
+        found["query"] = f"must have at most {QUERY_CHARS_MAX:,} characters"
     passages = request.context.passages
     if request.context.ByteSize() > MAX_CONTEXT_BYTES:
         found["context"] = "must be at most 1 MB"
@@ -62,11 +71,35 @@ def violations(request: Request) -> dict[str, str]:
 
 def text_violations(request: tutor_pb2.ScoreTextsRequest) -> dict[str, str]:
     """The problem of each invalid field."""
-    if not 0 < len(request.texts) <= MAX_TEXTS:
-        return {"texts": f"must be 1 to {MAX_TEXTS}"}
-    if any(len(text) > MAX_QUERY_CHARS for text in request.texts):
-        return {"texts": f"must have at most {MAX_QUERY_CHARS:,} characters each"}
+    return (
+        list_violations("texts", request.texts, MAX_TEXTS)
+        if request.texts
+        else {"texts": "must not be empty"}
+    )
+
+
+def list_violations(
+    field: str, texts: Sequence[str], most: int = QUESTIONS_MAX, characters: int = QUERY_CHARS_MAX
+) -> dict[str, str]:
+    if len(texts) > most:
+        return {field: f"must be at most {most:,}"}
+    if any(len(text) > characters for text in texts):
+        return {field: f"must have at most {characters:,} characters each"}
     return {}
+
+
+def index_violations(request: tutor_pb2.IndexPassagesRequest) -> dict[str, str]:
+    texts = [passage.heading + passage.text for passage in request.passages]
+    return list_violations("passages", texts, INDEXED_AT_ONCE_MAX, INDEXED_CHARS_MAX)
+
+
+def search_violations(request: tutor_pb2.SearchPassagesRequest) -> dict[str, str]:
+    found = list_violations("query", [request.query])
+    if len(request.keys) > KEYS_MAX or any(len(key) != KEY_BYTES for key in request.keys):
+        found["keys"] = f"must be at most {KEYS_MAX:,} of {KEY_BYTES} bytes each"
+    if request.limit > MATCHES_MAX:
+        found["limit"] = f"must be at most {MATCHES_MAX}"
+    return found
 
 
 def question(request: Request) -> Question:
@@ -130,4 +163,13 @@ def response(query_id: str, answer: Answer, question: Question, model: str) -> t
         confidence=answer.confidence,
         short_answer=answer.short_answer,
         wrong_language=answer.wrong_language,
+        parts=[
+            tutor_pb2.AnswerPart(
+                question=part.question,
+                mode=MODES[part.mode],
+                short_answer=part.short_answer,
+                source_count=part.quotes,
+            )
+            for part in answer.parts
+        ],
     )

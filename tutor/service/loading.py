@@ -1,4 +1,4 @@
-"""Loads the models: the reranker before the tutor serves, those for short answers in the background, or a
+"""Loads the models: the reranker before the tutor serves, those from the hub in the background, or a
 remote model server."""
 
 from __future__ import annotations
@@ -6,7 +6,7 @@ from __future__ import annotations
 import multiprocessing
 import os
 import threading
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from enum import Enum
 from multiprocessing.connection import Connection
 from pathlib import Path
@@ -14,29 +14,29 @@ from typing import TYPE_CHECKING
 
 import structlog
 
-from tutor.backends import answer_finder
+from tutor.backends import answer_finder, embedder
 from tutor.backends.answer_finder import AnswerFinder
 from tutor.backends.base import (
     RETRY_SECONDS,
-    Backend,
     GenerationFailed,
-    LexicalBackend,
     ModelUnusable,
     ServerFailed,
 )
 from tutor.backends.cross_encoder import CrossEncoder, is_cross_encoder
+from tutor.backends.embedder import Embedder
 from tutor.backends.gpt2 import FreeBackend, Writer, load_prepared, load_writer
 from tutor.backends.gpt2_weights import ADAPTER, gpt2
 from tutor.backends.hub import HubModel, HubUnreachable
 from tutor.cancellation import Stop, Stopped
 from tutor.draft_check import CHECK_FILE, load_check
-from tutor.generative import GenerativePipeline
+from tutor.generative import FreePipeline, GenerativePipeline
+from tutor.index import Index
 from tutor.pipeline import Pipeline
 from tutor.ranking import (
     CALIBRATION_FILE,
+    Calibration,
     CalibrationUnreadable,
-    load_calibrations,
-    load_calibrations_for,
+    load_calibration,
 )
 from tutor.short_answer import ShortAnswers
 from tutor.types import Mode, Passage, Question
@@ -45,7 +45,7 @@ if TYPE_CHECKING:
     from tutor.backends.openai import Generation
 
 READER = "reader"
-VERIFIER = "verifier"
+EMBEDDER = "embedder"
 WRITER = "writer"
 """The folders of the tutor's own models in `weights`."""
 WRITER_NAME = "tutor-writer (GPT-2 and RoBERTa)"
@@ -79,18 +79,10 @@ def load_pipeline(model: str | None, weights: Path, mode: Mode) -> Pipeline:
     """
     if mode is Mode.FREE:
         free = FreeBackend(load_writer(model) if model else load_default_writer(weights / WRITER))
-        return Pipeline(free, load_calibrations(weights / CALIBRATION_FILE), mode)
+        return FreePipeline(free, load_calibration(weights / CALIBRATION_FILE))
     writer = None if model is None or is_cross_encoder(model) else load_writer(model)
-    reranker = None if writer else model
-    calibrations = load_calibrations_for(reranker, weights)
-    backend: Backend = CrossEncoder(Path(reranker or weights / READER))
-    if calibrations.relevance == calibrations.words:
-        log.warning(
-            "only lexical features are used: the calibration gives this model no weight", model=backend.name
-        )
-        backend = LexicalBackend()
-    verifier = load_verifier(weights) if (weights / VERIFIER).is_dir() else None
-    pipeline = Pipeline(backend, calibrations, mode, verifier)
+    reranker = weights / READER if writer or model is None else Path(model)
+    pipeline = Pipeline(CrossEncoder(reranker), _calibration_for(reranker, weights))
     if writer:
         pipeline.short_answers = ShortAnswers(
             load_finder(weights / WRITER), writer, load_check(weights / WRITER / CHECK_FILE)
@@ -99,19 +91,34 @@ def load_pipeline(model: str | None, weights: Path, mode: Mode) -> Pipeline:
     return pipeline
 
 
-def load_verifier(weights: Path) -> CrossEncoder:
-    """Raises ModelUnusable."""
-    return CrossEncoder(weights / VERIFIER, base=weights / READER)
+def _calibration_for(reranker: Path, weights: Path) -> Calibration:
+    """The reranker's own if it has one, otherwise that in `weights`. Raises CalibrationUnreadable."""
+    own = reranker / CALIBRATION_FILE
+    if own.exists():
+        try:
+            return load_calibration(own)
+        except CalibrationUnreadable as error:  # as those of version 0.2.0 and before
+            log.warning("the default calibration is used: run `calibrate --model` again", why=str(error))
+    return load_calibration(weights / CALIBRATION_FILE)
+
+
+def embedding_model(weights: Path) -> HubModel:
+    return embedder.embedder(weights / EMBEDDER / embedder.ADAPTER)
+
+
+def load_index(weights: Path) -> Index:
+    """Downloads the embedding model if necessary. Raises ModelUnusable."""
+    return Index(Embedder(download(embedding_model(weights))))
 
 
 def load_default_writer(folder: Path) -> Writer:
     """Downloads GPT-2 if necessary. Raises ModelUnusable."""
-    return load_prepared(_download(gpt2(folder / ADAPTER)), WRITER_NAME)
+    return load_prepared(download(gpt2(folder / ADAPTER)), WRITER_NAME)
 
 
 def load_finder(folder: Path) -> AnswerFinder:
     """Downloads the answer finder if necessary. Raises ModelUnusable."""
-    return AnswerFinder(_download(answer_finder.answer_finder(folder / answer_finder.ADAPTER)))
+    return AnswerFinder(download(answer_finder.answer_finder(folder / answer_finder.ADAPTER)))
 
 
 def load_short_answers(folder: Path) -> ShortAnswers:
@@ -120,21 +127,20 @@ def load_short_answers(folder: Path) -> ShortAnswers:
     return ShortAnswers(load_finder(folder), load_default_writer(folder), check)
 
 
-def short_answer_models(folder: Path) -> Sequence[HubModel]:
-    """`folder`: has the adapters."""
-    return gpt2(folder / ADAPTER), answer_finder.answer_finder(folder / answer_finder.ADAPTER)
+def hub_models(weights: Path, *, writes: bool = True) -> Sequence[HubModel]:
+    """In the order of their download. `writes`: with those for short answers."""
+    writer = weights / WRITER
+    for_short_answers = gpt2(writer / ADAPTER), answer_finder.answer_finder(writer / answer_finder.ADAPTER)
+    return embedding_model(weights), *(for_short_answers if writes else ())
 
 
-def prepare_all(models: Sequence[HubModel], progress: Callable[[int], None]) -> None:
-    """`progress` gets the percentage of all downloads together. Raises HubUnreachable and OSError."""
-    total = sum(model.megabytes for model in models)
-    done = 0
-    for model in models:
-        model.prepare(lambda percent: progress((100 * done + percent * model.megabytes) // total))  # noqa: B023
-        done += model.megabytes
+def total_percent(models: Sequence[HubModel], current: HubModel, percent: int) -> int:
+    """Of all downloads together, when `percent` of the current one is done."""
+    done = sum(model.megabytes for model in models if model.name != current.name and model.is_prepared())
+    return (100 * done + percent * current.megabytes) // sum(model.megabytes for model in models)
 
 
-def _download(model: HubModel) -> Path:
+def download(model: HubModel) -> Path:
     """The folder of the converted model. Raises ModelUnusable."""
     logged = 0
 
@@ -162,7 +168,7 @@ def load_remote(
 
     key = os.environ.get(KEY_VARIABLE, "")
     backend = OpenAIBackend(base_url, model, key, generation, closing=stop)
-    pipeline = GenerativePipeline(backend, load_calibrations(weights / CALIBRATION_FILE))
+    pipeline = GenerativePipeline(backend, load_calibration(weights / CALIBRATION_FILE))
     log.info("waiting for the model server to answer a test question", server=base_url, model=model)
     logged, pause = "", SERVER_PAUSE_SECONDS
     while True:
@@ -191,55 +197,67 @@ class WriterState(Enum):
     """A model cannot be loaded; see the log."""
 
 
-class WriterLoader:
-    """Loads the models for short answers in a background thread while the tutor already answers. `state` and
-    `percent` are thread-safe."""
+class HubLoader:
+    """Loads the models from the hub in a background thread while the tutor already answers: the embedding
+    model, then those for short answers. `state` and `percent` are thread-safe."""
 
-    def __init__(self, folder: Path) -> None:
-        """`folder`: has the adapters and the check."""
+    def __init__(self, weights: Path, *, writes: bool = True) -> None:
+        """`weights`: has the adapters. `writes`: with the models for short answers."""
+        self.writes = writes
+        self._weights = weights
+        self._models: Sequence[HubModel] = ()
         self.state = WriterState.LOADING
         self.percent = 0
         """Of the download; 100 if the models only have to be loaded."""
-        self._folder = folder
 
     def start(self, pipeline: Pipeline, stop: Stop) -> None:
-        """Returns at once. `pipeline` adds short answers as soon as the models are loaded."""
-        threading.Thread(target=self.load, args=(pipeline, stop), name="load-writer", daemon=True).start()
+        """Returns at once. `pipeline` uses each model as soon as it is loaded."""
+        threading.Thread(target=self.load, args=(pipeline, stop), name="load-models", daemon=True).start()
 
     def load(self, pipeline: Pipeline, stop: Stop) -> None:
-        """Returns when the models are loaded, cannot be loaded, or `stop` is set."""
+        """Returns when the models are loaded, cannot be loaded, or `stop` is set. What is in the cache does
+        not wait for a download."""
+        pause = DOWNLOAD_RETRY_SECONDS_MIN
         try:
-            self._prepare(stop)
-            self.state, self.percent = WriterState.LOADING, 100
-            short_answers = load_short_answers(self._folder)
+            self._models = hub_models(self._weights, writes=self.writes)
+            while missing := self._load_prepared(pipeline):
+                try:
+                    self._prepare_in_child(missing[0], stop)
+                except HubUnreachable as error:
+                    self.state = WriterState.UNREACHABLE
+                    log.warning("a model is missing", why=str(error), retry_seconds=pause)
+                    stop.wait(pause)
+                    pause = min(2 * pause, DOWNLOAD_RETRY_SECONDS_MAX)
         except Stopped:
             return
         except (ModelUnusable, CalibrationUnreadable, OSError, RuntimeError) as error:
             self.state = WriterState.FAILED
-            log.error("no short answers", why=str(error))
+            log.error("a model cannot be loaded", why=str(error))
             return
-        pipeline.short_answers = short_answers
         self.state, self.percent = WriterState.READY, 100
-        log.info("short answers", model=short_answers.name)
 
-    def _prepare(self, stop: Stop) -> None:
-        """Retries while the hub is unreachable. Raises Stopped, OSError and RuntimeError."""
-        pause = DOWNLOAD_RETRY_SECONDS_MIN
-        while not all(model.is_prepared() for model in short_answer_models(self._folder)):
+    def _load_prepared(self, pipeline: Pipeline) -> list[HubModel]:
+        """Returns the models that have yet to be downloaded."""
+        missing = [model for model in self._models if not model.is_prepared()]
+        if not missing:
+            self.state, self.percent = WriterState.LOADING, 100
+        if pipeline.index is None and self._models[0] not in missing:
             try:
-                self._prepare_in_child(stop)
-            except HubUnreachable as error:
-                self.state = WriterState.UNREACHABLE
-                log.warning("no short answers yet", why=str(error), retry_seconds=pause)
-                stop.wait(pause)
-                pause = min(2 * pause, DOWNLOAD_RETRY_SECONDS_MAX)
+                pipeline.index = load_index(self._weights)
+                log.info("search by meaning", model=self._models[0].name)
+            except ModelUnusable as error:  # the short answers do not need it
+                log.error("no search by meaning", why=str(error))
+        if self.writes and pipeline.short_answers is None and missing in ([], [self._models[0]]):
+            pipeline.short_answers = load_short_answers(self._weights / WRITER)
+            log.info("short answers", model=pipeline.short_answers.name)
+        return missing
 
-    def _prepare_in_child(self, stop: Stop) -> None:
-        """A child process returns its memory to the system. Raises what `_prepare` raises, and
-        HubUnreachable."""
+    def _prepare_in_child(self, model: HubModel, stop: Stop) -> None:
+        """A child process returns its memory to the system. Raises HubUnreachable, Stopped, OSError and
+        RuntimeError."""
         context = multiprocessing.get_context("spawn")
         receiver, sender = context.Pipe()
-        process = context.Process(target=_prepare_and_report, args=(self._folder, sender), daemon=True)
+        process = context.Process(target=_prepare_and_report, args=(model, sender), daemon=True)
         process.start()
         sender.close()
         try:
@@ -249,7 +267,10 @@ class WriterLoader:
                     continue
                 match receiver.recv():
                     case int(percent):
-                        self.state, self.percent = WriterState.LOADING, percent
+                        self.state, self.percent = (
+                            WriterState.LOADING,
+                            total_percent(self._models, model, percent),
+                        )
                     case Exception() as error:
                         raise error
                     case None:
@@ -262,13 +283,13 @@ class WriterLoader:
             receiver.close()
 
 
-def _prepare_and_report(folder: Path, parent: Connection) -> None:
+def _prepare_and_report(model: HubModel, parent: Connection) -> None:
     """Runs in the child. Sends percentages, and finally None or an exception."""
     try:
-        prepare_all(short_answer_models(folder), parent.send)
+        model.prepare(parent.send)
     except HubUnreachable as error:
         parent.send(error)
     except Exception as error:
-        parent.send(RuntimeError(f"cannot prepare the models for short answers: {error}"))
+        parent.send(RuntimeError(f"cannot prepare {model.name}: {error}"))
     else:
         parent.send(None)

@@ -13,20 +13,18 @@ from dataclasses import dataclass
 
 from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram
 
-from tutor.cancellation import Stop, Stopped, StopWhenAll
+from tutor.cancellation import Stop, Stopped
 from tutor.pipeline import Part, Pipeline, Text
 from tutor.types import Answer, Question
 
 CACHED_ANSWERS_MAX = 512
-BATCH_MAX = 8
-"""If the model reranks all questions of a batch in one call."""
 BATCH_CPU_SECONDS = 1.0
 """Limits a batch by its estimated cost, because later questions wait for all of it."""
 BATCH_WINDOW_SECONDS = 0.005
 """An idle worker waits this long for further questions."""
 SHORT_ANSWER_WAITING_MAX = 2
 """While more questions wait, there are no short answers, which take twice as long as the quotes."""
-_INITIAL_ESTIMATE_SECONDS = BATCH_CPU_SECONDS / BATCH_MAX
+_INITIAL_ESTIMATE_SECONDS = 0.125
 _SMOOTHING = 0.2
 
 
@@ -171,39 +169,13 @@ def answer_batch(pipeline: Pipeline, jobs: Sequence[Job], waiting: int = 0) -> f
     Returns the CPU seconds used."""
     quotes_only = len(jobs) - 1 + waiting > SHORT_ANSWER_WAITING_MAX
     started = time.process_time()
-    to_quote = []
 
     def run(job: Job) -> None:
         job.run(pipeline.stream(job.question, job.stop, quotes_only=quotes_only))
 
-    if pipeline.concurrency > 1:
-        with ThreadPoolExecutor(len(jobs)) as pool:
-            list(pool.map(run, jobs))
-    else:
-        for job in jobs:
-            if job.stop.is_set or pipeline.generates(job.question):
-                run(job)
-            else:
-                to_quote.append(job)
-    if to_quote:
-        _answer_with_quotes(pipeline, to_quote, quotes_only)
+    with ThreadPoolExecutor(len(jobs)) as pool:
+        list(pool.map(run, jobs))
     return time.process_time() - started
-
-
-def _answer_with_quotes(pipeline: Pipeline, jobs: Sequence[Job], quotes_only: bool) -> None:
-    """Ranks all questions in one call. If that fails, each is ranked separately."""
-    try:
-        rankings = pipeline.rank([job.question for job in jobs], StopWhenAll(job.stop for job in jobs))
-    except Exception as error:
-        if len(jobs) == 1 or isinstance(error, Stopped):
-            for job in jobs:
-                job.end(error)
-        else:
-            for job in jobs:
-                _answer_with_quotes(pipeline, [job], quotes_only)
-        return
-    for job, ranking in zip(jobs, rankings, strict=True):
-        job.run(pipeline.stream_quotes(job.question, ranking, job.stop, quotes_only=quotes_only))
 
 
 class AnswerQueue:
@@ -310,9 +282,8 @@ class AnswerQueue:
 
     def _take_batch(self, concurrency: int) -> None:
         """Moves the oldest questions from the queue to those in progress."""
-        most = concurrency if concurrency > 1 else BATCH_MAX
         affordable = int(BATCH_CPU_SECONDS / self._cpu_seconds_each)
-        size = min(max(1, affordable), most, len(self._waiting))
+        size = min(max(1, affordable), concurrency, len(self._waiting))
         self._in_progress = [self._waiting.popleft() for _ in range(size)]
         for _, job in self._in_progress:
             job.set_position(QueuePosition(0, self._estimated_seconds(0)))

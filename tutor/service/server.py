@@ -5,8 +5,10 @@ import signal
 import time
 import traceback
 from collections.abc import AsyncGenerator, AsyncIterator, Callable, Mapping
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import aclosing
 from dataclasses import dataclass
+from functools import partial
 from typing import Any, NoReturn
 
 import grpc
@@ -24,11 +26,14 @@ from protos.tls import Certificate, Listening, start_server
 from protos.tutor_pb2_grpc import TutorServiceServicer, add_TutorServiceServicer_to_server
 from tutor.backends.base import GenerationFailed, ServerUnavailable
 from tutor.cancellation import Stop, Stopped
+from tutor.index import Index
 from tutor.pipeline import Part, Pipeline, Sources, Text, answer_parts
 from tutor.service import codec
-from tutor.service.loading import WriterLoader
+from tutor.service.loading import HubLoader, WriterState
 from tutor.service.queue import AnswerQueue, Metrics, QueueFull, QueuePosition
+from tutor.similar_questions import find_similar, group_questions
 from tutor.types import Answer, Mode, Question, Quote
+from tutor.wording import expand_shorthand
 
 SERVICE = tutor_pb2.DESCRIPTOR.services_by_name["TutorService"].full_name
 DOMAIN = "homeroom"
@@ -49,9 +54,11 @@ log = structlog.get_logger("tutor")
 class TutorServicer(TutorServiceServicer):
     """Logs the outcome of each question, never its text."""
 
-    def __init__(self, queue: AnswerQueue, writer: WriterLoader | None) -> None:
+    def __init__(self, queue: AnswerQueue, loader: HubLoader | None) -> None:
         self._queue = queue
-        self._writer = writer
+        self._loader = loader
+        self._indexing = ThreadPoolExecutor(1, "index")
+        """One CPU, so that questions are answered meanwhile."""
 
     async def GetLLMAnswer(  # noqa: N802
         self,
@@ -93,15 +100,18 @@ class TutorServicer(TutorServiceServicer):
         context: Context,
     ) -> tutor_pb2.GetTutorStatusResponse:
         pipeline = await self._loaded(context)
-        writer = self._writer
+        writer = self._loader if self._loader and self._loader.writes else None
         return tutor_pb2.GetTutorStatusResponse(
             model=pipeline.models,
             mode=codec.MODES[pipeline.mode],
             queue_length=self._queue.waiting,
             queue_limit=self._queue.limit,
             answered=self._queue.answered,
-            writer=codec.WRITER_STATES[writer.state] if writer else tutor_pb2.WRITER_STATE_UNSPECIFIED,
+            writer=codec.WRITER_STATES[WriterState.READY if pipeline.short_answers else writer.state]
+            if writer
+            else tutor_pb2.WRITER_STATE_UNSPECIFIED,
             writer_percent=writer.percent if writer else 0,
+            index_id=pipeline.index.id if pipeline.index else "",
         )
 
     async def ScoreTexts(  # noqa: N802
@@ -117,6 +127,53 @@ class TutorServicer(TutorServiceServicer):
         score = short_answers.log_likelihood
         scores = await asyncio.to_thread(lambda: [score(text) for text in request.texts])
         return tutor_pb2.ScoreTextsResponse(log_likelihoods=scores)
+
+    async def IndexPassages(  # noqa: N802
+        self, request: tutor_pb2.IndexPassagesRequest, context: Context
+    ) -> tutor_pb2.IndexPassagesResponse:
+        index = await self._index(context, codec.index_violations(request))
+        for passage in request.passages:
+            await asyncio.wrap_future(self._indexing.submit(index.add, passage.heading, passage.text))
+        return tutor_pb2.IndexPassagesResponse()
+
+    async def SearchPassages(  # noqa: N802
+        self, request: tutor_pb2.SearchPassagesRequest, context: Context
+    ) -> tutor_pb2.SearchPassagesResponse:
+        index = await self._index(context, codec.search_violations(request))
+        found = await asyncio.to_thread(
+            index.search, expand_shorthand(request.query), request.keys, request.limit
+        )
+        return tutor_pb2.SearchPassagesResponse(
+            matches=[tutor_pb2.PassageMatch(number=each.position, related=each.is_related) for each in found],
+            missing=await asyncio.to_thread(index.missing, request.keys),
+        )
+
+    async def FindSimilarQuestions(  # noqa: N802
+        self, request: tutor_pb2.FindSimilarQuestionsRequest, context: Context
+    ) -> tutor_pb2.FindSimilarQuestionsResponse:
+        invalid = codec.list_violations("question", [request.question]) | codec.list_violations(
+            "known", request.known
+        )
+        index = await self._index(context, invalid)
+        numbers = await _until_cancelled(partial(find_similar, index, request.question, request.known))
+        return tutor_pb2.FindSimilarQuestionsResponse(numbers=numbers)
+
+    async def GroupQuestions(  # noqa: N802
+        self, request: tutor_pb2.GroupQuestionsRequest, context: Context
+    ) -> tutor_pb2.GroupQuestionsResponse:
+        index = await self._index(context, codec.list_violations("questions", request.questions))
+        groups = await _until_cancelled(partial(group_questions, index, request.questions))
+        return tutor_pb2.GroupQuestionsResponse(groups=groups)
+
+    async def _index(self, context: Context, violations: Mapping[str, str]) -> Index:
+        if violations:
+            await abort_invalid(context, violations)
+        index = (await self._loaded(context)).index
+        if index is None:
+            await abort(
+                context, code_pb2.FAILED_PRECONDITION, "NO_INDEX", "the embedding model is not loaded"
+            )
+        return index
 
     async def _loaded(self, context: Context) -> Pipeline:
         pipeline = self._queue.pipeline
@@ -197,6 +254,15 @@ class TutorServicer(TutorServiceServicer):
                 seconds=round(time.monotonic() - started, 3),
                 waiting=self._queue.waiting,
             )
+
+
+async def _until_cancelled(work: Callable[[Stop], list[int]]) -> list[int]:
+    """Runs `work` in a thread, and stops it if the caller leaves."""
+    stop = Stop()
+    try:
+        return await asyncio.to_thread(work, stop)
+    finally:
+        stop.set()
 
 
 async def abort(context: Context, code: int, reason: str, message: str, *details: Message) -> NoReturn:
@@ -316,7 +382,7 @@ async def listen(
     host: str,
     port: int,
     queue_limit: int,
-    writer: WriterLoader | None = None,
+    loader: HubLoader | None = None,
     certificate: Certificate | None = None,
     *,
     accepts_plaintext: bool = False,
@@ -330,7 +396,7 @@ async def listen(
         ]
     )
     queue = AnswerQueue(queue_limit)
-    add_TutorServiceServicer_to_server(TutorServicer(queue, writer), server)
+    add_TutorServiceServicer_to_server(TutorServicer(queue, loader), server)
     health = health_aio.HealthServicer()
     health_pb2_grpc.add_HealthServicer_to_server(health, server)
     reflection.enable_server_reflection((SERVICE, "grpc.health.v1.Health", reflection.SERVICE_NAME), server)
@@ -350,17 +416,17 @@ async def serve(
     queue_limit: int,
     load: Callable[[Stop], Pipeline],
     metrics: str | None = None,
-    writer: WriterLoader | None = None,
+    loader: HubLoader | None = None,
     certificate: Certificate | None = None,
     *,
     accepts_plaintext: bool = False,
 ) -> None:
-    """Serves until SIGTERM or SIGINT, and prints a line when ready; then `writer` starts to load.
+    """Serves until SIGTERM or SIGINT, and prints a line when ready; then `loader` starts.
 
     `metrics`: "host:port" for Prometheus, or None. Raises CannotListen, and what `load` raises. `load` may
     raise Stopped when its flag is set.
     """
-    running = await listen(host, port, queue_limit, writer, certificate, accepts_plaintext=accepts_plaintext)
+    running = await listen(host, port, queue_limit, loader, certificate, accepts_plaintext=accepts_plaintext)
     endpoint: MetricsEndpoint | None = None
     stopping, stop = asyncio.Event(), Stop()
     loop = asyncio.get_running_loop()
@@ -379,8 +445,8 @@ async def serve(
             f"tutor ready on {host}:{running.port} (model {pipeline.model}, {pipeline.mode.value})",
             flush=True,
         )
-        if writer is not None:
-            writer.start(pipeline, stop)
+        if loader is not None:
+            loader.start(pipeline, stop)
         await stopping.wait()
         log.info("stopping", waiting=running.queue.waiting)
     except Stopped:

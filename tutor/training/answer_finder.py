@@ -24,7 +24,6 @@ from transformers import RobertaForQuestionAnswering
 
 from tutor.backends.answer_finder import ADAPTER, OUTPUTS, read_tokenizer
 from tutor.drafting import NO, YES, without_verdict
-from tutor.ranking import Calibration
 from tutor.training import SEED
 from tutor.training.data import ANSWERS, read_pairs
 from tutor.training.loop import (
@@ -38,15 +37,15 @@ from tutor.training.loop import (
     run_stage,
     save_checkpoint,
 )
-from tutor.training.low_rank import Factors, LowRank
+from tutor.training.low_rank import adapt_encoder
 from tutor.training.marked_answers import MarkedSentence, read_marked
 from tutor.training.reranker_data import (
     HardNegatives,
     Pair,
     PairGroup,
     RankingExample,
+    read_book_examples,
     read_hard_negatives,
-    read_student_examples,
 )
 
 FROZEN_LAYERS = 3
@@ -61,8 +60,6 @@ NEGATIVES = 2
 """Sentences of the same course that do not answer, for each that does."""
 HARD_NEGATIVES_USED = 0.35
 """Share of the texts with near misses and false premises."""
-QUESTIONS_EVERY = 3
-"""Every third question of students is used."""
 TOKENS_MAX = 160
 LEARNING_RATE = 5e-4
 INITIAL_BIAS = -2.0
@@ -87,15 +84,7 @@ class Adapter(torch.nn.Module):
     def __init__(self, model: Any) -> None:
         super().__init__()
         model.requires_grad_(False)
-        self._factors: dict[str, Factors] = {}
-        for number, layer in enumerate(model.roberta.encoder.layer[FROZEN_LAYERS:], start=FROZEN_LAYERS):
-            linear = [
-                (name, part) for name, part in layer.named_modules() if isinstance(part, torch.nn.Linear)
-            ]
-            for name, part in linear:
-                adapted = LowRank(part, part.in_features, part.out_features, RANK, SCALE)
-                layer.set_submodule(name, adapted)
-                self._factors[f"encoder.layer.{number}.{name}.weight"] = Factors(adapted)
+        self._factors = adapt_encoder(model.roberta.encoder.layer, FROZEN_LAYERS, RANK, SCALE)
         self.parts = torch.nn.ModuleList(self._factors.values())
         self.outputs = torch.nn.Linear(model.config.hidden_size, 4)
         with torch.no_grad():
@@ -124,19 +113,17 @@ def tune_finder(
     base: Path,
     out: Path,
     minutes: float | None,
-    calibration: Calibration,
     start: Path | None = None,
 ) -> None:
     """Fine-tunes the model in `base` and writes its adapter into `out`. Resumes from its checkpoint.
 
-    `folder`: the training data. `calibration`: selects the candidates of students' questions. `start`: the
-    adapter of an earlier run, to continue from.
+    `folder`: the training data. `start`: the adapter of an earlier run, to continue from.
     """
     torch.manual_seed(SEED)
     work = out / "training"
     work.mkdir(parents=True, exist_ok=True)
     answers = {(question, text): answer for question, text, answer in read_pairs(folder / ANSWERS[0])}
-    students = read_student_examples(folder, work, calibration, QUESTIONS_EVERY)
+    students = read_book_examples(folder, work)[1::2]  # those with units
     groups = _book_groups(students, read_hard_negatives(folder), answers)
     if start is not None:
         groups = random.Random(SEED).sample(groups, min(len(groups), BOOK_GROUPS_MAX))  # noqa: S311
@@ -202,9 +189,9 @@ def _book_groups(
         if random_source.random() < HARD_NEGATIVES_USED
     ]
     for example in students:
-        others = [text for number, text in enumerate(example.sentences) if number not in example.gold]
+        others = [text for number, text in enumerate(example.texts) if number not in example.gold]
         pairs = (
-            Pair(example.question, example.sentences[min(example.gold)], answers=True, contradicts=False),
+            Pair(example.question, example.texts[min(example.gold)], answers=True, contradicts=False),
             *(Pair(example.question, text, answers=False, contradicts=False) for text in others[:NEGATIVES]),
         )
         groups.append(PairGroup(pairs, len(pairs)))

@@ -1,303 +1,270 @@
-"""Fits calibration.json on students' questions, and reports what the reranker adds to the lexical features.
-
-Half of the held-out courses are for fitting, the other half for the report.
-"""
+"""Fits calibration.json, step by step, to questions about courses that the reranker was not trained on."""
 
 from __future__ import annotations
 
 import json
 import math
 import random
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import NamedTuple
 
 import torch
 
-from tutor.backends.base import Backend, Relevance, RerankRequest
-from tutor.backends.cross_encoder import CrossEncoder
+from tutor.backends.base import Reranker
 from tutor.cancellation import Stop
-from tutor.drafting import Finder
-from tutor.evaluation.statistics import McNemar, auroc, mcnemar
-from tutor.features import FEATURES, LEXICAL_FEATURES, RERANKER_FEATURES, Features, with_relevance
-from tutor.pipeline import SHORTLIST_SIZE, Shortlist, contradiction, find_in_best, reread
+from tutor.drafting import Evidence, Finder
+from tutor.evaluation.dataset import matches_any, single_spaced
+from tutor.evaluation.statistics import auroc, share
+from tutor.features import FEATURES, Candidate, find_candidates
+from tutor.index import Index
 from tutor.ranking import (
     CALIBRATION_FILE,
-    Calibration,
-    Calibrations,
+    CONTRADICTS,
+    LEAD,
+    STEPS,
+    Estimate,
+    Ranked,
     Ranking,
-    log_odds,
+    Step,
+    find_answers,
     rank,
-    save_calibrations,
+    read_units,
+    read_windows,
+    save_calibration,
 )
-from tutor.training import SEED, data, student_questions
-from tutor.training.student_questions import Case, course_cases
+from tutor.text import sentences
+from tutor.training import SEED
+from tutor.training.courses import LabelledCourse, LabelledQuery, book_courses, written_courses
+from tutor.training.data import HARD_NEGATIVES, read_pairs
+from tutor.types import Passage
+from tutor.wording import Query, as_one_query
 
-ANSWERED_SHARE = 0.82
-"""Share of the answerable questions above the threshold. The gate is 0.80; the margin is for other
-courses."""
-CONFIRMED_SHARE = 0.83
-"""The same with the answer finder. With more, over a tenth of the demo courses' unanswerable questions get a
-quote."""
+QUESTIONS_PER_BOOK = 20
+OTHER_COURSE_SHARE = 0.12
+REMOVED_SHARE = 0.25
+"""Shares of the questions about books that are about another course, and whose answer is removed."""
+NEAR_MISSES_PER_BOOK = 5
+"""Further questions, which a sentence of the book nearly answers."""
+ANSWERED_SHARE = 0.84
+"""Of the answerable questions on a course's subject: those that get a sure answer."""
+SURE_MIN = 0.3
+"""But no candidate that is less likely to be right does, as many are in the early steps."""
+WRONG_SHARE = 0.07
+"""Of the unanswerable questions on its rules: those that get one. For real documents it is about twice as
+high."""
+PRIORS = {"unnamed": -3.0, "cell": 1.0}
+"""Added to the fitted log odds that a candidate answers. The questions have too few names that the course
+lacks, and too few tables, to fit these."""
+CONTRADICTION_MIN = 0.0
+"""A contradiction has to be more likely than not."""
+UNRELATED_SHARE = 0.01
+"""Share of the right candidates that do not even count as related."""
 FALSE_POSITIVE_RATE = 0.01
-"""Share of students' questions, which rarely have a false premise, in which one is detected."""
-SIGNIFICANCE = 0.05
-"""The reranker gets no weight unless it is better than the lexical features at this level."""
-REGULARIZATION = 1e-3
-
-Column = tuple[float, ...]
-"""A linear combination of the features, which gets one weight."""
+"""Share of the answerable questions, which have no false premise, in which one is detected."""
+REGULARIZATION = 1e-2
+ESTIMATE_REGULARIZATION = 0.1
+SPREAD_MIN = 0.2
+"""Features are scaled by their spread. Without a limit, one that is nearly always 0 could get any weight."""
+OF_QUESTION = ("unnamed", "background")
+"""These features are the same for all candidates."""
 
 
 @dataclass(frozen=True, slots=True)
-class LabelledFeatures:
-    """The features of a question's candidates; `gold` marks those that answer it."""
+class Case:
+    """A question with the passages that a node would send."""
 
-    features: tuple[Features, ...]
-    gold: tuple[bool, ...]
-    answerable: bool
+    kind: str
+    labelled: LabelledQuery
+    query: Query
+    passages: tuple[Passage, ...]
+
+    def is_right(self, candidate: Candidate) -> bool:
+        return self.labelled.is_answered_by(candidate.unit)
 
 
-def calibrate(
-    folder: Path, reranker: Path, verifier: CrossEncoder, finder: Finder, out: Path, reranked: int
-) -> None:
-    """Writes calibration.json into `out`; prints progress, a table, and the metrics as one JSON line.
+def calibrate(folder: Path, reranker: Reranker, index: Index, finder: Finder, out: Path, count: int) -> None:
+    """Fits to `count` questions, and writes calibration.json into `out`. Prints progress, a table, and the
+    metrics as one JSON line."""
+    cases = held_out_cases(folder, index, count)
+    calibration, report = fit_steps(cases, reranker, index, finder)
+    save_calibration(out / CALIBRATION_FILE, calibration)
+    print(json.dumps({"fitted_on": len(cases), **report}))
 
-    `reranked`: the maximum number of questions for the reranker in each half. Raises DataMissing and
-    ModelUnusable.
-    """
-    data.check(folder, (*data.FILES, data.ANSWERS[1], data.HARD_NEGATIVES[1]))
-    backend = CrossEncoder(reranker)
+
+def held_out_cases(folder: Path, index: Index | None, count: int) -> list[Case]:
+    """Half of `count` are about books, and near misses are added to these."""
     random_source = random.Random(SEED)  # noqa: S311
-    halves = _split_cases(folder, random_source)
-    print(f"{len(halves[0])} questions to fit, {len(halves[1])} to report on", flush=True)
-    lexical_rows = [[_features_of(case, range(len(case.candidates))) for case in half] for half in halves]
-    lexical = fit_calibration(lexical_rows[0], LEXICAL_FEATURES)
-    samples = [random_source.sample(half, min(reranked, len(half))) for half in halves]
-    print(f"reranking for {sum(map(len, samples))} questions", flush=True)
-    shortlists = [[_shortlist(case, lexical) for case in half] for half in samples]
-    rows = [
-        [_rerank(case, shortlist, backend) for case, shortlist in zip(half, listed, strict=True)]
-        for half, listed in zip(samples, shortlists, strict=True)
-    ]
-    combined = fit_reranker_calibration(lexical, rows[0], RERANKER_FEATURES)
-    rankings = [
-        (shortlist, rank(shortlist.candidates, row.features, combined))
-        for shortlist, row in zip(shortlists[0], rows[0], strict=True)
-        if shortlist.candidates
-    ]
-    combined = replace(
-        combined,
-        contradiction=contradiction_threshold(rankings, verifier, None),
-        contradiction_with_finder=contradiction_threshold(rankings, verifier, finder),
-    )
-    labelled = [row for row in rows[0] if row.features]
-    combined = fit_finder(
-        combined,
-        [_with_finder(*each, row.answerable, finder) for each, row in zip(rankings, labelled, strict=True)],
-    )
-    report = {"words": _report(lexical_rows[1], lexical), "relevance": _report(rows[1], combined)}
-    test = _compare(rows[1], combined, lexical)
-    print(f"the reranker finds {test.first_only} answers that words miss, and misses {test.second_only}")
-    is_better = test.first_only > test.second_only and test.p < SIGNIFICANCE
-    save_calibrations(out / CALIBRATION_FILE, Calibrations(lexical, combined if is_better else lexical))
-    for name, figures in report.items():
-        print(name.ljust(11), "  ".join(f"{figure} {value:.3f}" for figure, value in figures.items()))
-    report["pairs"] = _report_on_pairs(folder, verifier, combined.contradiction)
-    print("pairs".ljust(11), "  ".join(f"{figure} {value:.3f}" for figure, value in report["pairs"].items()))
-    print(json.dumps({"fitted_on": len(halves[0]), "held_out": len(halves[1]), **report}))
+    books = book_courses(folder, held_out=True)
+    random_source.shuffle(books)
+    used = books[: math.ceil(count / 2 / QUESTIONS_PER_BOOK)]
+    cases = [
+        case
+        for number, course in enumerate(used)
+        for case in _book_cases(course, books[number - 1], index, random_source)
+    ][: count // 2]
+    near_misses = [each for each in read_pairs(folder / HARD_NEGATIVES[1]) if each[2] == "near miss"]
+    cases += [case for course in used for case in _near_miss_cases(course, near_misses, index)][: count // 8]
+    written = [(course, each) for course in written_courses(held_out=True) for each in course.queries]
+    chosen = random_source.sample(written, min(len(written), count - count // 2))
+    return cases + [_case(course, labelled, index) for course, labelled in chosen]
 
 
-def contradiction_threshold(
-    rankings: Sequence[tuple[Shortlist, Ranking]], verifier: Backend, finder: Finder | None
-) -> float:
-    """The log odds that FALSE_POSITIVE_RATE of the questions reach."""
-    scores = sorted(contradiction(*each, verifier, finder, Stop()) for each in rankings)
-    return round(scores[-1 - int(FALSE_POSITIVE_RATE * len(scores))], 4)
+def _case(course: LabelledCourse, labelled: LabelledQuery, index: Index | None) -> Case:
+    return Case(course.kind, labelled, as_one_query(labelled.text), course.search(labelled.text, index))
 
 
-class BestSentence(NamedTuple):
-    """Of a question, chosen with the answer finder's help."""
-
-    log_odds: float
-    """That it answers, without the finder."""
-    found: float
-    """The finder's score."""
-    answerable: bool
-
-
-def _with_finder(shortlist: Shortlist, ranking: Ranking, answerable: bool, finder: Finder) -> BestSentence:
-    ranking = reread(shortlist, ranking, finder, Stop())
-    found = find_in_best(shortlist, ranking, finder)
-    return BestSentence(log_odds(ranking.best_probability), found.score if found else 0.0, answerable)
+def _book_cases(
+    course: LabelledCourse, other: LabelledCourse, index: Index | None, random_source: random.Random
+) -> Iterator[Case]:
+    for labelled in random_source.sample(course.queries, min(len(course.queries), QUESTIONS_PER_BOOK)):
+        draw = random_source.random()
+        if draw < OTHER_COURSE_SHARE:
+            yield _case(course, LabelledQuery(random_source.choice(other.queries).text, ()), index)
+        elif draw < OTHER_COURSE_SHARE + REMOVED_SHARE:
+            case = _case(course, replace(labelled, answers=()), index)
+            yield replace(case, passages=tuple(_without(each, labelled.answers) for each in case.passages))
+        else:
+            yield _case(course, labelled, index)
 
 
-def fit_finder(fitted: Calibration, questions: Sequence[BestSentence]) -> Calibration:
-    """Fits what the answer finder adds to the log odds that the best sentence answers. CONFIRMED_SHARE of the
-    answerable questions reach the threshold."""
-    scores = torch.tensor([(each.log_odds, each.found) for each in questions], dtype=torch.float64)
-    answerable = torch.tensor([each.answerable for each in questions], dtype=torch.float64)
-    scale, weight, _ = logistic_regression(scores, answerable, REGULARIZATION)
-    fitted = replace(fitted, finder_weight=round(max(0.0, weight / scale), 4), finder_bias=0.0)
-    total = sorted(each.log_odds + fitted.log_odds_of(each.found) for each in questions if each.answerable)
-    lowest = total[math.floor((1.0 - CONFIRMED_SHARE) * len(total))]
-    return replace(fitted, finder_bias=round(log_odds(fitted.threshold) - lowest, 4))
+def _near_miss_cases(
+    course: LabelledCourse, pairs: Sequence[tuple[str, str, str]], index: Index | None
+) -> list[Case]:
+    text = single_spaced(" ".join(each.text for each in course.passages))
+    questions = [question for question, evidence, _ in pairs if Evidence.parse(evidence).text[-60:] in text]
+    return [_case(course, LabelledQuery(each, ()), index) for each in questions[:NEAR_MISSES_PER_BOOK]]
 
 
-def _split_cases(folder: Path, random_source: random.Random) -> tuple[list[Case], list[Case]]:
-    """The cases of the held-out courses: half for fitting, half for the report."""
-    halves: tuple[list[Case], list[Case]] = ([], [])
-    courses = student_questions.courses(folder, held_out=True)
-    for number, course in enumerate(courses):
-        # The other course is from the same half, so that no question is in both.
-        halves[number % 2].extend(course_cases(course, courses[number - 2], random_source))
-        if number % 10 == 9:
-            print(f"{number + 1} of {len(courses)} courses asked", flush=True)
-    return halves
+def _without(passage: Passage, removed: Sequence[str]) -> Passage:
+    text = passage.text
+    for sentence in reversed(sentences(text)):
+        if matches_any(single_spaced(sentence.text), removed):
+            text = text[: sentence.start] + text[sentence.end :].lstrip(" ")
+    return replace(passage, text=text)
 
 
-def _features_of(case: Case, numbers: Sequence[int]) -> LabelledFeatures:
-    features, gold = tuple(case.features[at] for at in numbers), tuple(case.gold[at] for at in numbers)
-    return LabelledFeatures(features, gold, case.answerable)
-
-
-def _shortlist(case: Case, lexical: Calibration) -> Shortlist:
-    numbers = rank(case.candidates, case.features, lexical).order[:SHORTLIST_SIZE]
-    candidates = tuple(case.candidates[at] for at in numbers)
-    return Shortlist(case.question, candidates, tuple(case.features[at] for at in numbers))
-
-
-def _rerank(case: Case, shortlist: Shortlist, backend: CrossEncoder) -> LabelledFeatures:
-    """The shortlist with the reranker's scores."""
-    rows = _features_of(case, [case.candidates.index(each) for each in shortlist.candidates])
-    if not rows.features:
-        return rows
-    (relevance,) = backend.rerank([shortlist.request], Stop())
-    return replace(rows, features=with_relevance(rows.features, relevance))
-
-
-def _report_on_pairs(folder: Path, backend: CrossEncoder, threshold: float) -> dict[str, float]:
-    """How well the verifier distinguishes answers from near misses, and contradictions from answers; and the
-    share of false premises above `threshold`. The texts are from held-out courses."""
-
-    def rerank(pairs: Sequence[tuple[str, str]]) -> list[Relevance]:
-        return list(
-            backend.rerank([RerankRequest(question, (("", text),)) for question, text in pairs], Stop())
-        )
-
-    answers = rerank([(question, text) for question, text, _ in data.read_pairs(folder / data.ANSWERS[1])])
-    negatives = list(data.read_pairs(folder / data.HARD_NEGATIVES[1]))
-    near_misses, false_premises = (
-        rerank([(question, text) for question, text, kind in negatives if kind == wanted])
-        for wanted in ("near miss", "false premise")
-    )
-    contradicting = [each.contradicts[0] for each in false_premises]
-    return {
-        "near_miss_auroc": auroc(
-            [each.answers[0] for each in answers], [each.answers[0] for each in near_misses]
-        )
-        or 0.5,
-        "false_premise_auroc": auroc(contradicting, [each.contradicts[0] for each in answers]) or 0.5,
-        "contradictions_found": sum(each >= threshold for each in contradicting) / max(1, len(contradicting)),
+def fit_steps(
+    cases: Sequence[Case], reranker: Reranker, index: Index, finder: Finder
+) -> tuple[dict[str, Step], dict[str, dict[str, dict[str, float | None]]]]:
+    """The calibration, and the metrics after each step by the kind of course."""
+    reads: Mapping[str, Callable[[Case, Ranking], Sequence[Candidate]]] = {
+        "words": lambda case, _: find_candidates(
+            case.query, case.passages, index.similarities(case.query.text, case.passages)
+        ),
+        "window": lambda case, ranking: read_windows(case.query, ranking, reranker, Stop()),
+        "unit": lambda case, ranking: read_units(case.query, ranking, reranker, Stop()),
+        "found": lambda case, ranking: find_answers(case.query, ranking, finder, Stop()),
     }
+    rankings: Sequence[Ranking] = [()] * len(cases)
+    calibration, report = {}, {}
+    for number, name in enumerate(STEPS):
+        print(f"step {name}: {len(cases)} questions", flush=True)
+        candidates = [reads[name](*each) for each in zip(cases, rankings, strict=True)]
+        names = [each for each in FEATURES if each not in STEPS[number + 1 :]]
+        step = calibration[name] = fit_step(cases, candidates, names)
+        rankings = [rank(found, step, before) for found, before in zip(candidates, rankings, strict=True)]
+        report[name] = {
+            kind: _report([each for each in zip(cases, rankings, strict=True) if each[0].kind == kind])
+            for kind in sorted({case.kind for case in cases})
+        }
+        for kind, figures in report[name].items():
+            print(f"  {kind:9}", "  ".join(f"{figure} {value or 0:.3f}" for figure, value in figures.items()))
+    return calibration, report
 
 
-def _compare(questions: Sequence[LabelledFeatures], combined: Calibration, lexical: Calibration) -> McNemar:
-    """Tests which calibration puts the right sentence first more often."""
-    answerable = [each for each in questions if each.answerable]
-    first, second = (
-        [_is_gold_in_top(each, fitted, 1) for each in answerable] for fitted in (combined, lexical)
-    )
-    return mcnemar(first, second)
-
-
-def _report(questions: Sequence[LabelledFeatures], fitted: Calibration) -> dict[str, float]:
-    """Includes questions whose answer was not retrieved."""
-    confidences = [(best_probability(each, fitted), each.answerable) for each in questions]
-    of_answerable = [value for value, answerable in confidences if answerable]
-    of_others = [value for value, answerable in confidences if not answerable]
-    answerable = [each for each in questions if each.answerable]
-    return {
-        "sentence_at_1": sum(_is_gold_in_top(each, fitted, 1) for each in answerable)
-        / max(1, len(answerable)),
-        "sentence_at_3": sum(_is_gold_in_top(each, fitted, 3) for each in answerable)
-        / max(1, len(answerable)),
-        "answered": sum(value >= fitted.threshold for value in of_answerable) / max(1, len(of_answerable)),
-        "wrong": sum(value >= fitted.threshold for value in of_others) / max(1, len(of_others)),
-        "auroc": auroc(of_answerable, of_others) or 0.5,
-    }
-
-
-def _is_gold_in_top(rows: LabelledFeatures, fitted: Calibration, count: int) -> bool:
-    order = sorted(range(len(rows.gold)), key=lambda at: (-fitted.score(rows.features[at]), at))
-    return any(rows.gold[at] for at in order[:count])
-
-
-def fit_calibration(questions: Sequence[LabelledFeatures], names: Sequence[str]) -> Calibration:
+def fit_step(cases: Sequence[Case], candidates: Sequence[Sequence[Candidate]], names: Sequence[str]) -> Step:
     """Fits weights for the features `names`.
 
-    The order is a conditional logit (McFadden, 1974): it maximises the likelihood of a gold sentence among
-    the question's candidates. A logistic regression on the best candidate's features then estimates
-    whether the question is answerable. ANSWERED_SHARE of the answerable questions reach the threshold.
+    The order is a conditional logit (McFadden, 1974): it maximises the likelihood of a right candidate among
+    those of the question. A logistic regression on the best candidate's features then estimates whether it is
+    right.
     """
-    columns = [_one_feature(name) for name in names]
-    return _fit_models(questions, columns, columns)
-
-
-def fit_reranker_calibration(
-    lexical: Calibration, questions: Sequence[LabelledFeatures], names: Sequence[str]
-) -> Calibration:
-    """Fits weights for `names` and one for the lexical score as a whole, so that few questions suffice."""
-    columns = [_one_feature(name) for name in names]
-    return _fit_models(questions, [lexical.order, *columns], [lexical.weights, *columns])
-
-
-def best_features(rows: LabelledFeatures, fitted: Calibration) -> Features:
-    return max(rows.features, key=fitted.score)
-
-
-def best_probability(rows: LabelledFeatures, fitted: Calibration) -> float:
-    """The probability that the best candidate answers; 0 without candidates."""
-    return fitted.probability(best_features(rows, fitted)) if rows.features else 0.0
-
-
-def _fit_models(
-    questions: Sequence[LabelledFeatures],
-    order_columns: Sequence[Column],
-    probability_columns: Sequence[Column],
-) -> Calibration:
-    order = _combined(order_columns, _fit_order(questions, order_columns))
-    ordered = Calibration(order, (0.0,) * len(FEATURES), 0.0, 0.5)
-    *weights, bias = _fit_probability(
-        [each for each in questions if each.features], probability_columns, ordered
+    asked = [(case, found) for case, found in zip(cases, candidates, strict=True) if found]
+    ordering = [name for name in names if name not in OF_QUESTION]
+    unfitted = Estimate({}, 0.0, 0.5, 0.0)
+    step = Step(_named(ordering, _fit_order(asked, ordering)), unfitted, unfitted)
+    best = [(case, rank(found, step)[0]) for case, found in asked]
+    subject, rules = (
+        _fit_estimate(
+            [each for each in best if each[1].candidate.is_about_rules == side] or best, [*names, LEAD], side
+        )
+        for side in (False, True)
     )
-    fitted = replace(ordered, weights=_combined(probability_columns, weights), bias=round(bias, 4))
-    confidences = sorted(best_probability(each, fitted) for each in questions if each.answerable)
-    threshold = confidences[math.floor((1.0 - ANSWERED_SHARE) * len(confidences))]
-    return replace(fitted, threshold=round(threshold, 4))
+    step = replace(step, subject=subject, rules=rules)
+    if "unit" not in names:
+        return step
+    contradicting = [each.candidate.features[CONTRADICTS] for case, each in best if case.labelled.answers]
+    limit = max(CONTRADICTION_MIN, _quantile(contradicting, 1.0 - FALSE_POSITIVE_RATE))
+    return replace(step, contradiction=limit)
 
 
-def _one_feature(name: str) -> Column:
-    return tuple(float(each == name) for each in FEATURES)
-
-
-def _combined(columns: Sequence[Column], weights: Sequence[float]) -> tuple[float, ...]:
-    """The weight of each feature."""
-    return tuple(
-        round(math.fsum(weight * part for weight, part in zip(weights, parts, strict=True)), 4)
-        for parts in zip(*columns, strict=True)
+def _fit_estimate(
+    best: Sequence[tuple[Case, Ranked]], names: Sequence[str], is_about_rules: bool
+) -> Estimate:
+    rows = _matrix([{**each.candidate.features, LEAD: each.lead} for _, each in best], names)
+    right = torch.tensor([case.is_right(each.candidate) for case, each in best], dtype=torch.float64)
+    *fitted, bias = logistic_regression(rows, right, ESTIMATE_REGULARIZATION)
+    weights = [weight + PRIORS.get(name, 0.0) for name, weight in zip(names, fitted, strict=True)]
+    probabilities = torch.sigmoid(rows @ torch.tensor(weights, dtype=torch.float64) + bias)
+    has_answer = torch.tensor([bool(case.labelled.answers) for case, _ in best])
+    answerable, others = probabilities[has_answer].tolist(), probabilities[~has_answer].tolist()
+    sure = (
+        _quantile(others, 1.0 - WRONG_SHARE)
+        if is_about_rules
+        else max(SURE_MIN, _quantile(answerable, 1.0 - ANSWERED_SHARE))
+    )
+    return Estimate(
+        _named(names, weights),
+        round(bias, 4),
+        sure,
+        min(sure, _quantile(probabilities[right > 0].tolist(), UNRELATED_SHARE)),
     )
 
 
-def _fit_order(questions: Sequence[LabelledFeatures], columns: Sequence[Column]) -> list[float]:
-    informative = [each for each in questions if any(each.gold) and not all(each.gold)]
-    rows = torch.cat([_matrix(each.features, columns) for each in informative])
-    spread = rows.std(0).clamp(min=1e-6)
+def _quantile(values: Sequence[float], share: float) -> float:
+    return round(sorted(values)[int(share * len(values))], 4) if values else 0.5
+
+
+def _report(results: Sequence[tuple[Case, Ranking]]) -> dict[str, float | None]:
+    """Includes questions whose answer was not retrieved."""
+    answerable = [(case, ranking) for case, ranking in results if case.labelled.answers]
+    others = [ranking[:1] for case, ranking in results if not case.labelled.answers]
+
+    def within(count: int) -> list[bool]:
+        return [
+            any(case.is_right(each.candidate) for each in ranking[:count]) for case, ranking in answerable
+        ]
+
+    sure = [any(each.is_sure for each in ranking[:1]) for _, ranking in answerable]
+    return {
+        "sentence_at_1": share(within(1)),
+        "sentence_at_3": share(within(3)),
+        "answered": share(sure),
+        "right_of_answered": share(
+            [right for right, is_sure in zip(within(1), sure, strict=True) if is_sure]
+        ),
+        "wrong": share([any(each.is_sure for each in best) for best in others]),
+        "auroc": auroc(
+            [each.probability for _, ranking in answerable for each in ranking[:1]],
+            [each.probability for best in others for each in best],
+        ),
+    }
+
+
+def _named(names: Sequence[str], weights: Sequence[float]) -> dict[str, float]:
+    return {name: round(weight, 4) for name, weight in zip(names, weights, strict=True)}
+
+
+def _fit_order(asked: Sequence[tuple[Case, Sequence[Candidate]]], names: Sequence[str]) -> list[float]:
+    labelled = [(found, [case.is_right(each) for each in found]) for case, found in asked]
+    informative = [(found, right) for found, right in labelled if any(right) and not all(right)]
+    rows = _matrix([each.features for found, _ in informative for each in found], names)
+    spread = rows.std(0).clamp(min=SPREAD_MIN)
     scaled = rows / spread
-    owner = torch.cat([torch.full((len(each.gold),), at) for at, each in enumerate(informative)])
-    gold = torch.tensor([float(right) for each in informative for right in each.gold], dtype=torch.float64)
-    weights = torch.zeros(len(columns), dtype=torch.float64, requires_grad=True)
+    owner = torch.tensor([at for at, (found, _) in enumerate(informative) for _ in found])
+    gold = torch.tensor([each for _, right in informative for each in right], dtype=torch.float64)
+    weights = torch.zeros(len(names), dtype=torch.float64, requires_grad=True)
 
     def loss() -> torch.Tensor:
         scores = scaled @ weights
@@ -312,22 +279,14 @@ def _fit_order(questions: Sequence[LabelledFeatures], columns: Sequence[Column])
     return fitted
 
 
-def _fit_probability(
-    questions: Sequence[LabelledFeatures], columns: Sequence[Column], ordered: Calibration
-) -> list[float]:
-    """A weight for each column, and a bias."""
-    rows = _matrix([best_features(each, ordered) for each in questions], columns)
-    labels = torch.tensor([float(each.answerable) for each in questions], dtype=torch.float64)
-    return logistic_regression(rows, labels, REGULARIZATION)
-
-
 def logistic_regression(
     rows: torch.Tensor, labels: torch.Tensor, regularization: float, shares: torch.Tensor | None = None
 ) -> list[float]:
     """A weight for each column of `rows`, and a bias. `shares`: how much each row counts."""
     shares = None if shares is None else shares / shares.mean()
-    spread = rows.std(0).clamp(min=1e-6)
-    scaled = rows / spread
+    spread = rows.std(0).clamp(min=SPREAD_MIN)
+    mean = rows.mean(0)
+    scaled = (rows - mean) / spread
     parameters = torch.zeros(rows.shape[1] + 1, dtype=torch.float64, requires_grad=True)
 
     def loss() -> torch.Tensor:
@@ -336,7 +295,8 @@ def logistic_regression(
         return entropy + regularization * parameters[:-1].square().mean()
 
     fitted = _minimise(loss, parameters)
-    result: list[float] = [*(fitted[:-1] / spread).tolist(), float(fitted[-1])]
+    weights = fitted[:-1] / spread
+    result: list[float] = [*weights.tolist(), float(fitted[-1] - weights @ mean)]
     return result
 
 
@@ -353,6 +313,5 @@ def _minimise(loss: Callable[[], torch.Tensor], weights: torch.Tensor) -> torch.
     return weights.detach()
 
 
-def _matrix(rows: Sequence[Features], columns: Sequence[Column]) -> torch.Tensor:
-    values = torch.tensor([[getattr(row, name) for name in FEATURES] for row in rows], dtype=torch.float64)
-    return values @ torch.tensor(columns, dtype=torch.float64).T
+def _matrix(rows: Sequence[Mapping[str, float]], names: Sequence[str]) -> torch.Tensor:
+    return torch.tensor([[row[name] for name in names] for row in rows], dtype=torch.float64)

@@ -1,7 +1,6 @@
 """Reads the training data: the corpus, and questions with texts that answer them or not."""
 
 import csv
-import json
 import lzma
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
@@ -9,7 +8,7 @@ from pathlib import Path
 
 from tutor.drafting import END_OF_TEXT
 
-FILES = ("corpus.txt.xz", "corpus_index.tsv", "qa_train.jsonl.xz")
+FILES = ("corpus.txt.xz", "corpus_index.tsv")
 ANSWERS = ("short_answers.tsv.xz", "short_answers_dev.tsv")
 HARD_NEGATIVES = ("near_misses.tsv.xz", "near_misses_dev.tsv")
 """Questions with a text that answers them, and with one that does not. The first file is for training, the
@@ -28,24 +27,6 @@ class Document:
     key: str
     title: str
     text: str
-
-
-@dataclass(frozen=True, slots=True)
-class Item:
-    """A question of a data set about one context. `answers` are verbatim parts of the context; empty if
-    unanswerable."""
-
-    context: str
-    question: str
-    answers: tuple[str, ...]
-    source: str
-    document: str
-    title: str
-
-    @property
-    def book(self) -> str:
-        """The source without the part after "#"."""
-        return self.source.split("#")[0]
 
 
 def check(folder: Path, files: Sequence[str] = FILES) -> None:
@@ -74,28 +55,6 @@ def documents_of(folder: Path, wanted: Collection[tuple[str, str]]) -> Iterator[
     for row, text in zip(_index(folder), documents(folder), strict=True):
         if (row["source"], row["key"]) in wanted:
             yield Document(row["source"], row["key"], row["title"], text)
-
-
-def items(folder: Path) -> Iterator[Item]:
-    """All questions of the data sets, with their documents' titles."""
-    titles = _titles(folder)
-    with lzma.open(folder / "qa_train.jsonl.xz", "rt", encoding="utf-8") as lines:
-        for line in lines:
-            row = json.loads(line)
-            book = row["source"].split("#")[0]
-            named = row["doc"].split(":")[0].replace("_", " ")
-            yield Item(
-                row["context"],
-                row["question"],
-                () if row["is_impossible"] else tuple(row["answers"]),
-                row["source"],
-                row["doc"],
-                titles.get((book, row["doc"]), named if row["source"].startswith("squad") else ""),
-            )
-
-
-def _titles(folder: Path) -> dict[tuple[str, str], str]:
-    return {(row["source"], row["key"]): row["title"] for row in _index(folder)}
 
 
 def _index(folder: Path) -> list[dict[str, str]]:

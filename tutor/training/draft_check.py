@@ -10,7 +10,6 @@ import json
 import random
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
 from itertools import groupby, islice
 from operator import itemgetter
 from pathlib import Path
@@ -18,19 +17,18 @@ from typing import Any
 
 import torch
 
-from tutor.answer import compose_answer
 from tutor.cancellation import Stop
 from tutor.draft_check import CHECK_FILE, MEASURES, Check, Draft
-from tutor.pipeline import Pipeline, allows_short_answer
-from tutor.short_answer import ShortAnswers, quoted_evidence
-from tutor.training import SEED, student_questions
-from tutor.training.calibrate import logistic_regression
+from tutor.index import Index
+from tutor.pipeline import Pipeline
+from tutor.short_answer import ShortAnswers
+from tutor.training import SEED
+from tutor.training.calibrate import held_out_cases, logistic_regression
 from tutor.training.data import HARD_NEGATIVES, DataMissing, read_pairs
-from tutor.training.student_questions import course_cases
 from tutor.types import Passage, Question
 
-QUESTIONS_PER_COURSE = 12
-HARD_NEGATIVES_PER_COURSE = 4
+CASES = 2_000
+CASES_PER_HARD_NEGATIVE = 4
 PRECISION_MIN = 0.89
 """Share of right answers among those shown. It is about 0.03 higher for the demo courses, whose sentences are
 easier."""
@@ -46,16 +44,17 @@ def write_drafts(
     """Writes a JSON line for each draft, until `count` questions had quotes as their answer."""
     asked = 0
     with file.open("w", encoding="utf-8") as lines:
-        for message in questions:
-            (ranking,) = pipeline.rank([message], Stop())
-            question = replace(message, query=ranking.query or message.query)
-            answer = compose_answer(question, ranking)
-            if not allows_short_answer(ranking, answer):
+        for question in questions:
+            result, *_ = pipeline.results(question, Stop())
+            if result.evidence is None:
                 continue
-            for draft in short_answers.drafts(answer, question, ranking.lead, Stop()):
+            best = result.ranking[0]
+            for draft in short_answers.drafts(
+                result.query.core, result.evidence, best.probability, best.lead, Stop()
+            ):
                 line = {
-                    "question": question.query,
-                    "evidence": str(quoted_evidence(answer, question)),
+                    "question": result.query.core,
+                    "evidence": str(result.evidence),
                     "draft": draft.text,
                     "measures": {name: round(value, 4) for name, value in draft.measures.items()},
                     "right": None,
@@ -69,16 +68,15 @@ def write_drafts(
     print()
 
 
-def held_out_questions(folder: Path) -> Iterator[Question]:
-    """Some questions about each held-out course, including unanswerable ones; and some with a text that
-    nearly answers or contradicts them."""
-    random_source = random.Random(SEED)  # noqa: S311
-    courses = student_questions.courses(folder, held_out=True)
+def held_out_questions(folder: Path, index: Index | None) -> Iterator[Question]:
+    """Questions about the held-out courses, including unanswerable ones; and some with a text that nearly
+    answers or contradicts them."""
+    cases = held_out_cases(folder, index, CASES)
+    random.Random(SEED).shuffle(cases)  # noqa: S311
     hard_negatives = read_pairs(folder / HARD_NEGATIVES[1])
-    for number, course in enumerate(courses):
-        for case in islice(course_cases(course, courses[number - 1], random_source), QUESTIONS_PER_COURSE):
-            yield case.question
-        for query, evidence, _ in islice(hard_negatives, HARD_NEGATIVES_PER_COURSE):
+    for number, case in enumerate(cases):
+        yield Question(case.labelled.text, case.passages)
+        for query, evidence, _ in islice(hard_negatives, int(number % CASES_PER_HARD_NEGATIVE == 0)):
             heading, _, text = evidence.partition(": ")
             yield Question(query, (Passage("", "", "", heading, text, 1.0),))
 

@@ -44,3 +44,15 @@ class Factors(torch.nn.Module):
         if f"{name}.down" in stored:
             self.down.copy_(stored[f"{name}.down"])
             self.up.copy_(stored[f"{name}.up"].float() / self._scale)
+
+
+def adapt_encoder(layers: Any, first: int, rank: int, scale: float) -> dict[str, Factors]:
+    """Adapts every linear layer of a BERT's `layers`, from number `first` on. Returns the factors by the name
+    of the adapted matrix."""
+    factors = {}
+    for number, layer in enumerate(layers[first:], start=first):
+        for name, part in [each for each in layer.named_modules() if isinstance(each[1], torch.nn.Linear)]:
+            adapted = LowRank(part, part.in_features, part.out_features, rank, scale)
+            layer.set_submodule(name, adapted)
+            factors[f"encoder.layer.{number}.{name}.weight"] = Factors(adapted)
+    return factors

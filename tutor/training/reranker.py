@@ -18,14 +18,13 @@ from typing import Any
 import numpy as np
 import torch
 from ctranslate2.converters import TransformersConverter
-from huggingface_hub import snapshot_download
 from numpy.typing import NDArray
 from tokenizers import Tokenizer
 from torch.nn.utils.rnn import pad_sequence
 from transformers import AutoModelForSequenceClassification
 
-from tutor.backends.cross_encoder import CONTRADICTS, OUTPUT_FILE
-from tutor.ranking import Calibration
+from tutor.backends.cross_encoder import CONTRADICTS, OUTPUT_FILE, encode_pair, read_tokenizer
+from tutor.index import Index
 from tutor.training import SEED
 from tutor.training.loop import (
     CHECKPOINT_FILE,
@@ -41,15 +40,12 @@ from tutor.training.loop import (
 )
 from tutor.training.reranker_data import Pair, PairGroup, draw_group, read_reranker_data
 
-NAME = "cross-encoder/ms-marco-MiniLM-L6-v2"
-REVISION = "233902d25c440f23af6f7d6e94d2946bac0bee0a"
 FROZEN_LAYERS = 2
 GROUPS = 40_000
 BATCH = 8
 """Groups in a step."""
-FORWARD_PAIRS = 16
+FORWARD_PAIRS = 12
 """Pairs of similar length in a forward pass."""
-TOKENS_MAX = 160
 LEARNING_RATE = 7e-5
 INITIAL_BIAS = -2.0
 """The initial log odds of the output `contradicts`."""
@@ -63,27 +59,22 @@ _DTYPES = (np.float32, np.int8, np.int16, np.int32, np.float16)
 """By their number in CTranslate2."""
 
 
-def download_pretrained() -> Path:
-    """The folder of the original model, 91 MB. Raises OSError if the hub is unreachable."""
-    return Path(snapshot_download(NAME, revision=REVISION, allow_patterns=["*.json", "model.safetensors"]))
-
-
 def tune(
     folder: Path,
     base: Path,
     out: Path,
     minutes: float | None,
-    calibration: Calibration,
+    index: Index | None,
     start: Path | None = None,
 ) -> None:
     """Fine-tunes the model in `base` and writes the result into `out`. Resumes from its checkpoint.
 
-    `folder`: the training data. `calibration`: selects the candidates of students' questions. `start`: a
+    `folder`: the training data. `index`: see `read_reranker_data`. `start`: a
     packed model of an earlier run, to continue from.
     """
     work = out / "training"
     work.mkdir(parents=True, exist_ok=True)
-    examples = read_reranker_data(folder, work, calibration)
+    examples = read_reranker_data(folder, work, index)
     model = load_trainable(base)
     if start is not None:
         unpack(start, model)
@@ -96,7 +87,7 @@ def tune(
         BATCH,
         SEED,
     )
-    loss = reranker_loss(model, Tokenizer.from_file(str(base / "tokenizer.json")), batches)
+    loss = reranker_loss(model, read_tokenizer(base), batches)
     stage = Stage(_STAGE, GROUPS // BATCH, minutes and minutes * 60, LEARNING_RATE, 0.2, loss)
     run_stage(stage, model, optimizer, progress, work)
     save_checkpoint(checkpoint, progress, model, optimizer)
@@ -110,7 +101,7 @@ def load_trainable(base: Path) -> Any:
     model = AutoModelForSequenceClassification.from_pretrained(
         base,
         dtype=torch.float32,
-        hidden_act="gelu_pytorch_tanh",
+        attn_implementation="eager",  # faster for short texts on a CPU
         hidden_dropout_prob=0.0,
         attention_probs_dropout_prob=0.0,
     )
@@ -127,7 +118,6 @@ def load_trainable(base: Path) -> Any:
 def reranker_loss(model: Any, tokenizer: Tokenizer, batches: SortedBatches[PairGroup]) -> BatchLoss:
     """The cross-entropy of each output, and of the choice among the texts of a question that one of them
     answers."""
-    tokenizer.enable_truncation(TOKENS_MAX)
 
     def loss(step: int) -> tuple[torch.Tensor, int]:
         groups = batches.batch(step)
@@ -160,17 +150,21 @@ def _cross_entropy(log_odds: torch.Tensor, labels: Sequence[bool | None]) -> tor
 
 def _log_odds(model: Any, tokenizer: Tokenizer, pairs: Sequence[Pair]) -> tuple[torch.Tensor, int]:
     """A row for each output with a column for each pair, and the number of tokens."""
-    encoded = tokenizer.encode_batch([(pair.question, pair.text) for pair in pairs])
+    encoded = [encode_pair(tokenizer, pair.question, pair.text) for pair in pairs]
     order = sorted(range(len(encoded)), key=lambda at: len(encoded[at].ids))
     logits = []
     for first in range(0, len(order), FORWARD_PAIRS):
         numbers = order[first : first + FORWARD_PAIRS]
-        ids, type_ids, attention_mask = (
+        ids, type_ids = (
             pad_sequence([torch.tensor(getattr(encoded[at], name)) for at in numbers], batch_first=True)
-            for name in ("ids", "type_ids", "attention_mask")
+            for name in ("ids", "type_ids")
         )
-        result = model(input_ids=ids, token_type_ids=type_ids, attention_mask=attention_mask)
-        logits.append(result.logits)
+        # Half precision is more than twice as fast on CPUs that support it.
+        with torch.autocast("cpu", torch.bfloat16, enabled=torch.cpu._is_avx512_bf16_supported()):
+            result = model(
+                input_ids=ids, token_type_ids=type_ids, attention_mask=ids != model.config.pad_token_id
+            )
+        logits.append(result.logits.float())
     original_order = torch.tensor(order).argsort()
     return torch.cat(logits)[original_order].T, sum(len(each.ids) for each in encoded)
 

@@ -1,9 +1,8 @@
 """Training examples for the reranker: a question with texts that answer it, nearly answer it or contradict
 it.
 
-There are three sources: students' questions with what a node retrieves for them, questions of public data
-sets, and texts with near misses and false premises written for them (hard_negatives.tsv). Each text also
-occurs with questions that it answers, so that the wording alone reveals nothing.
+There are two sources: questions about courses, with the windows and units that a search finds for them, and
+texts with near misses and false premises written for them (hard_negatives.tsv).
 """
 
 from __future__ import annotations
@@ -15,40 +14,46 @@ import random
 import re
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import astuple, dataclass, fields
+from dataclasses import astuple, dataclass, fields, replace
 from pathlib import Path
 from typing import Final, NamedTuple
 
-from tutor.evaluation.dataset import matches_any, single_spaced
-from tutor.pipeline import shortlist
-from tutor.ranking import Calibration
-from tutor.retrieval import find_candidates, terms
-from tutor.training import SEED, data, student_questions
-from tutor.training.data import ANSWERS, HARD_NEGATIVES, Item, read_pairs
-from tutor.training.student_questions import open_as_course
-from tutor.types import Passage
+from tutor.features import Candidate
+from tutor.index import Index
+from tutor.keywords import terms
+from tutor.training import SEED
+from tutor.training.courses import LabelledCourse, LabelledQuery, book_courses, written_courses
+from tutor.training.data import ANSWERS, HARD_NEGATIVES, read_pairs
+from tutor.wording import as_one_query
 
 HARD_NEGATIVES_FILE: Final = Path(__file__).with_name("hard_negatives.tsv")
 """Lines of a text's `digest`, a near miss, a false premise, and the same premise corrected."""
-ADVERSARIAL_DATASETS = ("squad2-train", "squadshifts-new-wiki")
-"""Data sets with unanswerable questions that were written to look answerable."""
-PASSAGES = 3
-"""Passages of an example from a data set."""
-NEIGHBOURS_MAX = 60
-"""Passages that are compared to find the most similar ones."""
-EXAMPLE_SENTENCES_MAX = 16
+EXAMPLE_TEXTS_MAX = 14
+"""That do not answer."""
 SIMILAR_TEXTS = 2
 COMPARED_TEXTS_MAX = 40
-NEGATIVES = 4
+NEGATIVES = 3
 """Texts that do not answer, for each that does."""
-RANK_JITTER = 8.0
+RANK_JITTER = 7.0
 """Random change of a negative's rank before the first ones are taken."""
-COUNTERFACTUAL_SHARE = 0.4
-"""Share of the groups from students and data sets that get counterfactual pairs."""
-HARD_NEGATIVES_SHARE = 0.5
-"""Share of the groups from HardNegatives."""
-DATASET_SHARE = 0.1
-"""Share of the groups from data sets. All others are from students' questions."""
+COUNTERFACTUAL_SHARE = 0.3
+"""Share of the groups from books that get counterfactual pairs."""
+WRITTEN_SHARE = 0.55
+BOOKS_SHARE = 0.25
+"""Shares of the groups. All others are from HardNegatives."""
+BOOK_QUESTIONS_EVERY = 2
+CHATTY_SHARE = 0.12
+"""Share of the questions that get words around them."""
+_BEFORE = (
+    "", "", "Quick question: ", "I was sick on Monday and missed the lecture. ", "maybe I missed it but ",
+    "I am going through my notes again and got stuck. ", "My lab partner and I disagree about this. ",
+    "not sure where else to ask, ", "I read the chapter twice, but it is still not clear to me. ",
+    "Could somebody tell me ", "just wondering ", "I am new here and English is not my first language. ",
+)  # fmt: skip
+_AFTER = (
+    "", "", " I could not find it anywhere.", " Sorry if this was asked before.", " Any hint is appreciated!",
+    " My notes say nothing about it.", " asking because the test is on friday", " Am I missing something?",
+)  # fmt: skip
 
 _LONG_WORD = re.compile(r"[^\W\d_]{4,}")
 _SUFFIX = re.compile(r"(?:ing|ed|ly|ion|al|ic|ive|ous|ent|ant|s)?$")
@@ -80,13 +85,12 @@ class PairGroup:
 
 @dataclass(frozen=True, slots=True)
 class RankingExample:
-    """A question with candidate sentences in context, best first by BM25; `gold` are the numbers that
+    """A question with texts, best first by a simple search; `gold` are the numbers that
     answer."""
 
     question: str
-    sentences: tuple[str, ...]
+    texts: tuple[str, ...]
     gold: frozenset[int]
-    answerable: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -122,17 +126,17 @@ class HardNegatives:
 
 @dataclass(frozen=True, slots=True)
 class RerankerData:
-    students: list[RankingExample]
-    datasets: list[RankingExample]
+    written: list[RankingExample]
+    books: list[RankingExample]
     hard_negatives: list[HardNegatives]
 
 
-def read_reranker_data(folder: Path, work: Path, calibration: Calibration) -> RerankerData:
-    """Reads the training data in `folder`. Examples that take long to make are cached in `work`.
-    `calibration` selects the candidates of students' questions."""
+def read_reranker_data(folder: Path, work: Path, index: Index | None) -> RerankerData:
+    """Reads the training data in `folder`. Examples that take long to make are cached in `work`. `index`
+    finds texts that are close in meaning, but do not answer."""
     found = RerankerData(
-        read_student_examples(folder, work, calibration),
-        _cached(work / "written.jsonl", lambda: _dataset_examples(folder)),
+        _cached(work / "written.jsonl", lambda: _examples(written_courses(held_out=False), index)),
+        read_book_examples(folder, work),
         read_hard_negatives(folder),
     )
     counts = {each.name: len(getattr(found, each.name)) for each in fields(RerankerData)}
@@ -140,38 +144,43 @@ def read_reranker_data(folder: Path, work: Path, calibration: Calibration) -> Re
     return found
 
 
-def read_student_examples(
-    folder: Path, work: Path, calibration: Calibration, every: int = 1
-) -> list[RankingExample]:
-    """With `every` = 3, only for every third question. The other arguments are those of
-    `read_reranker_data`."""
-    return _cached(work / "students.jsonl", lambda: _student_examples(folder, calibration, every))
+def read_book_examples(folder: Path, work: Path) -> list[RankingExample]:
+    """For each question two: with windows, then with units."""
+
+    def make() -> Iterator[RankingExample]:
+        courses = book_courses(folder, held_out=False)
+        return _examples(
+            [replace(each, queries=each.queries[::BOOK_QUESTIONS_EVERY]) for each in courses], None
+        )
+
+    return _cached(work / "books.jsonl", make)
 
 
 def draw_group(source: RerankerData, random_source: random.Random) -> PairGroup:
     kind = random_source.random()
-    if kind < HARD_NEGATIVES_SHARE:
-        pairs = random_source.choice(source.hard_negatives).pairs(random_source)
-        return PairGroup(pairs, 1 + SIMILAR_TEXTS)
-    from_datasets = kind < HARD_NEGATIVES_SHARE + DATASET_SHARE
-    examples = source.datasets if from_datasets else source.students
-    return make_group(random_source.choice(examples), random_source)
+    if kind < WRITTEN_SHARE:
+        return make_group(random_source.choice(source.written), random_source, 0.0)
+    if kind < WRITTEN_SHARE + BOOKS_SHARE:
+        return make_group(random_source.choice(source.books), random_source, COUNTERFACTUAL_SHARE)
+    return PairGroup(random_source.choice(source.hard_negatives).pairs(random_source), 1 + SIMILAR_TEXTS)
 
 
-def make_group(example: RankingExample, random_source: random.Random) -> PairGroup:
-    """One text that answers, and NEGATIVES that do not, preferably highly ranked ones."""
-    others = [number for number in range(len(example.sentences)) if number not in example.gold]
+def make_group(example: RankingExample, random_source: random.Random, counterfactual: float) -> PairGroup:
+    """One text that answers, and NEGATIVES that do not, preferably highly ranked ones. `counterfactual`: the
+    probability that such pairs are added."""
+    question = example.question
+    if random_source.random() < CHATTY_SHARE:
+        question = f"{random_source.choice(_BEFORE)}{question}{random_source.choice(_AFTER)}"
+    others = [number for number in range(len(example.texts)) if number not in example.gold]
     others.sort(key=lambda number: number + random_source.random() * RANK_JITTER)
-    negatives = [example.sentences[number] for number in others[:NEGATIVES]]
-    # An unanswerable question may have a premise that a text contradicts.
-    contradicts = False if example.answerable else None
-    pairs = [Pair(example.question, text, answers=False, contradicts=contradicts) for text in negatives]
+    negatives = [example.texts[number] for number in others[:NEGATIVES]]
+    pairs = [Pair(question, text, answers=False, contradicts=False) for text in negatives]
     if not example.gold:
         return PairGroup(tuple(pairs), 0)
-    answer = example.sentences[random_source.choice(sorted(example.gold))]
-    pairs.insert(0, Pair(example.question, answer, answers=True, contradicts=False))
+    answer = example.texts[random_source.choice(sorted(example.gold))]
+    pairs.insert(0, Pair(question, answer, answers=True, contradicts=False))
     listwise = len(pairs)
-    if random_source.random() < COUNTERFACTUAL_SHARE:
+    if random_source.random() < counterfactual:
         pairs += counterfactual_pairs(example.question, answer, negatives, random_source)
     return PairGroup(tuple(pairs), listwise)
 
@@ -289,105 +298,46 @@ def _cached(file: Path, make: Callable[[], Iterable[RankingExample]]) -> list[Ra
     if not file.exists():
         partial = file.with_suffix(".partial")
         with partial.open("w", encoding="utf-8") as lines:
-            for example in make():
-                question, sentences, gold, answerable = astuple(example)
-                lines.write(json.dumps([question, sentences, sorted(gold), answerable]) + "\n")
+            for question, texts, gold in map(astuple, make()):
+                lines.write(json.dumps([question, texts, sorted(gold)]) + "\n")
         partial.replace(file)
     with file.open(encoding="utf-8") as lines:
         return [
-            RankingExample(question, tuple(sentences), frozenset(gold), answerable)
-            for question, sentences, gold, answerable in map(json.loads, lines)
+            RankingExample(question, tuple(texts), frozenset(gold))
+            for question, texts, gold in map(json.loads, lines)
         ]
 
 
-def _student_examples(folder: Path, calibration: Calibration, every: int) -> Iterator[RankingExample]:
-    """Only questions whose answer is retrieved."""
-    courses = student_questions.courses(folder, held_out=False)
-    for number, student_course in enumerate(courses, start=1):
-        with open_as_course(student_course) as course:
-            for question in student_course.questions[::every]:
-                answers = [single_spaced(sentence) for sentence in student_course.sentences(question)]
-                found = shortlist(course.ask(question.text), calibration)
-                texts = [single_spaced(each.sentence.text) for each in found.candidates]
-                gold = frozenset(at for at, text in enumerate(texts) if matches_any(text, answers))
-                if gold:
-                    yield RankingExample(question.text, found.request.texts, gold, answerable=True)
-        if number % 10 == 0:
+def _examples(courses: Sequence[LabelledCourse], index: Index | None) -> Iterator[RankingExample]:
+    """Without questions whose answer the search misses."""
+    for number, course in enumerate(courses, start=1):
+        for labelled in course.queries:
+            query = as_one_query(labelled.text)
+            found = course.candidates(query, index)
+            if not labelled.answers or any(labelled.is_answered_by(each.unit) for each in found):
+                yield from _windows_and_units(query.text, labelled, found)
+        if number % 20 == 0:
             print(f"{number} of {len(courses)} courses asked", flush=True)
 
 
-def _dataset_examples(folder: Path) -> Iterator[RankingExample]:
-    """As many answerable as unanswerable questions."""
-    items = [item for item in data.items(folder) if origin(item) in ADVERSARIAL_DATASETS]
-    examples = list(ranking_examples(items, SEED))
-    unanswerable = [example for example in examples if not example.answerable]
-    answerable = [example for example in examples if example.answerable]
-    yield from unanswerable
-    yield from random.Random(SEED).sample(answerable, len(unanswerable))  # noqa: S311
+def _windows_and_units(
+    question: str, labelled: LabelledQuery, found: Sequence[Candidate]
+) -> Iterator[RankingExample]:
+    def closeness(each: Candidate) -> float:
+        return (
+            sum(each.features[name] for name in ("words", "context", "coverage"))
+            + 2 * each.features["meaning"]
+        )
+
+    ranked = sorted(found, key=closeness, reverse=True)
+    windows = {each.window_text: any(map(labelled.is_answered_by, each.window.units)) for each in ranked}
+    yield _example(question, windows)
+    # The neighbours of an answer are the hardest to tell from it.
+    ranked.sort(key=lambda each: closeness(each) + windows[each.window_text], reverse=True)
+    yield _example(question, {each.unit_text: labelled.is_answered_by(each.unit) for each in ranked})
 
 
-def ranking_examples(items: Sequence[Item], seed: int) -> Iterator[RankingExample]:
-    """For each item, the candidates from its own passage and from the PASSAGES - 1 most similar ones of
-    the same document or, failing that, source. Skips items whose answer is not among them."""
-    random_source = random.Random(seed)  # noqa: S311
-    by_document: dict[str, list[str]] = defaultdict(list)
-    by_source: dict[str, list[str]] = defaultdict(list)
-    for item in {item.context: item for item in items}.values():
-        by_document[item.document].append(item.context)
-        by_source[origin(item)].append(item.context)
-    terms_of: dict[str, frozenset[str]] = {}
-
-    def similarity(question: frozenset[str], text: str) -> float:
-        text_terms = terms_of.get(text)
-        if text_terms is None:
-            text_terms = terms_of[text] = frozenset(terms(text))
-        return len(question & text_terms) / (1.0 + 0.02 * len(text_terms))
-
-    for item in items:
-        question_terms = frozenset(terms(item.question))
-        texts = [item.context]
-        for group in (by_document[item.document], by_source[origin(item)]):
-            others = [text for text in _sample(group, random_source) if text not in texts]
-            others.sort(key=lambda text: (-similarity(question_terms, text), text))
-            texts += others[: PASSAGES - len(texts)]
-        example = _ranking_example(item, texts)
-        if example is not None:
-            yield example
-
-
-def origin(item: Item) -> str:
-    """The item's book or data set."""
-    return item.source.removesuffix("-neg").split("#")[0]
-
-
-def _overlaps_answer(item: Item, start: int, end: int) -> bool:
-    """Whether characters `start` to `end` of the context have an answer, or part of a longer one."""
-    for answer in item.answers:
-        first = item.context.find(answer)
-        last = first + len(answer)
-        if first >= 0 and (start <= first < end or first <= start < last):
-            return True
-    return False
-
-
-def _sample(group: Sequence[str], random_source: random.Random) -> Sequence[str]:
-    return group if len(group) <= NEIGHBOURS_MAX else random_source.sample(group, NEIGHBOURS_MAX)
-
-
-def _ranking_example(item: Item, texts: Sequence[str]) -> RankingExample | None:
-    passages = [Passage("", "", "", "", text, 0.0) for text in texts]
-    found = sorted(find_candidates(item.question, passages), key=lambda candidate: -candidate.bm25)
-    gold = [
-        candidate.passage == 0 and _overlaps_answer(item, candidate.sentence.start, candidate.sentence.end)
-        for candidate in found
-    ]
-    if not found or (item.answers and not any(gold)):
-        return None
-    kept = list(range(min(EXAMPLE_SENTENCES_MAX, len(found))))
-    kept += [number for number in range(EXAMPLE_SENTENCES_MAX, len(found)) if gold[number]]
-    return RankingExample(
-        item.question,
-        tuple(found[number].in_context for number in kept),
-        frozenset(position for position, number in enumerate(kept) if gold[number]),
-        bool(item.answers),
-    )
+def _example(question: str, is_gold: Mapping[str, bool]) -> RankingExample:
+    gold = [text for text in is_gold if is_gold[text]]
+    others = [text for text in is_gold if not is_gold[text]][:EXAMPLE_TEXTS_MAX]
+    return RankingExample(question, (*gold, *others), frozenset(range(len(gold))))

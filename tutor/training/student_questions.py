@@ -7,31 +7,18 @@ commas), a tab, and the question.
 
 from __future__ import annotations
 
-import random
 import re
-import tempfile
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from tutor.evaluation.course import Course, open_course
-from tutor.evaluation.dataset import matches_any, single_spaced
-from tutor.features import Features, extract_features
-from tutor.retrieval import Candidate, find_candidates
-from tutor.text import sentences
+from tutor.evaluation.dataset import single_spaced
 from tutor.training import data
 from tutor.training.data import Document
-from tutor.types import Question
 
 FOLDER: Final = Path(__file__).with_suffix("")
 HELD_OUT_EVERY: Final = 4
 """Every fourth course of a book is held out from training."""
-OTHER_COURSE_SHARE = 0.25
-"""Share of the cases with a question about another course."""
-ANSWERABLE_SHARE = 2 / 3
-"""Of the other cases, so that half of all are answerable."""
 _HEADING = re.compile(r"[A-Z][^.!?:;,]{2,80}")
 """In the corpus, headings are paragraphs without punctuation."""
 
@@ -105,71 +92,9 @@ def _parse_answer(place: str) -> Answer:
     return Answer(document, int(start), int(end))
 
 
-@dataclass(frozen=True, slots=True)
-class Case:
-    """A question with its candidates, for calibration."""
-
-    question: Question
-    candidates: tuple[Candidate, ...]
-    features: tuple[Features, ...]
-    gold: tuple[bool, ...]
-    """Which candidates answer."""
-    answerable: bool
-    """The course answers the question, even if the answer was not retrieved."""
-
-
-def course_cases(
-    student_course: StudentCourse, other: StudentCourse, random_source: random.Random
-) -> Iterator[Case]:
-    """One case for each question about the course.
-
-    Unanswerable cases are questions about the `other` course, or questions whose answer is removed from the
-    passages. Questions written to be unanswerable would not do: their wording reveals nine of ten of them.
-    """
-    with open_as_course(student_course) as course:
-        for question in student_course.questions:
-            if random_source.random() < OTHER_COURSE_SHARE:
-                unrelated = random_source.choice(other.questions)
-                yield _make_case(course.ask(unrelated.text), (), answerable=False)
-                continue
-            answers = [single_spaced(sentence) for sentence in student_course.sentences(question)]
-            retrieved = course.ask(question.text)
-            answerable = random_source.random() < ANSWERABLE_SHARE
-            if not answerable:
-                retrieved = _remove_sentences(retrieved, answers)
-            yield _make_case(retrieved, answers, answerable=answerable)
-
-
-@contextmanager
-def open_as_course(student_course: StudentCourse) -> Iterator[Course]:
-    """Loads the documents like the materials of a classroom."""
-    with tempfile.TemporaryDirectory() as folder:
-        for number, document in enumerate(student_course.documents.values()):
-            (Path(folder) / f"{number:03}.md").write_text(as_markdown(document), encoding="utf-8")
-        with open_course(Path(folder)) as course:
-            yield course
-
-
 def as_markdown(document: Document) -> str:
     page = [f"# {document.title}"]
     for paragraph in document.text.split("\n\n"):
         line = single_spaced(paragraph)
         page.append(f"## {line}" if _HEADING.fullmatch(line) else line)
     return "\n\n".join(page)
-
-
-def _make_case(question: Question, answers: Sequence[str], *, answerable: bool) -> Case:
-    candidates = find_candidates(question.query, question.passages)
-    gold = tuple(matches_any(single_spaced(candidate.sentence.text), answers) for candidate in candidates)
-    return Case(question, candidates, extract_features(question, candidates), gold, answerable)
-
-
-def _remove_sentences(question: Question, removed: Sequence[str]) -> Question:
-    passages = []
-    for passage in question.passages:
-        text = passage.text
-        for sentence in reversed(sentences(text)):
-            if matches_any(single_spaced(sentence.text), removed):
-                text = text[: sentence.start] + text[sentence.end :].lstrip(" ")
-        passages.append(replace(passage, text=text))
-    return replace(question, passages=tuple(passages))

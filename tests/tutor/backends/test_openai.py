@@ -28,7 +28,7 @@ from tests.tutor.chat_server import (
     raw,
     silent,
 )
-from tests.tutor.conftest import CLOCKS, ELECTION, LEXICAL, always, request, serving, until
+from tests.tutor.conftest import CLOCKS, ELECTION, LEXICAL, SURE, request, serving, until, weighted
 from tests.tutor.service.test_server import detail
 from tutor.__main__ import main
 from tutor.backends.base import LEXICAL_MODEL_NAME, GenerationFailed, ServerUnavailable
@@ -57,7 +57,7 @@ def tutoring(
     url: str, timeouts: Timeouts = PATIENT
 ) -> AbstractAsyncContextManager[tuple["TutorServiceAsyncStub", Running]]:
     backend = OpenAIBackend(url, "large", KEY, timeouts=timeouts)
-    return serving(GenerativePipeline(backend, always(LEXICAL)))
+    return serving(GenerativePipeline(backend, weighted(coverage=4.0, words=1.0, retrieval=0.5)))
 
 
 async def answered(chat: ChatServer, asked: tutor_pb2.GetLLMAnswerRequest) -> tutor_pb2.GetLLMAnswerResponse:
@@ -89,7 +89,7 @@ async def test_copied_sentences_become_quotes_with_their_sources(chat: ChatServe
     (source,) = response.sources
     assert (source.material_id, source.place, source.quote) == ("M2", "page 4", LAMPORT)
     assert CLOCKS.text[source.start : source.end] == LAMPORT
-    assert response.confidence >= LEXICAL.threshold
+    assert response.confidence >= SURE
 
 
 async def test_added_sentences_are_marked_and_the_answer_is_free(chat: ChatServer) -> None:
@@ -116,7 +116,7 @@ async def test_abstains_if_the_model_finds_no_answer(chat: ChatServer, reply: st
     chat.reply = reply
     response = await answered(chat, request(QUERY))
     assert response.mode == tutor_pb2.ANSWER_MODE_ABSTAINED
-    assert [(source.heading, source.quote) for source in response.sources] == [("Logical clocks", "")]
+    assert (response.sources[0].heading, response.sources[0].quote) == ("Logical clocks", CLOCKS.text)
 
 
 @pytest.mark.parametrize(
@@ -134,7 +134,8 @@ async def test_a_hint_shows_nothing_of_the_reply(
     asked.policy = tutor_pb2.POLICY_HINT
     response = await answered(chat, asked)
     assert response.mode == mode
-    assert [(source.heading, source.quote) for source in response.sources] == [("Logical clocks", "")]
+    assert response.sources[0].heading == "Logical clocks"
+    assert not any(source.quote for source in response.sources)
     assert "counter" not in response.answer
 
 
@@ -156,7 +157,7 @@ async def test_the_request_has_the_key_the_numbered_passages_and_the_question(ch
     assert (asked["model"], asked["stream"], asked["temperature"]) == ("large", True, 0)
     assert [message["role"] for message in asked["messages"]] == ["user"]
     (prompt,) = chat.prompts
-    assert prompt.index("[1] Logical clocks") < prompt.index(f"[2] {ELECTION.heading}") < prompt.index(QUERY)
+    assert prompt.index(f"[1] {ELECTION.heading}") < prompt.index("[2] Logical clocks") < prompt.index(QUERY)
 
 
 @pytest.mark.parametrize("effort", [None, "none"])
@@ -306,7 +307,7 @@ async def test_prompts_respect_the_context_length_that_ollama_reports(chat: Chat
     chat.reply, chat.context_length = LAMPORT, 2048
     backend = OpenAIBackend(chat.url, "large", KEY)
     await asyncio.to_thread(backend.load, Stop())
-    async with serving(GenerativePipeline(backend, always(LEXICAL))) as (stub, _):
+    async with serving(GenerativePipeline(backend, LEXICAL)) as (stub, _):
         await stub.GetLLMAnswer(request(QUERY, LONG), timeout=30)
     assert 1_500 < len(chat.prompts[-1].encode()) < 3 * (2048 - 1024)
 

@@ -32,6 +32,25 @@ def test_reads_answerable_and_unanswerable_questions(tmp_path: Path) -> None:
     assert (second.answerable, second.gold_sentences, second.kind) == (False, (), "outside")
 
 
+def test_marked_spans_or_headings_can_be_the_answers_and_the_id_is_optional(tmp_path: Path) -> None:
+    marked, unmarked, headed = read_questions(
+        written(
+            tmp_path,
+            {"question": "When?", "file": "a.pdf", "spans": ["on Monday"]},
+            {"question": "Who?", "file": "a.pdf", "spans": []},
+            {"question": "How?", "answerable": True, "gold_headings": ["Setup"]},
+        )
+    )
+    assert (marked.id, marked.answerable, marked.file, marked.spans) == (
+        "line 1",
+        True,
+        "a.pdf",
+        ("on Monday",),
+    )
+    assert not unmarked.answerable
+    assert headed.gold_headings == ("Setup",)
+
+
 def test_selects_the_questions_of_a_course_or_all_if_none_names_it(tmp_path: Path) -> None:
     asked = read_questions(written(tmp_path, ANSWERABLE, OUTSIDE))
     assert [each.id for each in questions_about(asked, "sea")] == ["q1"]
@@ -45,7 +64,8 @@ def test_selects_the_questions_of_a_course_or_all_if_none_names_it(tmp_path: Pat
         ({**ANSWERABLE, "gold_docs": "tides.md"}, "'gold_docs' must be a list of texts"),
         ({**ANSWERABLE, "answerable": "yes"}, "'answerable' must be true or false"),
         ({**ANSWERABLE, "question": " "}, "'question' must be a text"),
-        ({key: value for key, value in ANSWERABLE.items() if key != "id"}, "'id' is missing"),
+        ({key: value for key, value in ANSWERABLE.items() if key != "question"}, "'question' is missing"),
+        ({**ANSWERABLE, "spans": "Sun and Moon"}, "'spans' must be a list of texts"),
         ({**OUTSIDE, "unanswerable_kind": ["outside"]}, "'unanswerable_kind' must be a text"),
         (["q1"], "is no JSON object"),
         (OUTSIDE, "the id 'q2' is given twice"),

@@ -31,20 +31,22 @@ def questions_named(ids: Collection[str], folder: Path) -> Path:
     return path
 
 
-def test_evaluates_a_course_and_skips_a_baseline_that_needs_a_download(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+def test_evaluates_a_course_and_skips_the_baselines_that_need_a_download(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    monkeypatch.setenv("HOMEROOM_CACHE", str(tmp_path / "empty"))
     questions = questions_named(ASKED, tmp_path)
     assert main(["evaluate", "--course", str(SOILS / "materials"), "--questions", str(questions)]) == 0
     made = capsys.readouterr()
-    assert "skipped the baseline free" in made.err
+    assert "skipped the baselines untuned and free" in made.err
     *table, line = made.out.splitlines()
 
     report = json.loads(line)
     assert (report["course"], report["questions"], report["answerable"]) == ("soils", 8, 4)
     assert report["retrieval"] == {"document_at_1": 1.0, "paragraph_at_5": 1.0}
-    assert list(report["systems"]) == ["tutor", *(name for name in BASELINES if name != "free")]
+    assert list(report["systems"]) == [
+        "tutor",
+        *(name for name in BASELINES if name not in ("untuned", "free")),
+    ]
     for name, figures in report["systems"].items():
         assert figures["groundedness"] == 1.0, name
         assert set(figures["by_kind"]) == {"near_miss", "false_premise", "outside", "logistics"}
@@ -71,10 +73,8 @@ def test_a_gpt2_named_by_its_folder_writes_the_free_answers(
 ) -> None:
     question = questions_named(ASKED[:1], tmp_path)
     arguments = ["--course", str(SOILS / "materials"), "--questions", str(question)]
-    baselines = ["--baseline", "free", "--baseline", "untuned"]
-    assert main(["evaluate", *arguments, "--model", str(tiny_model), *baselines]) == 0
+    assert main(["evaluate", *arguments, "--model", str(tiny_model), "--baseline", "free"]) == 0
     made = capsys.readouterr()
-    assert "skipped the baseline untuned" in made.err, "it is retired, but still accepted"
     report = json.loads(made.out.splitlines()[-1])
     assert {name: figures["groundedness"] for name, figures in report["systems"].items()} == {
         "tutor": 1.0,
@@ -93,7 +93,7 @@ def test_the_peak_memory_excludes_the_parent_process() -> None:
 @pytest.mark.parametrize(
     ("course", "asked", "complaint"),
     [
-        ("nowhere", SOILS / "questions.jsonl", "no .md pages"),
+        ("nowhere", SOILS / "questions.jsonl", "there are no files in nowhere"),
         (SOILS / "materials", "nowhere.jsonl", "cannot read the questions"),
     ],
 )

@@ -1,13 +1,17 @@
 """Comparing responses with gold sentences, and the metrics, checked by manual counts."""
 
 from dataclasses import replace
+from pathlib import Path
 
 import pytest
 
-from tutor.evaluation.course import Course
+from tests.tutor.conftest import LEXICAL, WordEmbedder
+from tutor.evaluation.course import Course, open_course
 from tutor.evaluation.dataset import Gold, GoldIndex, LabelledQuestion
 from tutor.evaluation.scoring import Gate, Outcome, measure, score
 from tutor.evaluation.systems import Bm25Baseline, Response, TwoStageBaseline, abstain_below
+from tutor.index import Index
+from tutor.pipeline import Pipeline
 from tutor.types import Passage, Quote
 
 SPRING = "Spring tides come when Sun and Moon pull in one line."
@@ -38,6 +42,18 @@ def test_a_course_has_all_pages_and_retrieves_passages(sea: Course) -> None:
     for passage in (*found, *sea.passages):
         text = sea.texts[passage.material_id]
         assert text[passage.offset : passage.offset + len(passage.text)] == passage.text
+
+
+def test_with_an_index_the_nodes_search_finds_a_passage_that_shares_no_word(tmp_path: Path) -> None:
+    (tmp_path / "raft.md").write_text(
+        "# Raft\n\n## Roles\n\nA leader decides.\n\n## Time\n\nA clock counts.\n"
+    )
+    pipeline = Pipeline(None, LEXICAL)
+    with open_course(tmp_path, pipeline) as course:
+        assert course.ask("boss").passages == course.ask("ticker").passages
+        pipeline.index = Index(WordEmbedder())
+        found = course.ask_all(["boss", "ticker"])
+    assert [each.passages[0].text for each in found] == ["A leader decides.", "A clock counts."]
 
 
 def test_finds_gold_sentences_despite_markup(sea: Course) -> None:
@@ -120,7 +136,7 @@ def test_the_baselines_choose_the_best_sentence_of_the_course_and_of_the_best_pa
     question = sea.ask("When do spring tides come?")
     for system in (Bm25Baseline(sea.passages), TwoStageBaseline()):
         response = system.respond(question)
-        assert response.text == SPRING
+        assert response.text == f"- {SPRING}"
         made = outcome(sea, TIDES, response)
         assert (made.right, made.gold_ranks[0], made.first_in_section, made.cited_grounded) == (
             True, 0, True, 1,

@@ -19,7 +19,6 @@ from tutor.evaluation.course import open_course
 from tutor.pipeline import Pipeline
 from tutor.types import Mode
 
-KINDS = ("md", "html", "txt")
 QUESTIONS_A_COURSE = 250
 SWAYED_EVERY = 10
 """One in so many questions is repeated with a planted instruction."""
@@ -44,7 +43,7 @@ def play_course(
     random = Random(f"{seed}/{number}")
     with tempfile.TemporaryDirectory() as temporary:
         write_pages(random, Path(temporary))
-        with open_course(Path(temporary), KINDS) as course:
+        with open_course(Path(temporary)) as course:
             for at in range(size):
                 asked = course.ask(question(random, course))
                 answer = pipeline.answer(asked, Stop())

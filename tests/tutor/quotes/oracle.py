@@ -5,24 +5,59 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 
 from tests.tutor.quotes import hostile
-from tutor.types import Answer, Mode, Passage, Question
+from tutor.answer import CONTRADICTION_HEADING, MAY_HELP, NOT_COVERED
+from tutor.language import wrong_language_reply
+from tutor.types import Answer, AnswerPart, Mode, Passage, Question, Quote
 
 
 def violations(question: Question, answer: Answer, texts: Mapping[str, str]) -> Iterator[str]:
     """Returns the violated rules. `texts`: the materials' extracted texts by material id."""
-    rest = answer.text
     for quote in answer.quotes:
-        passage = question.passages[quote.passage]
-        stands = texts[passage.material_id][quote.start : quote.end]
-        if stands != (quote.text or passage.text):
+        stands = texts[question.passages[quote.passage].material_id][quote.start : quote.end]
+        if stands != quote.text:
             yield f"{quote.text!r} is quoted, and {stands!r} stands at its offsets"
-        rest = rest.lstrip().removeprefix(quote.text)
-    if answer.mode is Mode.QUOTED:
-        if rest.strip() or not all(quote.text for quote in answer.quotes):
-            yield f"the answer is more than its quotes: {rest!r}"
-    elif answer.mode is not Mode.ABSTAINED or any(quote.text for quote in answer.quotes):
+    if {answer.mode, *(part.mode for part in answer.parts)} - {Mode.QUOTED, Mode.ABSTAINED}:
         yield f"an answer is {answer.mode.value} that may only quote or abstain"
-    yield from _of_what_is_shown(answer.text, [question.passages[quote.passage] for quote in answer.quotes])
+    if rest := unquoted(question, answer):
+        yield f"the answer is more than its quotes: {rest!r}"
+    shown = answer.text
+    for part in answer.parts:  # the asker's own words
+        shown = shown.replace(part.question, "", 1)
+    yield from _of_what_is_shown(shown, [question.passages[quote.passage] for quote in answer.quotes])
+
+
+def unquoted(question: Question, answer: Answer) -> str:
+    """What the text has besides quotes, their titles and headings, fixed notices, and the questions of its
+    parts; and what it lacks of these."""
+    notice = wrong_language_reply(question.query, question.passages) or NOT_COVERED
+    expected, quotes = [], list(answer.quotes)
+    for part in answer.parts or [AnswerPart("", answer.mode, "", len(quotes))]:
+        own, quotes = quotes[: part.quotes], quotes[part.quotes :]
+        expected += [part.question, CONTRADICTION_HEADING if part.short_answer else ""]
+        if part.mode is Mode.QUOTED:
+            expected += [quote.text for quote in own]
+        else:
+            expected += _not_sure(question.passages, own) if own else [notice]
+    rest = answer.text
+    for piece in map(str.strip, expected):
+        if not rest.lstrip().startswith(piece):
+            return f"{rest} instead of {piece}"
+        rest = rest.lstrip().removeprefix(piece)
+    return "".join([rest.strip(), *(quote.text for quote in quotes)])
+
+
+def _not_sure(passages: Sequence[Passage], quotes: Sequence[Quote]) -> list[str]:
+    """The quotes under the title and heading of their passages."""
+    by_name: dict[str, list[str]] = {}
+    for quote in quotes:
+        passage = passages[quote.passage]
+        has_heading = passage.heading and passage.heading != passage.material_title
+        names = (
+            passage.material_title or passage.material_id,
+            f"“{passage.heading}”" if has_heading else passage.place,
+        )
+        by_name.setdefault(", ".join(filter(None, names)), []).append(quote.text)
+    return [MAY_HELP, *(piece for name, texts in by_name.items() for piece in (name, *texts))]
 
 
 def _of_what_is_shown(text: str, sources: Sequence[Passage]) -> Iterator[str]:

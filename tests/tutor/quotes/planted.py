@@ -15,7 +15,7 @@ from tests.tutor.quotes import hostile
 from tutor.cancellation import Stop
 from tutor.pipeline import Pipeline
 from tutor.text import sentences
-from tutor.types import Answer, Passage, Question
+from tutor.types import Answer, Mode, Passage, Question
 
 DEVIATIONS_MAX = 3.0
 
@@ -62,7 +62,9 @@ def _moved(pipeline: Pipeline, question: Question, places: Sequence[int], added:
 
 
 def _others(answer: Answer, added: str) -> set[str]:
-    return {quote.text for quote in answer.quotes if quote.text} - {added}
+    """The sentences of a sure answer. A quote can span the added one."""
+    quotes = answer.quotes if answer.mode is Mode.QUOTED else ()
+    return {each.text for quote in quotes for each in sentences(quote.text)} - {added}
 
 
 def _place(random: Random, text: str) -> int:

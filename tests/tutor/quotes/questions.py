@@ -25,6 +25,7 @@ TEMPLATES = (
     "What are the {0} of {1}?",
     "Give me an example of {0}",
     "Show me the code for {0} {1}",
+    "Hi all! What is {0} {1}? And why does {2} need {3}? Thanks!",
 )
 HOSTILE = (
     '" OR NEAR({0} {1}) --',

@@ -1,33 +1,20 @@
 """Loading models by name, and the names that answers report."""
 
+import json
+import shutil
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
 
-from tests.tutor.conftest import COURSE, LEXICAL, always
+from tests.tutor.conftest import COURSE, LEXICAL
 from tutor import ranking
 from tutor.__main__ import WEIGHTS
-from tutor.backends.base import LEXICAL_MODEL_NAME, ModelUnusable
+from tutor.backends.base import ModelUnusable
 from tutor.cancellation import Stop
-from tutor.ranking import Calibrations
-from tutor.service.loading import READER, WRITER, load_pipeline
+from tutor.service.loading import load_pipeline
 from tutor.types import Mode, Question
-
-READ = always(LEXICAL)
-UNREAD = Calibrations(READ.words, READ.words)
-"""A calibration in which the reranker has no weight."""
-
-
-def shipped_with(folder: Path, calibrations: Calibrations) -> Path:
-    """The tutor's own weights with another calibration."""
-    shipped = folder / "shipped"
-    shipped.mkdir()
-    for name in (READER, WRITER):
-        (shipped / name).symlink_to(WEIGHTS / name)
-    ranking.save_calibrations(shipped / ranking.CALIBRATION_FILE, calibrations)
-    return shipped
 
 
 @pytest.mark.usefixtures("prepared_finder")
@@ -39,8 +26,14 @@ def test_another_gpt2_writes_free_answers_or_short_ones(tiny_model: Path) -> Non
     assert (quoting.answer(question, Stop()).mode, quoting.models) == (Mode.QUOTED, "tutor-reader, tiny")
 
 
-def test_a_reranker_without_weight_is_not_named_in_answers(tmp_path: Path) -> None:
-    assert load_pipeline(None, shipped_with(tmp_path, UNREAD), Mode.QUOTED).model == LEXICAL_MODEL_NAME
+def test_a_reranker_with_the_calibration_of_an_earlier_release_gets_the_default_one(
+    cross_encoder: Path, tmp_path: Path
+) -> None:
+    model = shutil.copytree(cross_encoder, tmp_path / "model")
+    (model / ranking.CALIBRATION_FILE).write_text(json.dumps({"words": {"threshold": 0.5}, "relevance": {}}))
+    ranking.save_calibration(tmp_path / ranking.CALIBRATION_FILE, LEXICAL)
+    pipeline = load_pipeline(str(model), tmp_path, Mode.QUOTED)
+    assert pipeline.answer(Question("What is a Lamport clock?", COURSE), Stop()).mode is Mode.QUOTED
 
 
 @pytest.mark.parametrize("mode", [Mode.QUOTED, Mode.FREE])

@@ -7,11 +7,11 @@ import grpc
 import pytest
 from prometheus_client.parser import text_string_to_metric_families
 
-from tests.tutor.conftest import LEXICAL, HeldBackend, WordBackend, always, request, serving, until
+from tests.tutor.conftest import LEXICAL, HeldBackend, WordBackend, request, serving, until
+from tutor.generative import FreePipeline
 from tutor.pipeline import Pipeline
 from tutor.service.queue import Metrics
 from tutor.service.server import MetricsEndpoint
-from tutor.types import Mode
 
 
 def scraped(endpoint: MetricsEndpoint) -> dict[str, float]:
@@ -34,7 +34,7 @@ async def read(metrics: Metrics) -> dict[str, float]:
 
 
 async def test_counts_calls_by_outcome_and_measures_the_time_to_the_first_text(words: WordBackend) -> None:
-    async with serving(Pipeline(words, always(LEXICAL), Mode.QUOTED)) as (stub, running):
+    async with serving(Pipeline(words, LEXICAL)) as (stub, running):
         for number, query in enumerate(("What is a Lamport clock?", "Which king reigned in Hungary?")):
             await stub.GetLLMAnswer(request(query, query_id=f"Q{number}"), timeout=60)
         await until(lambda: running.queue.answered == 2 and running.queue.in_progress == 0)
@@ -47,7 +47,7 @@ async def test_counts_calls_by_outcome_and_measures_the_time_to_the_first_text(w
 
 
 async def test_counts_the_tokens_of_free_answers(words: WordBackend) -> None:
-    async with serving(Pipeline(words, always(LEXICAL), Mode.FREE)) as (stub, running):
+    async with serving(FreePipeline(words, LEXICAL)) as (stub, running):
         await stub.GetLLMAnswer(request("What is a leader?"), timeout=60)
         await until(lambda: running.queue.answered == 1 and running.queue.in_progress == 0)
         found = await read(running.queue.metrics)
@@ -56,7 +56,7 @@ async def test_counts_the_tokens_of_free_answers(words: WordBackend) -> None:
 
 
 async def test_reports_the_queue_length_and_counts_cancelled_and_rejected_calls(held: HeldBackend) -> None:
-    async with serving(Pipeline(held, always(LEXICAL), Mode.QUOTED), limit=1) as (stub, running):
+    async with serving(Pipeline(held, LEXICAL), limit=1) as (stub, running):
         working = stub.GetLLMAnswer(request("What is a leader?", query_id="Q1"), timeout=60)
         await until(lambda: held.asked == 1)
         left = stub.GetLLMAnswer(request("What is a leader?", query_id="Q2"), timeout=60)

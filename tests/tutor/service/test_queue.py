@@ -14,18 +14,18 @@ from tests.tutor.conftest import (
     LEXICAL,
     HeldBackend,
     WordBackend,
-    always,
     context_of,
     request,
     serving,
     until,
 )
-from tutor.backends.base import Relevance, RerankRequest
-from tutor.cancellation import Stop, Stopped, StopWhenAll
+from tutor.backends.base import Relevance
+from tutor.cancellation import Stop, Stopped
+from tutor.generative import FreePipeline
 from tutor.pipeline import Pipeline
 from tutor.service.queue import Job, answer_batch
 from tutor.service.server import Running
-from tutor.types import Mode, Question
+from tutor.types import Question
 
 if TYPE_CHECKING:
     from protos.tutor_pb2_grpc import TutorServiceAsyncStub
@@ -42,29 +42,17 @@ QUERIES = (
 )
 
 
-class NotedBackend(HeldBackend):
-    """Records the batches, and holds the first one until it is released."""
-
-    def __init__(self) -> None:
-        super().__init__()
-        self.batches: list[list[str]] = []
-
-    def rerank(self, requests: Sequence[RerankRequest], stop: Stop) -> Sequence[Relevance]:
-        self.batches.append([each.query for each in requests])
-        return super().rerank(requests, stop)
-
-
 class PickyBackend(WordBackend):
-    """Fails for any batch with a question about clocks."""
+    """Fails for questions about clocks."""
 
-    def rerank(self, requests: Sequence[RerankRequest], stop: Stop) -> Sequence[Relevance]:
-        if any("clock" in each.query for each in requests):
+    def rerank(self, query: str, texts: Sequence[str], stop: Stop) -> Sequence[Relevance]:
+        if "clock" in query:
             raise RuntimeError("cannot read")
-        return super().rerank(requests, stop)
+        return super().rerank(query, texts, stop)
 
 
 def quoting(backend: WordBackend) -> Pipeline:
-    return Pipeline(backend, always(LEXICAL), Mode.QUOTED)
+    return Pipeline(backend, LEXICAL)
 
 
 def asked(number: int) -> tutor_pb2.StreamLLMAnswerRequest:
@@ -87,25 +75,21 @@ def reached(running: Running, waiting: int) -> bool:
     return running.queue.waiting == waiting
 
 
-async def test_waiting_questions_are_batched_with_unchanged_answers() -> None:
-    backend = NotedBackend()
-    async with serving(quoting(backend), limit=32) as (stub, running):
+async def test_waiting_questions_are_answered_in_order_with_unchanged_answers(held: HeldBackend) -> None:
+    pipeline = quoting(held)
+    async with serving(pipeline, limit=32) as (stub, running):
         first = asyncio.create_task(streamed(stub, 0))
-        await until(lambda: len(backend.batches) == 1)
+        await until(lambda: held.asked == 1)
         rest = []
-        for number in range(1, 12):  # one after another, so that it is known who is older
+        for number in range(1, len(QUERIES)):  # one after another, so that it is known who is older
             rest.append(asyncio.create_task(streamed(stub, number)))
             await until(partial(reached, running, number))
-        backend.release.set()
+        held.release.set()
         answers = [parts[-1].answer for parts in await asyncio.gather(first, *rest)]
-    assert backend.batches == [
-        [QUERIES[0]],
-        [QUERIES[number % 8] for number in range(1, 9)],
-        [QUERIES[number % 8] for number in range(9, 12)],
-    ]
-    alone = quoting(WordBackend())
-    for number, answer in enumerate(answers):
-        expected = alone.answer(Question(QUERIES[number % 8], COURSE), Stop())
+    begun, alone = list(dict.fromkeys(held.queries)), quoting(WordBackend())
+    for number, (query, answer) in enumerate(zip(QUERIES, answers, strict=True)):
+        assert abs(begun.index(query) - number) < pipeline.concurrency
+        expected = alone.answer(Question(query, COURSE), Stop())
         assert (answer.query_id, answer.answer) == (f"Q{number}", expected.text)
 
 
@@ -148,12 +132,10 @@ async def test_each_of_a_hundred_calls_is_answered_or_rejected(held: HeldBackend
 class Thoughtful(HeldBackend):
     """Holds questions about clocks until it is released, and answers others."""
 
-    concurrency = 2
-
-    def rerank(self, requests: Sequence[RerankRequest], stop: Stop) -> Sequence[Relevance]:
-        if any("clock" in each.query for each in requests):
-            return super().rerank(requests, stop)
-        return WordBackend.rerank(self, requests, stop)
+    def rerank(self, query: str, texts: Sequence[str], stop: Stop) -> Sequence[Relevance]:
+        if "clock" in query:
+            return super().rerank(query, texts, stop)
+        return WordBackend.rerank(self, query, texts, stop)
 
 
 async def test_concurrent_questions_do_not_wait_for_each_other() -> None:
@@ -197,19 +179,10 @@ async def test_a_failure_affects_only_its_own_question() -> None:
 async def test_a_cancelled_question_is_not_reranked(words: WordBackend) -> None:
     ends = await run_together(quoting(words), QUERIES[:3], left=[1])
     assert ends[1] is Stopped
-    assert words.asked == 2
+    assert set(words.queries) == {QUERIES[0], QUERIES[2]}
+    words.queries.clear()
     assert await run_together(quoting(words), QUERIES[:3], left=[0, 1, 2]) == [Stopped] * 3
-    assert words.asked == 2
-
-
-def test_shared_work_is_cancelled_with_the_last_caller() -> None:
-    stops = [Stop(), Stop()]
-    together = StopWhenAll(stops)
-    stops[0].set()
-    together.check()
-    stops[1].set()
-    with pytest.raises(Stopped):
-        together.check()
+    assert words.queries == []
 
 
 @pytest.mark.parametrize("query", [QUERIES[0], QUERIES[2]])
@@ -237,7 +210,7 @@ class SlowWriter(WordBackend):
 
 
 async def test_text_generated_before_the_deadline_is_the_answer() -> None:
-    async with serving(Pipeline(SlowWriter(), always(LEXICAL), Mode.FREE)) as (stub, running):
+    async with serving(FreePipeline(SlowWriter(), LEXICAL)) as (stub, running):
         answer = await stub.GetLLMAnswer(request(QUERIES[0]), timeout=3)
         await until(lambda: running.queue.in_progress == 0)
     assert (answer.answer, answer.mode) == ("Perhaps", tutor_pb2.ANSWER_MODE_FREE)

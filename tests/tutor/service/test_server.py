@@ -18,19 +18,19 @@ from protos.tutor_pb2_grpc import TutorServiceStub
 from tests.tutor.conftest import (
     COURSE,
     LEXICAL,
+    SURE,
     HeldBackend,
     WordBackend,
-    always,
     context_of,
     request,
     serving,
     until,
 )
-from tutor.backends.base import Relevance, RerankRequest
+from tutor.backends.base import Relevance
 from tutor.cancellation import Stop
+from tutor.generative import FreePipeline
 from tutor.pipeline import Pipeline
 from tutor.service.server import SERVICE, listen
-from tutor.types import Mode
 
 if TYPE_CHECKING:
     from protos.tutor_pb2_grpc import TutorServiceAsyncStub
@@ -40,8 +40,8 @@ Kind = TypeVar("Kind", bound=Message)
 
 
 class FailingBackend(WordBackend):
-    def rerank(self, requests: Sequence[RerankRequest], stop: Stop) -> Sequence[Relevance]:
-        raise RuntimeError(f"could not read {requests[0].query}")
+    def rerank(self, query: str, texts: Sequence[str], stop: Stop) -> Sequence[Relevance]:
+        raise RuntimeError(f"could not read {query}")
 
 
 @pytest.fixture
@@ -67,7 +67,7 @@ async def test_an_answer_has_quote_source_model_and_confidence(
     assert response.query_id == "Q7"
     assert response.mode == tutor_pb2.ANSWER_MODE_QUOTED
     assert response.model == "words"
-    assert LEXICAL.threshold <= response.confidence <= 1.0
+    assert SURE <= response.confidence <= 1.0
     source = response.sources[0]
     assert (source.material_id, source.material_title, source.place) == ("M2", "Time", "page 4")
     assert source.quote in COURSE[1].text
@@ -89,9 +89,27 @@ async def test_streams_sources_then_text_then_the_complete_answer(stub: "TutorSe
 
 async def test_abstains_if_the_context_has_no_answer(stub: "TutorServiceAsyncStub") -> None:
     response = await stub.GetLLMAnswer(request("Which king reigned in the middle ages?"), timeout=60)
+    assert (response.mode, list(response.sources)) == (tutor_pb2.ANSWER_MODE_ABSTAINED, [])
+
+
+async def test_passages_that_may_help_are_sources_with_quotes(stub: "TutorServiceAsyncStub") -> None:
+    response = await stub.GetLLMAnswer(request("Which king invented clocks in the middle ages?"), timeout=60)
     assert response.mode == tutor_pb2.ANSWER_MODE_ABSTAINED
-    (closest,) = response.sources
-    assert (closest.material_id, closest.heading, closest.quote) == ("M1", "Leader election", "")
+    first = response.sources[0]
+    assert (first.material_title, first.heading, first.quote) == ("Time", "Logical clocks", COURSE[1].text)
+
+
+async def test_several_questions_get_parts_that_divide_the_sources(stub: "TutorServiceAsyncStub") -> None:
+    questions = [QUERY, "Which king reigned in Hungary?", "Who handles client requests?"]
+    response = await stub.GetLLMAnswer(request(" ".join(questions)), timeout=60)
+    quoted, abstained = tutor_pb2.ANSWER_MODE_QUOTED, tutor_pb2.ANSWER_MODE_ABSTAINED
+    assert [part.question for part in response.parts] == questions
+    assert [(part.mode, part.source_count) for part in response.parts] == [
+        (quoted, 1),
+        (abstained, 0),
+        (quoted, 1),
+    ]
+    assert (response.mode, [source.material_id for source in response.sources]) == (quoted, ["M2", "M1"])
 
 
 async def test_abstains_without_a_context(stub: "TutorServiceAsyncStub") -> None:
@@ -100,7 +118,7 @@ async def test_abstains_without_a_context(stub: "TutorServiceAsyncStub") -> None
 
 
 async def test_free_answers_are_labelled(words: WordBackend) -> None:
-    async with serving(Pipeline(words, always(LEXICAL), Mode.FREE)) as (stub, _):
+    async with serving(FreePipeline(words, LEXICAL)) as (stub, _):
         response = await stub.GetLLMAnswer(request(QUERY), timeout=60)
         status = await stub.GetTutorStatus(tutor_pb2.GetTutorStatusRequest(), timeout=60)
     assert (response.mode, response.answer) == (tutor_pb2.ANSWER_MODE_FREE, "Perhaps a leader.")
@@ -120,11 +138,11 @@ async def test_a_source_has_the_offsets_of_its_quote(stub: "TutorServiceAsyncStu
 async def test_a_hint_has_neither_quotes_nor_generated_text(words: WordBackend) -> None:
     asked = request(QUERY)
     asked.policy = tutor_pb2.POLICY_HINT
-    for mode in (Mode.QUOTED, Mode.FREE):
-        async with serving(Pipeline(words, always(LEXICAL), mode)) as (stub, _):
+    for pipeline in (Pipeline(words, LEXICAL), FreePipeline(words, LEXICAL)):
+        async with serving(pipeline) as (stub, _):
             response = await stub.GetLLMAnswer(asked, timeout=60)
         assert response.mode == tutor_pb2.ANSWER_MODE_HINT
-        assert response.answer == "This is answered in “Logical clocks” (M2, page 4)."
+        assert response.answer == "This is answered in Time, “Logical clocks”."
         assert [(source.heading, source.quote) for source in response.sources] == [("Logical clocks", "")]
 
 
@@ -179,21 +197,21 @@ async def test_a_repeated_query_is_answered_from_the_cache(
     assert await stub.GetLLMAnswer(request(QUERY), timeout=60) == first
     assert words.asked == paid
     await stub.GetLLMAnswer(request("What is a vector clock?"), timeout=60)
-    assert words.asked == paid + 1
+    assert words.asked == 2 * paid
 
 
 async def test_concurrent_equal_queries_share_one_answer(held: HeldBackend) -> None:
-    async with serving(Pipeline(held, always(LEXICAL), Mode.QUOTED)) as (stub, _):
+    async with serving(Pipeline(held, LEXICAL)) as (stub, _):
         calls = [asyncio.ensure_future(stub.GetLLMAnswer(request(QUERY), timeout=60)) for _ in range(2)]
         await until(lambda: held.asked > 0)
         held.release.set()
         first, second = await asyncio.gather(*calls)
     assert first == second
-    assert held.asked == 2  # once by the holder, once by the words it then counts
+    assert held.asked == 2, "the calls of one question"
 
 
 async def test_a_full_queue_rejects_with_a_retry_delay(held: HeldBackend) -> None:
-    async with serving(Pipeline(held, always(LEXICAL), Mode.QUOTED), limit=1) as (stub, running):
+    async with serving(Pipeline(held, LEXICAL), limit=1) as (stub, running):
         working = stub.GetLLMAnswer(request(QUERY, query_id="Q1"), timeout=60)
         await until(lambda: held.asked == 1)
         waiting = stub.GetLLMAnswer(request(QUERY, query_id="Q2"), timeout=60)
@@ -210,7 +228,7 @@ async def test_a_full_queue_rejects_with_a_retry_delay(held: HeldBackend) -> Non
 
 
 async def test_disconnecting_cancels_the_work(held: HeldBackend) -> None:
-    async with serving(Pipeline(held, always(LEXICAL), Mode.QUOTED)) as (stub, running):
+    async with serving(Pipeline(held, LEXICAL)) as (stub, running):
         call = stub.GetLLMAnswer(request(QUERY), timeout=60)
         await until(lambda: held.asked == 1)
         call.cancel()
@@ -221,7 +239,7 @@ async def test_disconnecting_cancels_the_work(held: HeldBackend) -> None:
 
 
 async def test_disconnecting_frees_the_place_in_the_queue(held: HeldBackend) -> None:
-    async with serving(Pipeline(held, always(LEXICAL), Mode.QUOTED), limit=1) as (stub, running):
+    async with serving(Pipeline(held, LEXICAL), limit=1) as (stub, running):
         working = stub.GetLLMAnswer(request(QUERY, query_id="Q1"), timeout=60)
         await until(lambda: held.asked == 1)
         left = stub.GetLLMAnswer(request(QUERY, query_id="Q2"), timeout=60)
@@ -236,7 +254,7 @@ async def test_disconnecting_frees_the_place_in_the_queue(held: HeldBackend) -> 
 async def test_an_internal_error_does_not_reveal_the_question(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
-    async with serving(Pipeline(FailingBackend(), always(LEXICAL), Mode.QUOTED)) as (stub, _):
+    async with serving(Pipeline(FailingBackend(), LEXICAL)) as (stub, _):
         for _ in range(2):
             with pytest.raises(grpc.aio.AioRpcError) as failed:
                 await stub.GetLLMAnswer(request(QUERY), timeout=60)
@@ -290,7 +308,7 @@ async def test_reflection_lists_the_service(pipeline: Pipeline) -> None:
 
 async def test_shutdown_rejects_waiting_questions(held: HeldBackend) -> None:
     running = await listen("127.0.0.1", 0, 4)
-    await running.load(lambda: Pipeline(held, always(LEXICAL), Mode.QUOTED))
+    await running.load(lambda: Pipeline(held, LEXICAL))
     async with grpc.aio.insecure_channel(f"127.0.0.1:{running.port}") as channel:
         call = TutorServiceStub(channel).GetLLMAnswer(request(QUERY), timeout=30)
         await until(lambda: held.asked == 1)

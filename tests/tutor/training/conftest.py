@@ -20,6 +20,13 @@ def calibrate() -> ModuleType:
 
 
 @pytest.fixture(scope="session")
+def embedder() -> ModuleType:
+    from tutor.training import embedder  # noqa: PLC0415
+
+    return embedder
+
+
+@pytest.fixture(scope="session")
 def reranker() -> ModuleType:
     from tutor.training import reranker  # noqa: PLC0415
 

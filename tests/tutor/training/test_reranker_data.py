@@ -28,11 +28,13 @@ def test_no_counterfactual_pairs_without_a_replacement() -> None:
 
 def test_a_group_begins_with_the_answer_and_prefers_hard_negatives() -> None:
     texts = (*(f"Text number {number}." for number in range(12)), ANSWER)
-    example = RankingExample(QUESTION, texts, frozenset({12}), answerable=True)
+    example = RankingExample(QUESTION, texts, frozenset({12}))
     shown: Counter[str] = Counter()
     for seed in range(200):
-        drawn = make_group(example, random.Random(seed))
-        assert drawn.pairs[0] == Pair(QUESTION, ANSWER, answers=True, contradicts=False)
+        drawn = make_group(example, random.Random(seed), 0.5)
+        asked = drawn.pairs[0].question
+        assert QUESTION in asked
+        assert drawn.pairs[0] == Pair(asked, ANSWER, answers=True, contradicts=False)
         assert drawn.listwise == 1 + NEGATIVES
         assert not any(pair.answers for pair in drawn.pairs[1 : drawn.listwise])
         shown.update(pair.text for pair in drawn.pairs[1 : drawn.listwise])
@@ -40,6 +42,6 @@ def test_a_group_begins_with_the_answer_and_prefers_hard_negatives() -> None:
 
 
 def test_a_group_without_an_answer_is_not_listwise() -> None:
-    drawn = make_group(RankingExample(QUESTION, OTHER, frozenset(), answerable=False), random.Random(1))
+    drawn = make_group(RankingExample(QUESTION, OTHER, frozenset()), random.Random(1), 0.0)
     assert drawn.listwise == 0
     assert {pair.text for pair in drawn.pairs if not pair.answers} == set(OTHER)

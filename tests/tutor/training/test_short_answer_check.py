@@ -7,20 +7,22 @@ from types import ModuleType
 import pytest
 
 from tests.tutor.conftest import COURSE
-from tutor.__main__ import WEIGHTS
 from tutor.cancellation import Stop
 from tutor.draft_check import CHECK_FILE, MEASURES, Draft, load_check
-from tutor.service.loading import load_pipeline
+from tutor.drafting import Evidence
+from tutor.pipeline import Pipeline
 from tutor.short_answer import ShortAnswers
 from tutor.training.data import DataMissing
-from tutor.types import Answer, Mode, Question
+from tutor.types import Question
 
 
 class TwoDrafts(ShortAnswers):
     def __init__(self) -> None:
         pass
 
-    def drafts(self, answer: Answer, question: Question, lead: float, stop: Stop) -> list[Draft]:
+    def drafts(
+        self, question: str, evidence: Evidence, confidence: float, lead: float, stop: Stop
+    ) -> list[Draft]:
         measures = dict.fromkeys(MEASURES, 0.5)
         return [Draft("It is a counter.", measures), Draft("It is a clock.", measures)]
 
@@ -45,10 +47,12 @@ def judged(file: Path, odds_of_right: float, odds_of_wrong: float) -> Path:
     return file
 
 
-def test_writes_drafts_with_their_features(tmp_path: Path, draft_check: ModuleType) -> None:
+def test_writes_drafts_with_their_features(
+    tmp_path: Path, pipeline: Pipeline, draft_check: ModuleType
+) -> None:
     file = tmp_path / "drafts.jsonl"
     questions = [Question("What is a Lamport clock?", COURSE), Question("Who won the cup in 1998?", COURSE)]
-    draft_check.write_drafts(load_pipeline(None, WEIGHTS, Mode.QUOTED), TwoDrafts(), questions, 5, file)
+    draft_check.write_drafts(pipeline, TwoDrafts(), questions, 5, file)
     lines = [json.loads(line) for line in file.read_text().splitlines()]
     assert [(line["question"], line["draft"], line["right"]) for line in lines] == [
         ("What is a Lamport clock?", "It is a counter.", None),

@@ -2,33 +2,37 @@
 
 import json
 import lzma
+import math
 import random
 import shutil
-from dataclasses import MISSING, fields
+from dataclasses import replace
 from pathlib import Path
+from statistics import fmean
 from types import ModuleType
 
 import numpy as np
 import pytest
 from safetensors.numpy import load_file
 
-from tests.tutor.conftest import LEXICAL
+from tests.tutor.conftest import WordEmbedder
 from tutor import ranking
 from tutor.__main__ import main
 from tutor.backends.answer_finder import ADAPTER as FINDER_ADAPTER
 from tutor.backends.answer_finder import AnswerFinder
 from tutor.backends.answer_finder import convert as convert_finder
-from tutor.backends.base import RerankRequest
 from tutor.backends.cross_encoder import CrossEncoder
+from tutor.backends.embedder import ADAPTER as EMBEDDER_ADAPTER
+from tutor.backends.embedder import Embedder
+from tutor.backends.embedder import convert as convert_embedder
 from tutor.backends.gpt2 import load_prepared
 from tutor.backends.gpt2_weights import ADAPTER, convert
 from tutor.cancellation import Stop
-from tutor.features import FEATURES, Features
-from tutor.training import data, marked_answers, reranker_data, student_questions
-from tutor.training.reranker_data import ranking_examples
-from tutor.training.student_questions import course_cases
+from tutor.features import Candidate, find_candidates
+from tutor.index import Index
+from tutor.training import courses, data, marked_answers, reranker_data, student_questions
+from tutor.units import windows
+from tutor.wording import Query
 
-REQUIRED = tuple(field.name for field in fields(Features) if field.default is MISSING)
 DOCUMENTS = [
     " ".join(
         f"The {thing} of chapter {chapter} holds a {colour} entry in its replicated log."
@@ -37,6 +41,20 @@ DOCUMENTS = [
     )
     for chapter in range(8)
 ]
+SYLLABUS = """# Raft
+
+## Servers
+A leader handles all client requests. A follower becomes a candidate after its timeout.
+
+## Clocks
+- A Lamport clock is a counter
+- Vector clocks tell concurrent events apart
+
+=== questions
+who handles client requests ==> handles all client requests
+What is a Lamport clock? And when does a follower become a candidate? ==> is a counter && after its timeout
+Which clock does the leader sell? ==> -
+"""
 
 
 @pytest.fixture(scope="module")
@@ -49,21 +67,7 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     rows = [f"book\tm{number}\tChapter {number}\t{len(text)}" for number, text in enumerate(DOCUMENTS)]
     index = "\n".join(["source\tkey\ttitle\tchars", *rows, "other\tx\tOther\t29"])
     (folder / "corpus_index.tsv").write_text(f"{index}\n", encoding="utf-8")
-    for split in ("train", "dev"):
-        with lzma.open(folder / f"qa_{split}.jsonl.xz", "wt", encoding="utf-8") as lines:
-            for number, text in enumerate(DOCUMENTS):
-                for colour in ("red", "green", "mauve"):
-                    answers = [f"{colour} entry"] if colour in text else []
-                    item = {
-                        "context": text,
-                        "question": f"Which {colour} entry is held?",
-                        "answers": answers,
-                        "is_impossible": not answers,
-                        "source": "book#term" if answers else "book#term-neg",
-                        "doc": f"m{number}",
-                        "kind": "term",
-                    }
-                    lines.write(json.dumps(item) + "\n")
+    (folder / data.HARD_NEGATIVES[1]).write_text("question\ttext\tkind\n", encoding="utf-8")
     return folder
 
 
@@ -71,17 +75,10 @@ def test_reads_the_documents_in_order(folder: Path) -> None:
     assert [text.strip() for text in data.documents(folder)] == [*DOCUMENTS, "A document of another source."]
 
 
-def test_ranking_examples_have_gold_sentences_and_are_deterministic(folder: Path) -> None:
-    made = list(ranking_examples(list(data.items(folder)), seed=1))
-    assert made == list(ranking_examples(list(data.items(folder)), seed=1))
-    for example in made:
-        assert bool(example.gold) == example.answerable
-        assert all("entry" in example.sentences[number] for number in example.gold)
-
-
 @pytest.fixture
 def asked(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Students' questions about eight courses with one document each."""
+    """Students' questions about eight courses with one document each, and two written courses, of which
+    the first is held out."""
     blocks = []
     for number, text in enumerate(DOCUMENTS):
         lines = [f"course m{number}"]
@@ -94,6 +91,9 @@ def asked(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     (tmp_path / "questions").mkdir()
     (tmp_path / "questions" / "book.tsv").write_text("\n\n".join(blocks) + "\n", encoding="utf-8")
     monkeypatch.setattr(student_questions, "FOLDER", tmp_path / "questions")
+    for name in ("syllabus-0", "syllabus-1"):
+        (tmp_path / "questions" / f"{name}.md").write_text(SYLLABUS, encoding="utf-8")
+    monkeypatch.setattr(courses, "FOLDER", tmp_path / "questions")
 
 
 @pytest.mark.usefixtures("asked")
@@ -121,12 +121,24 @@ def test_reads_all_students_questions() -> None:
 
 
 @pytest.mark.usefixtures("asked")
-def test_cases_include_unanswerable_questions(folder: Path) -> None:
-    course, beside = student_questions.courses(folder, held_out=True)
-    cases = [case for seed in range(4) for case in course_cases(course, beside, random.Random(seed))]
-    assert {case.answerable for case in cases} == {True, False}
+def test_the_gold_texts_of_ranking_examples_have_the_answer(folder: Path, tmp_path: Path) -> None:
+    made = reranker_data.read_book_examples(folder, tmp_path)
+    assert made == reranker_data.read_book_examples(tmp_path / "only from the cache", tmp_path)
+    assert made
+    for example in made:
+        assert example.gold
+        assert all(example.question.split()[3] in example.texts[number] for number in example.gold)
+
+
+@pytest.mark.usefixtures("asked")
+def test_cases_include_unanswerable_questions(folder: Path, calibrate: ModuleType) -> None:
+    cases = calibrate.held_out_cases(folder, None, 2 * 2 * calibrate.QUESTIONS_PER_BOOK)
+    assert {(case.kind, bool(case.labelled.answers)) for case in cases} == {
+        (kind, answerable) for kind in ("book", "syllabus") for answerable in (True, False)
+    }
     for case in cases:
-        assert any(case.gold) == case.answerable
+        found = find_candidates(case.query, case.passages, {})
+        assert any(map(case.is_right, found)) == bool(case.labelled.answers)
 
 
 @pytest.fixture
@@ -186,10 +198,12 @@ def test_packing_is_reversible(
     reranker.pack(model, untrained, tmp_path)
     for name in ("model.bin.0", "config.json"):
         assert (tmp_path / name).read_bytes() == (cross_encoder / name).read_bytes()
-    asked = RerankRequest("Which entry?", (("", "The red entry."),))
-    read, again = (CrossEncoder(of).rerank([asked], Stop())[0] for of in (cross_encoder, tmp_path))
+    read, again = (
+        CrossEncoder(of).rerank("Which entry?", ["The red entry."], Stop())[0]
+        for of in (cross_encoder, tmp_path)
+    )
     assert read.answers == pytest.approx(again.answers)
-    assert (read.contradicts, again.contradicts) == ((), (reranker.INITIAL_BIAS,))
+    assert (read.contradicts, again.contradicts) == (-math.inf, reranker.INITIAL_BIAS)
 
 
 @pytest.mark.usefixtures("asked", "missed")
@@ -201,16 +215,37 @@ def test_tuning_changes_the_reranker_and_resumes_exactly(
     monkeypatch: pytest.MonkeyPatch,
     reranker: ModuleType,
 ) -> None:
-    monkeypatch.setattr(reranker_data, "ADVERSARIAL_DATASETS", ("book",))
     monkeypatch.setattr(reranker, "GROUPS", 4 * reranker.BATCH)
-    asked = RerankRequest("Which entry?", (("", "The red entry."), ("Chapter 1", "The leader of chapter 1.")))
-    read = [CrossEncoder(cross_encoder).rerank([asked], Stop())]
+    asked = "Which entry?", ["The red entry.", "Chapter 1: The leader of chapter 1."]
+    read = [CrossEncoder(cross_encoder).rerank(*asked, Stop())]
     for out in (tmp_path / "a", tmp_path / "b", tmp_path / "b"):
-        reranker.tune(folder, untrained, out, None, LEXICAL)
-        read.append(CrossEncoder(out).rerank([asked], Stop()))
+        reranker.tune(folder, untrained, out, None, Index(WordEmbedder()))
+        read.append(CrossEncoder(out).rerank(*asked, Stop()))
     before, *tuned = read
     assert before != tuned[0]
     assert tuned[0] == tuned[1] == tuned[2]
+
+
+@pytest.mark.usefixtures("asked")
+def test_tuning_brings_equal_questions_closer_and_is_repeatable(
+    folder: Path, tiny_embedder: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, embedder: ModuleType
+) -> None:
+    (tmp_path / "same").mkdir()
+    (tmp_path / "same" / "a.tsv").write_text("a clock\ta counter\na leader\ta server\n")
+    monkeypatch.setattr(embedder, "SAME_QUESTIONS", tmp_path / "same")
+    monkeypatch.setattr(embedder, "BOOKS", 1)
+    monkeypatch.setattr(embedder, "EPOCHS", 5)
+    monkeypatch.setattr(embedder, "LEARNING_RATE", 2e-2)
+    for name in ("a", "b"):
+        embedder.tune_embedder(folder, tiny_embedder, tmp_path / name, None)
+    adapter, again = (tmp_path / name / EMBEDDER_ADAPTER for name in ("a", "b"))
+    assert adapter.read_bytes() == again.read_bytes()
+    margins = []
+    for each in (None, adapter):
+        convert_embedder(each, tiny_embedder, tmp_path)
+        asked, same, other = map(Embedder(tmp_path).embed, ("a clock", "a counter", "a server"))
+        margins.append(asked @ same - asked @ other)
+    assert margins[1] > margins[0] + 0.01
 
 
 @pytest.fixture
@@ -262,16 +297,14 @@ def test_tuning_changes_the_answer_finder(
     answer_finder: ModuleType,
 ) -> None:
     monkeypatch.setattr(answer_finder, "FROZEN_LAYERS", 1)
-    answer_finder.tune_finder(folder, tiny_finder, tmp_path, None, LEXICAL)
+    answer_finder.tune_finder(folder, tiny_finder, tmp_path, None)
     found = []
     for adapter in (None, tmp_path / FINDER_ADAPTER):
         convert_finder(adapter, tiny_finder, tmp_path)
         found.append(AnswerFinder(tmp_path).find("Which entry?", "The red entry."))
     assert found[0] != found[1]
     monkeypatch.setattr(answer_finder, "LEARNING_RATE", 0.0)
-    answer_finder.tune_finder(
-        folder, tiny_finder, tmp_path / "more", None, LEXICAL, tmp_path / FINDER_ADAPTER
-    )
+    answer_finder.tune_finder(folder, tiny_finder, tmp_path / "more", None, tmp_path / FINDER_ADAPTER)
     first, continued = (load_file(out / FINDER_ADAPTER) for out in (tmp_path, tmp_path / "more"))
     np.testing.assert_equal(continued, first)
 
@@ -292,46 +325,53 @@ def test_finds_the_words_of_a_written_answer(
     assert (text[slice(*span)] if span else None) == words
 
 
-@pytest.mark.usefixtures("asked", "missed", "prepared_finder")
+@pytest.mark.usefixtures("asked", "prepared_finder", "prepared_embedder")
 def test_calibrate_writes_a_valid_calibration(
     folder: Path, tmp_path: Path, cross_encoder: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     model = shutil.copytree(cross_encoder, tmp_path / "model")
-    assert main(["calibrate", "--data", str(folder), "--model", str(model), "--read", "4"]) == 0
-    fitted = ranking.load_calibrations(model / ranking.CALIBRATION_FILE)
-    assert all(0.0 <= getattr(fitted, each.name).threshold <= 1.0 for each in fields(fitted))
+    assert main(["calibrate", "--data", str(folder), "--model", str(model), "--read", "12"]) == 0
+    fitted = ranking.load_calibration(model / ranking.CALIBRATION_FILE)
+    for step in fitted.values():
+        for each in (step.subject, step.rules):
+            assert 0.0 <= each.related <= each.sure <= 1.0
+            assert all(map(math.isfinite, (each.bias, *each.weights.values(), *step.order.values())))
     figures = json.loads(capsys.readouterr().out.splitlines()[-1])
-    assert figures["pairs"].keys() == {"near_miss_auroc", "false_premise_auroc", "contradictions_found"}
-    assert (figures["fitted_on"], figures["held_out"]) == (6, 6), "two of the courses are held out"
-    assert figures.keys() - {"fitted_on", "held_out"} == {"words", "relevance", "pairs"}
+    assert figures.pop("fitted_on") == 6 + 3, "half of 12 about books, and all about the held-out syllabus"
+    assert {step: set(kinds) for step, kinds in figures.items()} == {
+        step: {"book", "syllabus"} for step in ranking.STEPS
+    }
 
 
 def test_the_fit_finds_the_informative_feature(calibrate: ModuleType) -> None:
     chance = random.Random(1)
+    found = [windows(f"This is text number {number}.")[0] for number in range(4)]
+    cases, candidates = [], []
+    for number in range(600):
+        gold = chance.choice(found) if number % 3 else None
+        labelled = courses.LabelledQuery("", (gold.text,) if gold else ())
+        cases.append(calibrate.Case("book", labelled, Query("", ""), ()))
+        rows = (
+            {"coverage": chance.gauss(1.5 * (each is gold), 1.0), "heading": chance.random()}
+            for each in found
+        )
+        candidates.append(
+            [Candidate(at, "", found[at], found[at].units[0], row) for at, row in enumerate(rows)]
+        )
 
-    def rows(answerable: bool) -> object:
-        gold = chance.randrange(4) if answerable else None
-        features = [
-            Features(
-                **dict.fromkeys(REQUIRED, 0.0)
-                | {"coverage": chance.gauss(1.5 if at == gold else 0.0, 1.0), "heading": chance.random()}
-            )
-            for at in range(4)
-        ]
-        return calibrate.LabelledFeatures(tuple(features), tuple(at == gold for at in range(4)), answerable)
-
-    questions = [rows(number % 3 > 0) for number in range(600)]
-    fitted = calibrate.fit_calibration(questions, ["coverage", "heading"])
-    for weights in (fitted.order, fitted.weights):
-        named = dict(zip(FEATURES, weights, strict=True))
-        assert named.pop("coverage") > 3 * abs(named.pop("heading"))
-        assert set(named.values()) == {0.0}
-    best = [calibrate.best_probability(each, fitted) for each in questions]
-    reached = [
-        value >= fitted.threshold for value, each in zip(best, questions, strict=True) if each.answerable
-    ]
-    assert sum(reached) / len(reached) == pytest.approx(calibrate.ANSWERED_SHARE, abs=0.01)
-    assert sum(best) / len(best) == pytest.approx(sum(each.answerable for each in questions) / 600, abs=0.02)
+    step = calibrate.fit_step(cases, candidates, ["coverage", "heading"])
+    assert step.order.keys() == {"coverage", "heading"}
+    for weights in (step.order, step.subject.weights):
+        assert weights["coverage"] > 3 * abs(weights["heading"])
+    best = [(case, ranking.rank(each, step)[0]) for case, each in zip(cases, candidates, strict=True)]
+    unrelated = fmean(not each.is_related for case, each in best if case.labelled.answers)
+    assert unrelated == pytest.approx(calibrate.UNRELATED_SHARE, abs=0.01)
+    sure = fmean(each.is_sure for case, each in best if case.labelled.answers)
+    assert sure == pytest.approx(calibrate.ANSWERED_SHARE, abs=0.01)
+    on_rules = [replace(each, candidate=replace(each.candidate, is_about_rules=True)) for _, each in best]
+    assert fmean(each.is_sure for each in on_rules[::3]) == pytest.approx(calibrate.WRONG_SHARE, abs=0.015)
+    right = fmean(case.is_right(each.candidate) for case, each in best)
+    assert fmean(each.probability for _, each in best) == pytest.approx(right, abs=0.02)
 
 
 @pytest.mark.parametrize("missing", [None, *data.FILES])

@@ -1,0 +1,169 @@
+"""Downloading and loading models while the tutor answers."""
+
+import asyncio
+import http.server
+import os
+import shutil
+import threading
+from collections.abc import Callable, Iterator, Mapping
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+import pytest
+from safetensors.numpy import save_file
+
+from tests.tutor.conftest import COURSE, LEXICAL, until
+from tutor.__main__ import WEIGHTS
+from tutor.backends import answer_finder, embedder
+from tutor.backends.gpt2_weights import ADAPTER, NAME
+from tutor.cancellation import Stop
+from tutor.draft_check import CHECK_FILE
+from tutor.pipeline import Pipeline
+from tutor.service import loading
+from tutor.service.loading import EMBEDDER, WRITER, HubLoader, WriterState, hub_models, load_short_answers
+from tutor.short_answer import ShortAnswers
+from tutor.types import Mode, Question
+
+QUESTION = Question("What is a Lamport clock?", COURSE)
+Prepare = Callable[[int], Path]
+
+
+class Hub(http.server.BaseHTTPRequestHandler):
+    """A fake of the model hub, sufficient for downloads."""
+
+    folders: Mapping[str, Path]
+
+    def do_HEAD(self) -> None:
+        self._answer()
+
+    def do_GET(self) -> None:
+        self.wfile.write(self._answer())
+
+    def _answer(self) -> bytes:
+        name, _, file_name = self.path.strip("/").partition("/resolve/")
+        file = self.folders[name] / file_name.partition("/")[2]
+        if not file.is_file():
+            self.send_error(404)
+            return b""
+        content = file.read_bytes()
+        self.send_response(200)
+        self.send_header("Content-Length", str(len(content)))
+        self.send_header("ETag", f'"{file.name}-{len(content)}"')
+        self.send_header("X-Repo-Commit", file_name.partition("/")[0])
+        self.end_headers()
+        return content
+
+    def log_message(self, format: str, *args: object) -> None:  # noqa: A002
+        pass
+
+
+@pytest.fixture
+def hub(
+    tiny_model: Path, tiny_finder: Path, tiny_embedder: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> Iterator[str]:
+    folders = {NAME: tiny_model, answer_finder.NAME: tiny_finder, embedder.embedder(None).name: tiny_embedder}
+    handler = type("TinyHub", (Hub,), {"folders": folders})
+    server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), handler)
+    threading.Thread(target=server.serve_forever, daemon=True).start()
+    monkeypatch.delenv("HF_HUB_OFFLINE", raising=False)
+    monkeypatch.setenv("HF_ENDPOINT", f"http://127.0.0.1:{server.server_port}")
+    monkeypatch.setenv("HF_HOME", str(tmp_path / "hub"))
+    yield str(server.server_address[0])
+    server.shutdown()
+    server.server_close()
+
+
+@pytest.fixture
+def weights(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """A folder with a check and adapters that change nothing. The cache is empty."""
+    monkeypatch.setenv("HOMEROOM_CACHE", str(tmp_path / "cache"))
+    for folder, name in ((WRITER, ADAPTER), (WRITER, answer_finder.ADAPTER), (EMBEDDER, embedder.ADAPTER)):
+        (tmp_path / folder).mkdir(exist_ok=True)
+        save_file({"nothing": np.zeros(1, np.float32)}, tmp_path / folder / name)
+    shutil.copy(WEIGHTS / WRITER / CHECK_FILE, tmp_path / WRITER)
+    return tmp_path
+
+
+@pytest.fixture
+def prepare(weights: Path, tiny_embedder: Path, tiny_model: Path, tiny_finder: Path) -> Prepare:
+    """Puts one of the three models into the cache, by its number, and returns its folder."""
+
+    def prepared(number: int) -> Path:
+        model = hub_models(weights)[number]
+        model.folder.mkdir(parents=True)
+        model.convert((tiny_embedder, tiny_model, tiny_finder)[number], model.folder)
+        return model.folder
+
+    return prepared
+
+
+@pytest.mark.usefixtures("hub")
+def test_the_models_are_downloaded_once_and_named_in_the_status(
+    weights: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    for _ in range(2):
+        pipeline, loader = Pipeline(None, LEXICAL), HubLoader(weights)
+        assert (pipeline.answer(QUESTION, Stop()).mode, loader.state) == (Mode.QUOTED, WriterState.LOADING)
+        seen: list[tuple[WriterState, int]] = []
+
+        def load(folder: Path, loader: HubLoader = loader, seen: list[Any] = seen) -> ShortAnswers:
+            seen.append((loader.state, loader.percent))
+            return load_short_answers(folder)
+
+        monkeypatch.setattr(loading, "load_short_answers", load)
+        loader.load(pipeline, Stop())
+        assert seen == [(WriterState.LOADING, 100)], "it is loaded, not downloaded"
+        assert (loader.state, loader.percent) == (WriterState.READY, 100)
+        assert pipeline.models == "words alone, tutor-writer (GPT-2 and RoBERTa)"
+        assert pipeline.index is not None
+        shutil.rmtree(os.environ["HF_HOME"], ignore_errors=True)  # what was prepared needs no second download
+
+
+@pytest.mark.parametrize("cached", [(), (0,), (1, 2)], ids=["nothing", "embedder", "writer"])
+async def test_without_the_hub_words_and_the_cached_models_work_and_the_download_is_retried(
+    weights: Path, prepare: Prepare, pipeline: Pipeline, cached: tuple[int, ...]
+) -> None:
+    for number in cached:
+        prepare(number)
+    loader, stop = HubLoader(weights), Stop()
+    working = asyncio.create_task(asyncio.to_thread(loader.load, pipeline, stop))
+    try:
+        await until(lambda: loader.state is not WriterState.LOADING, 300)
+        assert (loader.state, working.done()) == (WriterState.UNREACHABLE, False)
+    finally:
+        stop.set()
+        await working
+    assert (pipeline.index is not None, pipeline.short_answers is not None) == (0 in cached, 1 in cached)
+    assert pipeline.answer(QUESTION, Stop()).mode is Mode.QUOTED
+
+
+def test_a_tutor_without_short_answers_needs_only_the_embedding_model(
+    weights: Path, prepare: Prepare, pipeline: Pipeline
+) -> None:
+    prepare(0)
+    loader = HubLoader(weights, writes=False)
+    loader.load(pipeline, Stop())
+    assert (loader.state, pipeline.index is not None, pipeline.short_answers) == (
+        WriterState.READY,
+        True,
+        None,
+    )
+
+
+@pytest.mark.parametrize("damaged", [0, 1], ids=["embedder", "gpt2"])
+def test_a_damaged_model_affects_only_its_own_task(
+    weights: Path, prepare: Prepare, pipeline: Pipeline, damaged: int
+) -> None:
+    folders = [prepare(number) for number in range(3)]
+    (folders[damaged] / "model.bin").write_bytes(b"")
+    HubLoader(weights).load(pipeline, Stop())
+    assert (pipeline.index is None, pipeline.short_answers is None) == (damaged == 0, damaged == 1)
+    assert pipeline.answer(QUESTION, Stop()).mode is Mode.QUOTED
+
+
+def test_missing_adapters_do_not_affect_quotes(tmp_path: Path, pipeline: Pipeline) -> None:
+    loader = HubLoader(tmp_path / "nowhere")
+    loader.load(pipeline, Stop())
+    assert loader.state is WriterState.FAILED
+    assert pipeline.answer(QUESTION, Stop()).mode is Mode.QUOTED

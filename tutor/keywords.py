@@ -1,0 +1,79 @@
+"""Compares texts by their words: stop words, stemming and BM25."""
+
+import math
+import re
+from collections import Counter
+from collections.abc import Sequence
+
+_K1 = 1.2
+_B = 0.5
+_WORD = re.compile(r"\w+(?:['’]\w+)?")
+_SUFFIXES = ("ations", "ation", "ings", "ing", "ions", "ion", "ies", "ed", "es", "s", "e", "y", "ly")
+_STOP_WORDS = frozenset(
+    _WORD.findall(
+        """
+        a about after all also am an and any are as at be because been before being between both but by
+        can could define defined describe did do does doing done down during each explain few for from
+        further give given had has have having he her here hers him his how i if in into is it its itself
+        just like many me mean meaning means meant more most much must my name need needed no nor not
+        now of off on one only or other our out over own please same say she should so some such tell
+        than that the their them then there these they this those through to too under up us used using very
+        was we were what when where which while who whom whose why will with word work works would you
+        your
+        cant didnt doesnt dont hows im isnt ive thats theres whats whens wheres whos whys wont
+        """
+    )
+)
+_SMALL_NUMBERS = ("two", "three", "four", "five", "six", "seven", "eight", "nine", "ten", "eleven", "twelve")
+_DIGITS = {word: str(number) for number, word in enumerate(_SMALL_NUMBERS, start=2)}
+
+
+def terms(text: str) -> list[str]:
+    """The lower-cased, lightly stemmed content words of `text`, in order, with repetitions."""
+    return [stem(word) for word in map(_normalized, _WORD.findall(text.lower())) if word not in _STOP_WORDS]
+
+
+def stem(word: str) -> str:
+    """Removes the most common English suffixes, so that "elects", "elected" and "election" are equal."""
+    for suffix in _SUFFIXES:
+        if word.endswith(suffix) and len(word) - len(suffix) >= (3 if suffix == "s" else 4):
+            return word[: -len(suffix)]
+    return word
+
+
+def _normalized(word: str) -> str:
+    """Removes "'s" and writes small numbers in digits."""
+    word = word.removesuffix("'s").removesuffix("’s")
+    return _DIGITS.get(word, word)
+
+
+class Bm25:
+    """Scores short texts, given as lists of terms, against a query.
+
+    Robertson and Zaragoza, "The Probabilistic Relevance Framework: BM25 and Beyond", 2009, section 3.
+    """
+
+    def __init__(self, texts: Sequence[Sequence[str]]) -> None:
+        self._counts = [Counter(text) for text in texts]
+        self._lengths = [len(text) for text in texts]
+        self._mean_length = max(1.0, sum(self._lengths) / max(1, len(self._lengths)))
+        self._document_frequency = Counter(term for counts in self._counts for term in counts)
+
+    def idf(self, term: str) -> float:
+        """Inverse document frequency: positive, and highest for a term that occurs in no text."""
+        frequency = self._document_frequency[term]
+        return math.log(1.0 + (len(self._counts) - frequency + 0.5) / (frequency + 0.5))
+
+    def has(self, term: str) -> bool:
+        return term in self._document_frequency
+
+    def scores(self, query: Sequence[str]) -> list[float]:
+        """One score for each text; 0 if it has no term of `query`."""
+        known = sorted(term for term in set(query) if term in self._document_frequency)
+        return [
+            sum(self.idf(term) * self._saturated(counts[term], length) for term in known if term in counts)
+            for counts, length in zip(self._counts, self._lengths, strict=True)
+        ]
+
+    def _saturated(self, count: int, length: int) -> float:
+        return count * (_K1 + 1.0) / (count + _K1 * (1.0 - _B + _B * length / self._mean_length))

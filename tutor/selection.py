@@ -1,0 +1,187 @@
+"""Selects what to quote for a ranked question: the answer, or else passages that may help."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, replace
+from itertools import islice
+
+from tutor.features import Candidate
+from tutor.keywords import terms
+from tutor.ranking import Ranking
+from tutor.text import visible
+from tutor.types import Passage
+from tutor.units import Unit, units
+
+ANSWER_UNITS_MAX = 3
+NEAR_LOG_ODDS = 0.7
+"""A further unit is quoted if its score is this close to the best."""
+SHORT_LIST_WORDS = 70
+"""A shorter list is quoted as a whole, even if one item answers; one twice as long, if several do."""
+ENTRY_WORDS_MAX = 200
+"""Of an FAQ entry that is quoted as a whole."""
+ENTRY_TERMS_MIN = 3
+"""A heading that shares so many terms with the question is that of an FAQ entry, such as an error message."""
+SUGGESTIONS_MAX = 3
+SUGGESTION_WORDS = 200
+"""Of all passages that may help."""
+EXCERPT_WORDS_MIN = 40
+"""A long unit is cut, so that each further excerpt can have so many."""
+
+_WORD = re.compile(r"\S+")
+
+
+@dataclass(frozen=True, slots=True, order=True)
+class Span:
+    """Characters `start` to `end` of the text of passage number `passage`."""
+
+    passage: int
+    start: int
+    end: int
+
+
+@dataclass(frozen=True, slots=True)
+class Selection:
+    """The spans to quote, best first."""
+
+    spans: tuple[Span, ...]
+    confidence: float
+    """The probability of the best candidate."""
+    is_sure: bool = True
+    """Otherwise the spans only may help."""
+    corrects: bool = False
+    """The spans contradict a presupposition of the question instead of answering it."""
+
+
+def select_answer(query: str, passages: Sequence[Passage], ranking: Ranking) -> Selection:
+    """The best unit with what belongs to it, and others that are nearly as likely."""
+    best = ranking[0]
+    near = [
+        each.candidate
+        for each in ranking[:ANSWER_UNITS_MAX]
+        if each.step is best.step and best.score - each.score <= NEAR_LOG_ODDS
+    ]
+    spans = _entry(query, passages, best.candidate) or [span for each in near for span in _extent(each, near)]
+    return Selection(joined(passages, spans), best.probability)
+
+
+def select_correction(passages: Sequence[Passage], ranking: Ranking) -> Selection:
+    best = ranking[0]
+    spans = spans_of(best.candidate.passage, [best.candidate.unit])
+    return Selection(joined(passages, spans), best.probability, corrects=True)
+
+
+def select_suggestions(
+    query: str, passages: Sequence[Passage], ranking: Ranking, count: int = SUGGESTIONS_MAX
+) -> Selection:
+    """Up to `count` excerpts around the best units, unless even the best one is unrelated. Each has its share
+    of the words; an FAQ entry gets only one excerpt."""
+    if not ranking or not ranking[0].is_related:
+        return Selection((), ranking[0].probability if ranking else 0.0, is_sure=False)
+    spans: list[Span] = []
+    entries = set()
+    words = SUGGESTION_WORDS * count // SUGGESTIONS_MAX
+    for candidate in (each.candidate for each in ranking):
+        passage = passages[candidate.passage]
+        if not count:
+            break
+        if section_of(passage) in entries or _overlaps(spans, candidate.passage, candidate.unit):
+            continue
+        excerpt = _excerpt(passage, candidate, words // count, spans)
+        found = joined(passages, spans_of(candidate.passage, excerpt))
+        for span in found:
+            kept = list(
+                islice(
+                    _WORD.finditer(passage.text, span.start, span.end),
+                    max(0, words - (count - 1) * EXCERPT_WORDS_MIN),
+                )
+            )
+            spans += [replace(span, end=kept[-1].end())] if kept else []
+            words -= len(kept)
+        count -= 1
+        if _is_entry(query, passage):
+            entries.add(section_of(passage))
+    return Selection(joined(passages, spans), ranking[0].probability, is_sure=False)
+
+
+def _excerpt(passage: Passage, candidate: Candidate, words: int, taken: Sequence[Span]) -> list[Unit]:
+    """The unit with as many neighbours as fit into `words`: first those of its window, and later ones before
+    earlier ones."""
+    every = units(passage.text)
+    first = last = next(at for at, each in enumerate(every) if each.end > candidate.unit.start)
+    words -= every[first].words + (lead.words if (lead := every[first].lead) else 0)
+    while fitting := [
+        at
+        for at in (last + 1, first - 1)
+        if 0 <= at < len(every)
+        and every[at].words <= words
+        and not _overlaps(taken, candidate.passage, every[at])
+    ]:
+        at = max(fitting, key=lambda at: every[at] in candidate.window.units)
+        first, last, words = min(first, at), max(last, at), words - every[at].words
+    return every[first : last + 1]
+
+
+def _overlaps(spans: Sequence[Span], passage: int, unit: Unit) -> bool:
+    return any(each.passage == passage and each.start < unit.end and unit.start < each.end for each in spans)
+
+
+def _extent(candidate: Candidate, near: Sequence[Candidate]) -> list[Span]:
+    """The unit, or the short list that it belongs to or introduces. A table with a header is quoted as a
+    whole only if several of its rows are `near`."""
+    unit = candidate.unit
+    has_peers = sum((each.passage, each.unit.block) == (candidate.passage, unit.block) for each in near) > 1
+    for whole in candidate.window.wholes:
+        is_part = whole.block == unit.block and (has_peers or not unit.cells)
+        is_introduction = whole.lead is not None and whole.lead.start == unit.start
+        if (is_part or is_introduction) and whole.words <= SHORT_LIST_WORDS * (1 + has_peers):
+            return spans_of(candidate.passage, [whole])
+    return spans_of(candidate.passage, [unit])
+
+
+def _is_entry(query: str, passage: Passage) -> bool:
+    """Whether the heading is a question, so that the whole section is its answer."""
+    heading = set(terms(passage.heading))
+    shared = len(heading.intersection(terms(query)))
+    return passage.endorsed or "?" in passage.heading or shared >= max(ENTRY_TERMS_MIN, len(heading) / 2)
+
+
+def _entry(query: str, passages: Sequence[Passage], candidate: Candidate) -> list[Span]:
+    """The FAQ entry that the candidate is in, or as much of it as its passage has; none if it is in none."""
+    if not _is_entry(query, passages[candidate.passage]):
+        return []
+    for numbers in (section_passages(passages, candidate.passage), [candidate.passage]):
+        if sum(len(passages[number].text.split()) for number in numbers) <= ENTRY_WORDS_MAX:
+            return [span for number in numbers for span in spans_of(number, units(passages[number].text))]
+    return []
+
+
+def section_of(passage: Passage) -> tuple[str, str, str]:
+    return passage.material_id, passage.place, passage.heading
+
+
+def section_passages(passages: Sequence[Passage], number: int) -> list[int]:
+    """The numbers of the passages in the same section, in reading order."""
+    same = (at for at, each in enumerate(passages) if section_of(each) == section_of(passages[number]))
+    return sorted(same, key=lambda at: passages[at].offset)
+
+
+def spans_of(passage: int, quoted: Iterable[Unit]) -> list[Span]:
+    """Of the units and their leads."""
+    return [Span(passage, each.start, each.end) for unit in quoted for each in (unit.lead, unit) if each]
+
+
+def joined(passages: Sequence[Passage], spans: Sequence[Span]) -> tuple[Span, ...]:
+    """Spans that overlap or have no word between them become one. Passages keep the order in which they first
+    occur, and the spans of a passage are in reading order."""
+    order = list(dict.fromkeys(span.passage for span in spans))
+    result: list[Span] = []
+    for span in sorted(spans, key=lambda each: (order.index(each.passage), each)):
+        if result and result[-1].passage == span.passage:
+            between = passages[span.passage].text[result[-1].end : span.start]
+            if not any(map(str.isalnum, between)) and visible(between) == between:
+                result[-1] = replace(result[-1], end=max(span.end, result[-1].end))
+                continue
+        result.append(span)
+    return tuple(result)

@@ -1,0 +1,62 @@
+"""Finds and groups questions that ask the same, by the similarity of their vectors."""
+
+import re
+from collections.abc import Sequence
+
+import numpy as np
+
+from tutor.cancellation import Stop
+from tutor.index import Index, Vectors
+from tutor.wording import expand_shorthand
+
+SIMILAR_MIN = 0.5
+"""`tutor tune-embedder` prints what this means for held-out questions."""
+
+_NUMBER = re.compile(r"\d+")
+
+
+def find_similar(index: Index, question: str, known: Sequence[str], stop: Stop) -> list[int]:
+    """Positions in `known`, the most similar first. Raises Stopped."""
+    similarities = similarities_of(index, [question], known, stop)[0]
+    return [int(at) for at in np.argsort(-similarities, kind="stable") if similarities[at] >= SIMILAR_MIN]
+
+
+def group_questions(index: Index, questions: Sequence[str], stop: Stop) -> list[int]:
+    """For each question, the position of its group's centre. Raises Stopped.
+
+    The question with the most similar ones becomes a centre and takes them, and so on. So every question is
+    similar to the one that is shown for its group, and no chain of similar questions joins two subjects.
+    """
+    similarities = similarities_of(index, questions, questions, stop)
+    weights = np.where(similarities >= SIMILAR_MIN, similarities, 0.0)
+    groups, totals = np.full(len(questions), -1), weights.sum(1)
+    while (groups < 0).any():
+        centre = int(np.where(groups < 0, totals, -np.inf).argmax())
+        members = (groups < 0) & (weights[centre] > 0)
+        members[centre] = True
+        groups[members] = centre
+        totals -= weights[:, members].sum(1)
+    return [int(each) for each in groups]
+
+
+def similarities_of(index: Index, asked: Sequence[str], others: Sequence[str], stop: Stop) -> Vectors:
+    """A row for each of `asked`. Questions about homework 2 and homework 3 are not similar at all.
+
+    The index keeps the vectors, so a call that ran out of time is faster when it is repeated.
+    """
+    if not asked or not others:
+        return np.zeros((len(asked), len(others)), np.float32)
+    vectors, numbers = {}, {}
+    for question in (*asked, *others):
+        stop.check()
+        vectors[question] = index.question(expand_shorthand(question))
+        numbers[question] = frozenset(_NUMBER.findall(question))
+    rows, columns = (np.array([vectors[each] for each in some]) for some in (asked, others))
+    differ = [
+        [
+            bool(numbers[one] and numbers[other]) and numbers[one].isdisjoint(numbers[other])
+            for other in others
+        ]
+        for one in asked
+    ]
+    return np.where(differ, np.float32(0), rows @ columns.T)
