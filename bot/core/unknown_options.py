@@ -1,8 +1,9 @@
 """Finds words such as `latedays=3` that look like an option and would become text, and asks about them.
 
 Students write `x=5` in questions and solutions, so they are asked only about names that resemble an option
-of the command. Instructors and administrators write for the class: they are also asked about any name at
-the places where options stand. Nobody is asked about code in backticks, or a text in quotes.
+of the command. Instructors and administrators write for the class: they are also asked about any name in
+the command's line, or at the end of their text. Nobody is asked about code in backticks, or a text in
+quotes.
 """
 
 from __future__ import annotations
@@ -64,7 +65,7 @@ def find(
             if _resembles_option(option["name"], command):
                 is_doubtful = for_class or option in outer
             else:
-                is_doubtful = any_name and option in outer
+                is_doubtful = any_name and (option in outer or "\n" not in text[: option.start()])
             if is_doubtful:
                 found.append(option[0])
     return tuple(dict.fromkeys(found))
