@@ -71,7 +71,7 @@ def is_acceptable(draft: str, question: str, evidence: Evidence) -> bool:
         _is_well_formed(draft, question, evidence)
         and _keeps_values_whole(draft, question, evidence)
         and (statement == draft or _supports_verdict(question, evidence))
-        and (not evidence.is_rule or _keeps_rule_whole(statement, question, evidence.text))
+        and (not evidence.is_rule or _keeps_rule_whole(statement, evidence.text))
         and _says_something_new(draft, question, evidence.text)
         and not _refers_elsewhere(statement, question)
         and _answers_whole_question(statement, question, evidence.text)
@@ -104,15 +104,13 @@ def _keeps_values_whole(draft: str, question: str, evidence: Evidence) -> bool:
     )
 
 
-def _keeps_rule_whole(statement: str, question: str, text: str) -> bool:
+def _keeps_rule_whole(statement: str, text: str) -> bool:
     """Whether the statement goes on to the end of the quote's, has its conditions and denials, and speaks of
     the same people."""
     ours, theirs = set(words(statement)), set(words(text))
     ending = r"\W+".join(map(re.escape, words(statement)[-COPIED_WORDS_MIN:]))
     reaches_end = re.search(rf"\b{ending}[%+)\]”\"']*(?:\.(?!\w)|[!;]| \||$)", text, re.IGNORECASE)
-    return (
-        bool(reaches_end) and theirs & _CONDITIONS <= ours | set(words(question)) and ours & _PEOPLE <= theirs
-    )
+    return bool(reaches_end) and theirs & _CONDITIONS <= ours and ours & _PEOPLE <= theirs
 
 
 def _values(text: str) -> set[str]:

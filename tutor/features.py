@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence, Set
 from dataclasses import dataclass
 from itertools import pairwise
 
+from tutor.index import RELATED_MIN
 from tutor.keywords import Bm25, terms
 from tutor.question_type import definition_overlap, proper_names
 from tutor.types import Passage
@@ -57,6 +58,8 @@ class Candidate:
     features: Mapping[str, float]
     is_about_rules: bool = False
     """The question or the passage is about how the course is run, rather than about its subject."""
+    is_close: bool = False
+    """The search by meaning would show its window."""
 
     @property
     def window_text(self) -> str:
@@ -102,9 +105,12 @@ def find_candidates(
             "heading": _share(len(heading.intersection(asked)), len(heading)),
             "meaning": 10.0 * (similarities.get((number, place), best_similarity) - best_similarity),
         }
+        is_close = similarities.get((number, place), 0.0) >= RELATED_MIN
         for unit in window.answers:
             features = of_window | _unit_features(query.core, weights, unit)
-            candidate = Candidate(number, passage.heading, window, unit, features, about_rules[number])
+            candidate = Candidate(
+                number, passage.heading, window, unit, features, about_rules[number], is_close
+            )
             candidates.setdefault((passage.heading, unit.in_context), candidate)
     return list(candidates.values())
 

@@ -53,7 +53,7 @@ class Estimate:
     sure: float
     """From this probability on, the best candidate is the answer."""
     related: float
-    """Below this one, it is not worth showing."""
+    """Below this one, it is not worth showing, unless it is close in meaning."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -124,7 +124,7 @@ class Ranked:
 
     @property
     def is_related(self) -> bool:
-        return self.probability >= self.estimate.related
+        return self.candidate.is_close or self.probability >= self.estimate.related
 
     @property
     def contradicts(self) -> bool:

@@ -75,9 +75,9 @@ def select_correction(passages: Sequence[Passage], ranking: Ranking) -> Selectio
 def select_suggestions(
     query: str, passages: Sequence[Passage], ranking: Ranking, count: int = SUGGESTIONS_MAX
 ) -> Selection:
-    """Up to `count` excerpts around the best units, unless even the best one is unrelated. Each has its share
+    """Up to `count` excerpts around the best units, unless these are all unrelated. Each has its share
     of the words; an FAQ entry gets only one excerpt."""
-    if not ranking or not ranking[0].is_related:
+    if not any(each.is_related for each in ranking[:count]):
         return Selection((), ranking[0].probability if ranking else 0.0, is_sure=False)
     spans: list[Span] = []
     entries = set()

@@ -203,4 +203,7 @@ def test_addresses_times_ranges_and_numbers_are_never_cut(whole: str, cut: str) 
 )
 def test_a_rule_keeps_its_conditions_and_its_people(rule: str, whole: str, misleading: str) -> None:
     evidence = Evidence("", rule, is_rule=True)
-    assert [is_acceptable(each, "What applies?", evidence) for each in (whole, misleading)] == [True, False]
+    assert [is_acceptable(each, "What applies if I ask?", evidence) for each in (whole, misleading)] == [
+        True,
+        False,
+    ]

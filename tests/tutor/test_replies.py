@@ -5,9 +5,10 @@ from dataclasses import replace
 
 import pytest
 
-from tests.tutor.conftest import CLOCKS, COURSE, ELECTION, LEXICAL, WordBackend, weighted
+from tests.tutor.conftest import CLOCKS, COURSE, ELECTION, LEXICAL, WordBackend, WordEmbedder, weighted
 from tutor.answer import MAY_HELP, NOT_COVERED
 from tutor.cancellation import Stop
+from tutor.index import Index
 from tutor.pipeline import Pipeline
 from tutor.ranking import Calibration
 from tutor.selection import ANSWER_UNITS_MAX, ENTRY_WORDS_MAX
@@ -161,6 +162,14 @@ def test_an_faq_entry_takes_one_place_among_the_passages_that_may_help() -> None
     long = replace(JOINING, text=" ".join(f"You can join in week {week} too." for week in range(60)))
     made = answer("can I join", (long, *COURSE), NEVER_SURE)
     assert [quote.passage for quote in made.quotes].count(0) == 1
+
+
+def test_a_passage_that_is_close_in_meaning_may_help_however_unlikely_it_answers() -> None:
+    pipeline = Pipeline(WordBackend(), weighted(coverage=-50.0))
+    question = Question("Lamport ticker?", (replace(CLOCKS, text=LAMPORT),))
+    assert pipeline.answer(question, Stop()).text == NOT_COVERED
+    pipeline.index = Index(WordEmbedder())
+    assert [quote.text for quote in pipeline.answer(question, Stop()).quotes] == [LAMPORT]
 
 
 def test_says_that_nothing_is_related() -> None:
