@@ -378,11 +378,9 @@ class AskCommand:
             for each in reversed(own.items)
             if each.id not in known_ids and (answers := [one for one in each.answers if one.is_complete])
         ]
-        # Several questions may have got the same answer together.
-        by_answer: dict[str, Similar] = {}
-        for each in found:
-            by_answer.setdefault(each.answer, each)
-        return list(by_answer.values())[:SIMILAR_MAX]
+        # An own question may have been answered together with the one in the FAQ.
+        in_faq = {each.answer for each in found if each.opened_by == "faq"}
+        return [each for each in found if each.opened_by == "faq" or each.answer not in in_faq][:SIMILAR_MAX]
 
 
 async def _known_recipient(conversation: Conversation) -> str | None:

@@ -12,7 +12,7 @@ from bot.client import LmsClient, LmsError
 from bot.client import Part as ListPart
 from bot.client.questions import Gap
 from bot.commands.common import arguments
-from bot.commands.common.replies import PAGE, PAGE_ITEMS, button, card, read_page, saved_card
+from bot.commands.common.replies import PAGE, PAGE_ITEMS, button, card, menu_button, read_page, saved_card
 from bot.commands.common.upgrades import require_upgraded
 from bot.commands.corrections import names_warning
 from bot.commands.questions import QUESTION_ID, withdraw_button
@@ -101,7 +101,7 @@ class Gaps:
                 partial(self._client.gaps_part, conversation.token), values["page"], "gaps"
             )
         if not page.total:
-            return card(_NO_GAPS)
+            return card(_NO_GAPS, buttons=[menu_button("inbox")])
         return card(
             ngettext("{count} gap in the materials", "{count} gaps in the materials", page.total),
             _("The tutor had no sure answer to these questions, or a student rated its answer as wrong."),

@@ -102,7 +102,7 @@ def test_whatever_takes_an_item_by_its_id_says_which_list_it_is_in(registry: Reg
             assert not any(arg.required for arg in registry.commands[name].args), name
     named = {command.name for command in registry.commands.values() if command.lists}
     assert named == {
-        *("edit", "rephrase", "quiz", "draftquiz", "download", "team"),
+        *("edit", "rephrase", "quiz", "draftquiz", "download", "team", "gaps"),
         *(
             "announcements",
             "materials",
