@@ -1,7 +1,7 @@
 """How long students wait for the tutor, alone and thirty at once: `python -m bench.tutor`. Only on Linux.
 
 Runs three nodes and the tutor with the demo course. Each student posts a question and waits for the event
-with its answer, as the bot does. Downloads the models for short answers, unless HOMEROOM_QUOTES_ONLY=1.
+with its answer, as the bot does. Downloads the tutor's models, unless HOMEROOM_QUOTES_ONLY=1.
 Prints the waiting times, the CPU time for each question, and a line of JSON.
 """
 
@@ -13,13 +13,13 @@ import json
 import tempfile
 import time
 import uuid
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import aclosing
 from pathlib import Path
 
 from bench.cluster import connect, cpu_seconds, percentile
 from bot.client import EventKind, LmsClient, Recipient, TutorWriter
-from demo.classroom import COURSE, first_account, load_accounts, load_course, open_or_create
+from demo.classroom import COURSE, Account, first_account, load_accounts, load_course, open_or_create
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from tutor.evaluation.dataset import read_questions
 
@@ -67,17 +67,23 @@ async def wait_for_models(client: LmsClient) -> None:
             await asyncio.sleep(POLL_SECONDS)
 
 
+async def new_students(client: LmsClient, accounts: Mapping[str, Account]) -> list[str]:
+    """Their tokens."""
+    administrator = first_account(accounts, "administrator")
+    token = (await client.login(administrator.username, administrator.password)).token
+    tokens = []
+    for name in (f"student-{number}" for number in range(STUDENTS)):
+        await client.add_user(token, uuid.uuid4().hex, name, name.title(), "student", PASSWORD)
+        tokens.append((await client.login(name, PASSWORD)).token)
+    return tokens
+
+
 async def measure(cluster: LocalCluster) -> dict[int, dict[str, float]]:
     """By the number of students who ask at once."""
     accounts, client = load_accounts(cluster.folder), connect(cluster)
     await load_course(cluster, client, accounts)
-    administrator = first_account(accounts, "administrator")
-    token = (await client.login(administrator.username, administrator.password)).token
-    asked = []
-    for number, question in enumerate(read_questions(COURSE / "questions.jsonl")[:STUDENTS]):
-        name = f"student-{number}"
-        await client.add_user(token, uuid.uuid4().hex, name, name.title(), "student", PASSWORD)
-        asked.append(((await client.login(name, PASSWORD)).token, question.text))
+    questions = (each.text for each in read_questions(COURSE / "questions.jsonl"))
+    asked = list(zip(await new_students(client, accounts), questions, strict=False))
     print("Waiting for the tutor's models …", flush=True)
     await wait_for_models(client)
     figures = {at_once: await take_turn(cluster, client, asked, at_once) for at_once in (1, STUDENTS)}
