@@ -39,7 +39,10 @@ class Reply:
 
 def measure_replies(replies: Sequence[Reply]) -> Figures:
     answerable = [each for each in replies if each.question.answerable]
-    others = [each for each in replies if not each.question.answerable]
+    # A false premise that the course contradicts should get a correction.
+    others = [
+        each for each in replies if not (each.question.answerable or each.question.contradicting_sentences)
+    ]
     sure = [each for each in answerable if each.response.text]
     unsure = [each.response.shown for each in replies if each.response.shown and not each.response.text]
     return {
