@@ -58,7 +58,8 @@ async def measure(cluster: LocalCluster, pages: int) -> dict[str, float]:
     start = time.perf_counter()
     file = await client.upload(instructor, "book.md", "text/markdown", book(pages).encode())
     await client.add_material(instructor, uuid.uuid4().hex, "A book", "", file)
-    questions, waits = cycle(read_questions(COURSE / "questions.jsonl")), []
+    questions = cycle(read_questions(COURSE / "questions.jsonl"))
+    waits: list[float] = []
     async with asyncio.timeout(SECONDS_MAX):
         while not waits or indexed_passages(cluster) < pages * 2:
             waits.append(await ask(client, next(students), next(questions).text))
