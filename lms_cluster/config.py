@@ -5,7 +5,7 @@ time_zone = "Asia/Kolkata"
 tutor = "127.0.0.1:50060"
 secret_file = "cluster.secret"    # mode 0600, the same on every node
 tls = "tls"                       # a folder with certificates; false: connections are not encrypted
-plaintext = "accept"              # only while the cluster changes to TLS; see docs/operators.md
+plaintext = "accept"              # only while the cluster changes to TLS; see docs/operators/encryption.md
 submissions_per_hour = 30         # optional: of one student
 uploads_per_hour = 250            # optional: of one user, in MB
 
@@ -44,7 +44,7 @@ ADDRESS = re.compile(r"([A-Za-z0-9.-]+|\[[0-9a-fA-F:]+\]):([0-9]{1,5})")
 CLUSTER_FILE = "cluster.toml"
 SECRET_FILE = "cluster.secret"  # noqa: S105 -- its name
 NODES_TABLE = "[[nodes]]"
-NO_TLS = "connections are not encrypted; see Encryption in docs/operators.md"
+NO_TLS = "connections are not encrypted; see docs/operators/encryption.md"
 _ZONE_FILE = Path("/etc/localtime")
 _ANY_TABLE = re.compile(r"^\s*\[", re.MULTILINE)
 

@@ -1,21 +1,28 @@
-"""`python -m tests.docs` updates the conversations in docs/. `--check` fails if a page is outdated."""
+"""`python -m tests.docs [PAGE…]` updates the conversations and the lists of contents in docs/."""
 
 from __future__ import annotations
 
+import argparse
 import asyncio
-import sys
+from pathlib import Path
 
-from tests.docs.conversations import PAGES, update
+from tests.docs.conversations import with_conversations
+from tests.docs.pages import PAGES, with_contents
 
 
 def main() -> None:
-    for page in PAGES:
+    parser = argparse.ArgumentParser(prog="python -m tests.docs", description=__doc__)
+    parser.add_argument("pages", nargs="*", type=Path, default=PAGES, help="by default, all pages")
+    parser.add_argument("--check", action="store_true", help="change nothing; fail if a page is outdated")
+    arguments = parser.parse_args()
+    for page in map(Path.resolve, arguments.pages):
         current = page.read_text("utf-8")
-        updated = asyncio.run(update(page.stem, current))
-        if sys.argv[1:] != ["--check"]:
-            page.write_text(updated, "utf-8")
-        elif updated != current:
-            raise SystemExit(f"{page.name} is outdated; run `python -m tests.docs`")
+        updated = with_contents(page, asyncio.run(with_conversations(page, current)))
+        if updated == current:
+            continue
+        if arguments.check:
+            raise SystemExit(f"{page} is outdated; run `python -m tests.docs`")
+        page.write_text(updated, "utf-8")
 
 
 if __name__ == "__main__":

@@ -1,8 +1,8 @@
 """The conversations in docs/: plays a transcript in a classroom of one process and records each section.
 
-In a transcript, a section begins with `# === NAME`. Lines before the first section and in sections named `-`
-are played, but not recorded. In a page, `<!-- played: NAME -->` is followed by the code block with the
-section.
+Each page has its own transcript and its own classroom: `tests/docs/a/b.txt` belongs to `docs/a/b.md`. In a
+transcript, a section begins with `# === NAME`. Lines before the first section and in sections named `-` are
+played, but not recorded. In a page, `<!-- played: NAME -->` is followed by the code block with the section.
 """
 
 from __future__ import annotations
@@ -28,11 +28,11 @@ from bot.notifier import Notifier
 from bot.store import BotStore
 from bot.transcript import Expect, Step
 from bot.transcript_player import ScriptAdapter, Transcript, TranscriptFailed
+from tests.docs.pages import DOCS
 from tests.solo.classroom import SoloClassroom, seated
 from tests.transcripts.quoting_tutor import quoting_tutor
 
-DOCS = Path(__file__).parents[2] / "docs"
-PAGES = [DOCS / f"{name}.md" for name in ("students", "instructors", "administrators")]
+TRANSCRIPTS = Path(__file__).parent
 FILES = Path(__file__).parents[1] / "transcripts" / "files"
 NOON = datetime(2026, 11, 3, 12, 0, tzinfo=UTC)
 ZONE = ZoneInfo("Europe/Berlin")
@@ -50,15 +50,20 @@ _RANDOM = re.compile(
 _ENTRY = re.compile(r"(?<=\bentry )\d+|(?<=committed up to )\d+")
 
 
-async def update(name: str, text: str) -> str:
+def transcript_of(page: Path) -> Path:
+    return TRANSCRIPTS / page.relative_to(DOCS).with_suffix(".txt")
+
+
+async def with_conversations(page: Path, text: str) -> str:
     """The text of a page with its current conversations.
 
     Raises TranscriptFailed, and ValueError if page and transcript have different sections.
     """
-    recorded = await record(Path(__file__).with_name(f"{name}.txt"))
+    path = transcript_of(page)
+    recorded = await record(path) if path.exists() else {}
     shown = [match[2] for match in _BLOCK.finditer(text)]
     if sorted(shown) != sorted(recorded):
-        raise ValueError(f"{name}.md has the sections {sorted(shown)}, its transcript {sorted(recorded)}")
+        raise ValueError(f"{page} has the sections {sorted(shown)}, {path} has {sorted(recorded)}")
     return _BLOCK.sub(lambda match: f"{match[1]}{recorded[match[2]].strip()}\n{match[4]}", text)
 
 

@@ -2,27 +2,35 @@
 
 from __future__ import annotations
 
+import asyncio
+from pathlib import Path
+
 import pytest
 
 from bot.generate import full_registry
-from tests.docs.conversations import PAGES, typed_commands, update
+from tests.docs.conversations import TRANSCRIPTS, transcript_of, typed_commands, with_conversations
+from tests.docs.pages import DOCS, PAGES
 
 
-@pytest.mark.parametrize("name", [page.stem for page in PAGES])
-async def test_the_conversations_of_a_page_are_current(name: str, time_to_correct: None) -> None:
-    text = next(page for page in PAGES if page.stem == name).read_text("utf-8")
-    assert text == await update(name, text), "run `python -m tests.docs`"
+@pytest.mark.parametrize("page", PAGES, ids=lambda page: page.relative_to(DOCS).as_posix())
+async def test_the_conversations_of_a_page_are_current(page: Path, time_to_correct: None) -> None:
+    text = await asyncio.to_thread(page.read_text, "utf-8")
+    assert text == await with_conversations(page, text), "run `python -m tests.docs`"
 
 
 async def test_a_page_without_the_sections_of_its_transcript_is_rejected() -> None:
-    with pytest.raises(ValueError, match="students"):
-        await update("students", "# Nothing is shown here")
+    with pytest.raises(ValueError, match="questions"):
+        await with_conversations(DOCS / "students" / "questions.md", "# Nothing is shown here")
+
+
+def test_every_transcript_has_a_page() -> None:
+    assert set(TRANSCRIPTS.rglob("*.txt")) <= {transcript_of(page) for page in PAGES}
 
 
 def test_every_command_has_an_example() -> None:
     typed = {name for page in PAGES for name in typed_commands(page.read_text("utf-8"))}
     missing = full_registry().commands.keys() - typed
-    assert not missing, "type them in a conversation of tests/docs/*.txt, and run `python -m tests.docs`"
+    assert not missing, "type them in a transcript in tests/docs/, and run `python -m tests.docs`"
 
 
 def test_only_typed_commands_of_conversations_are_examples() -> None:

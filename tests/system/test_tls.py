@@ -132,7 +132,7 @@ async def test_certificates_are_renewed_one_node_after_the_other(cluster: LocalC
 
 
 async def test_a_cluster_changes_to_tls_while_it_is_used(tmp_path: Path) -> None:
-    """In the three steps of docs/operators.md. Every write is acknowledged, and none is lost."""
+    """In the three steps of docs/operators/encryption.md. Every write is acknowledged, none is lost."""
     folder = tmp_path / "classroom"
     ForkedCluster.with_people(folder)
     cluster = ForkedCluster.open(folder)

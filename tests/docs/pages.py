@@ -1,0 +1,55 @@
+"""The pages in docs/, and their generated lists of contents.
+
+`<!-- contents -->` is followed by links to the page's sections. In `NAME.md`, `<!-- pages -->` is followed by
+a table of the pages in the folder `NAME/`, each with its title and its first paragraph. Rows keep their
+order, and a new page comes last.
+"""
+
+from __future__ import annotations
+
+import re
+from itertools import pairwise
+from pathlib import Path
+
+from markdown_it import MarkdownIt
+
+ROOT = Path(__file__).parents[2]
+DOCS = ROOT / "docs"
+PAGES = sorted(DOCS.rglob("*.md"))
+
+_CONTENTS = re.compile(r"(?<=<!-- contents -->\n)(?:.+\n)*")
+_PAGES = re.compile(r"(?<=<!-- pages -->\n)(?:.+\n)*")
+
+
+def headings(text: str) -> dict[str, tuple[int, str]]:
+    """The level and the text of each heading, by its anchor on GitHub."""
+    found: dict[str, tuple[int, str]] = {}
+    tokens = MarkdownIt().parse(text)
+    for opening, inline in pairwise(tokens):
+        if opening.type == "heading_open":
+            words = "".join(child.content for child in inline.children or [])
+            anchor = first = re.sub(r"[^\w -]", "", words.lower()).replace(" ", "-")
+            repeats = 0
+            while anchor in found:
+                repeats += 1
+                anchor = f"{first}-{repeats}"
+            found[anchor] = (int(opening.tag[1:]), inline.content)
+    return found
+
+
+def with_contents(page: Path, text: str) -> str:
+    links = [f"[{title}](#{anchor})" for anchor, (level, title) in headings(text).items() if level == 2]
+    text = _CONTENTS.sub(lambda _: "**On this page:** " + " ·\n".join(links) + "\n", text)
+    return _PAGES.sub(lambda table: _table(page.with_suffix(""), table[0]), text)
+
+
+def _table(folder: Path, previous: str) -> str:
+    def place(link: str) -> tuple[bool, int, str]:
+        position = previous.find(f"({link})")
+        return position < 0, position, link
+
+    rows = ["| page | contents |", "|---|---|"]
+    for link in sorted((f"{folder.name}/{page.name}" for page in folder.glob("*.md")), key=place):
+        title, summary, *_ = (folder.parent / link).read_text("utf-8").split("\n\n")
+        rows.append(f"| [{title.removeprefix('# ')}]({link}) | {' '.join(summary.split())} |")
+    return "\n".join(rows) + "\n"
