@@ -13,8 +13,8 @@ from argon2 import PasswordHasher
 from google.protobuf.timestamp_pb2 import Timestamp
 
 from lms_cluster.api.auth import digest
+from lms_cluster.classroom.rules_versions import RULES_VERSION
 from lms_cluster.classroom.state_machine import apply_command
-from lms_cluster.node.replication import RULES_VERSION
 from protos import lms_pb2 as lms
 from protos.command_pb2 import (
     AddFirstAdministrator,

@@ -1,4 +1,4 @@
-"""Errors and other texts, for programs and for people. protos/errors.py and protos/texts.py list them."""
+"""Errors and other texts, for programs and for people. protos/errors/ and protos/texts.py list them."""
 
 from __future__ import annotations
 

@@ -982,7 +982,7 @@ Global___Refusal: _TypeAlias = Refusal  # noqa: Y015
 
 @_typing.final
 class ErrorDetails(_message.Message):
-    """The reason and the values of an error, as in protos/errors.py."""
+    """The reason and the values of an error, as in protos/errors/."""
 
     DESCRIPTOR: _descriptor.Descriptor
 

@@ -1,4 +1,4 @@
-"""The English texts of nodes that clients can translate, by reason. protos/errors.py has those of errors.
+"""The English texts of nodes that clients can translate, by reason. protos/errors/ has those of errors.
 
 The names in braces are the keys of Text.metadata.
 """
@@ -8,6 +8,8 @@ from __future__ import annotations
 import re
 import unicodedata
 from collections.abc import Mapping
+
+from protos import phrases
 
 TEXTS: Mapping[str, str] = {
     # Alarms of a node
@@ -75,86 +77,10 @@ TEXTS: Mapping[str, str] = {
 }
 
 ACTIONS: Mapping[str, str] = {
-    # By the field of Command
-    "create_session": "log in",
-    "reset_administrator": "reset passwords",
-    "reset_time": "reset the classroom's time",
-    "put_chunk": "store a chunk",
-    "delete_uploads": "delete unused uploads",
-    "add_first_administrator": "set up the classroom",
-    "record_tutor_answer": "record the tutor's answer",
-    "report_tutor_delay": "report that the tutor is away",
-    "announce_opening": "tell of an assignment that has opened",
-    "remind_of_due": "remind of a due date",
-    "close_quiz": "grade unfinished quizzes",
-    "review_totals": "report corrected course totals",
-    "end_session": "log out",
-    "put_file": "upload files",
-    "add_user": "add users",
-    "import_roster": "import users",
-    "create_link_codes": "make sign-in links",
-    "reset_password": "reset passwords",
-    "set_disabled": "disable and enable users",
-    "start_teaching": "become an instructor as well",
-    "rename_user": "rename users",
-    "reveal": "learn who asked a question",
-    "record_transfer": "transfer leadership",
-    "record_backup": "make backups",
-    "set_password": "change their password",
-    "publish_material": "publish materials",
-    "withdraw_material": "withdraw materials",
-    "replace_material": "replace materials",
-    "reextract_material": "read the file of a material again",
-    "create_assignment": "set assignments",
-    "change_assignment": "change assignments",
-    "withdraw_assignment": "withdraw assignments",
-    "start_term": "start a new term",
-    "grade": "grade",
-    "grade_team": "grade teams",
-    "release": "release grades",
-    "grant_extension": "grant extensions",
-    "allow_attempt": "allow another attempt",
-    "accept_sent_time": "accept the time at which work was sent",
-    "import_grades": "import grades",
-    "set_grade_weights": "define the course total",
-    "reply_regrade": "answer regrade requests",
-    "answer": "answer questions",
-    "withdraw": "take answers out of the FAQ",
-    "endorse": "endorse answers",
-    "correct": "correct answers",
-    "set_tutoring": "set the tutor's policy",
-    "announce": "announce",
-    "edit_announcement": "correct announcements",
-    "edit_answer": "correct instructors' answers",
-    "reword_question": "reword questions in the FAQ",
-    "submit": "submit",
-    "answer_quiz": "answer quizzes",
-    "change_team_membership": "change their team",
-    "set_teams": "set teams",
-    "request_regrade": "ask for a regrade",
-    "ask": "ask questions",
-    "follow_up": "follow up on questions",
-    "rate": "rate answers",
-    "resolve": "resolve questions",
-    "read_material": "read materials",
-    "replace_password": "invalidate their exposed password",
-    "link_group": "link group chats to the course",
-    # Other calls
+    **phrases.ACTIONS,
+    # Neither a command nor a Get
     "watch_raft": "watch the nodes",
     "dismiss_gap": "dismiss gaps in the materials",
-    # By the Kind of a Get
-    "KIND_SUBMISSION": "see submissions",
-    "KIND_GRADE": "see grades",
-    "KIND_TEAM": "see teams",
-    "KIND_QUERY": "see questions",
-    "KIND_PROGRESS": "see progress",
-    "KIND_USER": "see users",
-    "KIND_EXTENSION": "see extensions",
-    "KIND_REGRADE": "see regrade requests",
-    "KIND_STATISTICS": "see statistics",
-    "KIND_QUIZ": "see quizzes",
-    "KIND_AUDIT": "see the audit",
-    "KIND_GAP": "see gaps in the materials",
 }
 
 WORDS: Mapping[str, Mapping[str, str]] = {
@@ -172,23 +98,14 @@ WORDS: Mapping[str, Mapping[str, str]] = {
         "instructor, administrator": "instructors and administrators",
     },
     "kind": {
-        "announcement": "announcement",
-        "assignment": "assignment",
+        **{noun: noun for noun in phrases.NOUNS},
         "audit": "audit record",
-        "extension": "extension",
         "file": "file",
         "gap": "gap with the question",
         "grade": "grade of",
-        "material": "material",
-        "question": "question",
         "regrade": "regrade request",
-        "student": "student",
-        "submission": "submission",
-        "team": "team",
-        "term": "term",
         "tutoring": "tutor's policy",
         "weights": "definition of the course total",
-        "user": "user",
     },
 }
 """The English words for metadata that is an identifier, by the key of the metadata."""

@@ -24,7 +24,10 @@ from storage.errors import StateCorrupted
 from storage.state.blobs import read_chunk
 from storage.state.connection import BaseModel, bound_database
 from storage.state.history import Progress, load_progress
-from storage.state.models import REPLICATED, ChainCheckpoint, Chunk, MaterialText, Passage
+from storage.state.models import MODELS
+from storage.state.models.files import Chunk
+from storage.state.models.materials import MaterialText, Passage
+from storage.state.schema import STORED_AS
 
 OPENING_SECONDS: Final = 0.5
 """How long opening the file may look for corruption. The check of a table is not interrupted."""
@@ -35,19 +38,8 @@ _INDEX_TABLES: Final = tuple(
     for part in ("data", "idx", "docsize", "config")
 )
 """The tables that SQLite keeps for the full-text indexes."""
-_MODELS: Final[list[type[BaseModel]]] = sorted(
-    [ChainCheckpoint, *REPLICATED], key=lambda model: model is Chunk
-)
+_MODELS: Final[list[type[BaseModel]]] = sorted(MODELS, key=lambda model: model is Chunk)
 """Chunks last: they are most of the file, and are verified by their hashes too."""
-_STORED_AS: Final = {
-    "AUTO": "integer",
-    "INT": "integer",
-    "BIGINT": "integer",
-    "BOOL": "integer",
-    "TEXT": "text",
-    "BLOB": "blob",
-}
-"""SQLite's storage class for each type of Peewee field."""
 
 
 def load_verified_progress() -> Progress:
@@ -112,7 +104,7 @@ def _verify_structure(table: str) -> None:
 def _verify_types(model: type[BaseModel]) -> None:
     """Every value must have the type of its column. A page of another table may be valid in itself."""
     wrong = [
-        fn.TYPEOF(field).not_in([_STORED_AS[field.field_type], "null" if field.null else ""])
+        fn.TYPEOF(field).not_in([STORED_AS[field.field_type], "null" if field.null else ""])
         for field in model._meta.sorted_fields
     ]
     if model.select(SQL("1")).where(reduce(or_, wrong)).exists():

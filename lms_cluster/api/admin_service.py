@@ -22,15 +22,16 @@ from lms_cluster.api.limits import Admission, Deadline
 from lms_cluster.api.link_cuts import LinkCuts
 from lms_cluster.api.raft_watch import ROLES, RaftWatch
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.accounts import count_users
+from lms_cluster.classroom.people.accounts import count_users
 from lms_cluster.classroom.permissions import principal_of
-from lms_cluster.classroom.tutoring import count_pending_tutor_queries
+from lms_cluster.classroom.questions.tutoring import count_pending_tutor_queries
+from lms_cluster.classroom.rules_versions import RULES_VERSION
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.config import ADDRESS, NODE_ID
 from lms_cluster.errors import LmsError, invalid, invalid_field, lms_error, not_leader, violation
 from lms_cluster.node.health import Alarms, DiskMonitor
 from lms_cluster.node.incidents import read_incidents
-from lms_cluster.node.replication import RULES_VERSION, Proposer, Reader, new_command
+from lms_cluster.node.replication import Proposer, Reader, new_command
 from lms_cluster.tutor_client.client import TutorClient
 from protos import lms_pb2 as lms
 from protos.command_pb2 import (
@@ -65,7 +66,7 @@ from raft import (
 from raft.runtime.raft_node import RaftNode, TransferFailed
 from raft.runtime.secret import ClusterSecret
 from storage.state.history import applied_index, history_hash_at
-from storage.state.models import SubmissionReceipt
+from storage.state.models.submissions import SubmissionReceipt
 
 Context = grpc.aio.ServicerContext[Any, Any]
 

@@ -17,9 +17,10 @@ from argon2 import PasswordHasher
 from argon2.exceptions import InvalidHashError, VerificationError
 
 from lms_cluster.api.limits import WRONG_PER_ADDRESS_MAX, Admission, Deadline, LoginLimiter
-from lms_cluster.classroom.accounts import credentials_of
-from lms_cluster.classroom.permissions import Principal, require_role
-from lms_cluster.classroom.sign_in_links import may_sign_in_by_link
+from lms_cluster.classroom.operations import COMMANDS
+from lms_cluster.classroom.people.accounts import credentials_of
+from lms_cluster.classroom.people.sign_in_links import may_sign_in_by_link
+from lms_cluster.classroom.permissions import Principal
 from lms_cluster.errors import LmsError, invalid_field, lms_error
 from lms_cluster.node.replication import Proposer, Reader, new_command
 from protos import lms_pb2 as lms
@@ -163,7 +164,7 @@ async def require_permission(
 
     Raises LmsError SESSION_ENDED, WRONG_ROLE, NO_QUORUM."""
     principal = await reader.principal(token_sha256, deadline)
-    require_role(command, principal.roles)
+    COMMANDS[command].require_role(principal)
     return principal
 
 

@@ -15,7 +15,7 @@ from lms_cluster.classroom.queries import events_after, latest_cursor
 from lms_cluster.errors import LmsError, lms_error
 from lms_cluster.node.replication import Reader
 from protos import lms_pb2 as lms
-from storage.state.models import Event
+from storage.state.models.log import Event
 
 PAUSE_SECONDS = 0.02
 WATCHERS_MAX = 1_000

@@ -18,12 +18,12 @@ from lms_cluster.api.spelling import Spelling
 from lms_cluster.api.writes import Writes
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import Search
-from lms_cluster.classroom.gaps import open_questions
 from lms_cluster.classroom.meaning import WORDS_ALONE, Meaning
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.queries import checked_search, get
-from lms_cluster.classroom.questions import searched_questions
-from lms_cluster.classroom.tutoring import newest_faq
+from lms_cluster.classroom.questions.gaps import open_questions
+from lms_cluster.classroom.questions.questions import searched_questions
+from lms_cluster.classroom.questions.tutoring import newest_faq
 from lms_cluster.errors import LmsError, invalid_field
 from lms_cluster.node.replication import Reader
 from lms_cluster.tutor_client.meaning_search import MeaningSearch

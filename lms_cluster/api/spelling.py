@@ -30,15 +30,10 @@ from lms_cluster.tutor_client.client import TutorClient, TutorUnavailable
 from lms_cluster.tutor_client.meaning_search import Read
 from protos import lms_pb2 as lms
 from storage.state.history import applied_index
-from storage.state.models import (
-    Announcement,
-    Assignment,
-    KnownAnswer,
-    Material,
-    Passage,
-    PassageIndex,
-    TextVersion,
-)
+from storage.state.models.assignments import Assignment
+from storage.state.models.course import Announcement, TextVersion
+from storage.state.models.materials import Material, Passage, PassageIndex
+from storage.state.models.questions import KnownAnswer
 from storage.state.search import keywords
 
 WORDS_MAX = 100_000

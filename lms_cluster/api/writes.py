@@ -6,22 +6,20 @@ The accepting node adds what apply must not compute: time, password hashes, one-
 from __future__ import annotations
 
 from collections import Counter, OrderedDict
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from functools import partial
 
-from google.protobuf.message import Message
-
 from lms_cluster.api.auth import Caller, PasswordCheck, Passwords, digest, new_token, require_permission
 from lms_cluster.api.limits import Deadline
-from lms_cluster.classroom.accounts import credentials_of
+from lms_cluster.classroom.operations import POSTS
+from lms_cluster.classroom.people.accounts import credentials_of
+from lms_cluster.classroom.people.sign_in_links import links_in_force, users_without_access
 from lms_cluster.classroom.permissions import principal_of
-from lms_cluster.classroom.sign_in_links import links_in_force, users_without_access
-from lms_cluster.classroom.state_machine import OPTIONAL_FIELDS
-from lms_cluster.classroom.submissions import has_unlimited_attempts, submission_times
+from lms_cluster.classroom.submissions.submissions import has_unlimited_attempts, submission_times
 from lms_cluster.classroom.validation import LINK_CODES_MAX, Fields
 from lms_cluster.errors import invalid_field, lms_error
-from lms_cluster.node.replication import RULES_VERSION, Proposer, Reader
+from lms_cluster.node.replication import Proposer, Reader
 from lms_cluster.text_extraction import Extracted, ExtractionError
 from lms_cluster.text_extraction.sandbox import Extractor, ExtractorBusy
 from protos import lms_pb2 as lms
@@ -41,104 +39,6 @@ from storage.state.idempotency import find_outcome
 
 SEEN_TOKENS_MAX = 10_000
 HOUR_MS = 3_600_000
-
-REPLICATED_AS_POSTED: Mapping[str, str] = {
-    "assignment": "create_assignment",
-    "submission": "submit",
-    "extension": "grant_extension",
-    "extra_attempt": "allow_attempt",
-    "grade": "grade",
-    "release": "release",
-    "grade_import": "import_grades",
-    "regrade": "request_regrade",
-    "regrade_reply": "reply_regrade",
-    "query": "ask",
-    "follow_up": "follow_up",
-    "resolution": "resolve",
-    "answer": "answer",
-    "withdrawal": "withdraw",
-    "endorsement": "endorse",
-    "correction": "correct",
-    "rating": "rate",
-    "reveal": "reveal",
-    "tutoring": "set_tutoring",
-    "announcement": "announce",
-    "reading": "read_material",
-    "roster": "import_roster",
-    "disabling": "set_disabled",
-    "teaching": "start_teaching",
-    "assignment_change": "change_assignment",
-    "assignment_withdrawal": "withdraw_assignment",
-    "material_withdrawal": "withdraw_material",
-    "quiz": "create_assignment",
-    "quiz_answer": "answer_quiz",
-    "team_submission": "submit",
-    "team_grade": "grade_team",
-    "team_membership": "change_team_membership",
-    "teams": "set_teams",
-    "term": "start_term",
-    "announcement_edit": "edit_announcement",
-    "answer_edit": "edit_answer",
-    "wording": "reword_question",
-    "name": "rename_user",
-    "exact_grade": "grade",
-    "exact_grade_import": "import_grades",
-    "grade_weights": "set_grade_weights",
-    "group": "link_group",
-    "sent_time_acceptance": "accept_sent_time",
-}
-"""Field of PostRequest → field of Command, for requests that are replicated unchanged."""
-
-LAST_FIELDS_OF_0_1_0: Mapping[str, int] = {
-    "PostRequest": 28,
-    "File": 4,
-    "ImportedGrade": 7,
-    "LatePolicy": 3,
-    "Lateness": 2,
-    "NewAnnouncement": 1,
-    "NewAnswer": 3,
-    "NewAssignment": 10,
-    "NewCorrection": 2,
-    "NewDisabling": 2,
-    "NewEndorsement": 1,
-    "NewExtension": 3,
-    "NewFollowUp": 2,
-    "NewGrade": 9,
-    "NewGradeImport": 2,
-    "NewMaterial": 5,
-    "NewQuery": 3,
-    "NewRating": 2,
-    "NewReading": 1,
-    "NewRegrade": 2,
-    "NewRegradeReply": 3,
-    "NewRelease": 3,
-    "NewResolution": 1,
-    "NewReveal": 2,
-    "NewRoster": 2,
-    "NewSubmission": 4,
-    "NewTutoring": 1,
-    "NewWithdrawal": 1,
-    "RosterRow": 4,
-    "RubricLine": 2,
-    "RubricScore": 2,
-}
-"""The highest field numbers in release 0.1.0, whose nodes ignore later fields."""
-
-WITH_LATENESS = frozenset(
-    {
-        "submission",
-        "team_submission",
-        "quiz_answer",
-        "grade",
-        "exact_grade",
-        "team_grade",
-        "grade_import",
-        "exact_grade_import",
-        "assignment_change",
-        "sent_time_acceptance",
-    }
-)
-"""Fields of PostRequest for which late penalties are calculated."""
 
 NOTHING_EXTRACTED = Extracted([], [], 0)
 
@@ -179,13 +79,14 @@ class Writes:
         if kind == "material_version":
             return await self._replace(request.material_version, command, deadline)
         await self._require_session(token_sha256, deadline)
-        optional = OPTIONAL_FIELDS.get(REPLICATED_AS_POSTED[kind])
-        if optional and self._proposer.rules_version() < RULES_VERSION:
-            getattr(request, kind).ClearField(optional)
-        getattr(command, REPLICATED_AS_POSTED[kind]).CopyFrom(getattr(request, kind))
-        if not self._proposer.all_nodes_know_the_rules() and has_newer_fields(request):
-            await self._proposer.require_current_nodes()
-        if kind in WITH_LATENESS and self._proposer.all_nodes_know_the_rules():
+        declared, data = POSTS[kind], getattr(request, kind)
+        if declared.optional:
+            added = declared.new_fields[f"{data.DESCRIPTOR.name}.{declared.optional}"]
+            if self._proposer.rules_version() < added:
+                data.ClearField(declared.optional)
+        await self._proposer.require_nodes_for(declared, request)
+        getattr(command, declared.name).CopyFrom(data)
+        if declared.lateness and self._proposer.all_nodes_know_the_rules():
             command.utc_offset_changes.extend(self._reader.utc_offset_changes())
         if self._has_hourly_limit(kind, request):
             with self._below_limit(request.request_id, token_sha256):
@@ -237,7 +138,6 @@ class Writes:
         self, new: lms.NewMaterialVersion, command: Command, deadline: Deadline
     ) -> lms.PostResponse:
         await require_permission(self._reader, command.token_sha256, "replace_material", deadline)
-        await self._proposer.require_current_nodes()
         command.replace_material.material_id = new.material_id
         return await self._propose_with_text(
             new.material, command.replace_material.version, command, deadline
@@ -282,20 +182,6 @@ def _checked_kind(request: lms.PostRequest) -> str:
         fields.wrong("data", "UNKNOWN_POST")
     fields.done()
     return str(kind)
-
-
-def has_newer_fields(message: Message) -> bool:
-    """Whether a node of 0.1.0 would apply the request differently, because it ignores a part."""
-    if message.DESCRIPTOR.file is not lms.DESCRIPTOR:
-        return False
-    last = LAST_FIELDS_OF_0_1_0.get(message.DESCRIPTOR.name, 0)
-    for field, value in message.ListFields():
-        if field.number > last and field.name != "first_sent":
-            return True
-        parts = value if field.is_repeated else [value]
-        if field.message_type and any(map(has_newer_fields, parts)):
-            return True
-    return False
 
 
 class AccountWrites:
@@ -371,7 +257,6 @@ class AccountWrites:
         self, request: lms.PostRequest, token_sha256: bytes, deadline: Deadline
     ) -> lms.PostResponse:
         principal = await require_permission(self._reader, token_sha256, "replace_password", deadline)
-        await self._proposer.require_current_nodes()
         command = self._proposer.command_for(request, token_sha256)
         return await self._with_new_link(command, command.replace_password, principal.username, deadline)
 

@@ -13,7 +13,8 @@ from lms_cluster.classroom.permissions import Principal
 from lms_cluster.classroom.times import instant_ms
 from protos import lms_pb2 as lms
 from storage.state.events import Audience, Cursor, add_event
-from storage.state.models import Assignment, TermStudent
+from storage.state.models.assignments import Assignment
+from storage.state.models.course import TermStudent
 
 Row = TypeVar("Row", bound=Model)
 Key = int | str

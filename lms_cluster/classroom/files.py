@@ -9,13 +9,18 @@ from typing import Any
 from peewee import ForeignKeyField
 
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.operations import AuditPolicy, command
+from lms_cluster.classroom.permissions import CLUSTER, EVERYONE
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import DeleteUploads, PutChunk, PutFile
 from storage.state import blobs
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
-from storage.state.models import AssignmentFile, FeedbackFile, StoredFile, SubmissionFile
+from storage.state.models.assignments import AssignmentFile
+from storage.state.models.files import StoredFile
+from storage.state.models.grading import FeedbackFile
+from storage.state.models.submissions import SubmissionFile
 
 FILES_MAX = 10
 """In one request."""
@@ -25,6 +30,7 @@ NAME_MAX = 255
 MEDIA_TYPE_MAX = 127
 
 
+@command("put_chunk", roles=CLUSTER, action="store a chunk", label="part of a file arrives", once=False)
 def put_chunk(data: PutChunk, context: ApplyContext) -> lms.PostResponse:
     if not 0 < len(data.data) <= blobs.CHUNK_BYTES_MAX:
         raise invalid_field(
@@ -34,6 +40,14 @@ def put_chunk(data: PutChunk, context: ApplyContext) -> lms.PostResponse:
     return context.accepted()
 
 
+@command(
+    "put_file",
+    roles=EVERYONE,
+    action="upload files",
+    label="a file is complete",
+    audit=AuditPolicy.NOT,
+    once=False,
+)
 def put_file(data: PutFile, context: ApplyContext) -> lms.PostResponse:
     """Its chunks are stored. The accepting node has verified the SHA-256 of the whole file."""
     if data.size > blobs.FILE_BYTES_MAX:
@@ -54,6 +68,14 @@ def put_file(data: PutFile, context: ApplyContext) -> lms.PostResponse:
     return context.accepted()
 
 
+@command(
+    "delete_uploads",
+    roles=CLUSTER,
+    action="delete unused uploads",
+    label="unused files are deleted",
+    once=False,
+    since=6,
+)
 def delete_uploads(data: DeleteUploads, context: ApplyContext) -> lms.PostResponse:
     blobs.delete_unused(data.files, data.chunks)
     return context.accepted()

@@ -1,4 +1,7 @@
-"""Item ids: a letter for the kind and a number, such as A3."""
+"""Item ids: a letter for the kind and a number, such as A3.
+
+The kinds here are used by several domains. A new kind can be defined beside its collection.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +15,7 @@ _DIGITS_MAX = 15
 class IdKind:
     letter: str
     noun: str
-    """In errors: a word for "kind" in protos/texts.py."""
+    """As in "There is no team T3." """
 
     def id(self, number: int) -> str:
         return f"{self.letter}{number}"

@@ -11,7 +11,7 @@ from typing import Final
 from lms_cluster.classroom.permissions import Principal
 from protos import lms_pb2 as lms
 from storage.state.connection import PARAMETER, CompiledStatement, bound_database
-from storage.state.models import User
+from storage.state.models.people import User
 from storage.state.search import keywords
 
 DISTINCT_NAMES_VERSION: Final = 8

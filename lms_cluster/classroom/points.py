@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from lms_cluster.classroom.validation import POINTS_MAX, Fields
 from protos import lms_pb2 as lms
-from storage.state.models import Assignment, RubricLine
+from storage.state.models.assignments import Assignment, RubricLine
 
 Scores = Sequence[tuple[int, int]]
 """(place of the rubric line, hundredths of a point); empty without a rubric."""

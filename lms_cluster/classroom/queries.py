@@ -5,107 +5,28 @@ from __future__ import annotations
 import base64
 import binascii
 import hashlib
-from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from itertools import takewhile
 
 from peewee import Expression
 
-from lms_cluster.classroom import ids
-from lms_cluster.classroom.accounts import find_account, find_users
-from lms_cluster.classroom.announcements import find_announcements
-from lms_cluster.classroom.answers import find_faq
-from lms_cluster.classroom.assignments import find_assignments, find_extensions
-from lms_cluster.classroom.audit import find_audit_records
 from lms_cluster.classroom.context import Key, Search
-from lms_cluster.classroom.course_total import find_weights
-from lms_cluster.classroom.gaps import find_gaps
-from lms_cluster.classroom.grades import find_grades
-from lms_cluster.classroom.ids import IdKind
-from lms_cluster.classroom.materials import find_materials, find_withdrawn
 from lms_cluster.classroom.meaning import WORDS_ALONE, Meaning
-from lms_cluster.classroom.permissions import VISIBLE, Principal, Visibility, visibility
-from lms_cluster.classroom.questions import find_questions
-from lms_cluster.classroom.quizzes import find_quizzes
-from lms_cluster.classroom.regrades import find_regrades
-from lms_cluster.classroom.statistics import find_progress, find_statistics
-from lms_cluster.classroom.submissions import find_submissions
-from lms_cluster.classroom.teams import find_teams
-from lms_cluster.classroom.terms import find_terms
+from lms_cluster.classroom.operations import COLLECTIONS, EVENTS, Collection, ItemFiles
+from lms_cluster.classroom.permissions import Principal
 from lms_cluster.classroom.times import timestamp
-from lms_cluster.classroom.total_corrections import find_corrected_totals
-from lms_cluster.classroom.tutoring import find_tutoring
 from lms_cluster.classroom.validation import QUESTION_MAX, Fields
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from storage.state.events import Audience, Cursor, events_since
 from storage.state.history import applied_index
-from storage.state.models import Event
+from storage.state.models.log import Event
 
 PAGE_SIZE_MAX = 100
 PAGE_SIZE_DEFAULT = 50
-WITH_WINDOWS = frozenset(
-    {
-        lms.KIND_SUBMISSION,
-        lms.KIND_QUERY,
-        lms.KIND_FAQ,
-        lms.KIND_PROGRESS,
-        lms.KIND_USER,
-        lms.KIND_ANNOUNCEMENT,
-        lms.KIND_TEAM,
-        lms.KIND_REGRADE,
-        lms.KIND_GAP,
-    }
-)
-"""The kinds whose lists have parts by position."""
 PAGE_BYTES_MAX = 2 * 1024 * 1024
 """Ends a page early, so that it fits into one message."""
-_WITH_FILES: Mapping[lms.Kind.ValueType, tuple[IdKind, Callable[[Search], list[lms.Item]]]] = {
-    lms.KIND_MATERIAL: (ids.MATERIAL, find_materials),
-    lms.KIND_ASSIGNMENT: (ids.ASSIGNMENT, find_assignments),
-    lms.KIND_SUBMISSION: (ids.SUBMISSION, find_submissions),
-}
-_EVENT_ITEMS: Mapping[lms.EventKind.ValueType, lms.Kind.ValueType] = {
-    lms.EVENT_KIND_MATERIAL_PUBLISHED: lms.KIND_MATERIAL,
-    lms.EVENT_KIND_MATERIAL_WITHDRAWN: lms.KIND_MATERIAL,
-    lms.EVENT_KIND_MATERIAL_UPDATED: lms.KIND_MATERIAL,
-    lms.EVENT_KIND_ASSIGNMENT_PUBLISHED: lms.KIND_ASSIGNMENT,
-    lms.EVENT_KIND_ASSIGNMENT_OPENED: lms.KIND_ASSIGNMENT,
-    lms.EVENT_KIND_ASSIGNMENT_CHANGED: lms.KIND_ASSIGNMENT,
-    lms.EVENT_KIND_ASSIGNMENT_WITHDRAWN: lms.KIND_ASSIGNMENT,
-    lms.EVENT_KIND_GRADE_RECALCULATED: lms.KIND_GRADE,
-    lms.EVENT_KIND_GRADE_WEIGHTS_CHANGED: lms.KIND_GRADE_WEIGHTS,
-    lms.EVENT_KIND_TOTALS_CORRECTED: lms.KIND_GRADE_WEIGHTS,
-    lms.EVENT_KIND_DUE_SOON: lms.KIND_ASSIGNMENT,
-    lms.EVENT_KIND_EXTENSION_GRANTED: lms.KIND_EXTENSION,
-    lms.EVENT_KIND_ATTEMPT_ALLOWED: lms.KIND_ASSIGNMENT,
-    lms.EVENT_KIND_GRADE_RELEASED: lms.KIND_GRADE,
-    lms.EVENT_KIND_QUERY_ASKED: lms.KIND_QUERY,
-    lms.EVENT_KIND_QUERY_ANSWERED: lms.KIND_QUERY,
-    lms.EVENT_KIND_ANNOUNCEMENT: lms.KIND_ANNOUNCEMENT,
-    lms.EVENT_KIND_REGRADE_REQUESTED: lms.KIND_REGRADE,
-    lms.EVENT_KIND_REGRADE_REPLIED: lms.KIND_REGRADE,
-    lms.EVENT_KIND_SUBMISSION_RECEIVED: lms.KIND_SUBMISSION,
-    lms.EVENT_KIND_TUTOR_DELAYED: lms.KIND_QUERY,
-    lms.EVENT_KIND_TUTOR_OFF: lms.KIND_QUERY,
-    lms.EVENT_KIND_QUERY_FOLLOWED_UP: lms.KIND_QUERY,
-    lms.EVENT_KIND_ANSWER_REVIEWED: lms.KIND_QUERY,
-    lms.EVENT_KIND_ANSWER_DOUBTED: lms.KIND_QUERY,
-    lms.EVENT_KIND_TEAM_CHANGED: lms.KIND_TEAM,
-    lms.EVENT_KIND_TEAM_SIZE_CHANGED: lms.KIND_ASSIGNMENT,
-    lms.EVENT_KIND_TEAM_SUBMITTED: lms.KIND_SUBMISSION,
-    lms.EVENT_KIND_SENT_TIME_ACCEPTED: lms.KIND_SUBMISSION,
-    lms.EVENT_KIND_TERM_ENDED: lms.KIND_TERM,
-    lms.EVENT_KIND_TERM_STARTED: lms.KIND_TERM,
-    lms.EVENT_KIND_ANNOUNCEMENT_EDITED: lms.KIND_ANNOUNCEMENT,
-    lms.EVENT_KIND_ANSWER_EDITED: lms.KIND_QUERY,
-    lms.EVENT_KIND_USER_RENAMED: lms.KIND_ACCOUNT,
-}
-_EVENT_FINDERS: Mapping[int, Callable[[Search], list[lms.Item]]] = {
-    lms.EVENT_KIND_MATERIAL_WITHDRAWN: find_withdrawn,
-    lms.EVENT_KIND_TOTALS_CORRECTED: find_corrected_totals,
-}
-"""For the events whose items Get does not return."""
 _AUDIENCES: Mapping[lms.Role.ValueType, tuple[Audience, ...]] = {
     lms.ROLE_STUDENT: (Audience.STUDENTS, Audience.COURSE),
     lms.ROLE_INSTRUCTOR: (Audience.INSTRUCTORS, Audience.COURSE),
@@ -143,74 +64,6 @@ def _request_digest(request: lms.GetRequest) -> str:
     return hashlib.sha256(query.SerializeToString(deterministic=True)).hexdigest()[:16]
 
 
-@dataclass(frozen=True, slots=True)
-class Collection:
-    """How to find the items of a kind. `ids` is None if usernames are the ids."""
-
-    find: Callable[[Search], list[lms.Item]]
-    noun: str
-    ids: IdKind | None
-    filters: frozenset[str]
-
-    def key(self, id_: str) -> Key | None:
-        return id_ if self.ids is None else self.ids.number(id_)
-
-
-def _numbered(find: Callable[[Search], list[lms.Item]], kind: IdKind, *filters: str) -> Collection:
-    return Collection(find, kind.noun, kind, frozenset(filters))
-
-
-def _named(find: Callable[[Search], list[lms.Item]], noun: str, *filters: str) -> Collection:
-    return Collection(find, noun, None, frozenset(filters))
-
-
-COLLECTIONS: Mapping[lms.Kind.ValueType, Collection] = {
-    lms.KIND_MATERIAL: _numbered(find_materials, ids.MATERIAL, "words", "since"),
-    lms.KIND_ASSIGNMENT: _numbered(find_assignments, ids.ASSIGNMENT, "since", "without_counts"),
-    lms.KIND_SUBMISSION: _numbered(
-        find_submissions,
-        ids.SUBMISSION,
-        "student",
-        "people",
-        "assignment_id",
-        "pending",
-        "since",
-        "sent_earlier",
-    ),
-    lms.KIND_TEAM: _numbered(find_teams, ids.TEAM, "people", "assignment_id"),
-    lms.KIND_EXTENSION: _numbered(find_extensions, ids.EXTENSION, "student", "assignment_id", "since"),
-    lms.KIND_GRADE: Collection(
-        find_grades, "grade", ids.SUBMISSION, frozenset({"student", "people", "assignment_id", "since"})
-    ),
-    lms.KIND_REGRADE: _numbered(find_regrades, ids.REGRADE, "student", "assignment_id", "pending", "since"),
-    lms.KIND_STATISTICS: Collection(
-        find_statistics, "assignment", ids.ASSIGNMENT, frozenset({"assignment_id"})
-    ),
-    lms.KIND_QUIZ: _numbered(find_quizzes, ids.ASSIGNMENT),
-    lms.KIND_QUERY: _numbered(find_questions, ids.QUERY, "words", "pending", "since"),
-    lms.KIND_FAQ: _numbered(find_faq, ids.QUERY, "words", "since"),
-    lms.KIND_GAP: Collection(find_gaps, "gap", ids.QUERY, frozenset()),
-    lms.KIND_TUTORING: _named(find_tutoring, "tutoring"),
-    lms.KIND_GRADE_WEIGHTS: _named(find_weights, "weights"),
-    lms.KIND_ANNOUNCEMENT: _numbered(find_announcements, ids.ANNOUNCEMENT, "since"),
-    lms.KIND_TERM: _numbered(find_terms, ids.TERM),
-    lms.KIND_USER: _named(
-        find_users,
-        "user",
-        "words",
-        "person",
-        "people",
-        "enabled_role",
-        "without_team",
-        "without_work",
-        "unused_link",
-    ),
-    lms.KIND_PROGRESS: _named(find_progress, "student", "student"),
-    lms.KIND_ACCOUNT: _named(find_account, "user"),
-    lms.KIND_AUDIT: _numbered(find_audit_records, ids.AUDIT, "person", "object", "operator", "since"),
-}
-
-
 def get(
     request: lms.GetRequest, principal: Principal, now_ms: int, meaning: Meaning = WORDS_ALONE
 ) -> lms.GetResponse:
@@ -242,12 +95,15 @@ def get(
 def checked_search(request: lms.GetRequest, principal: Principal, now_ms: int) -> Search:
     """The search of a valid request, without its id and page. Raises LmsError UNKNOWN_KIND, WRONG_ROLE,
     INVALID_FIELD, and NO_SUCH_ITEM for an unknown term."""
-    own = visibility(request.kind, principal.roles) is Visibility.OWN
-    _check_request(request, COLLECTIONS[request.kind])
+    if request.kind not in COLLECTIONS:
+        raise lms_error("UNKNOWN_KIND", kind=request.kind)
+    collection = COLLECTIONS[request.kind]
+    search = collection.search(principal, now_ms)
+    _check_request(request, collection)
     if request.filter.past_term:
-        terms = Search(principal, visibility(lms.KIND_TERM, principal.roles) is Visibility.OWN, now_ms)
-        _single(str(request.filter.past_term), COLLECTIONS[lms.KIND_TERM], terms)
-    return Search(principal, own, now_ms, filter=lms.Filter() if request.id else request.filter)
+        terms = COLLECTIONS[lms.KIND_TERM]
+        _single(str(request.filter.past_term), terms, terms.search(principal, now_ms))
+    return search if request.id else replace(search, filter=request.filter)
 
 
 def _single(id_: str, collection: Collection, search: Search) -> lms.Item:
@@ -266,7 +122,7 @@ def _check_request(request: lms.GetRequest, collection: Collection) -> None:
     if len(request.filter.people) > PAGE_SIZE_MAX:
         fields.wrong("filter.people", "TOO_MANY", max=PAGE_SIZE_MAX, sent=len(request.filter.people))
     if request.HasField("window") and (
-        request.kind not in WITH_WINDOWS
+        not collection.windows
         or (request.filter.words and request.kind != lms.KIND_USER)
         or request.page_token
     ):
@@ -289,9 +145,8 @@ def _fitting_page(items: list[lms.Item]) -> list[lms.Item]:
 
 
 def file_of(principal: Principal, item_id: str, sha256: str, now_ms: int) -> lms.File:
-    """A file of a material, an assignment, a submission or its feedback. `sha256` may be empty if there is
-    only one, not counting earlier versions. Raises LmsError NO_SUCH_ITEM, NO_SUCH_FILE, WRONG_ROLE,
-    INVALID_FIELD."""
+    """A file of an item. `sha256` may be empty if there is only one, not counting earlier versions. Raises
+    LmsError NO_SUCH_ITEM, NO_SUCH_FILE, WRONG_ROLE, INVALID_FIELD."""
     files, earlier = _visible_files(principal, item_id, now_ms)
     if not sha256 and len(files) > 1:
         raise invalid_field("sha256", "FILE_UNNAMED", count=len(files), item=item_id)
@@ -301,32 +156,15 @@ def file_of(principal: Principal, item_id: str, sha256: str, now_ms: int) -> lms
     raise lms_error("NO_SUCH_FILE", item=item_id)
 
 
-def _visible_files(
-    principal: Principal, item_id: str, now_ms: int
-) -> tuple[Sequence[lms.File], Sequence[lms.File]]:
-    """The files, and those of earlier versions."""
-    for kind, (id_kind, find) in _WITH_FILES.items():
-        number = id_kind.number(item_id)
-        if number is None:
-            continue
-        own = visibility(kind, principal.roles) is Visibility.OWN
-        search = Search(principal, own, now_ms, keys=(number,))
-        found = find(search)
-        if not found:
-            raise lms_error("NO_SUCH_ITEM", kind=id_kind.noun, id=item_id)
-        return _item_files(found[0], search)
+def _visible_files(principal: Principal, item_id: str, now_ms: int) -> ItemFiles:
+    for collection in COLLECTIONS.values():
+        if collection.files and (key := collection.key(item_id)) is not None:
+            search = replace(collection.search(principal, now_ms), keys=(key,))
+            found = collection.find(search)
+            if not found:
+                raise lms_error("NO_SUCH_ITEM", kind=collection.noun, id=item_id)
+            return collection.files(found[0], search)
     raise lms_error("NO_SUCH_ITEM", kind="file", id=item_id)
-
-
-def _item_files(item: lms.Item, search: Search) -> tuple[Sequence[lms.File], Sequence[lms.File]]:
-    match item.WhichOneof("data"):
-        case "material":
-            return [item.material.file], [each.file for each in item.material.earlier_files]
-        case "assignment":
-            return item.assignment.files, [each.file for each in item.assignment.earlier_files]
-        case _:
-            feedback = [file for graded in find_grades(search) for file in graded.grade.files]
-            return [*item.submission.files, *feedback], ()
 
 
 def events_after(principal: Principal, cursor: str, limit: int, now_ms: int) -> list[lms.WatchResponse]:
@@ -371,7 +209,7 @@ def _audience_filter(principal: Principal) -> Expression:
 
 def _events_for(role: lms.Role.ValueType) -> list[int]:
     """The kinds of events whose items this role may see."""
-    return [int(event) for event, kind in _EVENT_ITEMS.items() if role in VISIBLE[kind]]
+    return [int(event) for event, items in EVENTS.items() if role in COLLECTIONS[items.kind].readers]
 
 
 def _event_items(
@@ -383,11 +221,9 @@ def _event_items(
         ids_by_kind.setdefault(event.kind, []).append(event.item_id)
     found = {}
     for event_kind, item_ids in ids_by_kind.items():
-        kind = _EVENT_ITEMS[lms.EventKind.ValueType(event_kind)]
-        own = visibility(kind, principal.roles) is Visibility.OWN
+        kind, find = EVENTS[lms.EventKind.ValueType(event_kind)]
         collection = COLLECTIONS[kind]
         keys = tuple(key for key in map(collection.key, item_ids) if key is not None)
-        find = _EVENT_FINDERS.get(event_kind, collection.find)
-        for item in find(Search(principal, own, now_ms, keys=keys, limit=len(keys))):
+        for item in find(replace(collection.search(principal, now_ms), keys=keys, limit=len(keys))):
             found[event_kind, item.id] = item
     return found

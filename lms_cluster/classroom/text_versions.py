@@ -12,7 +12,8 @@ from lms_cluster.classroom.times import timestamp
 from lms_cluster.errors import lms_error, violation
 from protos import lms_pb2 as lms
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
-from storage.state.models import TextVersion, User
+from storage.state.models.course import TextVersion
+from storage.state.models.people import User
 
 ITEM: Final = -1
 """TextVersion.answer for the text of the item itself."""

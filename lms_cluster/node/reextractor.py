@@ -9,8 +9,12 @@ from pathlib import PurePath
 import structlog
 
 from lms_cluster.api.limits import Deadline
-from lms_cluster.classroom.materials import SECOND_EXTRACTION_VERSION
-from lms_cluster.classroom.reextraction import StoredMaterial, differs_only_in_markup, next_to_reextract
+from lms_cluster.classroom.materials.materials import SECOND_EXTRACTION_VERSION
+from lms_cluster.classroom.materials.reextraction import (
+    StoredMaterial,
+    differs_only_in_markup,
+    next_to_reextract,
+)
 from lms_cluster.errors import LmsError
 from lms_cluster.node.replication import Proposer, Reader, new_command
 from lms_cluster.text_extraction import EXTENSIONS, EXTRACTION_VERSION, ExtractionError, Format

@@ -18,7 +18,9 @@ from zoneinfo import ZoneInfo
 from google.protobuf.message import Message
 
 from lms_cluster.api.limits import Deadline
+from lms_cluster.classroom.operations import COMMANDS, CommandType
 from lms_cluster.classroom.permissions import Principal, principal_of
+from lms_cluster.classroom.rules_versions import FIRST_RULES_VERSION, RULES_VERSION, SECOND_RULES_VERSION
 from lms_cluster.classroom.times import changes_in, instant_ms, utc_offset_changes
 from lms_cluster.errors import LmsError, lms_error
 from lms_cluster.node.clocks import ClockMonitor
@@ -29,36 +31,6 @@ from raft import Index, NodeId, NotProposed, OutcomeUnknown, ReadUnavailable
 from raft.runtime.raft_node import RaftNode
 from storage.state.classroom import Classroom
 from storage.state.history import applied_index, state_hash
-
-FIRST_RULES_VERSION = 5
-"""That of the first release."""
-SECOND_RULES_VERSION = 8
-"""That of the second release."""
-RULES_VERSION = 9
-"""The version of the rules of apply, stored in every command. A change of the rules needs a new version, so
-that old entries are replayed by the old rules. A new kind of command is a change too: it is proposed only
-when all nodes know it."""
-NEWEST_FIELDS = frozenset(
-    {
-        "Command.reextract_material",
-        "Command.accept_sent_time",
-        "Command.review_totals",
-        "GradeGroup.weight_hundredths",
-        "NewGradeImport.missing_work",
-        "NewGradeImport.staged_sha256",
-        "NewQuizAnswer.version",
-        "NewRelease.team",
-        "NewRoster.renames",
-        "NewSubmission.sent_at",
-        "Answer.parts",
-        "NewAssignment.hundredths",
-        "QuizQuestion.hundredths",
-        "NewAnswer.same_query_ids",
-        "NewAnswer.wording",
-        "NewResolution.dismissed_ids",
-    }
-)
-"""The fields of commands that the second release ignores. A command with one needs RULES_VERSION."""
 
 PAUSE_SECONDS_MIN = 0.01
 PAUSE_SECONDS_MAX = 0.2
@@ -78,19 +50,6 @@ def new_command(request_id: str, token_sha256: bytes) -> Command:
     return Command(request_id=request_id, token_sha256=token_sha256, time_ms=now_ms, version=RULES_VERSION)
 
 
-def has_newest_fields(message: Message) -> bool:
-    """Whether it has one of NEWEST_FIELDS, at any depth."""
-    for field, value in message.ListFields():
-        if f"{message.DESCRIPTOR.name}.{field.name}" in NEWEST_FIELDS:
-            return True
-        parts = value if field.is_repeated else [value]
-        if field.message_type and any(
-            isinstance(part, Message) and has_newest_fields(part) for part in parts
-        ):
-            return True
-    return False
-
-
 class Proposer:
     def __init__(self, raft_node: RaftNode, disk: DiskMonitor, clocks: ClockMonitor | None = None) -> None:
         """Without `clocks`, this node's clock is not checked."""
@@ -102,28 +61,34 @@ class Proposer:
         """The newest version of the rules that all nodes know."""
         if not self.all_nodes_know_the_rules():
             return FIRST_RULES_VERSION
-        return SECOND_RULES_VERSION if self._nodes_below(RULES_VERSION) else RULES_VERSION
+        version: int = RULES_VERSION
+        while version > SECOND_RULES_VERSION and self._nodes_below(version):
+            version -= 1
+        return version
 
     def all_nodes_know_the_rules(self) -> bool:
-        """Whether all nodes know the commands of the second release. `propose` checks newer ones itself."""
+        """Whether all nodes know the rules of release 0.2.0."""
         return not self.outdated_nodes()
 
     def outdated_nodes(self) -> list[NodeId]:
         """The other members that do not know SECOND_RULES_VERSION, or have not answered yet."""
         return self._nodes_below(SECOND_RULES_VERSION)
 
-    async def require_current_nodes(self) -> None:
-        """Raises LmsError NODES_OUTDATED if there are `outdated_nodes`."""
-        await self._require_nodes(self.outdated_nodes)
+    async def require_nodes_for(self, declared: CommandType, message: Message) -> None:
+        """Raises LmsError NODES_OUTDATED if a node does not know a part of this Command or PostRequest."""
+        known = self.rules_version()
+        if known < RULES_VERSION and (needed := declared.rules_needed(message)) > known:
+            await self._require_nodes(needed)
 
     def _nodes_below(self, rules_version: int) -> list[NodeId]:
         return self._clocks.nodes_below(rules_version) if self._clocks else []
 
-    async def _require_nodes(self, outdated: Callable[[], list[NodeId]]) -> None:
+    async def _require_nodes(self, rules_version: int) -> None:
         """Asks outdated nodes again, because they may just have started."""
-        if self._clocks and outdated():
+        if self._clocks:
             await self._clocks.ask_new_nodes()
-        if nodes := outdated():
+        is_newer = rules_version > SECOND_RULES_VERSION
+        if nodes := self._nodes_below(rules_version) if is_newer else self.outdated_nodes():
             raise lms_error("NODES_OUTDATED", nodes=", ".join(nodes))
 
     def command_for(self, request: lms.PostRequest, token_sha256: bytes) -> Command:
@@ -139,8 +104,8 @@ class Proposer:
         Raises LmsError: the error of apply; NODES_OUTDATED, OVERLOADED, DISK_ALMOST_FULL, CLOCK_WRONG and
         NO_QUORUM if the command is in no log; OUTCOME_UNKNOWN if it may be applied, now or later.
         """
-        if self._nodes_below(RULES_VERSION) and has_newest_fields(command):
-            await self._require_nodes(lambda: self._nodes_below(RULES_VERSION))
+        if kind := command.WhichOneof("data"):
+            await self.require_nodes_for(COMMANDS[kind], command)
         # Responses can depend on the rules, and all nodes must compute the same history hash.
         command.version = min(command.version, self.rules_version())
         self._disk.require_room()

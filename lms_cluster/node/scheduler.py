@@ -14,11 +14,12 @@ from functools import partial
 import structlog
 
 from lms_cluster.api.limits import Deadline
-from lms_cluster.classroom.announcements import assignments_to_announce, due_reminders
-from lms_cluster.classroom.quizzes import quizzes_to_close
-from lms_cluster.classroom.total_corrections import totals_need_review
+from lms_cluster.classroom.course.announcements import assignments_to_announce, due_reminders
+from lms_cluster.classroom.gradebook.total_corrections import totals_need_review
+from lms_cluster.classroom.operations import COMMANDS
+from lms_cluster.classroom.quizzes.quizzes import quizzes_to_close
 from lms_cluster.errors import LmsError
-from lms_cluster.node.replication import RULES_VERSION, Proposer, Reader, new_command
+from lms_cluster.node.replication import Proposer, Reader, new_command
 from protos.command_pb2 import AnnounceOpening, CloseQuiz, Command, RemindOfDue, ReviewTotals
 from raft import Role
 from raft.runtime.raft_node import RaftNode
@@ -53,9 +54,9 @@ class ReminderScheduler:
         command = new_command("", b"")
         command.MergeFrom(scheduled)
         kind = str(scheduled.WhichOneof("data"))
-        if kind == "review_totals" and self._proposer.rules_version() < RULES_VERSION:
+        if self._proposer.rules_version() < COMMANDS[kind].since:
             return
-        if kind == "close_quiz":
+        if COMMANDS[kind].lateness:
             command.utc_offset_changes.extend(self._reader.utc_offset_changes())
         log = _log.bind(kind=kind, assignment_id=getattr(getattr(scheduled, kind), "assignment_id", ""))
         try:

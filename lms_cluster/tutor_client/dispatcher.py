@@ -16,9 +16,14 @@ import structlog
 
 from lms_cluster.api.limits import Deadline
 from lms_cluster.classroom.context import UNSURE_ANSWERS_VERSION
-from lms_cluster.classroom.logistics_answers import answer_logistics
 from lms_cluster.classroom.meaning import WORDS_ALONE
-from lms_cluster.classroom.tutoring import PendingQuery, passages_for, pending_tutor_queries, tutor_policy
+from lms_cluster.classroom.questions.logistics_answers import answer_logistics
+from lms_cluster.classroom.questions.tutoring import (
+    PendingQuery,
+    passages_for,
+    pending_tutor_queries,
+    tutor_policy,
+)
 from lms_cluster.errors import LmsError
 from lms_cluster.node.replication import Proposer, Reader, new_command
 from lms_cluster.tutor_client.client import QuestionRejected, TutorClient, TutorFailed, TutorUnavailable

@@ -16,9 +16,9 @@ from typing import Protocol, TypeVar
 import structlog
 
 from lms_cluster.api.limits import Deadline
-from lms_cluster.classroom.indexed_texts import Catalog, IndexedTexts, passages_to_index
 from lms_cluster.classroom.meaning import WORDS_ALONE, Meaning
-from lms_cluster.classroom.tutoring import PASSAGES_BY_MEANING, passages_for, quotable_faq
+from lms_cluster.classroom.questions.indexed_texts import Catalog, IndexedTexts, passages_to_index
+from lms_cluster.classroom.questions.tutoring import PASSAGES_BY_MEANING, passages_for, quotable_faq
 from lms_cluster.node.replication import Reader
 from lms_cluster.tutor_client.client import TutorClient, TutorFailed, TutorUnavailable
 from protos.tutor_index import MATCHES_MAX

@@ -11,33 +11,16 @@ from peewee import Expression, fn
 
 from storage.errors import StateCorrupted
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
-from storage.state.models import (
-    AssignmentFile,
-    AssignmentVersionFile,
-    Chunk,
-    FeedbackFile,
-    FileChunk,
-    FileOwner,
-    Material,
-    MaterialVersion,
-    StoredFile,
-    SubmissionFile,
-)
+from storage.state.models import references_to
+from storage.state.models.files import Chunk, FileChunk, FileOwner, StoredFile
 
 CHUNK_BYTES_MAX = 256 * 1024
 FILE_BYTES_MAX = 20 * 1024 * 1024
 CHUNKS_MAX = 4096
 """For each file, so that nobody uploads a file byte by byte."""
 
-_FILE_TABLES = (
-    AssignmentFile,
-    AssignmentVersionFile,
-    SubmissionFile,
-    FeedbackFile,
-    Material,
-    MaterialVersion,
-)
-"""The items that contain files."""
+_USES = [column for column in references_to(StoredFile) if column.model not in {FileChunk, FileOwner}]
+"""The columns by which items contain files."""
 _owned_files = CompiledSelect(
     FileOwner.select(FileOwner.file).where(FileOwner.file.in_(LIST_PARAMETER) & (FileOwner.user == PARAMETER))
 )
@@ -92,7 +75,7 @@ def delete_unused(files: Sequence[str], chunks: Sequence[bytes]) -> None:
 
 def _is_unused() -> Expression:
     condition: Expression = reduce(
-        and_, (StoredFile.sha256.not_in(table.select(table.file)) for table in _FILE_TABLES)
+        and_, (StoredFile.sha256.not_in(use.model.select(use).where(use.is_null(False))) for use in _USES)
     )
     return condition
 

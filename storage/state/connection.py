@@ -23,6 +23,7 @@ from peewee import SQL, DatabaseProxy, Field, Model, ModelSelect, Query, SqliteD
 from raft import StorageFailed
 from storage.sqlite import Connection, connection
 
+FIRST_SCHEMA_VERSION: Final = 6
 CHECKPOINT_SECONDS_MAX: Final = 1.0
 _CHECKPOINT_RETRY_SECONDS: Final = 0.01
 
@@ -56,6 +57,10 @@ class BaseModel(Model):
 
     class Meta:
         database = current_database
+        since = FIRST_SCHEMA_VERSION
+        """The version of the schema that added the table."""
+        derived = False
+        """Whether the rows follow from others. The state hash leaves them out."""
 
     @classmethod
     def create(cls, **values: object) -> Self:

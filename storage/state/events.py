@@ -8,7 +8,7 @@ from typing import NamedTuple
 from peewee import Expression
 
 from storage.state.connection import PARAMETER, CompiledStatement
-from storage.state.models import Event
+from storage.state.models.log import Event
 
 
 class Audience(IntEnum):

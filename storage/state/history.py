@@ -7,45 +7,20 @@ if their rows become equal again. The state hash covers the rows.
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 from dataclasses import dataclass
 from functools import cache
+from itertools import groupby
 from typing import Any
 
 from peewee import SqliteDatabase
 
 from raft import Index, Membership, Snapshot, Term
-from storage.state.connection import PARAMETER, BaseModel, CompiledStatement
-from storage.state.models import (
-    REPLICATED,
-    Announcement,
-    Answer,
-    AnswerPart,
-    Applied,
-    Assignment,
-    AssignmentVersion,
-    AssignmentVersionFile,
-    ChainCheckpoint,
-    Chunk,
-    CourseGroup,
-    CourseTerm,
-    ExtraAttempt,
-    FormerUsername,
-    GradeVersion,
-    GradeWeights,
-    Material,
-    MaterialVersion,
-    Query,
-    Quiz,
-    QuizAnswer,
-    RubricScore,
-    Submission,
-    Team,
-    TeamMember,
-    TermStudent,
-    TextVersion,
-    User,
-)
+from storage.state.columns import version_of
+from storage.state.connection import FIRST_SCHEMA_VERSION, PARAMETER, BaseModel, CompiledStatement
+from storage.state.models import REPLICATED
+from storage.state.models.files import Chunk
+from storage.state.models.log import Applied, ChainCheckpoint
 
 
 @dataclass(slots=True)
@@ -134,73 +109,48 @@ def history_hash_at(index: Index) -> bytes | None:
 
 _dialect = SqliteDatabase(":memory:")
 
-_Defaults = Mapping[type[BaseModel], tuple[int | str | None, ...]]
-"""The default values of the columns that a migration added at the end of each table."""
-
-# The state hash leaves out what earlier releases do not have, as long as it is not used. So nodes of two
-# releases have the same hash during an upgrade.
-_ADDED_IN_7: _Defaults = {
-    User: (0, 0),
-    Announcement: (0,),
-    Assignment: (None, 0, 0),
-    Material: (0, 1, 0),
-    Query: (0, ""),
-    Answer: (0,),
-    Submission: (None,),
-    GradeVersion: (0, 0),
-    RubricScore: (0,),
-}
-_ADDED_IN_8: _Defaults = {
-    Assignment: (0,),
-    Material: (1, 0),
-    Query: (0, 0),
-    Submission: (0, 0),
-    GradeWeights: (0,),
-}
-_ADDED_TABLES = frozenset(
-    {
-        AssignmentVersion,
-        AssignmentVersionFile,
-        MaterialVersion,
-        GradeWeights,
-        CourseTerm,
-        TermStudent,
-        Quiz,
-        QuizAnswer,
-        Team,
-        TeamMember,
-        ExtraAttempt,
-        FormerUsername,
-        TextVersion,
-        CourseGroup,
-        AnswerPart,
-    }
-)
+_RELEASED_ORDER = """
+applied stored_outcome event user session chunk stored_file file_chunk file_owner material material_text
+passage reading announcement assignment submission submission_file grade_version query answer
+answer_citation link_code audit rubric_line assignment_file extension reminder submission_receipt
+rubric_score feedback_file regrade regrade_message follow_up endorsement answer_rating known_answer tutoring
+assignment_version assignment_version_file material_version course_term term_student quiz quiz_answer team
+team_member extra_attempt former_username text_version grade_weights course_group
+""".split()  # noqa: SIM905
+"""The order in which release 0.2.0 hashes its tables. Newer ones follow by version and name."""
 
 
 def state_hash() -> str:
     """SHA-256 over all replicated rows, in hexadecimal.
 
-    Of a chunk only the key is used, which is the hash of its data.
+    It leaves out what earlier releases do not have, as long as it is not used. So nodes of two releases have
+    the same hash during an upgrade. Of a chunk only the key is used, which is the hash of its data.
     """
     digest = hashlib.sha256()
-    for model in REPLICATED:
-        if model in _ADDED_TABLES and not model.select().exists():
+    for model in sorted(REPLICATED, key=_place_in_hash):
+        if version_of(model) > FIRST_SCHEMA_VERSION and not model.select().exists():
             continue
         digest.update(_encoded([model._meta.table_name]))
-        for row in _replicated_rows(model):
-            digest.update(_encoded(row))
+        added = _added_defaults(model)
+        for row in model.raw(_select_replicated(model)).tuples().iterator():
+            digest.update(_encoded(_without_unused(row, added)))
     return digest.hexdigest()
 
 
-def _replicated_rows(model: type[BaseModel]) -> Iterable[tuple[Any, ...]]:
-    rows: Iterable[tuple[Any, ...]] = model.raw(_select_replicated(model)).tuples().iterator()
-    added = [columns[model] for columns in (_ADDED_IN_8, _ADDED_IN_7) if model in columns]
-    return (_without_unused(row, added) for row in rows) if added else rows
+def _place_in_hash(model: type[BaseModel]) -> tuple[int, int, str]:
+    name = model._meta.table_name
+    released = _RELEASED_ORDER.index(name) if name in _RELEASED_ORDER else len(_RELEASED_ORDER)
+    return released, version_of(model), name
+
+
+def _added_defaults(model: type[BaseModel]) -> list[tuple[Any, ...]]:
+    """The defaults of the columns that each migration added, the newest migration first."""
+    by_version = groupby(sorted(model._meta.sorted_fields, key=version_of), key=version_of)
+    defaults = [tuple(field.default for field in fields) for _, fields in by_version]
+    return defaults[:0:-1]
 
 
 def _without_unused(row: tuple[Any, ...], added: Iterable[tuple[Any, ...]]) -> tuple[Any, ...]:
-    """`added`: the default values of each migration, the newest first."""
     for defaults in added:
         if row[-len(defaults) :] != defaults:
             break
@@ -218,7 +168,7 @@ def _select_replicated(model: type[BaseModel]) -> str:
         # Term and membership come from the log, of which a node that joined late has less.
         columns = (Applied.id, Applied.log_index, Applied.time_ms, Applied.chain)
     else:
-        columns = model._meta.sorted_fields
+        columns = tuple(sorted(model._meta.sorted_fields, key=version_of))
     statement, _ = _dialect.get_sql_context().sql(model.select(*columns).order_by(*keys)).query()
     return str(statement)
 

@@ -7,7 +7,8 @@ from dataclasses import dataclass
 
 from protos.command_pb2 import Outcome
 from storage.state.connection import PARAMETER, CompiledStatement
-from storage.state.models import Audit, StoredOutcome
+from storage.state.models.course import Audit
+from storage.state.models.log import StoredOutcome
 
 OUTCOME_LIFETIME = 100_000
 """For how many log entries an outcome is kept. Counted in entries, not in time, so that every node deletes it

@@ -10,7 +10,8 @@ from peewee import SQL, ModelSelect
 from playhouse.sqlite_ext import FTS5Model
 
 from storage.state.connection import bound_database
-from storage.state.models import KnownAnswer, KnownAnswerIndex, Material, MaterialText, Passage, PassageIndex
+from storage.state.models.materials import Material, MaterialText, Passage, PassageIndex
+from storage.state.models.questions import KnownAnswer, KnownAnswerIndex
 
 PASSAGE_WORDS = 120
 """Paragraphs are combined up to this many words. A paragraph is split if it has more than 1.5 times as

@@ -8,8 +8,9 @@ from itertools import product
 from google.protobuf.message import Message
 from google.protobuf.timestamp_pb2 import Timestamp
 
-from lms_cluster.classroom.permissions import PERMISSIONS, principal_of
-from lms_cluster.classroom.queries import COLLECTIONS, file_of, get
+from lms_cluster.classroom.operations import COLLECTIONS, COMMANDS
+from lms_cluster.classroom.permissions import principal_of
+from lms_cluster.classroom.queries import file_of, get
 from lms_cluster.errors import LmsError
 from protos.command_pb2 import Command
 from protos.lms_pb2 import Filter, GetRequest, Kind
@@ -41,7 +42,7 @@ def tried_by(course: Course, username: str) -> dict[str, str]:
     """What comes of every command about a question, for every question there may be."""
     tried = {}
     for number in range(1, NUMBERS_MAX):
-        for kind in sorted(PERMISSIONS):
+        for kind in sorted(COMMANDS):
             data = _about_question(kind, f"Q{number}")
             if data is not None and kind != "reveal":
                 outcome = course.apply(course.command(username, None, **{kind: data}))[0]

@@ -7,7 +7,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from storage.state.connection import BaseModel, bound_database
-from storage.state.models import REPLICATED, Applied, Chunk, FileChunk, FileOwner, StoredFile, StoredOutcome
+from storage.state.models import REPLICATED
+from storage.state.models.files import Chunk, FileChunk, FileOwner, StoredFile
+from storage.state.models.log import Applied, StoredOutcome
 from tests.solo.classroom import SoloClassroom
 
 APART: frozenset[type[BaseModel]] = frozenset(

@@ -12,9 +12,9 @@ from google.protobuf.timestamp_pb2 import Timestamp
 
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.queries import events_after, get
+from lms_cluster.classroom.rules_versions import RULES_VERSION
 from lms_cluster.classroom.state_machine import apply_command
 from lms_cluster.errors import LmsError
-from lms_cluster.node.replication import RULES_VERSION
 from protos.command_pb2 import (
     AddFirstAdministrator,
     AddUser,

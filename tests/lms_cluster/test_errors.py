@@ -1,4 +1,4 @@
-"""Errors: every reason that the code uses is in protos/errors.py, with the values that its message names."""
+"""Errors: every reason that the code uses is in protos/errors/, with the values that its message names."""
 
 from __future__ import annotations
 

@@ -11,7 +11,7 @@ import grpc
 import pytest
 
 from lms_cluster.api.limits import Deadline
-from lms_cluster.classroom import indexed_texts
+from lms_cluster.classroom.questions import indexed_texts
 from lms_cluster.dev_cluster.process import free_ports
 from lms_cluster.tutor_client import client, meaning_search
 from lms_cluster.tutor_client.client import TutorClient

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from lms_cluster.classroom.outdated_answers import current_text
-from lms_cluster.classroom.reextraction import next_to_reextract
+from lms_cluster.classroom.materials.reextraction import next_to_reextract
+from lms_cluster.classroom.questions.outdated_answers import current_text
 from lms_cluster.node import reextractor
 from lms_cluster.node.replication import Proposer
 from lms_cluster.text_extraction import EXTRACTION_VERSION

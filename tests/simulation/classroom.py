@@ -24,7 +24,7 @@ from protos.lms_pb2 import ROLE_INSTRUCTOR, ROLE_STUDENT, NewAssignment, NewGrad
 from raft import Entry, Index, LogStore, Membership, Snapshot
 from storage.state.classroom import Classroom
 from storage.state.history import history_hash_at
-from storage.state.models import GradeVersion
+from storage.state.models.grading import GradeVersion
 from tests.simulation.registers import CompareAndSet, Propose, Read, RegisterInput, StateDisk
 
 HASH: Final = "$argon2id$v=19$m=8,t=1,p=1$c2FsdA$aGFzaA"

@@ -14,7 +14,7 @@ from bot.client import AssignmentRules, File, LmsError, QuizQuestion
 from lms_cluster.config import HourlyLimits
 from lms_cluster.node import upload_cleaner
 from lms_cluster.node.replication import Proposer
-from storage.state.models import Chunk, StoredFile
+from storage.state.models.files import Chunk, StoredFile
 from tests.bot.test_notifier import until
 from tests.solo.classroom import SoloClassroom, seated
 from tests.world import sign_in

@@ -10,7 +10,9 @@ from protos.lms_pb2 import NewAnnouncement, PostResponse
 from raft import Entry, EntryKind, Membership
 from storage.state import blobs
 from storage.state.classroom import Classroom
-from storage.state.models import Material, Query, User
+from storage.state.models.materials import Material
+from storage.state.models.people import User
+from storage.state.models.questions import Query
 from storage.state.search import Section, add_passages, store_known_answer
 
 MEMBERS = Membership(voters=("n1", "n2", "n3"))

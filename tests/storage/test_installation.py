@@ -15,7 +15,7 @@ from raft import Snapshot, StorageFailed
 from storage import snapshots
 from storage.snapshots import copy_pages
 from storage.state.classroom import Classroom
-from storage.state.models import User
+from storage.state.models.people import User
 from storage.state.search import search_passages
 from tests.storage.classrooms import MEMBERS, filled, joins, names, opened
 

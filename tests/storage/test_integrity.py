@@ -15,7 +15,8 @@ from storage import integrity
 from storage.errors import StateCorrupted, is_corruption, is_local_failure
 from storage.state import blobs
 from storage.state.classroom import Classroom
-from storage.state.models import Chunk, User
+from storage.state.models.files import Chunk
+from storage.state.models.people import User
 from tests.storage.classrooms import filled, joins, names, opened
 
 PAGE = 4096

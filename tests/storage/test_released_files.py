@@ -14,7 +14,9 @@ from protos.lms_pb2 import ROLE_ADMINISTRATOR
 from raft import Entry, EntryKind, HardState, Membership, Snapshot
 from storage.log.store import SqliteLogStore
 from storage.state.classroom import Classroom
-from storage.state.models import Material, Query, User
+from storage.state.models.materials import Material
+from storage.state.models.people import User
+from storage.state.models.questions import Query
 from storage.state.search import search_passages
 
 FIXTURES = Path(__file__).parent / "fixtures"

@@ -15,7 +15,7 @@ from typing import TypeVar
 from lms_cluster.api.limits import Deadline
 from lms_cluster.api.spelling import SpellingCorrector
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.tutoring import passages_for
+from lms_cluster.classroom.questions.tutoring import passages_for
 from lms_cluster.text_extraction import EXTENSIONS, ExtractionError, Format
 from lms_cluster.text_extraction import Section as Extracted
 from lms_cluster.text_extraction.markdown import read_markdown
@@ -25,8 +25,10 @@ from lms_cluster.tutor_client.client import TutorClient
 from lms_cluster.tutor_client.meaning_search import MeaningSearch
 from protos import tutor_pb2
 from storage.state.connection import bound_to, open_database
-from storage.state.models import Material, MaterialText, StoredFile, User
-from storage.state.models import Passage as StoredPassage
+from storage.state.models.files import StoredFile
+from storage.state.models.materials import Material, MaterialText
+from storage.state.models.materials import Passage as StoredPassage
+from storage.state.models.people import User
 from storage.state.schema import SCHEMA
 from storage.state.search import Section, add_passages, split_passages
 from tutor.pipeline import Pipeline

@@ -15,14 +15,14 @@ from bot.commands import Calendar
 from bot.commands.answers import answer_text
 from bot.core.i18n import _, using_language
 from bot.core.messages import Reply
-from lms_cluster.classroom.assignments import DueDates
-from lms_cluster.classroom.logistics_answers import AssignmentFacts
-from lms_cluster.classroom.logistics_questions import Fact
+from lms_cluster.classroom.assignments.assignments import DueDates
+from lms_cluster.classroom.questions.logistics_answers import AssignmentFacts
+from lms_cluster.classroom.questions.logistics_questions import Fact
 from lms_cluster.tutor_client import dispatcher
 from lms_cluster.tutor_client.dispatcher import QUESTIONS_AT_ONCE
 from protos import lms_pb2
 from protos.lms_pb2 import RubricLine, Text
-from storage.state.models import Assignment
+from storage.state.models.assignments import Assignment
 from tests.bot.commands.chat import Chat, labels
 from tests.bot.commands.conftest import Clock
 from tests.bot.commands.test_ask import tutor

@@ -15,7 +15,7 @@ from bot.commands.rubric_input import Marks
 from bot.core.command import BASIS, BadValue, Card
 from bot.core.i18n import N_, using_language
 from bot.core.messages import Reply
-from storage.state.models import GradeVersion
+from storage.state.models.grading import GradeVersion
 from tests.bot.commands.chat import Chat
 from tests.bot.commands.conftest import Clock
 from tests.solo.classroom import SoloClassroom

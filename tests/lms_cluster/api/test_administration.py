@@ -8,17 +8,14 @@ import re
 import stat
 from contextlib import closing
 from pathlib import Path
-from string import Formatter
 
 import grpc
 import pytest
 
 from lms_cluster.api.backups import KEPT_FOLDER, KEPT_MAX
-from lms_cluster.api.entry_labels import LABELS
 from lms_cluster.api.link_cuts import CUTS_ALLOWED_FILE
 from lms_cluster.classroom.state_machine import apply_command
 from lms_cluster.node.health import RESUME_BYTES
-from protos.command_pb2 import Command
 from protos.lms_pb2 import (
     KIND_AUDIT,
     NODE_ROLE_LEADER,
@@ -170,14 +167,6 @@ async def test_a_session_neither_changes_the_members_nor_takes_the_state_away(
     assert (await refusal(admin.ChangeMembership(remove, metadata=root.metadata))).reason == "NO_SECRET"
     backup = admin.Backup(BackupRequest(), metadata=root.metadata)
     assert (await refusal(anext(aiter(backup)))).reason == "NO_SECRET"
-
-
-async def test_every_command_has_a_label_with_fields_that_it_has() -> None:
-    commands = {field.name: field.message_type for field in Command.DESCRIPTOR.oneofs_by_name["data"].fields}
-    assert LABELS.keys() == commands.keys()
-    for command, label in LABELS.items():
-        fields = {name for _, name, _, _ in Formatter().parse(label) if name} - {"author"}
-        assert fields <= set(commands[command].fields_by_name), command
 
 
 async def test_an_administrator_sees_roles_messages_and_entries_but_not_who_asks(

@@ -10,8 +10,6 @@ import grpc
 import pytest
 from google.protobuf.timestamp_pb2 import Timestamp
 
-from lms_cluster.api.writes import has_newer_fields
-from protos import lms_pb2 as lms
 from protos.lms_pb2 import (
     CONSISTENCY_STALE,
     KIND_ANNOUNCEMENT,
@@ -243,12 +241,3 @@ async def test_an_assignment_counts_its_submissions(grace: Person, ada: Person) 
     (item,) = (await grace.get("n3", kind=2, id=assignment_id)).items
     assert isinstance(item.assignment, Assignment)
     assert item.assignment.submissions == 1
-
-
-async def test_only_requests_that_0_1_0_would_apply_differently_wait_for_an_upgrade() -> None:
-    late = lms.LatePolicy(percent=10)
-    known = lms.PostRequest(request_id="known-1", assignment=lms.NewAssignment(late=late))
-    known.first_sent.GetCurrentTime()
-    assert not has_newer_fields(known)
-    change = lms.NewAssignmentChange(assignment_id="A1")
-    assert has_newer_fields(lms.PostRequest(request_id="newer-1", assignment_change=change))

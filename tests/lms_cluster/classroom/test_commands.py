@@ -3,34 +3,26 @@
 from __future__ import annotations
 
 import hashlib
-from typing import Any
 
 import pytest
 
-from lms_cluster.classroom.permissions import PERMISSIONS
 from lms_cluster.errors import LmsError
 from protos.command_pb2 import AddUser, CreateSession, PublishMaterial, PutChunk, PutFile, Section
 from protos.lms_pb2 import (
     KIND_GRADE,
     KIND_SUBMISSION,
     RECIPIENT_INSTRUCTOR,
-    RECIPIENT_TUTOR,
     ROLE_STUDENT,
     File,
-    NewAnnouncement,
     NewAnswer,
     NewAssignment,
-    NewExtension,
-    NewExtraAttempt,
     NewGrade,
     NewMaterial,
     NewQuery,
     NewReading,
-    NewRelease,
-    NewSentTimeAcceptance,
     NewSubmission,
 )
-from tests.lms_cluster.course import HASH, PEOPLE, Course, at
+from tests.lms_cluster.course import HASH, Course, at
 
 FAR = at(1_900_000_000_000)
 UNKNOWN_FILE = File(sha256="0" * 64, name="a.txt", media_type="text/plain")
@@ -39,35 +31,6 @@ UNKNOWN_FILE = File(sha256="0" * 64, name="a.txt", media_type="text/plain")
 def fields(refusal: LmsError) -> dict[str, str]:
     assert (refusal.code, refusal.reason) == (3, "INVALID_FIELD"), refusal
     return {violation.field: violation.description for violation in refusal.violations}
-
-
-POSTS: dict[str, Any] = {
-    "add_user": AddUser(username="new", display_name="New", role=ROLE_STUDENT, password_hash=HASH),
-    "publish_material": PublishMaterial(material=NewMaterial(title="Raft", file=UNKNOWN_FILE)),
-    "create_assignment": NewAssignment(title="Elections", points=20, due=FAR),
-    "grant_extension": NewExtension(assignment_id="A1", student="ann", due=FAR),
-    "allow_attempt": NewExtraAttempt(assignment_id="A1", student="ann"),
-    "accept_sent_time": NewSentTimeAcceptance(submission_id="S1"),
-    "grade": NewGrade(submission_id="S1", points=1),
-    "release": NewRelease(assignment_id="A1"),
-    "answer": NewAnswer(query_id="Q1", text="Because."),
-    "announce": NewAnnouncement(text="Hear, hear."),
-    "submit": NewSubmission(assignment_id="A1", text="Because."),
-    "ask": NewQuery(text="Why?", recipient=RECIPIENT_TUTOR),
-    "read_material": NewReading(material_id="M1"),
-}
-
-
-@pytest.mark.parametrize("username", PEOPLE)
-@pytest.mark.parametrize("post", POSTS)
-def test_only_the_roles_in_the_table_may_act(course: Course, username: str, post: str) -> None:
-    roles = PERMISSIONS[post].roles
-    assert roles is not None
-    outcome = course.outcome(username, **{post: POSTS[post]})
-    if PEOPLE[username] in roles:
-        assert outcome.refused.reason != "WRONG_ROLE"
-    else:
-        assert (outcome.refused.code, outcome.refused.reason) == (7, "WRONG_ROLE")
 
 
 def test_a_wrong_role_learns_who_may_and_nothing_of_what_exists(course: Course) -> None:

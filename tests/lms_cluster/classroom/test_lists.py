@@ -6,7 +6,7 @@ import pytest
 
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.queries import get, latest_cursor
-from lms_cluster.classroom.tutoring import count_pending_tutor_queries, pending_tutor_queries
+from lms_cluster.classroom.questions.tutoring import count_pending_tutor_queries, pending_tutor_queries
 from lms_cluster.errors import LmsError
 from protos.lms_pb2 import (
     EVENT_KIND_ANNOUNCEMENT,

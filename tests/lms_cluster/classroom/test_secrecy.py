@@ -10,12 +10,13 @@ from random import Random
 
 import pytest
 
+from lms_cluster.classroom.operations import COLLECTIONS
 from lms_cluster.classroom.permissions import principal_of
-from lms_cluster.classroom.queries import COLLECTIONS, file_of
+from lms_cluster.classroom.queries import file_of
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
 from protos.command_pb2 import PublishMaterial, ReplaceMaterial, Section
-from tests.lms_cluster.classroom.test_terms import start
+from tests.lms_cluster.classroom.course.test_terms import start
 from tests.lms_cluster.course import START_MS, Course, at, token
 
 CLOSES = at(START_MS + 3_600_000)

@@ -4,13 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from lms_cluster.classroom.permissions import PERMISSIONS
-from lms_cluster.classroom.state_machine import _HANDLERS, apply_command
+from lms_cluster.classroom.state_machine import apply_command
 from lms_cluster.errors import LmsError
 from protos.command_pb2 import (
     AddFirstAdministrator,
     AddUser,
-    Command,
     CreateSession,
     EndSession,
     Outcome,
@@ -30,11 +28,6 @@ from raft import Entry, EntryKind
 from storage.state import idempotency
 from storage.state.classroom import Classroom
 from tests.lms_cluster.course import HASH, Course, token
-
-
-def test_every_command_has_a_rule_and_an_effect() -> None:
-    commands = {field.name for field in Command.DESCRIPTOR.oneofs_by_name["data"].fields}
-    assert set(PERMISSIONS) == set(_HANDLERS) == commands
 
 
 def test_a_repeated_request_changes_nothing_and_gets_the_first_response(course: Course) -> None:

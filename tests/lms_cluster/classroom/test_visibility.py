@@ -1,4 +1,4 @@
-"""Who sees what: every kind, for every role, by list and by id."""
+"""Who sees what in a busy classroom, by list and by id. test_operations checks the roles of every kind."""
 
 from __future__ import annotations
 
@@ -12,7 +12,6 @@ from protos.lms_pb2 import (
     KIND_ACCOUNT,
     KIND_ANNOUNCEMENT,
     KIND_ASSIGNMENT,
-    KIND_AUDIT,
     KIND_EXTENSION,
     KIND_FAQ,
     KIND_GAP,
@@ -144,8 +143,7 @@ def busy(course: Course) -> Course:
 
 @pytest.mark.parametrize("username", SEEN)
 def test_lists_hold_what_the_role_may_see(busy: Course, username: str) -> None:
-    for kind in set(Kind.values()) - {0, KIND_AUDIT}:  # test_audit has the other
-        expected = SEEN[username][kind]
+    for kind, expected in SEEN[username].items():
         if expected is REFUSED:
             refusal = busy.refusal(username, kind)
             assert (refusal.code, refusal.reason) == (7, "WRONG_ROLE"), Kind.Name(kind)

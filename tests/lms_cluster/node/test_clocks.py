@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import hashlib
 from collections.abc import AsyncIterator, Iterable
 from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass
@@ -14,17 +13,13 @@ from typing import cast
 import pytest
 
 from lms_cluster.api.limits import Deadline
+from lms_cluster.classroom.operations import COMMANDS
+from lms_cluster.classroom.rules_versions import FIRST_RULES_VERSION, RULES_VERSION, SECOND_RULES_VERSION
 from lms_cluster.errors import LmsError
 from lms_cluster.node import clocks
 from lms_cluster.node.clocks import ClockMonitor, seconds_ahead
 from lms_cluster.node.health import Alarms, DiskMonitor
-from lms_cluster.node.replication import (
-    FIRST_RULES_VERSION,
-    NEWEST_FIELDS,
-    RULES_VERSION,
-    SECOND_RULES_VERSION,
-    Proposer,
-)
+from lms_cluster.node.replication import Proposer
 from protos.command_pb2 import Command, Outcome
 from protos.lms_pb2 import GetClusterStatusResponse, NewAnswer, PostResponse
 from raft import Membership, Role
@@ -292,6 +287,10 @@ async def test_commands_follow_the_first_rules_until_all_nodes_know_the_current_
     assert versions == [FIRST_RULES_VERSION, RULES_VERSION]
 
 
+async def require_second_release(proposer: Proposer) -> None:
+    await proposer.require_nodes_for(COMMANDS["set_teams"], Command())
+
+
 async def test_beside_nodes_of_the_second_release_only_what_they_do_not_know_is_refused() -> None:
     cluster = Cluster()
     cluster.rules_version = SECOND_RULES_VERSION
@@ -309,27 +308,13 @@ async def test_beside_nodes_of_the_second_release_only_what_they_do_not_know_is_
         command = Command(time_ms=round(1000 * cluster.clock("n1")), version=RULES_VERSION, answer=new)
         await proposer.propose(command, Deadline.after(1))
 
-    await proposer.require_current_nodes()
+    await require_second_release(proposer)
     await answer(NewAnswer(query_id="Q1"))
     with pytest.raises(LmsError, match="n2, n3"):
         await answer(NewAnswer(query_id="Q1", same_query_ids=["Q2"]))
     cluster.rules_version = RULES_VERSION
     await answer(NewAnswer(query_id="Q1", same_query_ids=["Q2"]))
     assert versions == [SECOND_RULES_VERSION, RULES_VERSION]
-
-
-def test_every_field_of_a_command_is_known_to_the_second_release_or_listed_as_new() -> None:
-    """If this fails, add the new field to NEWEST_FIELDS."""
-    released: set[str] = set()
-    messages = [Command.DESCRIPTOR]
-    while messages:
-        message = messages.pop()
-        for field in message.fields:
-            if f"{message.name}.{field.name}" not in NEWEST_FIELDS and field.full_name not in released:
-                released.add(field.full_name)
-                messages += [field.message_type] if field.message_type else []
-    digest = hashlib.sha256(" ".join(sorted(released)).encode()).hexdigest()
-    assert (len(released), digest[:16]) == (313, "42c7280824e8c81d")
 
 
 async def test_a_node_that_has_just_started_is_asked_again_before_a_request_is_refused(
@@ -342,7 +327,7 @@ async def test_a_node_that_has_just_started_is_asked_again_before_a_request_is_r
     monitor = cluster.nodes["n1"].monitor
     proposer = Proposer(cast(RaftNode, None), cast(DiskMonitor, None), monitor)
     with pytest.raises(LmsError, match="n3"):
-        await proposer.require_current_nodes()
+        await require_second_release(proposer)
 
     async def start_later() -> None:
         await asyncio.sleep(0)
@@ -350,5 +335,5 @@ async def test_a_node_that_has_just_started_is_asked_again_before_a_request_is_r
 
     async with asyncio.TaskGroup() as tasks:
         tasks.create_task(start_later())
-        tasks.create_task(proposer.require_current_nodes())
+        tasks.create_task(require_second_release(proposer))
     assert proposer.outdated_nodes() == []

@@ -30,7 +30,7 @@ from raft import (
 )
 from storage.log.store import SqliteLogStore
 from storage.state.classroom import Classroom
-from storage.state.models import User
+from storage.state.models.people import User
 from tests.raft.core.lone import only, vote_request
 
 MEMBERSHIP = Membership(("a", "b", "c"))

@@ -9,7 +9,8 @@ import pytest
 from peewee import SqliteDatabase
 
 from storage.state.connection import bound_to, open_database
-from storage.state.models import StoredFile, User
+from storage.state.models.files import StoredFile
+from storage.state.models.people import User
 from storage.state.schema import SCHEMA
 
 

@@ -7,7 +7,7 @@ import hashlib
 import pytest
 
 from storage.state import blobs
-from storage.state.models import Chunk, FileChunk
+from storage.state.models.files import Chunk, FileChunk
 
 pytestmark = pytest.mark.usefixtures("database")
 

@@ -13,7 +13,7 @@ import pytest
 from protos.command_pb2 import Outcome
 from storage.state import connection
 from storage.state.classroom import Classroom
-from storage.state.models import User
+from storage.state.models.people import User
 from tests.storage.classrooms import filled, joins, names, opened
 
 

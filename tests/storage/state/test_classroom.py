@@ -15,7 +15,7 @@ from protos.lms_pb2 import NewAnnouncement, PostResponse
 from raft import Entry, EntryKind, StorageFailed
 from storage.errors import is_local_failure
 from storage.state.classroom import ApplyCommand, Classroom
-from storage.state.models import User
+from storage.state.models.people import User
 
 Open = Callable[..., Classroom]
 

@@ -17,7 +17,7 @@ from storage.log.store import SqliteLogStore
 from storage.state import history
 from storage.state.classroom import Classroom
 from storage.state.history import HISTORY_HASH_INTERVAL, history_hash_at
-from storage.state.models import ChainCheckpoint
+from storage.state.models.log import ChainCheckpoint
 
 FOUNDERS = Membership(voters=("n1", "n2", "n3"))
 GROWN = Membership(voters=("n1", "n2", "n3"), learners=("n4",))

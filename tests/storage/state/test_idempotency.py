@@ -15,7 +15,7 @@ from protos.lms_pb2 import NewAnnouncement, PostResponse
 from raft import Entry, EntryKind, Membership
 from storage.state.classroom import Classroom
 from storage.state.idempotency import find_outcome, store_outcome
-from storage.state.models import User
+from storage.state.models.people import User
 from tests.storage.faults.disk import Disk, RandomLoss
 from tests.storage.faults.mount import mounted
 from tests.storage.faults.recovery import written

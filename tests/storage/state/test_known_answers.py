@@ -7,7 +7,7 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 from peewee import SqliteDatabase
 
-from storage.state.models import KnownAnswer, Query
+from storage.state.models.questions import KnownAnswer, Query
 from storage.state.search import search_known_answers, store_known_answer
 
 pytestmark = pytest.mark.usefixtures("database")

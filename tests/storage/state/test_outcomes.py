@@ -12,7 +12,8 @@ from storage.state.idempotency import (
     last_expired_ms,
     store_outcome,
 )
-from storage.state.models import Audit, StoredOutcome
+from storage.state.models.course import Audit
+from storage.state.models.log import StoredOutcome
 
 pytestmark = pytest.mark.usefixtures("database")
 

@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 import pytest
-from peewee import SqliteDatabase
+from peewee import AutoField, BlobField, ForeignKeyField, IntegrityError, SqliteDatabase, TextField
 
-from storage.state.connection import BaseModel
-from storage.state.models import REPLICATED, ChainCheckpoint
+from storage.state.columns import since
+from storage.state.connection import BaseModel, bound_to
+from storage.state.models import MODELS
+from storage.state.models.people import User
+from storage.state.schema import additions
 
 
-@pytest.mark.parametrize("model", [*REPLICATED, ChainCheckpoint], ids=lambda model: model.__name__)
+@pytest.mark.parametrize("model", MODELS, ids=lambda model: model.__name__)
 def test_a_table_has_the_columns_and_the_key_of_its_model(
     database: SqliteDatabase,
     model: type[BaseModel],
@@ -22,9 +25,40 @@ def test_a_table_has_the_columns_and_the_key_of_its_model(
         name: field.null for name, field in meta.columns.items() if name not in keys
     }
     assert set(database.get_primary_keys(meta.table_name)) == keys
+    assert database.get_indexes(meta.table_name) or meta.table_name == "applied"  # which has one row
 
 
 def test_every_table_is_replicated_or_derived_from_what_is(database: SqliteDatabase) -> None:
     derived = ("passage_index", "known_answer_index")
     tables = {table for table in database.get_tables() if not table.startswith(derived)}
-    assert tables == {model._meta.table_name for model in [*REPLICATED, ChainCheckpoint]}
+    assert tables == {model._meta.table_name for model in MODELS}
+
+
+class Shelf(BaseModel):
+    number = AutoField()
+    order = TextField(default="it's", unique=True)
+    owner = since(91, ForeignKeyField(User, column_name="owner", null=True, backref="+"))
+    photo = since(92, BlobField(default=b"\xff"))
+
+    class Meta:
+        since = 90
+
+
+def test_a_model_gets_its_table_and_later_columns_in_the_versions_that_it_declares(
+    database: SqliteDatabase,
+) -> None:
+    def migrate(version: int) -> list[str]:
+        for statement in additions(Shelf, version):
+            database.execute_sql(statement)
+        return [column.name for column in database.get_columns("shelf")]
+
+    assert migrate(89) == []
+    assert migrate(90) == ["number", "order"]
+    database.execute_sql("INSERT INTO shelf DEFAULT VALUES")
+    assert migrate(91) == ["number", "order", "owner"]
+    migrate(92)
+    with bound_to(database):
+        assert list(Shelf.select().tuples()) == [(1, "it's", None, b"\xff")]
+        with pytest.raises(IntegrityError, match="UNIQUE"):
+            Shelf.create()
+    assert [key.dest_table for key in database.get_foreign_keys("shelf")] == ["user"]

@@ -7,7 +7,7 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 from peewee import SqliteDatabase
 
-from storage.state.models import Material, MaterialText, Passage
+from storage.state.models.materials import Material, MaterialText, Passage
 from storage.state.search import (
     PASSAGE_CHARACTERS_MAX,
     PASSAGE_WORDS,

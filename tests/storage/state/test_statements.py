@@ -3,7 +3,9 @@
 from peewee import SqliteDatabase
 
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect, bound_database
-from storage.state.models import Announcement, Submission, User
+from storage.state.models.course import Announcement
+from storage.state.models.people import User
+from storage.state.models.submissions import Submission
 
 
 def translated(query) -> tuple[str, list[object]]:

@@ -1,0 +1,182 @@
+"""The content of assignments as instructors posted it: current and earlier versions, and the changes between
+them."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from itertools import pairwise
+
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.files import files_of
+from lms_cluster.classroom.names import shown_name
+from lms_cluster.classroom.permissions import Principal
+from lms_cluster.classroom.quizzes.quiz_questions import quizzes_of
+from lms_cluster.classroom.times import instant_ms, timestamp
+from protos import lms_pb2 as lms
+from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
+from storage.state.models.assignments import (
+    Assignment,
+    AssignmentFile,
+    AssignmentVersion,
+    AssignmentVersionFile,
+    RubricLine,
+)
+from storage.state.models.people import User
+
+_FIELDS = tuple(name for name in lms.NewAssignment.DESCRIPTOR.fields_by_name if name != "hundredths")
+"""The hundredths count as part of "points"."""
+_TEXTS = frozenset({"instructions", "files", "quiz"})
+"""Fields whose values students do not get: an earlier version may contain a mistake such as the solution."""
+
+
+def late_message(assignment: Assignment) -> lms.LatePolicy | None:
+    if not assignment.late_percent:
+        return None
+    return lms.LatePolicy(
+        percent=assignment.late_percent,
+        interval_seconds=assignment.late_interval_ms // 1000,
+        minimum_percent=assignment.late_minimum_percent,
+    )
+
+
+_rubric_lines = CompiledSelect(
+    RubricLine.select()
+    .where(RubricLine.assignment.in_(LIST_PARAMETER))
+    .order_by(RubricLine.assignment, RubricLine.place)
+)
+
+
+_version = CompiledSelect(
+    AssignmentVersion.select().where(
+        (AssignmentVersion.assignment == PARAMETER) & (AssignmentVersion.version == PARAMETER)
+    )
+)
+
+
+def rubrics_of(assignments: Sequence[int]) -> Mapping[int, list[lms.RubricLine]]:
+    """By assignment number, in order."""
+    rubrics: dict[int, list[lms.RubricLine]] = {}
+    for row in _rubric_lines.rows(list(assignments)):
+        line = lms.RubricLine(criterion=row.criterion, points=row.points)
+        rubrics.setdefault(row.assignment_id, []).append(line)
+    return rubrics
+
+
+def current_version(assignment: Assignment) -> lms.NewAssignment:
+    """As it would be posted."""
+    number = assignment.number
+    return lms.NewAssignment(
+        title=assignment.title,
+        instructions=assignment.instructions,
+        points=assignment.points,
+        hundredths=assignment.hundredths,
+        due=timestamp(assignment.due_ms),
+        opens=None if assignment.opens_ms is None else timestamp(assignment.opens_ms),
+        cutoff=None if assignment.cutoff_ms is None else timestamp(assignment.cutoff_ms),
+        attempts_max=assignment.attempts_max,
+        late=late_message(assignment),
+        rubric=rubrics_of([number]).get(number, ()),
+        files=files_of(AssignmentFile.assignment, [number])[number],
+        quiz=quizzes_of([number]).get(number),
+    )
+
+
+def changed_fields(before: lms.NewAssignment, after: lms.NewAssignment) -> list[str]:
+    """In the order of NewAssignment."""
+    return [name for name in _FIELDS if _only(before, [name]) != _only(after, [name])]
+
+
+def count_changes(assignment: Assignment) -> int:
+    return int(AssignmentVersion.select().where(AssignmentVersion.assignment == assignment.number).count())
+
+
+def earlier_version(assignment: Assignment, version: int) -> lms.NewAssignment | None:
+    """None if it is the current one."""
+    row = next(iter(list(_version.rows(assignment.number, version))), None)
+    return None if row is None else lms.NewAssignment.FromString(bytes(row.content))
+
+
+def keep_version(
+    assignment: Assignment, version: int, content: lms.NewAssignment, context: ApplyContext
+) -> None:
+    """Stores what the command is about to replace."""
+    AssignmentVersion.create(
+        assignment=assignment,
+        version=version,
+        content=content.SerializeToString(deterministic=True),
+        author=context.author.username,
+        replaced_ms=context.now_ms,
+        log_index=context.index,
+    )
+    for place, file in enumerate(content.files):
+        AssignmentVersionFile.create(assignment=assignment, version=version, place=place, file=file.sha256)
+
+
+def earlier_files(assignment: int, current: Iterable[lms.File]) -> list[lms.EarlierFile]:
+    """The files of earlier versions that are not among the current ones, the newest last."""
+    replaced: dict[tuple[str, str], lms.EarlierFile] = {}
+    rows = AssignmentVersion.select().where(AssignmentVersion.assignment == assignment)
+    for row in rows.order_by(AssignmentVersion.version):
+        for file in lms.NewAssignment.FromString(bytes(row.content)).files:
+            key = file.sha256, file.name
+            replaced.pop(key, None)
+            replaced[key] = lms.EarlierFile(file=file, replaced_at=timestamp(row.replaced_ms))
+    for file in current:
+        replaced.pop((file.sha256, file.name), None)
+    return list(replaced.values())
+
+
+def changes_of(assignments: Sequence[int], reader: Principal) -> Mapping[int, list[lms.AssignmentChange]]:
+    """By assignment number, the newest last. Without the values that `reader` may not see."""
+    rows = AssignmentVersion.select(AssignmentVersion, User).join(User)
+    rows = rows.where(AssignmentVersion.assignment.in_(list(assignments)))
+    replaced: dict[int, list[AssignmentVersion]] = {}
+    for row in rows.order_by(AssignmentVersion.assignment, AssignmentVersion.version):
+        replaced.setdefault(row.assignment_id, []).append(row)
+    changes = {}
+    for number, versions in replaced.items():
+        contents = [lms.NewAssignment.FromString(bytes(row.content)) for row in versions]
+        contents.append(current_version(Assignment.get_by_id(number)))
+        steps = zip(versions, pairwise(contents), strict=True)
+        changes[number] = [_change(row, before, after, reader) for row, (before, after) in steps]
+    return changes
+
+
+def changes_by_entry(indexes: Collection[int], reader: Principal) -> Mapping[int, lms.AssignmentChange]:
+    """By the index of the log entry, for the audit log."""
+    rows = AssignmentVersion.select(
+        AssignmentVersion.assignment, AssignmentVersion.version, AssignmentVersion.log_index
+    ).where(AssignmentVersion.log_index.in_(list(indexes)))
+    places = [(row.assignment_id, row.version, row.log_index) for row in rows]
+    changes = changes_of(sorted({number for number, _, _ in places}), reader)
+    return {index: changes[number][version] for number, version, index in places}
+
+
+def _change(
+    row: AssignmentVersion, before: lms.NewAssignment, after: lms.NewAssignment, reader: Principal
+) -> lms.AssignmentChange:
+    """`row` is joined with its author."""
+    fields = changed_fields(before, after)
+    hidden = frozenset(() if lms.ROLE_INSTRUCTOR in reader.roles else ("quiz",))
+    if reader.sees_only_open:
+        opens_ms = instant_ms(after.opens) or 0
+        hidden = _TEXTS | {"rubric"} if opens_ms > row.replaced_ms else _TEXTS
+    shown = [name for name in fields if name not in hidden]
+    return lms.AssignmentChange(
+        changed_at=timestamp(row.replaced_ms),
+        author=shown_name(row.author),
+        fields=fields,
+        before=_only(before, shown),
+        after=_only(after, shown),
+    )
+
+
+def _only(content: lms.NewAssignment, fields: Iterable[str]) -> lms.NewAssignment:
+    """A copy with these fields."""
+    kept = lms.NewAssignment()
+    kept.CopyFrom(content)
+    for name in set(_FIELDS).difference(fields):
+        kept.ClearField(name)  # type: ignore[arg-type]  # the stubs accept literals only
+        if name == "points":
+            kept.ClearField("hundredths")
+    return kept

@@ -1,0 +1,538 @@
+"""Assignments, their due dates, extensions and late policies.
+
+The newest extension of a student applies. Whether work is late depends on the current due date, so an
+extension can excuse work that was late. A grade keeps the deduction of the time when it was given, until the
+assignment changes.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from functools import cache, lru_cache
+from types import MappingProxyType
+from typing import Any
+
+from google.protobuf.timestamp_pb2 import Timestamp
+from peewee import IntegerField, fn
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.assignments.assignment_versions import (
+    changes_of,
+    earlier_files,
+    late_message,
+    rubrics_of,
+)
+from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.files import EARLIER_FILES_MAX, all_attached, files_of
+from lms_cluster.classroom.grading.grade_versions import GradeCounts, count_grades
+from lms_cluster.classroom.names import shown_name
+from lms_cluster.classroom.operations import ItemFiles, collection, command
+from lms_cluster.classroom.people.accounts import class_list, is_enrolled
+from lms_cluster.classroom.permissions import INSTRUCTOR, READERS, STUDENT, Principal
+from lms_cluster.classroom.quizzes.quiz_questions import check_quiz, put_quiz, quizzes_of
+from lms_cluster.classroom.times import DAY_MS, days_between_ms, instant_ms, timestamp, utc
+from lms_cluster.classroom.validation import POINTS_MAX, TEXT_MAX, TITLE_MAX, Fields
+from lms_cluster.errors import lms_error
+from protos import lms_pb2 as lms
+from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
+from storage.state.events import Audience
+from storage.state.models.assignments import Assignment, AssignmentFile, Extension, ExtraAttempt, RubricLine
+from storage.state.models.people import User
+from storage.state.models.submissions import Submission
+
+ATTEMPTS_MAX = 1_000
+LATE_INTERVAL_SECONDS = (60, 366 * 24 * 3600)
+RUBRIC_LINES_MAX = 20
+CRITERION_MAX = 100
+CHANGES_SHOWN = 10
+"""The latest changes, in one item."""
+
+
+@dataclass(frozen=True, slots=True)
+class LatePolicy:
+    percent: int
+    """Share of the maximum points that each interval costs; 0 for no deduction."""
+    interval_ms: int
+    minimum_percent: int = 0
+    """Late penalties do not lower a grade below this share of the maximum points."""
+
+    def percent_lost(self, submitted_ms: int, due_ms: int) -> int:
+        """The deduction from full marks, in percent of the maximum points."""
+        late_ms = submitted_ms - due_ms
+        if late_ms <= 0 or not self.percent or not self.interval_ms:
+            return 0
+        if self.interval_ms % DAY_MS == 0:
+            late_ms = max(1, days_between_ms(due_ms, submitted_ms))
+        begun = -(-late_ms // self.interval_ms)
+        return min(100 - self.minimum_percent, self.percent * begun)
+
+    def deducted_hundredths(self, earned: int, maximum: int, percent_lost: int) -> int:
+        """The deduction. Work below the minimum loses nothing. `earned`, `maximum` and the result are in
+        hundredths of a point."""
+        minimum = -(-self.minimum_percent * maximum // 100)
+        return max(0, min(percent_lost * maximum // 100, earned - minimum, earned))
+
+    def earned_for_score(
+        self, score: int, maximum: int, percent_lost: int, *, whole_points: bool = False
+    ) -> int | None:
+        """The least that gives this score after the deduction, all in hundredths of a point. None if only a
+        fraction does, but `whole_points` are needed."""
+        step = 100 if whole_points else 1
+        # The score itself if the minimum limits the deduction, or else the score before the full deduction.
+        for earned in (-(-score // step) * step, score + percent_lost * maximum // 100):
+            deducted = self.deducted_hundredths(earned, maximum, percent_lost)
+            if earned % step == 0 and earned - deducted == score:
+                return earned
+        return None
+
+
+@dataclass(frozen=True, slots=True)
+class DueDates:
+    due_ms: int
+    cutoff_ms: int | None
+    """None: no cut-off."""
+    extended: bool = False
+    attempts_max: int = 0
+    """How often the student can hand in. 0 means unlimited."""
+
+    def is_late(self, submitted_ms: int) -> bool:
+        return submitted_ms > self.due_ms
+
+    def is_closed(self, time_ms: int) -> bool:
+        return self.cutoff_ms is not None and time_ms > self.cutoff_ms
+
+
+class Extensions:
+    """The newest extensions and extra attempts for these assignments, of all students or one."""
+
+    def __init__(self, assignments: Iterable[int], student: str | None = None) -> None:
+        numbers = list(assignments)
+        self._due_ms = _newest_of(Extension, Extension.due_ms, numbers, student)
+        self._attempts_max = _newest_of(ExtraAttempt, ExtraAttempt.attempts_max, numbers, student)
+
+    def dates(self, assignment: Assignment, student: str) -> DueDates:
+        key = assignment.number, student
+        due_ms = max(assignment.due_ms, self._due_ms.get(key, 0))
+        attempts_max = assignment.attempts_max
+        return DueDates(
+            due_ms,
+            None if assignment.cutoff_ms is None else max(assignment.cutoff_ms, due_ms),
+            extended=due_ms > assignment.due_ms,
+            attempts_max=attempts_max and max(attempts_max, self._attempts_max.get(key, 0)),
+        )
+
+    def closes_ms(self, assignment: Assignment) -> int | None:
+        """When the last student can no longer hand in work; None: never."""
+        if assignment.cutoff_ms is None:
+            return None
+        extended = [due_ms for (number, _), due_ms in self._due_ms.items() if number == assignment.number]
+        return int(max([assignment.cutoff_ms, *extended]))
+
+
+def _newest_of(
+    table: type[Extension | ExtraAttempt], column: IntegerField, assignments: list[int], student: str | None
+) -> dict[tuple[int, str], int]:
+    """The newest value by assignment and student."""
+    wanted = [assignments] if student is None else [assignments, student]
+    rows = _values_of(table, column, of_one=student is not None).tuples(*wanted)
+    return {(number, name): value for number, name, value in rows}
+
+
+@cache
+def _values_of(
+    table: type[Extension | ExtraAttempt], column: IntegerField, *, of_one: bool
+) -> CompiledSelect[Any]:
+    query = table.select(table.assignment, table.student, column).order_by(table.number)
+    query = query.where(table.assignment.in_(LIST_PARAMETER))
+    return CompiledSelect(query.where(table.student == PARAMETER) if of_one else query)
+
+
+def due_dates(assignment: Assignment, student: str) -> DueDates:
+    return Extensions([assignment.number], student).dates(assignment, student)
+
+
+def due_ms_for(assignment: Assignment, student: str) -> int:
+    """Unix time in milliseconds."""
+    return due_dates(assignment, student).due_ms
+
+
+def late_policy(assignment: Assignment) -> LatePolicy:
+    return LatePolicy(assignment.late_percent, assignment.late_interval_ms, assignment.late_minimum_percent)
+
+
+def existing_student(username: str, past_term: int = 0) -> User:
+    """Raises LmsError NO_SUCH_ITEM."""
+    student: User | None = User.get_or_none((User.username == username) & is_enrolled(past_term))
+    if student is None:
+        raise lms_error("NO_SUCH_ITEM", kind="student", id=username)
+    return student
+
+
+def extend_due_date(
+    assignment: Assignment, student: User, due: Timestamp, context: ApplyContext
+) -> Extension:
+    """Raises LmsError INVALID_FIELD."""
+    fields = Fields()
+    due_ms = fields.moment("due", due)
+    if due_ms is not None and due_ms < assignment.due_ms:
+        fields.wrong("due", "EXTENSION_BEFORE_DUE", due=utc(assignment.due_ms), sent=utc(due_ms))
+    fields.done()
+    extension: Extension = Extension.create(
+        assignment=assignment,
+        student=student,
+        due_ms=due_ms,
+        author=context.author.username,
+        granted_ms=context.now_ms,
+    )
+    return extension
+
+
+@collection(
+    lms.KIND_EXTENSION,
+    ids=ids.EXTENSION,
+    see_all=INSTRUCTOR,
+    see_own=STUDENT,
+    action="see extensions",
+    filters=["assignment_id", "since", "student"],
+    events=[lms.EVENT_KIND_EXTENSION_GRANTED],
+)
+def find_extensions(search: Search) -> list[lms.Item]:
+    student, author = User.alias(), User.alias()
+    query = (
+        Extension.select(Extension, student, author)
+        .join(student, on=(Extension.student == student.username))
+        .switch(Extension)
+        .join(author, on=(Extension.author == author.username))
+    )
+    if search.own:
+        query = query.where(Extension.student == search.principal.username)
+    if search.filter.student:
+        query = query.where(Extension.student == search.filter.student)
+    if search.filter.assignment_id:
+        query = query.where(Extension.assignment == ids.ASSIGNMENT.number(search.filter.assignment_id))
+    if search.since_ms:
+        query = query.where(Extension.granted_ms >= search.since_ms)
+    page = search.page(query, Extension.number)
+    return [extension_item(row, shown_name(row.student), shown_name(row.author)) for row in page]
+
+
+@command(
+    "create_assignment",
+    posted=("assignment", "quiz"),
+    roles=INSTRUCTOR,
+    action="set assignments",
+    label="{author} creates an assignment",
+    new_fields={
+        "PostRequest.quiz": 8,
+        "NewAssignment.quiz": 8,
+        "QuizQuestion.hundredths": 9,
+        "NewAssignment.hundredths": 9,
+    },
+)
+def create_assignment(data: lms.NewAssignment, context: ApplyContext) -> lms.PostResponse:
+    fields = Fields()
+    check_task(data, fields)
+    due_ms = fields.future("due", data.due, context.now_ms)
+    check_rules(data, due_ms, fields, context)
+    files = all_attached(data.files, context, fields)
+    assignment = add_assignment(data, files, context)
+    id_ = ids.ASSIGNMENT.id(assignment.number)
+    if assignment.announced_ms is not None:
+        context.notify(lms.EVENT_KIND_ASSIGNMENT_PUBLISHED, id_, Audience.STUDENTS, context.author.username)
+    item = assignment_item(
+        assignment, submissions=0, rubric=data.rubric, files=files, questions=len(data.quiz.questions)
+    )
+    return context.accepted(item)
+
+
+def add_assignment(
+    data: lms.NewAssignment,
+    files: Iterable[lms.File],
+    context: ApplyContext,
+    settings: Mapping[str, Any] = MappingProxyType({}),
+) -> Assignment:
+    """`data` is valid. `settings` are columns that it does not contain."""
+    columns = {**settings, **columns_of(data)}
+    waits = (columns["opens_ms"] or 0) > context.now_ms
+    assignment = Assignment.create(
+        **columns,
+        author=context.author.username,
+        created_ms=context.now_ms,
+        announced_ms=None if waits else context.now_ms,
+    )
+    put_parts(assignment, data.rubric, files)
+    if data.HasField("quiz"):
+        put_quiz(assignment, data.quiz)
+    return assignment
+
+
+def check_task(data: lms.NewAssignment, fields: Fields) -> None:
+    fields.line("title", data.title, TITLE_MAX)
+    fields.text("instructions", data.instructions, TEXT_MAX, optional=True)
+    fields.points("points", data.points, POINTS_MAX)
+    fields.points(
+        "hundredths", data.hundredths, 99 if data.HasField("quiz") and data.points < POINTS_MAX else 0
+    )
+
+
+def check_rules(data: lms.NewAssignment, due_ms: int | None, fields: Fields, context: ApplyContext) -> None:
+    """`due_ms` is None if the due date is invalid."""
+    opens_ms = fields.moment("opens", data.opens) if data.HasField("opens") else None
+    cutoff_ms = fields.moment("cutoff", data.cutoff) if data.HasField("cutoff") else None
+    if due_ms is not None and opens_ms is not None and opens_ms >= due_ms:
+        fields.wrong("opens", "OPENS_AFTER_DUE", due=utc(due_ms), sent=utc(opens_ms))
+    if due_ms is not None and cutoff_ms is not None and cutoff_ms < due_ms:
+        fields.wrong("cutoff", "CUTOFF_BEFORE_DUE", due=utc(due_ms), sent=utc(cutoff_ms))
+    if data.attempts_max > ATTEMPTS_MAX:
+        fields.wrong("attempts_max", "TOO_HIGH", max=ATTEMPTS_MAX, sent=data.attempts_max)
+    if data.HasField("late"):
+        _check_late(data.late, fields)
+    _check_rubric(data, fields)
+    if data.HasField("quiz"):
+        check_quiz(data, fields, context.version)
+
+
+def columns_of(data: lms.NewAssignment) -> dict[str, Any]:
+    """The columns of Assignment that an instructor sets. `data` is valid."""
+    return {
+        "title": data.title,
+        "instructions": data.instructions,
+        "points": data.points,
+        "hundredths": data.hundredths,
+        "due_ms": instant_ms(data.due),
+        "opens_ms": instant_ms(data.opens) if data.HasField("opens") else None,
+        "cutoff_ms": instant_ms(data.cutoff) if data.HasField("cutoff") else None,
+        "attempts_max": data.attempts_max,
+        "late_percent": data.late.percent,
+        "late_interval_ms": data.late.interval_seconds * 1000,
+        "late_minimum_percent": data.late.minimum_percent,
+    }
+
+
+def put_parts(assignment: Assignment, rubric: Iterable[lms.RubricLine], files: Iterable[lms.File]) -> None:
+    """Replaces the rubric and the files."""
+    RubricLine.delete().where(RubricLine.assignment == assignment.number).execute()
+    AssignmentFile.delete().where(AssignmentFile.assignment == assignment.number).execute()
+    for place, line in enumerate(rubric):
+        RubricLine.create(assignment=assignment, place=place, criterion=line.criterion, points=line.points)
+    for place, file in enumerate(files):
+        AssignmentFile.create(
+            assignment=assignment, place=place, file=file.sha256, name=file.name, media_type=file.media_type
+        )
+
+
+def require_changeable(assignment: Assignment) -> None:
+    """Raises LmsError WITHDRAWN, PAST_TERM."""
+    require_not_withdrawn(assignment)
+    if assignment.past_term:
+        raise lms_error("PAST_TERM", item=ids.ASSIGNMENT.id(assignment.number))
+
+
+def require_not_withdrawn(assignment: Assignment) -> None:
+    """For grades, which can still change when the term has ended. Raises LmsError WITHDRAWN."""
+    if assignment.withdrawn_ms is not None:
+        raise lms_error("WITHDRAWN", assignment=ids.ASSIGNMENT.id(assignment.number))
+
+
+def existing_assignment(assignment_id: str) -> Assignment:
+    """Raises LmsError NO_SUCH_ITEM."""
+    number = ids.ASSIGNMENT.number(assignment_id)
+    assignment: Assignment | None = (
+        None if number is None else Assignment.get_or_none(Assignment.number == number)
+    )
+    if assignment is None:
+        raise lms_error("NO_SUCH_ITEM", kind=ids.ASSIGNMENT.noun, id=assignment_id)
+    return assignment
+
+
+def _check_late(late: lms.LatePolicy, fields: Fields) -> None:
+    least, most = LATE_INTERVAL_SECONDS
+    if not 1 <= late.percent <= 100:
+        fields.wrong("late.percent", "OUT_OF_RANGE", min=1, max=100, sent=late.percent)
+    if not least <= late.interval_seconds <= most:
+        fields.wrong(
+            "late.interval_seconds", "SECONDS_OUT_OF_RANGE", min=least, max=most, sent=late.interval_seconds
+        )
+    if late.minimum_percent > 100:
+        fields.wrong("late.minimum_percent", "OUT_OF_RANGE", min=0, max=100, sent=late.minimum_percent)
+
+
+def _check_rubric(data: lms.NewAssignment, fields: Fields) -> None:
+    """Criteria are entered as in `clarity:10,proof:10`, so they cannot contain colons and commas."""
+    if not data.rubric:
+        return
+    if len(data.rubric) > RUBRIC_LINES_MAX:
+        fields.wrong("rubric", "TOO_MANY_LINES", max=RUBRIC_LINES_MAX, sent=len(data.rubric))
+        return
+    for line in data.rubric:
+        fields.line("rubric", line.criterion, CRITERION_MAX)
+        if ":" in line.criterion or "," in line.criterion:
+            fields.wrong("rubric", "CRITERION_WITH_SEPARATOR")
+        if not 1 <= line.points <= POINTS_MAX:
+            fields.wrong("rubric", "CRITERION_POINTS", max=POINTS_MAX)
+    if len({line.criterion for line in data.rubric}) < len(data.rubric):
+        fields.wrong("rubric", "CRITERION_REPEATED")
+    total = sum(line.points for line in data.rubric)
+    if total != data.points:
+        fields.wrong("rubric", "RUBRIC_TOTAL", points=data.points, sent=total)
+
+
+def _files_of_item(item: lms.Item, _: Search) -> ItemFiles:
+    return ItemFiles(item.assignment.files, [each.file for each in item.assignment.earlier_files])
+
+
+@collection(
+    lms.KIND_ASSIGNMENT,
+    ids=ids.ASSIGNMENT,
+    see_all=READERS,
+    filters=["since", "without_counts"],
+    files=_files_of_item,
+    events=[
+        lms.EVENT_KIND_ASSIGNMENT_PUBLISHED,
+        lms.EVENT_KIND_ASSIGNMENT_OPENED,
+        lms.EVENT_KIND_ASSIGNMENT_CHANGED,
+        lms.EVENT_KIND_ASSIGNMENT_WITHDRAWN,
+        lms.EVENT_KIND_DUE_SOON,
+        lms.EVENT_KIND_ATTEMPT_ALLOWED,
+        lms.EVENT_KIND_TEAM_SIZE_CHANGED,
+    ],
+)
+def find_assignments(search: Search) -> list[lms.Item]:
+    """Before an assignment opens, students see its title and dates, but no instructions, rubric and files.
+    After it was withdrawn, they find it only by its id."""
+    student = search.principal.sees_only_open
+    query = Assignment.select()
+    if search.since_ms:
+        query = query.where(Assignment.created_ms >= search.since_ms)
+    if student and search.keys is None:
+        query = query.where(Assignment.withdrawn_ms.is_null())
+    rows = list(search.page(query, Assignment.number))
+    numbers = [row.number for row in rows]
+    changes = {} if search.keys is None else changes_of(numbers, search.principal)
+    counted = [] if search.filter.without_counts and not student else rows
+    submissions = _submission_counts(counted, search.principal)
+    grades = count_grades(counted) if lms.ROLE_INSTRUCTOR in search.principal.roles else {}
+    shown = [row.number for row in rows if not (student and search.now_ms < (row.opens_ms or 0))]
+    files, rubrics = files_of(AssignmentFile.assignment, shown), rubrics_of(shown)
+    quizzes = quizzes_of(numbers)
+    extensions = Extensions(numbers, search.principal.username) if student else None
+    found = []
+    for row in rows:
+        extended_ms = None
+        if extensions is not None:
+            dates = extensions.dates(row, search.principal.username)
+            extended_ms = dates.due_ms if dates.extended else None
+            row.attempts_max = dates.attempts_max
+        item = assignment_item(
+            row,
+            submissions.get(row.number, 0),
+            rubric=rubrics.get(row.number, ()),
+            files=files.get(row.number, ()),
+            extended_due_ms=extended_ms,
+            version=len(changes.get(row.number, ())),
+            changes=changes.get(row.number, [])[-CHANGES_SHOWN:],
+            questions=len(quizzes[row.number].questions) if row.number in quizzes else 0,
+        )
+        counts = grades.get(row.number, GradeCounts())
+        item.assignment.graded, item.assignment.drafts = counts.graded, counts.drafts
+        if row.number not in files:
+            item.assignment.instructions = ""
+        if search.keys is not None and lms.ROLE_INSTRUCTOR in search.principal.roles:
+            item.assignment.extra_attempts.extend(extra_attempts(row))
+            earlier = earlier_files(row.number, item.assignment.files)
+            item.assignment.earlier_files.extend(earlier[-EARLIER_FILES_MAX:])
+        found.append(item)
+    return found
+
+
+def extra_attempts(assignment: Assignment) -> list[lms.ExtraAttempts]:
+    """The students who have more attempts than the others."""
+    rows = ExtraAttempt.select(ExtraAttempt, User).join(User, on=(ExtraAttempt.student == User.username))
+    newest = {
+        row.student_id: row
+        for row in rows.where(ExtraAttempt.assignment == assignment.number).order_by(ExtraAttempt.number)
+    }
+    return [
+        lms.ExtraAttempts(
+            student=student, student_name=shown_name(row.student), attempts_max=row.attempts_max
+        )
+        for student, row in newest.items()
+        if 0 < assignment.attempts_max < row.attempts_max
+    ]
+
+
+def _submission_counts(assignments: Sequence[Assignment], principal: Principal) -> dict[int, int]:
+    if principal.sees_only_open:
+        return dict(_own_submissions.tuples([row.number for row in assignments], principal.username))
+    counts: dict[int, int] = {}
+    for past_term in sorted({row.past_term for row in assignments}):
+        of_term = [row.number for row in assignments if row.past_term == past_term]
+        counts |= _students_who_submitted(past_term).tuples(of_term)
+    return counts
+
+
+_handed_in = (
+    Submission.select()
+    .where((Submission.attempt > 0) & Submission.assignment.in_(LIST_PARAMETER))
+    .group_by(Submission.assignment)
+)
+_own_submissions = CompiledSelect(
+    _handed_in.select(Submission.assignment, fn.COUNT(Submission.number)).where(
+        Submission.student == PARAMETER
+    )
+)
+
+
+@lru_cache(maxsize=8)
+def _students_who_submitted(past_term: int) -> CompiledSelect[Submission]:
+    counted = _handed_in.select(Submission.assignment, fn.COUNT(Submission.student.distinct()))
+    return CompiledSelect(counted.where(Submission.student.in_(class_list(past_term))))
+
+
+def assignment_item(
+    row: Assignment,
+    submissions: int,
+    rubric: Iterable[lms.RubricLine] = (),
+    files: Iterable[lms.File] = (),
+    extended_due_ms: int | None = None,
+    version: int = 0,
+    changes: Iterable[lms.AssignmentChange] = (),
+    questions: int = 0,
+) -> lms.Item:
+    data = lms.Assignment(
+        title=row.title,
+        instructions=row.instructions,
+        points=row.points,
+        hundredths=row.hundredths,
+        due=timestamp(row.due_ms),
+        created_at=timestamp(row.created_ms),
+        submissions=submissions,
+        opens=None if row.opens_ms is None else timestamp(row.opens_ms),
+        cutoff=None if row.cutoff_ms is None else timestamp(row.cutoff_ms),
+        attempts_max=row.attempts_max,
+        late=late_message(row),
+        rubric=rubric,
+        files=files,
+        extended_due=None if extended_due_ms is None else timestamp(extended_due_ms),
+        version=version,
+        changes=changes,
+        withdrawn=row.withdrawn_ms is not None,
+        questions=questions,
+        team_max=row.team_max,
+        past_term=row.past_term,
+    )
+    return lms.Item(id=ids.ASSIGNMENT.id(row.number), assignment=data)
+
+
+def extension_item(row: Extension, student_name: str, author: str) -> lms.Item:
+    """`author`: display name."""
+    data = lms.Extension(
+        assignment_id=ids.ASSIGNMENT.id(row.assignment_id),
+        student=row.student_id,
+        student_name=student_name,
+        due=timestamp(row.due_ms),
+        author=author,
+        granted_at=timestamp(row.granted_ms),
+    )
+    return lms.Item(id=ids.EXTENSION.id(row.number), extension=data)

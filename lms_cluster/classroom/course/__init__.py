@@ -1,0 +1,1 @@
+"""Announcements, terms, the audit log and the time of the classroom."""

@@ -1,0 +1,190 @@
+"""Terms of the course. A new one starts with copies of the assignments and without the students.
+
+Rows of a past term have its number, so that ids stay the same. What belongs to the current term has the
+number 0.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.assignments.assignment_versions import current_version
+from lms_cluster.classroom.assignments.assignments import add_assignment, check_rules
+from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.gradebook.course_total import copy_weights
+from lms_cluster.classroom.grading.grade_versions import is_newest, is_superseded
+from lms_cluster.classroom.operations import collection, command
+from lms_cluster.classroom.people.accounts import class_list, is_enrolled, unlink_groups
+from lms_cluster.classroom.permissions import ADMINISTRATOR, INSTRUCTOR, STUDENT
+from lms_cluster.classroom.questions.questions import awaits_instructors
+from lms_cluster.classroom.questions.tutoring import logistics_faq
+from lms_cluster.classroom.submissions.submissions import awaits_grade
+from lms_cluster.classroom.times import timestamp
+from lms_cluster.classroom.validation import TITLE_MAX, Fields
+from lms_cluster.errors import lms_error
+from protos import lms_pb2 as lms
+from storage.state.events import Audience
+from storage.state.models import all_columns
+from storage.state.models.assignments import Assignment
+from storage.state.models.course import CourseTerm, TermStudent
+from storage.state.models.grading import GradeVersion, Regrade
+from storage.state.models.materials import Material
+from storage.state.models.people import User
+from storage.state.models.questions import AnswerCitation, KnownAnswer, Query
+from storage.state.models.submissions import Submission
+from storage.state.search import delete_known_answer
+
+_NOT_COPIED = frozenset({"number", "author", "created_ms", "announced_ms", "withdrawn_ms", "past_term"})
+
+
+@command(
+    "start_term",
+    posted="term",
+    roles=INSTRUCTOR | ADMINISTRATOR,
+    action="start a new term",
+    label="{author} starts a new term",
+    since=8,
+)
+def start_term(data: lms.NewTerm, context: ApplyContext) -> lms.PostResponse:
+    current: CourseTerm | None = CourseTerm.get_or_none(CourseTerm.ended_ms.is_null())
+    given = Assignment.select().where((Assignment.past_term == 0) & Assignment.withdrawn_ms.is_null())
+    assignments = list(given.order_by(Assignment.number))
+    dates = {ids.ASSIGNMENT.number(copy.assignment_id): copy for copy in data.assignments}
+    ended_number = 0 if current is None else current.number
+    if data.ended_term != ended_number or dates.keys() != {row.number for row in assignments}:
+        raise lms_error("TERM_CHANGED")
+    fields = Fields()
+    fields.line("name", data.name, TITLE_MAX)
+    fields.line("ended_name", data.ended_name, TITLE_MAX, optional=True)
+    starts_ms = fields.moment("starts", data.starts)
+    copies = [
+        _with_dates(assignment, dates[assignment.number], fields, context) for assignment in assignments
+    ]
+    fields.done()
+    response = context.accepted()
+    students = [username for (username,) in class_list().order_by(User.username).tuples().iterator()]
+    response.term_effects.CopyFrom(_left_behind())
+    ended = _end(current, data.ended_name, context)
+    started = CourseTerm.create(name=data.name, starts_ms=starts_ms)
+    new_ids = {}
+    for assignment, content in zip(assignments, copies, strict=True):
+        settings = {name: value for name, value in assignment.__data__.items() if name not in _NOT_COPIED}
+        copy = add_assignment(content, content.files, context, settings)
+        new_ids[ids.ASSIGNMENT.id(assignment.number)] = ids.ASSIGNMENT.id(copy.number)
+    copy_weights(new_ids, ended.number, context)
+    ended_id, started_id = ids.TERM.id(ended.number), ids.TERM.id(started.number)
+    for student in students:
+        context.notify(lms.EVENT_KIND_TERM_ENDED, ended_id, Audience.PERSON, student)
+    context.notify(lms.EVENT_KIND_TERM_STARTED, started_id, Audience.INSTRUCTORS, context.author.username)
+    response.item.CopyFrom(_items([started])[0])
+    context.detail = data.name
+    return response
+
+
+def _with_dates(
+    assignment: Assignment, dates: lms.CopiedAssignment, fields: Fields, context: ApplyContext
+) -> lms.NewAssignment:
+    copy = current_version(assignment)
+    copy.due.CopyFrom(dates.due)
+    for name in ("opens", "cutoff"):
+        copy.ClearField(name)
+        if dates.HasField(name):
+            getattr(copy, name).CopyFrom(getattr(dates, name))
+    check_rules(copy, fields.moment("due", copy.due), fields, context)
+    return copy
+
+
+def _left_behind() -> lms.TermEffects:
+    """What is still open in the current term."""
+    of_class = Submission.student.in_(class_list()) & (Assignment.past_term == 0)
+    submissions = Submission.select().join(Assignment).where(of_class)
+    grades = GradeVersion.select().join(Submission).join(Assignment).where(of_class)
+    drafts = is_newest() & ~is_superseded() & GradeVersion.released_ms.is_null()
+    regrades = Regrade.select().join(Submission).join(Assignment).where(of_class & (Regrade.resolved == 0))
+    questions = Query.select().where((Query.past_term == 0) & awaits_instructors())
+    materials = Material.select(Material.number).where(_stays_with_term()).order_by(Material.number)
+    return lms.TermEffects(
+        students=class_list().count(),
+        ungraded=submissions.where(awaits_grade()).count(),
+        drafts=grades.where(drafts & Assignment.withdrawn_ms.is_null()).count(),
+        unanswered=regrades.count() + questions.count(),
+        materials=[ids.MATERIAL.id(number) for (number,) in materials.tuples().iterator()],
+    )
+
+
+def _stays_with_term() -> object:
+    """A condition on Material: the tutor may not quote it, because it is a solution, for example."""
+    return Material.unquotable & ~Material.withdrawn & (Material.only_term == 0)
+
+
+def _end(current: CourseTerm | None, name: str, context: ApplyContext) -> CourseTerm:
+    ended = CourseTerm.create(name=name, starts_ms=0) if current is None else current
+    ended.ended_ms = context.now_ms
+    ended.save()
+    for column in all_columns():
+        if column.name == "past_term":
+            column.model.update({column: ended.number}).where(column == 0).execute()
+    Material.update(only_term=ended.number).where(_stays_with_term()).execute()
+    TermStudent.insert_from(
+        class_list().select(ended.number, User.username), [TermStudent.term, TermStudent.student]
+    ).execute()
+    User.update(left_term=ended.number).where(is_enrolled()).execute()
+    # Their members are the students of the term that has ended.
+    unlink_groups()
+    for query in _dated_faq():
+        delete_known_answer(query)
+    return ended
+
+
+def _dated_faq() -> list[int]:
+    """The questions in the FAQ whose answers come from announcements, or from the dates of assignments."""
+    cited = (AnswerCitation.query == KnownAnswer.query) & (
+        AnswerCitation.answer_place == KnownAnswer.answer_place
+    )
+    announced = KnownAnswer.select(KnownAnswer.query).join(AnswerCitation, on=cited)
+    announced = announced.where(AnswerCitation.material_id.startswith(ids.ANNOUNCEMENT.letter))
+    known = KnownAnswer.select(KnownAnswer.query).order_by(KnownAnswer.query)
+    dated = known.where(KnownAnswer.query.in_(logistics_faq()) | KnownAnswer.query.in_(announced))
+    return [number for (number,) in dated.tuples().iterator()]
+
+
+@collection(
+    lms.KIND_TERM,
+    ids=ids.TERM,
+    see_all=INSTRUCTOR | ADMINISTRATOR,
+    see_own=STUDENT,
+    events=[lms.EVENT_KIND_TERM_ENDED, lms.EVENT_KIND_TERM_STARTED],
+)
+def find_terms(search: Search) -> list[lms.Item]:
+    query = CourseTerm.select()
+    if search.own:
+        own = TermStudent.select(TermStudent.term).where(TermStudent.student == search.principal.username)
+        is_own = CourseTerm.number.in_(own) | (CourseTerm.number == search.principal.left_term)
+        if not search.principal.left_term:
+            is_own |= CourseTerm.ended_ms.is_null()
+        query = query.where(is_own)
+    return _items(list(search.page(query, CourseTerm.number)))
+
+
+def _items(terms: Sequence[CourseTerm]) -> list[lms.Item]:
+    return [
+        lms.Item(
+            id=ids.TERM.id(row.number),
+            term=lms.Term(
+                name=row.name,
+                starts=timestamp(row.starts_ms) if row.starts_ms else None,
+                ended_at=None if row.ended_ms is None else timestamp(row.ended_ms),
+                **_sizes(0 if row.ended_ms is None else row.number),
+            ),
+        )
+        for row in terms
+    ]
+
+
+def _sizes(past_term: int) -> Mapping[str, int]:
+    given = (Assignment.past_term == past_term) & Assignment.withdrawn_ms.is_null()
+    return {
+        "students": class_list(past_term).count(),
+        "assignments": Assignment.select().where(given).count(),
+    }

@@ -1,0 +1,1 @@
+"""The grades of the class: imports, course totals and statistics."""

@@ -1,0 +1,205 @@
+"""Statistics of an assignment, and students' progress. Scores are integers, in hundredths of a point."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from peewee import ModelSelect, fn
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.assignments.assignments import Extensions
+from lms_cluster.classroom.context import Search
+from lms_cluster.classroom.course.past_terms import material_existed_in
+from lms_cluster.classroom.gradebook.course_total import Result, course_total, grade_groups
+from lms_cluster.classroom.grading.grade_versions import is_newest, is_superseded
+from lms_cluster.classroom.names import shown_name
+from lms_cluster.classroom.operations import collection
+from lms_cluster.classroom.people.accounts import class_list, is_in_class
+from lms_cluster.classroom.permissions import INSTRUCTOR, STUDENT
+from protos import lms_pb2 as lms
+from storage.state.models.assignments import Assignment
+from storage.state.models.grading import GradeVersion
+from storage.state.models.materials import Material, Reading
+from storage.state.models.people import User
+from storage.state.models.submissions import Submission
+
+
+@collection(
+    lms.KIND_STATISTICS,
+    ids=ids.ASSIGNMENT,
+    see_all=INSTRUCTOR,
+    action="see statistics",
+    filters=["assignment_id"],
+)
+def find_statistics(search: Search) -> list[lms.Item]:
+    """Includes drafts, which graders want to compare."""
+    query = Assignment.select()
+    if search.filter.assignment_id:
+        query = query.where(Assignment.number == ids.ASSIGNMENT.number(search.filter.assignment_id))
+    page = list(search.page(query, Assignment.number))
+    students = {
+        past_term: {username for (username,) in class_list(past_term).tuples().iterator()}
+        for past_term in {assignment.past_term for assignment in page}
+    }
+    return [_statistics(assignment, students[assignment.past_term], search.now_ms) for assignment in page]
+
+
+def quantile(scores: Sequence[int], quarters: int) -> int:
+    """As QUARTILE.INC in spreadsheets: interpolates between sorted scores, and rounds halves up. `scores` is
+    not empty."""
+    whole, rest = divmod((len(scores) - 1) * quarters, 4)
+    if not rest:
+        return scores[whole]
+    return (4 * scores[whole] + rest * (scores[whole + 1] - scores[whole]) + 2) // 4
+
+
+def mean(scores: Sequence[int]) -> int:
+    """Rounds halves up. `scores` is not empty."""
+    return (2 * sum(scores) + len(scores)) // (2 * len(scores))
+
+
+def _statistics(assignment: Assignment, students: set[str], now_ms: int) -> lms.Item:
+    newest = {
+        row.student_id: row
+        for row in Submission.select(Submission.number, Submission.student, Submission.submitted_ms)
+        .where((Submission.assignment == assignment.number) & (Submission.attempt > 0))
+        .order_by(Submission.attempt)
+        if row.student_id in students
+    }
+    current = _grades_that_count(assignment)
+    grades = [row for row in current if not row.excused]
+    scores = sorted(row.score for row in grades)
+    settled = newest.keys() | {row.submission.student_id for row in current}
+    extensions = Extensions([assignment.number])
+    due = {student: extensions.dates(assignment, student) for student in students}
+    data = lms.Statistics(
+        assignment_id=ids.ASSIGNMENT.id(assignment.number),
+        assignment_title=assignment.title,
+        points_max=assignment.points,
+        hundredths_max=assignment.hundredths,
+        students=len(students),
+        submitted=len(newest),
+        late=sum(due[student].is_late(row.submitted_ms) for student, row in newest.items()),
+        missing=sum(now_ms > due[student].due_ms for student in students - settled),
+        graded=len(scores),
+        released=sum(row.released_ms is not None for row in grades),
+        scores_hundredths=scores,
+        excused=len(current) - len(grades),
+    )
+    if scores:
+        data.mean_hundredths = mean(scores)
+        data.lower_quartile_hundredths = quantile(scores, 1)
+        data.median_hundredths = quantile(scores, 2)
+        data.upper_quartile_hundredths = quantile(scores, 3)
+    return lms.Item(id=ids.ASSIGNMENT.id(assignment.number), statistics=data)
+
+
+def _grades_that_count(assignment: Assignment) -> list[GradeVersion]:
+    of_class = Submission.student.in_(class_list(assignment.past_term))
+    of_class &= Submission.assignment == assignment.number
+    grades = GradeVersion.select(GradeVersion, Submission.student).join(Submission)
+    return list(grades.where(of_class & is_newest() & ~is_superseded()))
+
+
+@collection(
+    lms.KIND_PROGRESS,
+    noun="student",
+    see_all=INSTRUCTOR,
+    see_own=STUDENT,
+    action="see progress",
+    filters=["student"],
+    windows=True,
+)
+def find_progress(search: Search) -> list[lms.Item]:
+    """Progress of each student of the class."""
+    query = User.select().where(is_in_class(search.past_term))
+    if search.own:
+        query = query.where(User.username == search.principal.username)
+    if search.filter.student:
+        query = query.where(User.username == search.filter.student)
+    students = list(search.page(query, User.username))
+    if not students:
+        return []
+    return _progress(students, search.past_term, search.principal.left_term, with_drafts=not search.own)
+
+
+def _progress(
+    students: Sequence[User], past_term: int, left_term: int, *, with_drafts: bool
+) -> list[lms.Item]:
+    """Withdrawn assignments count in no total. `left_term`: that of the reader."""
+    counts = Assignment.withdrawn_ms.is_null() & (Assignment.past_term == past_term)
+    usernames = [student.username for student in students]
+    readable = ~Material.withdrawn & Material.only_term.in_((0, past_term))
+    if left_term:
+        readable &= material_existed_in(left_term)
+    materials = Material.select().where(readable).count()
+    assignments = Assignment.select().where(counts).count()
+    read = _counts(
+        Reading.select(Reading.user, fn.COUNT(Reading.material)).join(Material).where(readable),
+        Reading.user,
+        usernames,
+    )
+    submitted = _counts(
+        Submission.select(Submission.student, fn.COUNT(Submission.assignment.distinct()))
+        .join(Assignment)
+        .where(counts & (Submission.attempt > 0)),
+        Submission.student,
+        usernames,
+    )
+    groups = grade_groups(past_term)
+    released = results_of(usernames, past_term, with_drafts=False)
+    drafts = results_of(usernames, past_term, with_drafts=True) if groups and with_drafts else {}
+    items = []
+    for student in students:
+        results = [each for each in released[student.username].values() if not each.excused]
+        points_max, hundredths_max = divmod(sum(each.maximum for each in results), 100)
+        data = lms.Progress(
+            student=student.username,
+            student_name=shown_name(student),
+            materials=materials,
+            materials_read=read.get(student.username, 0),
+            assignments=assignments,
+            assignments_submitted=submitted.get(student.username, 0),
+            assignments_graded=len(results),
+            points=sum(each.earned for each in results) // 100,
+            points_max=points_max,
+            hundredths_max=hundredths_max,
+            score_hundredths=sum(each.score for each in results),
+            total=course_total(groups, released[student.username]) if groups else None,
+            draft_total=course_total(groups, drafts[student.username]) if drafts else None,
+        )
+        items.append(lms.Item(id=student.username, progress=data))
+    return items
+
+
+def _counts(query: ModelSelect[Any], person: Any, usernames: Sequence[str]) -> dict[str, int]:
+    return dict(query.where(person.in_(usernames)).group_by(person).tuples().iterator())
+
+
+def results_of(
+    usernames: Sequence[str], past_term: int, *, with_drafts: bool
+) -> dict[str, dict[int, Result]]:
+    """The newest grades, by student and assignment number, without those of withdrawn assignments."""
+    counts = Assignment.withdrawn_ms.is_null() & (Assignment.past_term == past_term)
+    if not with_drafts:
+        counts &= GradeVersion.released_ms.is_null(False)
+    query = (
+        GradeVersion.select(
+            Submission.student,
+            Submission.assignment,
+            100 * GradeVersion.points + GradeVersion.hundredths,
+            GradeVersion.deducted_hundredths,
+            100 * Assignment.points + Assignment.hundredths,
+            GradeVersion.excused,
+        )
+        .join(Submission)
+        .join(Assignment)
+        .where(Submission.student.in_(usernames) & counts)
+        .order_by(Submission.student, Submission.assignment, Submission.attempt, GradeVersion.version)
+    )
+    results: dict[str, dict[int, Result]] = {username: {} for username in usernames}
+    for student, assignment, *result in query.tuples().iterator():
+        # The last one in this order counts.
+        results[student][assignment] = Result(*result)
+    return results

@@ -1,0 +1,88 @@
+"""Earlier releases dropped the grades with the lowest percentage, which is not always the best for a student.
+Instructors are told once whose totals are higher now."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.gradebook.course_total import (
+    course_total,
+    grade_groups,
+    lowest_percentages,
+    newest_weights,
+)
+from lms_cluster.classroom.gradebook.statistics import results_of
+from lms_cluster.classroom.names import shown_names
+from lms_cluster.classroom.operations import command, event_items
+from lms_cluster.classroom.people.accounts import class_list
+from lms_cluster.classroom.permissions import CLUSTER
+from protos import lms_pb2 as lms
+from protos.command_pb2 import ReviewTotals
+from storage.state.events import Audience
+from storage.state.models.course import CourseTerm
+from storage.state.models.grading import GradeWeights
+from storage.state.models.people import User
+
+CORRECTIONS_SHOWN = 20
+
+
+def totals_need_review() -> bool:
+    return bool(GradeWeights.select().where(~GradeWeights.reviewed).exists())
+
+
+@command(
+    "review_totals",
+    roles=CLUSTER,
+    action="report corrected course totals",
+    label="course totals are checked",
+    once=False,
+    since=9,
+)
+def review_totals(data: ReviewTotals, context: ApplyContext) -> lms.PostResponse:
+    """Idempotent."""
+    terms = GradeWeights.select(GradeWeights.past_term).distinct().order_by(GradeWeights.past_term)
+    for (past_term,) in list(terms.tuples().iterator()):
+        row = newest_weights(past_term)
+        if row is not None and not row.reviewed and next(_corrections(past_term), None) is not None:
+            context.notify(lms.EVENT_KIND_TOTALS_CORRECTED, str(row.number), Audience.INSTRUCTORS, "")
+    GradeWeights.update(reviewed=True).execute()
+    return context.accepted()
+
+
+def _corrections(past_term: int) -> Iterator[tuple[str, int, int]]:
+    """The username, the earlier total and the correct one. Of released grades, or else with drafts."""
+    groups = grade_groups(past_term)
+    if not any(group.drop_lowest for group in groups):
+        return
+    students = [name for (name,) in class_list(past_term).order_by(User.username).tuples().iterator()]
+    views = [results_of(students, past_term, with_drafts=drafts) for drafts in (False, True)]
+    for student in students:
+        for results in views:
+            before = course_total(groups, results[student], lowest_percentages).percent_hundredths
+            after = course_total(groups, results[student]).percent_hundredths
+            if before != after:
+                yield student, before, after
+                break
+
+
+@event_items(lms.EVENT_KIND_TOTALS_CORRECTED, of=lms.KIND_GRADE_WEIGHTS)
+def find_corrected_totals(search: Search) -> list[lms.Item]:
+    """For notifications. The keys are the numbers of definitions."""
+    found = []
+    for row in GradeWeights.select().where(GradeWeights.number.in_(search.keys or ())):
+        corrections = list(_corrections(row.past_term))
+        shown = corrections[:CORRECTIONS_SHOWN]
+        names = shown_names(student for student, *_ in shown)
+        term = CourseTerm.get_or_none(CourseTerm.number == row.past_term)
+        data = lms.CorrectedTotals(
+            past_term=row.past_term,
+            term_name="" if term is None else term.name,
+            count=len(corrections),
+            totals=[
+                lms.CorrectedTotal(student_name=names[student], before=before, after=after)
+                for student, before, after in shown
+            ],
+        )
+        found.append(lms.Item(id=str(row.number), corrected_totals=data))
+    return found

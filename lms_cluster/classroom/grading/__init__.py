@@ -1,0 +1,1 @@
+"""The grade of a submission, and regrade requests."""

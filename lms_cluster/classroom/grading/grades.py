@@ -1,0 +1,510 @@
+"""Grades: drafts until they are released. Every change creates a new version."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+
+from peewee import fn
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.assignments.assignments import (
+    assignment_item,
+    due_ms_for,
+    existing_assignment,
+    existing_student,
+    late_policy,
+)
+from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.files import FILES_MAX, all_attached, file_message
+from lms_cluster.classroom.grading.grade_versions import is_newest, is_superseded
+from lms_cluster.classroom.names import shown_name, shown_names
+from lms_cluster.classroom.operations import collection, command
+from lms_cluster.classroom.people.accounts import class_list
+from lms_cluster.classroom.permissions import INSTRUCTOR, STUDENT
+from lms_cluster.classroom.points import Scores, checked_points, hundredths_of, points_text
+from lms_cluster.classroom.submissions.submissions import (
+    newest_submission,
+    of_students,
+    record_submission,
+    with_same_work,
+)
+from lms_cluster.classroom.times import timestamp
+from lms_cluster.classroom.validation import FEEDBACK_MAX, Fields
+from lms_cluster.errors import LmsError, invalid_field, lms_error, violation
+from protos import lms_pb2 as lms
+from storage.state.events import Audience
+from storage.state.models.assignments import Assignment, RubricLine
+from storage.state.models.files import StoredFile
+from storage.state.models.grading import FeedbackFile, GradeVersion, RubricScore
+from storage.state.models.people import User
+from storage.state.models.submissions import Submission
+
+
+@dataclass(frozen=True, slots=True)
+class GradeDetails:
+    rubric: list[lms.RubricScore] = field(default_factory=list)
+    files: list[lms.File] = field(default_factory=list)
+
+
+def details_of(grades: Sequence[GradeVersion]) -> Mapping[int, GradeDetails]:
+    """By submission number. `grades` has at most one version of each submission."""
+    versions = {row.submission_id: row.version for row in grades}
+    details = {submission: GradeDetails() for submission in versions}
+    for submission, version, criterion, points, hundredths in (
+        RubricScore.select(
+            RubricScore.submission,
+            RubricScore.version,
+            RubricLine.criterion,
+            RubricScore.points,
+            RubricScore.hundredths,
+        )
+        .join(Submission, on=(RubricScore.submission == Submission.number))
+        .join(
+            RubricLine,
+            on=(RubricLine.assignment == Submission.assignment) & (RubricLine.place == RubricScore.place),
+        )
+        .where(RubricScore.submission.in_(list(versions)))
+        .order_by(RubricScore.submission, RubricScore.version, RubricScore.place)
+        .tuples()
+        .iterator()
+    ):
+        if versions[submission] == version:
+            score = lms.RubricScore(criterion=criterion, points=points, hundredths=hundredths)
+            details[submission].rubric.append(score)
+    for row in (
+        FeedbackFile.select(FeedbackFile, StoredFile)
+        .join(StoredFile)
+        .where(FeedbackFile.submission.in_(list(versions)))
+        .order_by(FeedbackFile.submission, FeedbackFile.version, FeedbackFile.place)
+    ):
+        if versions[row.submission_id] == row.version:
+            details[row.submission_id].files.append(file_message(row))
+    return details
+
+
+@collection(
+    lms.KIND_GRADE,
+    ids=ids.SUBMISSION,
+    noun="grade",
+    see_all=INSTRUCTOR,
+    see_own=STUDENT,
+    action="see grades",
+    filters=["assignment_id", "people", "since", "student"],
+    events=[lms.EVENT_KIND_GRADE_RECALCULATED, lms.EVENT_KIND_GRADE_RELEASED],
+)
+def find_grades(search: Search) -> list[lms.Item]:
+    """Instructors see the newest version, students their newest released one. `since` compares the time of
+    grading, for students that of the release."""
+    of_submission = (Submission.number, Submission.assignment, Submission.student, Submission.attempt)
+    query = (
+        GradeVersion.select(GradeVersion, *of_submission)
+        .join(Submission)
+        .join(Assignment)
+        .where(is_newest(released=search.own))
+    )
+    query = of_students(query, search)
+    if search.since_ms:
+        changed_ms = GradeVersion.released_ms if search.own else GradeVersion.graded_ms
+        query = query.where(changed_ms >= search.since_ms)
+    rows = list(search.page(query, GradeVersion.submission))
+    details = details_of(rows)
+    # Not joined: many grades have the same assignment and grader.
+    numbers = sorted({row.submission.assignment_id for row in rows})
+    assignments = {each.number: each for each in Assignment.select().where(Assignment.number.in_(numbers))}
+    names = shown_names([*(row.submission.student_id for row in rows), *(row.grader_id for row in rows)])
+    return [
+        grade_item(
+            row,
+            row.submission,
+            assignments[row.submission.assignment_id],
+            names[row.submission.student_id],
+            names[row.grader_id],
+            details[row.submission_id],
+        )
+        for row in rows
+    ]
+
+
+@dataclass(frozen=True, slots=True)
+class Marks:
+    """The points, and the late penalty at the time of grading."""
+
+    earned: int
+    """Before the late penalty, in hundredths of a point."""
+    grader: str
+    """A username."""
+    graded_ms: int
+    late_percent: int = 0
+    deducted_hundredths: int = 0
+    excused: bool = False
+    """There are neither points nor a penalty."""
+
+
+@dataclass(frozen=True, slots=True)
+class Feedback:
+    text: str
+    files: Sequence[lms.File]
+
+
+def marks_now(earned: int, submission: Submission, context: ApplyContext, grader: str = "") -> Marks:
+    """The late penalty depends on the current due date. `grader`: a username; by default the author of the
+    command."""
+    assignment = submission.assignment
+    policy = late_policy(assignment)
+    due_ms = due_ms_for(assignment, submission.student_id)
+    late_percent = policy.percent_lost(submission.submitted_ms, due_ms)
+    deducted_hundredths = policy.deducted_hundredths(earned, assignment.maximum, late_percent)
+    grader = grader or context.author.username
+    return Marks(earned, grader, context.now_ms, late_percent, deducted_hundredths)
+
+
+def marks_of(version: GradeVersion) -> Marks:
+    return Marks(
+        version.earned,
+        version.grader_id,
+        version.graded_ms,
+        version.late_percent,
+        version.deducted_hundredths,
+        version.excused,
+    )
+
+
+def scores_of(version: GradeVersion) -> Scores:
+    scores = (
+        RubricScore.select(RubricScore.place, 100 * RubricScore.points + RubricScore.hundredths)
+        .where((RubricScore.submission == version.submission_id) & (RubricScore.version == version.version))
+        .order_by(RubricScore.place)
+    )
+    return list(scores.tuples().iterator())
+
+
+def feedback_of(version: GradeVersion) -> Feedback:
+    return Feedback(version.feedback, details_of([version])[version.submission_id].files)
+
+
+def newest_version(submission: Submission) -> GradeVersion | None:
+    """Joined with its grader."""
+    newest: GradeVersion | None = (
+        GradeVersion.select(GradeVersion, User)
+        .join(User)
+        .where(GradeVersion.submission == submission.number)
+        .order_by(GradeVersion.version.desc())
+        .first()
+    )
+    return newest
+
+
+def grade_changed(submission: Submission, newest: GradeVersion | None, based_on: int) -> LmsError:
+    """The edit was based on another version. The error names nobody: the grader of the newest version may not
+    be its author."""
+    version = 0 if newest is None else newest.version
+    violations = [violation("version", "WRONG_VALUE", expected=version, sent=based_on)]
+    if newest is None:
+        submission_id = ids.SUBMISSION.id(submission.number)
+        return lms_error("GRADE_MISSING", submission=submission_id, violations=violations)
+    return lms_error("GRADE_CHANGED", points=points_text(newest.earned), violations=violations)
+
+
+def require_newest_attempt(submission: Submission) -> None:
+    """Raises LmsError SUBMISSION_HELD, EARLIER_ATTEMPT."""
+    if submission.is_held:
+        raise lms_error("SUBMISSION_HELD", submission=ids.SUBMISSION.id(submission.number))
+    newest = newest_submission(submission.assignment, submission.student_id)
+    if newest is not None and newest != submission:
+        old, new = ids.SUBMISSION.id(submission.number), ids.SUBMISSION.id(newest.number)
+        raise lms_error("EARLIER_ATTEMPT", submission=old, newest=new)
+
+
+def write_draft(
+    submission: Submission, version: int, marks: Marks, scores: Scores, feedback: Feedback
+) -> GradeVersion:
+    """Creates a draft."""
+    created = GradeVersion.create(
+        submission=submission.number,
+        version=version,
+        points=marks.earned // 100,
+        hundredths=marks.earned % 100,
+        excused=marks.excused,
+        feedback=feedback.text,
+        grader=marks.grader,
+        graded_ms=marks.graded_ms,
+        deducted_hundredths=marks.deducted_hundredths,
+        late_percent=marks.late_percent,
+    )
+    for place, score in scores:
+        RubricScore.create(
+            submission=submission.number,
+            version=version,
+            place=place,
+            points=score // 100,
+            hundredths=score % 100,
+        )
+    for place, file in enumerate(feedback.files):
+        FeedbackFile.create(
+            submission=submission.number,
+            version=version,
+            place=place,
+            file=file.sha256,
+            name=file.name,
+            media_type=file.media_type,
+        )
+    return created
+
+
+def release_grade(
+    draft: GradeVersion,
+    submission: Submission,
+    context: ApplyContext,
+    event: lms.EventKind.ValueType | None = lms.EVENT_KIND_GRADE_RELEASED,
+) -> None:
+    """Releases the grade and notifies the student, unless `event` is None."""
+    draft.released_ms = context.now_ms
+    GradeVersion.update(released_ms=context.now_ms).where(
+        (GradeVersion.submission == submission.number) & (GradeVersion.version == draft.version)
+    ).execute()
+    if event is not None:
+        context.notify(event, ids.SUBMISSION.id(submission.number), Audience.PERSON, submission.student_id)
+
+
+@command(
+    "grade",
+    posted=("grade", "exact_grade"),
+    roles=INSTRUCTOR,
+    action="grade",
+    label="a submission is graded",
+    lateness=True,
+    new_fields={
+        "PostRequest.exact_grade": 8,
+        "RubricScore.hundredths": 8,
+        "NewGrade.hundredths": 8,
+        "NewGrade.bonus": 8,
+        "NewGrade.excused": 8,
+        "NewGrade.assignment_id": 8,
+        "NewGrade.student": 8,
+    },
+)
+def grade(data: lms.NewGrade, context: ApplyContext) -> lms.PostResponse:
+    submission = _submission_to_grade(data)
+    assignment = submission.assignment
+    fields = Fields()
+    scores = checked_points(data, submission.assignment, fields)
+    if data.keep_feedback and not data.feedback_only:
+        fields.wrong("keep_feedback", "ONLY_WITH_FEEDBACK_ONLY")
+    fields.text("feedback", data.feedback, FEEDBACK_MAX, optional=not data.feedback_only or bool(data.files))
+    new = Feedback(data.feedback, all_attached(data.files, context, fields))
+    require_newest_attempt(submission)
+    newest = newest_version(submission)
+    if data.feedback_only:
+        newest, feedback = _with_feedback(submission, newest, data, new)
+        marks = marks_of(newest)
+        scores = scores_of(newest)
+    elif (0 if newest is None else newest.version) != data.version:
+        raise grade_changed(submission, newest, data.version)
+    else:
+        excused = Marks(0, context.author.username, context.now_ms, excused=True)
+        marks = excused if data.excused else marks_now(hundredths_of(data), submission, context)
+        feedback = new if newest is None else _kept_feedback(newest, new)
+    created = write_draft(submission, 1 if newest is None else newest.version + 1, marks, scores, feedback)
+    if data.release:
+        release_grade(created, submission, context)
+    if context.has_private_audit:
+        context.detail = "1 released" if data.release else ""
+    else:
+        context.detail = f"{data.points} of {assignment.points}{', released' if data.release else ''}"
+    name = shown_name(submission.student)
+    details = details_of([created])[submission.number]
+    return context.accepted(
+        grade_item(created, submission, assignment, name, shown_name(created.grader), details)
+    )
+
+
+def existing_submission(submission_id: str) -> Submission:
+    """Raises LmsError NO_SUCH_ITEM."""
+    number = ids.SUBMISSION.number(submission_id)
+    submission: Submission | None = (
+        None if number is None else Submission.get_or_none(Submission.number == number)
+    )
+    if submission is None:
+        raise lms_error("NO_SUCH_ITEM", kind=ids.SUBMISSION.noun, id=submission_id)
+    return submission
+
+
+def _submission_to_grade(data: lms.NewGrade) -> Submission:
+    """The submission, or the newest one of the student. One is recorded if the student has handed in nothing.
+    Raises LmsError NO_SUCH_ITEM, WITHDRAWN, INVALID_FIELD."""
+    if not data.assignment_id and not data.student:
+        return existing_submission(data.submission_id)
+    if data.submission_id:
+        raise invalid_field("assignment_id", "NOT_WITH_SUBMISSION_ID")
+    assignment = existing_assignment(data.assignment_id)
+    student = existing_student(data.student, assignment.past_term)
+    newest = newest_submission(assignment, student.username)
+    return record_submission(assignment, student.username) if newest is None else newest
+
+
+def _kept_feedback(newest: GradeVersion, new: Feedback) -> Feedback:
+    """New feedback, with the old text or files where the request has none."""
+    old = feedback_of(newest)
+    return Feedback(new.text or old.text, new.files or old.files)
+
+
+def _with_feedback(
+    submission: Submission,
+    newest: GradeVersion | None,
+    data: lms.NewGrade,
+    new: Feedback,
+) -> tuple[GradeVersion, Feedback]:
+    """The newest version, which keeps its points, and the new or combined feedback. Raises LmsError
+    FEEDBACK_WITHOUT_GRADE, and GRADE_CHANGED if unseen feedback would be replaced."""
+    if newest is None:
+        raise lms_error("FEEDBACK_WITHOUT_GRADE", submission=data.submission_id)
+    old = feedback_of(newest)
+    if data.keep_feedback:
+        replaces = bool(old.text and new.text)
+        new = _joined_feedback(old, new)
+    else:
+        replaces = bool(old.text or old.files)
+    if data.version != newest.version and (data.version or replaces):
+        raise grade_changed(submission, newest, data.version)
+    return newest, new
+
+
+def _joined_feedback(old: Feedback, new: Feedback) -> Feedback:
+    """Raises LmsError INVALID_FIELD for too many files."""
+    known = {(file.sha256, file.name) for file in old.files}
+    files = [*old.files, *(file for file in new.files if (file.sha256, file.name) not in known)]
+    if len(files) > FILES_MAX:
+        raise invalid_field("files", "TOO_MANY_FILES", max=FILES_MAX, sent=len(new.files))
+    return Feedback(new.text or old.text, files)
+
+
+@command(
+    "release",
+    posted="release",
+    roles=INSTRUCTOR,
+    action="release grades",
+    label="grades are released",
+    new_fields={"NewRelease.team": 9},
+)
+def release(data: lms.NewRelease, context: ApplyContext) -> lms.PostResponse:
+    """Releases the newest draft of every student's newest graded attempt. Idempotent: `released` is 0 if
+    there is none."""
+    if data.submission_id:
+        return _release_one(data, context)
+    if data.version or data.team:
+        raise invalid_field("version" if data.version else "team", "ONLY_WITH_SUBMISSION")
+    assignment = existing_assignment(data.assignment_id)
+    waiting = (
+        (Submission.assignment == assignment)
+        & Submission.student.in_(class_list(assignment.past_term))
+        & is_newest()
+        & ~is_superseded()
+        & GradeVersion.released_ms.is_null()
+    )
+    drafts = list(
+        GradeVersion.select(GradeVersion, Submission)
+        .join(Submission)
+        .where(waiting)
+        .order_by(GradeVersion.submission)
+    )
+    for draft in drafts:
+        release_grade(draft, draft.submission, context)
+    context.detail = f"{len(drafts)} released"
+    return context.accepted(assignment_item(assignment, _student_count(assignment)), released=len(drafts))
+
+
+def _release_one(data: lms.NewRelease, context: ApplyContext) -> lms.PostResponse:
+    if data.assignment_id:
+        raise invalid_field("assignment_id", "NOT_WITH_SUBMISSION")
+    submission = existing_submission(data.submission_id)
+    newest = newest_version(submission)
+    if newest is None:
+        raise lms_error("NOTHING_TO_RELEASE", submission=ids.SUBMISSION.id(submission.number))
+    if data.version and data.version != newest.version:
+        raise grade_changed(submission, newest, data.version)
+    waiting = newest.released_ms is None
+    if waiting:
+        _require_newest_graded(submission)
+        release_grade(newest, submission, context)
+    released = int(waiting) + (_release_for_partners(submission, context) if data.team else 0)
+    context.detail = f"{released} released"
+    item = grade_item(
+        newest,
+        submission,
+        submission.assignment,
+        shown_name(submission.student),
+        shown_name(newest.grader),
+        details_of([newest])[submission.number],
+    )
+    return context.accepted(item, released=released)
+
+
+def _release_for_partners(submission: Submission, context: ApplyContext) -> int:
+    """Returns the number of released grades."""
+    released = 0
+    for partner in with_same_work(submission):
+        draft = newest_version(partner)
+        is_newest_attempt = newest_submission(submission.assignment, partner.student_id) == partner
+        if draft is not None and draft.released_ms is None and is_newest_attempt:
+            release_grade(draft, partner, context)
+            released += 1
+    return released
+
+
+def _require_newest_graded(submission: Submission) -> None:
+    """Raises LmsError GRADE_SUPERSEDED."""
+    newest_graded = (
+        GradeVersion.select(fn.MAX(GradeVersion.submission))
+        .join(Submission)
+        .where(
+            (Submission.assignment == submission.assignment_id)
+            & (Submission.student == submission.student_id)
+        )
+        .scalar()
+    )
+    if newest_graded != submission.number:
+        old, new = ids.SUBMISSION.id(submission.number), ids.SUBMISSION.id(newest_graded)
+        raise lms_error("GRADE_SUPERSEDED", submission=old, newest=new)
+
+
+def _student_count(assignment: Assignment) -> int:
+    """The number of students with a submission."""
+    query = Submission.select(Submission.student).where(Submission.assignment == assignment).distinct()
+    return int(query.where(Submission.attempt >= 0).count())
+
+
+def grade_item(
+    row: GradeVersion,
+    submission: Submission,
+    assignment: Assignment,
+    student_name: str,
+    grader: str,
+    details: GradeDetails,
+) -> lms.Item:
+    """`grader`: display name."""
+    data = lms.Grade(
+        submission_id=ids.SUBMISSION.id(submission.number),
+        assignment_id=ids.ASSIGNMENT.id(assignment.number),
+        assignment_title=assignment.title,
+        student=submission.student_id,
+        student_name=student_name,
+        points=row.points,
+        hundredths=row.hundredths,
+        points_max=0 if row.excused else assignment.points,
+        hundredths_max=0 if row.excused else assignment.hundredths,
+        excused=row.excused,
+        recorded=not submission.attempt,
+        feedback=row.feedback,
+        version=row.version,
+        released=row.released_ms is not None,
+        grader=grader,
+        graded_at=timestamp(row.graded_ms),
+        released_at=None if row.released_ms is None else timestamp(row.released_ms),
+        deducted_hundredths=row.deducted_hundredths,
+        late_percent=row.late_percent,
+        rubric=details.rubric,
+        files=details.files,
+        withdrawn=assignment.withdrawn_ms is not None,
+    )
+    return lms.Item(id=ids.SUBMISSION.id(submission.number), grade=data)

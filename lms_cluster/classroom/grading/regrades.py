@@ -1,0 +1,211 @@
+"""Regrade requests: a thread of messages between a student and the instructors."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.assignments.assignments import existing_assignment
+from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.names import shown_name
+from lms_cluster.classroom.operations import collection, command
+from lms_cluster.classroom.permissions import INSTRUCTOR, STUDENT
+from lms_cluster.classroom.submissions.submissions import of_students
+from lms_cluster.classroom.times import timestamp
+from lms_cluster.classroom.validation import QUESTION_MAX, TEXT_MAX, Fields
+from lms_cluster.errors import lms_error
+from protos import lms_pb2 as lms
+from storage.state.events import Audience
+from storage.state.models.assignments import Assignment
+from storage.state.models.grading import GradeVersion, Regrade, RegradeMessage
+from storage.state.models.people import User
+from storage.state.models.submissions import Submission
+
+MESSAGES_MAX = 20
+"""Per request, so that a thread fits into one message."""
+
+
+def messages_of(regrades: Sequence[int]) -> Mapping[int, list[lms.RegradeMessage]]:
+    """By number of the request, in order."""
+    threads: dict[int, list[lms.RegradeMessage]] = {number: [] for number in regrades}
+    for row in (
+        RegradeMessage.select(RegradeMessage, User, Regrade.number, Submission.student)
+        .join(User)
+        .switch(RegradeMessage)
+        .join(Regrade)
+        .join(Submission)
+        .where(RegradeMessage.regrade.in_(list(regrades)))
+        .order_by(RegradeMessage.regrade, RegradeMessage.place)
+    ):
+        threads[row.regrade_id].append(
+            lms.RegradeMessage(
+                text=row.text,
+                author=shown_name(row.author),
+                by_student=row.author_id == row.regrade.submission.student_id,
+                written_at=timestamp(row.written_ms),
+            )
+        )
+    return threads
+
+
+@command(
+    "request_regrade",
+    posted="regrade",
+    roles=STUDENT,
+    action="ask for a regrade",
+    label="a student asks for a regrade",
+)
+def request_regrade(data: lms.NewRegrade, context: ApplyContext) -> lms.PostResponse:
+    """Refers to the newest attempt with a released grade. A further message joins an open request."""
+    assignment = existing_assignment(data.assignment_id)
+    if assignment.past_term:
+        raise lms_error("PAST_TERM", item=data.assignment_id)
+    fields = Fields()
+    fields.text("reason", data.reason, QUESTION_MAX)
+    fields.done()
+    regrade = _open_request(assignment, context.author.username)
+    if regrade is None:
+        submission = _graded_submission(assignment, context.author.username)
+        regrade = Regrade.create(submission=submission.number, resolved=False, requested_ms=context.now_ms)
+    _add_message(regrade, data.reason, context)
+    id_ = ids.REGRADE.id(regrade.number)
+    context.notify(lms.EVENT_KIND_REGRADE_REQUESTED, id_, Audience.INSTRUCTORS, context.author.username)
+    return context.accepted(_regrade(regrade))
+
+
+@command(
+    "reply_regrade",
+    posted="regrade_reply",
+    roles=INSTRUCTOR,
+    action="answer regrade requests",
+    label="a regrade request is answered",
+)
+def reply_regrade(data: lms.NewRegradeReply, context: ApplyContext) -> lms.PostResponse:
+    """Adds a message, resolves the request, or both."""
+    number = ids.REGRADE.number(data.regrade_id)
+    regrade = None if number is None else Regrade.get_or_none(Regrade.number == number)
+    if regrade is None:
+        raise lms_error("NO_SUCH_ITEM", kind=ids.REGRADE.noun, id=data.regrade_id)
+    fields = Fields()
+    fields.text("text", data.text, TEXT_MAX, optional=data.resolve)
+    fields.done()
+    id_ = ids.REGRADE.id(regrade.number)
+    if regrade.resolved:
+        raise lms_error("ALREADY_RESOLVED", item=id_)
+    if data.text:
+        _add_message(regrade, data.text, context)
+    if data.resolve:
+        regrade.resolved = True
+        regrade.save()
+    context.notify(lms.EVENT_KIND_REGRADE_REPLIED, id_, Audience.PERSON, regrade.submission.student_id)
+    return context.accepted(_regrade(regrade))
+
+
+def _open_request(assignment: Assignment, student: str) -> Regrade | None:
+    found: Regrade | None = (
+        Regrade.select(Regrade, Submission)
+        .join(Submission)
+        .where(
+            (Submission.assignment == assignment.number)
+            & (Submission.student == student)
+            & (Regrade.resolved == 0)
+        )
+        .first()
+    )
+    return found
+
+
+def _graded_submission(assignment: Assignment, student: str) -> Submission:
+    """Raises LmsError NO_RELEASED_GRADE."""
+    submission: Submission | None = (
+        Submission.select()
+        .join(GradeVersion)
+        .where(
+            (Submission.assignment == assignment.number)
+            & (Submission.student == student)
+            & GradeVersion.released_ms.is_null(False)
+        )
+        .order_by(Submission.attempt.desc())
+        .first()
+    )
+    if submission is None:
+        id_ = ids.ASSIGNMENT.id(assignment.number)
+        raise lms_error("NO_RELEASED_GRADE", assignment=id_)
+    return submission
+
+
+def _add_message(regrade: Regrade, text: str, context: ApplyContext) -> None:
+    place = int(RegradeMessage.select().where(RegradeMessage.regrade == regrade.number).count())
+    if place >= MESSAGES_MAX:
+        raise lms_error("TOO_MANY_MESSAGES", regrade=ids.REGRADE.id(regrade.number), max=MESSAGES_MAX)
+    RegradeMessage.create(
+        regrade=regrade.number,
+        place=place,
+        author=context.author.username,
+        text=text,
+        written_ms=context.now_ms,
+    )
+
+
+def _regrade(regrade: Regrade) -> lms.Item:
+    submission = Submission.get(Submission.number == regrade.submission_id)
+    messages = messages_of([regrade.number])[regrade.number]
+    return regrade_item(regrade, submission, submission.assignment, shown_name(submission.student), messages)
+
+
+@collection(
+    lms.KIND_REGRADE,
+    ids=ids.REGRADE,
+    see_all=INSTRUCTOR,
+    see_own=STUDENT,
+    action="see regrade requests",
+    filters=["assignment_id", "pending", "since", "student"],
+    windows=True,
+    events=[lms.EVENT_KIND_REGRADE_REQUESTED, lms.EVENT_KIND_REGRADE_REPLIED],
+)
+def find_regrades(search: Search) -> list[lms.Item]:
+    """`pending`: unresolved requests."""
+    query = (
+        Regrade.select(Regrade, Submission, Assignment, User)
+        .join(Submission)
+        .join(User)
+        .switch(Submission)
+        .join(Assignment)
+    )
+    query = of_students(query, search)
+    if search.since_ms:
+        query = query.where(Regrade.requested_ms >= search.since_ms)
+    if search.filter.pending:
+        query = query.where(Regrade.resolved == 0)
+    rows = list(search.page(query, Regrade.number))
+    threads = messages_of([row.number for row in rows])
+    return [
+        regrade_item(
+            row,
+            row.submission,
+            row.submission.assignment,
+            shown_name(row.submission.student),
+            threads[row.number],
+        )
+        for row in rows
+    ]
+
+
+def regrade_item(
+    row: Regrade,
+    submission: Submission,
+    assignment: Assignment,
+    student_name: str,
+    messages: Iterable[lms.RegradeMessage],
+) -> lms.Item:
+    data = lms.Regrade(
+        assignment_id=ids.ASSIGNMENT.id(assignment.number),
+        assignment_title=assignment.title,
+        submission_id=ids.SUBMISSION.id(submission.number),
+        student=submission.student_id,
+        student_name=student_name,
+        resolved=row.resolved,
+        messages=messages,
+        requested_at=timestamp(row.requested_ms),
+    )
+    return lms.Item(id=ids.REGRADE.id(row.number), regrade=data)

@@ -1,0 +1,112 @@
+"""Changes to published materials: they are withdrawn or replaced."""
+
+from __future__ import annotations
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.course.past_terms import last_ended_term
+from lms_cluster.classroom.materials.materials import checked_file, extraction_of, material_item, sections_of
+from lms_cluster.classroom.names import shown_name
+from lms_cluster.classroom.operations import command
+from lms_cluster.classroom.permissions import INSTRUCTOR
+from lms_cluster.classroom.questions.outdated_answers import current_text, mark_replaced, mark_withdrawn
+from lms_cluster.errors import lms_error
+from protos import lms_pb2 as lms
+from protos.command_pb2 import ReplaceMaterial
+from storage.state.events import Audience
+from storage.state.models.course import Audit
+from storage.state.models.log import Event
+from storage.state.models.materials import Material, MaterialText, MaterialVersion
+from storage.state.search import replace_passages
+
+_NOTICES = (lms.EVENT_KIND_MATERIAL_PUBLISHED, lms.EVENT_KIND_MATERIAL_UPDATED)
+
+
+@command(
+    "withdraw_material",
+    posted="material_withdrawal",
+    roles=INSTRUCTOR,
+    action="withdraw materials",
+    label="{author} withdraws {material_id}",
+    since=8,
+)
+def withdraw_material(data: lms.NewMaterialWithdrawal, context: ApplyContext) -> lms.PostResponse:
+    """Students are notified only if they were notified of the material."""
+    material = _published_material(data.material_id)
+    material.withdrawn = True
+    material.save()
+    mark_withdrawn(material.number)
+    id_ = ids.MATERIAL.id(material.number)
+    # Events have no index by their item, but audit records have.
+    entries = Audit.select(Audit.log_index).where(Audit.object == id_)
+    if Event.select().where(Event.log_index.in_(entries) & Event.kind.in_(_NOTICES)).exists():
+        context.notify(lms.EVENT_KIND_MATERIAL_WITHDRAWN, id_, Audience.STUDENTS, context.author.username)
+    return context.accepted(material_item(material, material.file.size, shown_name(material.author)))
+
+
+def _requested_version(data: ReplaceMaterial) -> lms.NewMaterialVersion:
+    return lms.NewMaterialVersion(material_id=data.material_id, material=data.version.material)
+
+
+@command(
+    "replace_material",
+    posted="material_version",
+    roles=INSTRUCTOR,
+    action="replace materials",
+    label="{author} replaces {material_id}",
+    fingerprint=_requested_version,
+    since=8,
+)
+def replace_material(data: ReplaceMaterial, context: ApplyContext) -> lms.PostResponse:
+    """The material keeps its id. Its earlier version is kept, but no longer searched or quoted."""
+    material = _published_material(data.material_id)
+    file = checked_file(data.version, context)
+    _keep_version(material)
+    new = data.version.material
+    material.title = new.title
+    material.topic = new.topic
+    material.file_id = file.sha256
+    material.file_name = file.name
+    material.media_type = file.media_type
+    material.author_id = context.author.username
+    material.published_ms = context.now_ms
+    material.unquotable = new.unquotable
+    material.version += 1
+    material.extraction = extraction_of(context)
+    material.after_term = last_ended_term(context)
+    material.passages = replace_passages(material.number, sections_of(data.version))
+    material.save()
+    mark_replaced(ids.MATERIAL.id(material.number), current_text(material.number))
+    if not new.silent:
+        id_ = ids.MATERIAL.id(material.number)
+        context.notify(lms.EVENT_KIND_MATERIAL_UPDATED, id_, Audience.STUDENTS, context.author.username)
+    return context.accepted(material_item(material, file.size, shown_name(context.author)))
+
+
+def _published_material(material_id: str) -> Material:
+    """Raises LmsError NO_SUCH_ITEM, MATERIAL_WITHDRAWN, PAST_TERM."""
+    number = ids.MATERIAL.number(material_id)
+    material: Material | None = None if number is None else Material.get_or_none(Material.number == number)
+    if material is None:
+        raise lms_error("NO_SUCH_ITEM", kind=ids.MATERIAL.noun, id=material_id)
+    if material.withdrawn:
+        raise lms_error("MATERIAL_WITHDRAWN", material=ids.MATERIAL.id(material.number))
+    if material.only_term:
+        raise lms_error("PAST_TERM", item=ids.MATERIAL.id(material.number))
+    return material
+
+
+def _keep_version(material: Material) -> None:
+    MaterialVersion.create(
+        material=material.number,
+        version=material.version,
+        title=material.title,
+        topic=material.topic,
+        file=material.file_id,
+        file_name=material.file_name,
+        media_type=material.media_type,
+        author=material.author_id,
+        published_ms=material.published_ms,
+        unquotable=material.unquotable,
+        text=MaterialText.get(MaterialText.material == material.number).text,
+    )

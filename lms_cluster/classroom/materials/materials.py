@@ -1,0 +1,203 @@
+"""Course materials."""
+
+from __future__ import annotations
+
+from functools import reduce
+from operator import and_
+from typing import Final
+
+from peewee import Expression
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.course.past_terms import last_ended_term, material_existed_in
+from lms_cluster.classroom.files import EARLIER_FILES_MAX, attached
+from lms_cluster.classroom.names import shown_name
+from lms_cluster.classroom.operations import AuditPolicy, ItemFiles, collection, command, event_items
+from lms_cluster.classroom.permissions import EVERYONE, INSTRUCTOR, READERS
+from lms_cluster.classroom.questions.tutoring import passages_meant, unquotable_materials
+from lms_cluster.classroom.times import timestamp
+from lms_cluster.classroom.validation import TITLE_MAX, Fields
+from lms_cluster.errors import lms_error
+from protos import lms_pb2 as lms
+from protos.command_pb2 import PublishMaterial, ReextractMaterial
+from storage.state.events import Audience
+from storage.state.models.files import StoredFile
+from storage.state.models.materials import Material, MaterialText, MaterialVersion, Reading
+from storage.state.models.people import User
+from storage.state.search import Section, add_passages, materials_containing, question_terms
+
+TEXT_BYTES_MAX = 2 * 1024 * 1024
+SEARCH_TERMS_MAX = 32
+SECOND_EXTRACTION_VERSION: Final = 9
+"""The first version of the rules whose nodes have version 2 of the text extraction."""
+
+
+@command(
+    "publish_material",
+    posted="material",
+    roles=INSTRUCTOR,
+    action="publish materials",
+    label="{author} publishes a material",
+    fingerprint=lambda data: data.material,
+)
+def publish_material(data: PublishMaterial, context: ApplyContext) -> lms.PostResponse:
+    """The accepting node has extracted the text, so that all nodes store the same."""
+    file = checked_file(data, context)
+    material = Material.create(
+        title=data.material.title,
+        topic=data.material.topic,
+        file=file.sha256,
+        file_name=file.name,
+        media_type=file.media_type,
+        author=context.author.username,
+        passages=0,
+        published_ms=context.now_ms,
+        unquotable=data.material.unquotable,
+        extraction=extraction_of(context),
+        after_term=last_ended_term(context),
+    )
+    material.passages = add_passages(material.number, sections_of(data))
+    material.save()
+    id_ = ids.MATERIAL.id(material.number)
+    if not data.material.silent:
+        context.notify(lms.EVENT_KIND_MATERIAL_PUBLISHED, id_, Audience.STUDENTS, context.author.username)
+    return context.accepted(material_item(material, file.size, shown_name(context.author)))
+
+
+def checked_file(data: PublishMaterial, context: ApplyContext) -> lms.File:
+    """The file of a valid material. Raises LmsError INVALID_FIELD, TEXT_TOO_LARGE."""
+    fields = Fields()
+    fields.line("title", data.material.title, TITLE_MAX)
+    fields.line("topic", data.material.topic, TITLE_MAX, optional=True)
+    file = attached("file", data.material.file, context, fields)
+    fields.done()
+    if sum(len(section.text.encode()) for section in data.sections) > TEXT_BYTES_MAX:
+        raise lms_error("TEXT_TOO_LARGE")
+    return file
+
+
+def extraction_of(context: ApplyContext) -> int:
+    """The oldest version of the text extraction that the accepting node can have had."""
+    return 2 if context.version >= SECOND_EXTRACTION_VERSION else 1
+
+
+def sections_of(data: PublishMaterial | ReextractMaterial) -> list[Section]:
+    return [Section(section.place, section.heading, section.text) for section in data.sections]
+
+
+@command(
+    "read_material",
+    posted="reading",
+    roles=EVERYONE,
+    action="read materials",
+    label="somebody reads a material",
+    audit=AuditPolicy.NOT,
+)
+def read_material(data: lms.NewReading, context: ApplyContext) -> lms.PostResponse:
+    """Idempotent: the first reading counts."""
+    number = ids.MATERIAL.number(data.material_id)
+    found = Material.select().where((Material.number == number) & ~Material.withdrawn)
+    if number is None or not found.exists():
+        raise lms_error("NO_SUCH_ITEM", kind=ids.MATERIAL.noun, id=data.material_id)
+    Reading.insert(
+        material=number, user=context.author.username, read_ms=context.now_ms
+    ).on_conflict_ignore().execute()
+    return context.accepted()
+
+
+def _files_of_item(item: lms.Item, _: Search) -> ItemFiles:
+    return ItemFiles([item.material.file], [each.file for each in item.material.earlier_files])
+
+
+@collection(
+    lms.KIND_MATERIAL,
+    ids=ids.MATERIAL,
+    see_all=READERS,
+    filters=["since", "words"],
+    files=_files_of_item,
+    events=[lms.EVENT_KIND_MATERIAL_PUBLISHED, lms.EVENT_KIND_MATERIAL_UPDATED],
+)
+def find_materials(search: Search) -> list[lms.Item]:
+    """`in_full`: with the text. Only instructors see withdrawn materials, and by id those of other terms."""
+    query = Material.select(Material, StoredFile, User).join(StoredFile).switch(Material).join(User)
+    if lms.ROLE_INSTRUCTOR not in search.principal.roles:
+        query = query.where(~Material.withdrawn)
+    if search.keys is None or search.principal.sees_only_open:
+        query = query.where((Material.only_term == 0) | search.may_read(Material.only_term))
+    if search.principal.left_term:
+        query = query.where(material_existed_in(search.principal.left_term))
+    if search.since_ms:
+        query = query.where(Material.published_ms >= search.since_ms)
+    if search.filter.words:
+        meant = passages_meant(search.meaning, without=unquotable_materials(search.now_ms))
+        about = _about(search.filter.words) | Material.number.in_([each.material for each in meant])
+        query = query.where(about)
+    found = []
+    for row in search.page(query, Material.number):
+        text = _text(row.number) if search.in_full else ""
+        item = material_item(row, row.file.size, shown_name(row.author), text)
+        if search.keys is not None and lms.ROLE_INSTRUCTOR in search.principal.roles:
+            item.material.earlier_files.extend(_earlier_files(row))
+        found.append(item)
+    return found
+
+
+@event_items(lms.EVENT_KIND_MATERIAL_WITHDRAWN, of=lms.KIND_MATERIAL)
+def find_withdrawn(search: Search) -> list[lms.Item]:
+    """For notifications: only what students already know, the id and the title."""
+    return [
+        lms.Item(id=ids.MATERIAL.id(row.number), material=lms.Material(title=row.title, withdrawn=True))
+        for row in search.page(Material.select().where(Material.withdrawn), Material.number)
+    ]
+
+
+def _earlier_files(material: Material) -> list[lms.EarlierFile]:
+    """The files of earlier versions, the newest last."""
+    rows = MaterialVersion.select(MaterialVersion, StoredFile).join(StoredFile)
+    rows = rows.where(MaterialVersion.material == material.number).order_by(MaterialVersion.version)
+    versions = list(rows)
+    published_ms = [*(row.published_ms for row in versions), material.published_ms]
+    return [
+        lms.EarlierFile(
+            file=lms.File(
+                sha256=row.file_id, name=row.file_name, media_type=row.media_type, size=row.file.size
+            ),
+            replaced_at=timestamp(when_ms),
+        )
+        for row, when_ms in zip(versions, published_ms[1:], strict=True)
+    ][-EARLIER_FILES_MAX:]
+
+
+def _about(words: str) -> Expression:
+    """Materials that have all significant words in the title, the topic or one passage. Without significant
+    words, the title must contain the search text."""
+    terms = question_terms(words)[:SEARCH_TERMS_MAX]
+    if not terms:
+        return Material.title.contains(words.strip())
+    named = reduce(and_, ((Material.title.contains(term) | Material.topic.contains(term)) for term in terms))
+    return named | Material.number.in_(materials_containing(terms))
+
+
+def _text(material: int) -> str:
+    text: str | None = (
+        MaterialText.select(MaterialText.text).where(MaterialText.material == material).scalar()
+    )
+    return text or ""
+
+
+def material_item(row: Material, size: int, author: str, text: str = "") -> lms.Item:
+    """`author`: display name."""
+    data = lms.Material(
+        title=row.title,
+        topic=row.topic,
+        file=lms.File(sha256=row.file_id, name=row.file_name, media_type=row.media_type, size=size),
+        text=text,
+        passages=row.passages,
+        published_at=timestamp(row.published_ms),
+        author=author,
+        unquotable=row.unquotable,
+        withdrawn=row.withdrawn,
+        earlier_versions=row.version - 1,
+    )
+    return lms.Item(id=ids.MATERIAL.id(row.number), material=data)

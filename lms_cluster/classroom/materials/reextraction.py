@@ -1,0 +1,150 @@
+"""Stored materials get the text that a newer release extracts from their files."""
+
+from __future__ import annotations
+
+import re
+from bisect import bisect_right
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from itertools import accumulate, takewhile
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.materials.materials import TEXT_BYTES_MAX, sections_of
+from lms_cluster.classroom.operations import command
+from lms_cluster.classroom.permissions import CLUSTER
+from lms_cluster.classroom.questions.outdated_answers import current_text
+from lms_cluster.errors import lms_error
+from protos import lms_pb2 as lms
+from protos.command_pb2 import ReextractMaterial, Section
+from storage.state.models.materials import Material, Passage
+from storage.state.models.questions import AnswerCitation
+from storage.state.search import has_passages, replace_passages
+
+ANCHOR_LETTERS = 24
+"""So many letters and digits in a row find a quote that the new text has only in pieces."""
+
+_LETTERS = re.compile(r"[^\W_]+")
+
+
+@dataclass(frozen=True, slots=True)
+class StoredMaterial:
+    material_id: str
+    version: int
+    file_name: str
+    sha256: str
+
+
+def next_to_reextract(extraction: int) -> StoredMaterial | None:
+    """The newest material that only an older extraction has read. Nobody searches withdrawn ones."""
+    older = Material.select().where((Material.extraction < extraction) & ~Material.withdrawn)
+    row = older.order_by(Material.number.desc()).first()
+    if row is None:
+        return None
+    return StoredMaterial(ids.MATERIAL.id(row.number), row.version, row.file_name, row.file_id)
+
+
+def differs_only_in_markup(material_id: str, sections: Sequence[Section]) -> bool:
+    """Whether the stored passages have the same words in the same order, under the same headings."""
+    stored = Passage.select().where(Passage.material == ids.MATERIAL.number(material_id))
+    return _words(stored.order_by(Passage.number)) == _words(sections)
+
+
+def _words(parts: Iterable[Passage | Section]) -> list[tuple[str, str]]:
+    return [(part.heading, word) for part in parts for word in _LETTERS.findall(part.text)]
+
+
+@command(
+    "reextract_material",
+    roles=CLUSTER,
+    action="read the file of a material again",
+    label="the file of {material_id} is read again",
+    once=False,
+    since=9,
+)
+def reextract_material(data: ReextractMaterial, context: ApplyContext) -> lms.PostResponse:
+    """The file is the same, so this is no new version: nobody is notified, and answers stay current. Without
+    a usable text, the material keeps the one it has."""
+    material = Material.get_or_none(Material.number == ids.MATERIAL.number(data.material_id))
+    if material is None:
+        raise lms_error("NO_SUCH_ITEM", kind=ids.MATERIAL.noun, id=data.material_id)
+    if material.version != data.version or material.extraction >= data.extraction:
+        raise lms_error("NOTHING_TO_REEXTRACT", material=ids.MATERIAL.id(material.number))
+    sections = sections_of(data)
+    size = sum(len(section.text.encode()) for section in sections)
+    is_usable = size <= TEXT_BYTES_MAX and any(section.text.strip() for section in sections)
+    if is_usable and not has_passages(material.number, sections):
+        before = current_text(material.number)
+        material.passages = replace_passages(material.number, sections)
+        _move_citations(material.number, before)
+    material.extraction = data.extraction
+    material.save()
+    return context.accepted()
+
+
+def _move_citations(material: int, before: str) -> None:
+    """Quotes stay as students have seen them. A citation that is not found opens the whole material."""
+    cited = (AnswerCitation.material_id == ids.MATERIAL.id(material)) & (AnswerCitation.quote_end > 0)
+    rows = list(AnswerCitation.select().where(cited))
+    if not rows:
+        return
+    old, new = Letters(before), Letters(current_text(material))
+    # Many answers have the same quote, and the text can be long.
+    moves = {
+        (quote, start, end): new.find(quote or before[start:end], near=old.share_before(start))
+        for quote, start, end in {(row.quote, row.quote_start, row.quote_end) for row in rows}
+    }
+    for row in rows:
+        span = moves[row.quote, row.quote_start, row.quote_end]
+        row.quote_start, row.quote_end = span or (0, 0)
+        if span is not None:
+            earlier = (Passage.material == material) & (Passage.offset <= row.quote_start)
+            passage = Passage.select().where(earlier).order_by(Passage.offset.desc()).first()
+            row.material_place, row.heading = passage.place, passage.heading
+        row.save()
+
+
+class Letters:
+    """A text without white space and punctuation, in which two extractions of a file differ most."""
+
+    def __init__(self, text: str) -> None:
+        words = list(_LETTERS.finditer(text))
+        self._text = text
+        self._letters = "".join(word.group() for word in words)
+        self._starts = [word.start() for word in words]
+        self._counts = [0, *accumulate(len(word.group()) for word in words)]
+        """The number of letters before each word."""
+
+    def share_before(self, position: int) -> float:
+        """The share of the letters that are before this position of the text."""
+        words = bisect_right(self._starts, position - 1)
+        return self._counts[words] / max(1, len(self._letters))
+
+    def find(self, quote: str, near: float) -> tuple[int, int] | None:
+        """The start and end of the quote in the text, or of as much of it as the text has in one piece. Of
+        several places, the closest to the share `near`."""
+        letters = "".join(_LETTERS.findall(quote))
+        anchors = range(0, len(letters) - ANCHOR_LETTERS + 1, ANCHOR_LETTERS // 2)
+        for low, high in ((0, len(letters)), *((at, at + ANCHOR_LETTERS) for at in anchors)):
+            start = self._closest(letters[low:high], int(near * len(self._letters)))
+            if start is not None:
+                pairs = zip(letters[low:], self._letters[start : start + len(letters)], strict=False)
+                end = start + len(list(takewhile(lambda pair: pair[0] == pair[1], pairs)))
+                return self._with_punctuation(self._position(start), self._position(end - 1) + 1, quote)
+        return None
+
+    def _closest(self, letters: str, near: int) -> int | None:
+        found = (self._letters.find(letters, near), self._letters.rfind(letters, 0, near + len(letters)))
+        return min((at for at in found if at >= 0 and letters), key=lambda at: abs(at - near), default=None)
+
+    def _position(self, letter: int) -> int:
+        word = bisect_right(self._counts, letter) - 1
+        return self._starts[word] + letter - self._counts[word]
+
+    def _with_punctuation(self, start: int, end: int, quote: str) -> tuple[int, int]:
+        """Adds what the quote has before its first and after its last letter, if the text has it too."""
+        first, *_, last = _LETTERS.split(quote)
+        return (
+            start - len(first) if self._text.endswith(first, 0, start) else start,
+            end + len(last) if self._text.startswith(last, end) else end,
+        )

@@ -1,0 +1,1 @@
+"""Accounts, sign-in links, names and linked group chats."""

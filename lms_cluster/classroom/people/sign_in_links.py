@@ -1,0 +1,73 @@
+"""One-time sign-in links."""
+
+from __future__ import annotations
+
+from peewee import Expression, ModelSelect
+
+from lms_cluster.classroom.times import timestamp
+from lms_cluster.errors import lms_error
+from protos import lms_pb2 as lms
+from protos.command_pb2 import LinkCodeDigest
+from storage.state.models.people import LinkCode, Session, User
+
+
+def users_without_access(now_ms: int) -> list[str]:
+    """Enabled users without a password, a session and a valid sign-in link, by username. Without students of
+    past terms."""
+    left = User.select(User.username).where(_cannot_sign_in() & User.username.not_in(_with_link(now_ms)))
+    return [user.username for user in left.order_by(User.username)]
+
+
+def has_unused_link(now_ms: int) -> Expression:
+    """A condition on User: a valid link is their only way to sign in."""
+    condition: Expression = _cannot_sign_in() & User.username.in_(_with_link(now_ms))
+    return condition
+
+
+def _cannot_sign_in() -> Expression:
+    """Without a link."""
+    condition: Expression = (User.password_hash == "") & User.username.not_in(Session.select(Session.user))
+    condition &= ~User.disabled & (User.left_term == 0) & (User.role != lms.ROLE_GROUP)
+    return condition
+
+
+def _with_link(now_ms: int) -> ModelSelect[LinkCode]:
+    return LinkCode.select(LinkCode.user).where(LinkCode.expires_ms > now_ms)
+
+
+def store_link(code: LinkCodeDigest, expires_ms: int) -> None:
+    """Replaces the user's earlier link, and any link with the same code."""
+    earlier = (LinkCode.user == code.username) | (LinkCode.code_sha256 == code.code_sha256)
+    LinkCode.delete().where(earlier).execute()
+    LinkCode.create(code_sha256=code.code_sha256, user=code.username, expires_ms=expires_ms)
+
+
+def link_item(code: LinkCodeDigest, expires_ms: int) -> lms.LinkCode:
+    return lms.LinkCode(username=code.username, expires=timestamp(expires_ms))
+
+
+def redeem_link(code_sha256: bytes, token_sha256: bytes, now_ms: int) -> User:
+    """Returns the owner and uses up the link. A repeated sign-in, known by its token, succeeds again. Raises
+    LmsError LINK_USED, LINK_EXPIRED."""
+    link: LinkCode | None = LinkCode.get_or_none(LinkCode.code_sha256 == code_sha256)
+    if link is None:
+        session: Session | None = Session.get_or_none(Session.token_sha256 == token_sha256)
+        if session is None:
+            raise lms_error("LINK_USED")
+        return session.user
+    if link.expires_ms <= now_ms:
+        raise lms_error("LINK_EXPIRED")
+    LinkCode.delete().where(LinkCode.code_sha256 == code_sha256).execute()
+    return link.user
+
+
+def may_sign_in_by_link(code_sha256: bytes, token_sha256: bytes) -> bool:
+    """Whether the link exists, or a session that an earlier attempt opened with it. Apply checks the rest."""
+    link = LinkCode.select().where(LinkCode.code_sha256 == code_sha256).exists()
+    return bool(link or Session.select().where(Session.token_sha256 == token_sha256).exists())
+
+
+def links_in_force(codes_sha256: list[bytes]) -> set[bytes]:
+    """The codes that are neither used nor replaced."""
+    rows = LinkCode.select(LinkCode.code_sha256).where(LinkCode.code_sha256.in_(codes_sha256))
+    return {bytes(row.code_sha256) for row in rows}

@@ -1,0 +1,1 @@
+"""Questions, the answers of instructors and of the tutor, and the FAQ."""

@@ -1,0 +1,476 @@
+"""Answers by instructors and by the tutor, and the FAQ."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.context import UNSURE_ANSWERS_VERSION, ApplyContext, Search
+from lms_cluster.classroom.course.past_terms import faq_existed_in
+from lms_cluster.classroom.names import shown_name
+from lms_cluster.classroom.operations import collection, command
+from lms_cluster.classroom.permissions import CLUSTER, INSTRUCTOR, READERS
+from lms_cluster.classroom.questions.gaps import named_questions
+from lms_cluster.classroom.questions.logistics_answers import LogisticsAnswers
+from lms_cluster.classroom.questions.outdated_answers import (
+    is_outdated,
+    mark_replaced,
+    require_current,
+    reword_citations,
+)
+from lms_cluster.classroom.questions.questions import (
+    Thread,
+    existing_question,
+    faq_item,
+    question_item,
+    thread_of,
+    threads_of,
+)
+from lms_cluster.classroom.questions.tutoring import faq_meant, newest_faq, tutor_policy
+from lms_cluster.classroom.text_versions import ITEM, replace_text
+from lms_cluster.classroom.validation import QUESTION_MAX, TEXT_MAX, Fields
+from lms_cluster.errors import lms_error
+from protos import lms_pb2 as lms
+from protos.command_pb2 import RecordTutorAnswer, ReportTutorDelay
+from protos.texts import search_words
+from storage.state.events import Audience
+from storage.state.models.people import User
+from storage.state.models.questions import (
+    Answer,
+    AnswerCitation,
+    AnswerPart,
+    Endorsement,
+    FollowUp,
+    KnownAnswer,
+    Query,
+)
+from storage.state.search import (
+    delete_known_answer,
+    is_narrower,
+    is_similar,
+    search_known_answers,
+    store_known_answer,
+)
+
+ANSWERS_MAX = 20
+"""Per question, so that a thread fits into one message."""
+CITATIONS_MAX = 20
+PARTS_MAX = 10
+QUOTE_MAX = 2_000
+
+FOUND_MAX = 100
+
+
+@command(
+    "answer",
+    posted="answer",
+    roles=INSTRUCTOR,
+    action="answer questions",
+    label="{author} answers a question",
+    new_fields={"NewAnswer.same_query_ids": 9, "NewAnswer.wording": 9},
+)
+def answer(data: lms.NewAnswer, context: ApplyContext) -> lms.PostResponse:
+    """An instructor's answer. Without a text, publishes the newest answer of an instructor."""
+    query = existing_question(data.query_id)
+    if data.same_query_ids or data.wording:
+        return _answer_gap(query, data, context)
+    if data.publish and query.private:
+        raise lms_error("QUESTION_PRIVATE", question=ids.QUERY.id(query.number))
+    if data.publish and not data.text.strip():
+        return _publish_newest(query, context)
+    given = _new_answer(query, data.text, context, correction=False)
+    if data.publish:
+        _add_to_faq(query, given, context, published=True)
+    return _answered(query, context, lms.EVENT_KIND_QUERY_ANSWERED)
+
+
+def _answer_gap(query: Query, data: lms.NewAnswer, context: ApplyContext) -> lms.PostResponse:
+    """The same answer to several questions. Only `query` is added to the FAQ."""
+    others = [each for each in named_questions("same_query_ids", data.same_query_ids) if each != query]
+    fields = Fields()
+    fields.text("wording", data.wording, QUESTION_MAX, optional=not data.wording)
+    fields.done()
+    given = _new_answer(query, data.text, context, correction=False)
+    if data.publish:
+        if query.private and not data.wording:
+            raise lms_error("QUESTION_PRIVATE", question=ids.QUERY.id(query.number))
+        wording = data.wording or query.wording or query.text
+        _require_public(wording, [query, *others])
+        _set_wording(query, wording, context)
+        _add_to_faq(query, given, context, published=True)
+    for other in others:
+        _new_answer(other, data.text, context, correction=False)
+        _mark_answered(other, context, lms.EVENT_KIND_QUERY_ANSWERED)
+    context.detail = ", ".join(ids.QUERY.id(other.number) for other in others)
+    return _answered(query, context, lms.EVENT_KIND_QUERY_ANSWERED)
+
+
+def _set_wording(query: Query, wording: str, context: ApplyContext) -> None:
+    before = query.wording or query.text
+    if wording != before:
+        replace_text(ids.QUERY.id(query.number), ITEM, before, wording, context)
+        query.wording = wording
+        reword_citations(query.number, wording)
+
+
+def _require_public(wording: str, queries: Sequence[Query]) -> None:
+    """Raises LmsError PRIVATE_WORDING if only private ones of the questions have this wording."""
+    words = search_words(wording)
+    asked_so = [each for each in queries if words in map(search_words, _wordings(each))]
+    if asked_so and all(each.private for each in asked_so):
+        raise lms_error("PRIVATE_WORDING", question=ids.QUERY.id(asked_so[0].number))
+
+
+def _wordings(query: Query) -> list[str]:
+    """The message, and each question in it."""
+    return [query.text, *(part.question for part in AnswerPart.select().where(AnswerPart.query == query))]
+
+
+@command(
+    "withdraw",
+    posted="withdrawal",
+    roles=INSTRUCTOR,
+    action="take answers out of the FAQ",
+    label="{author} withdraws an answer",
+)
+def withdraw(data: lms.NewWithdrawal, context: ApplyContext) -> lms.PostResponse:
+    """Removes the answer from the FAQ. The tutor no longer gets it."""
+    query = existing_question(data.query_id)
+    if not delete_known_answer(query.number):
+        raise lms_error("NOT_PUBLISHED", question=ids.QUERY.id(query.number))
+    return context.accepted(question_item(query, thread_of(query)))
+
+
+@command(
+    "edit_answer",
+    posted="answer_edit",
+    roles=INSTRUCTOR,
+    action="correct instructors' answers",
+    label="{author} corrects an answer",
+    since=8,
+)
+def edit_answer(data: lms.NewAnswerEdit, context: ApplyContext) -> lms.PostResponse:
+    """An answer that quotes an outdated source counts as current again when the quote is gone."""
+    query = existing_question(data.query_id)
+    id_ = ids.QUERY.id(query.number)
+    this = (Answer.query == query) & (Answer.place == data.answer)
+    given = Answer.get_or_none(this & Answer.author.is_null(False))
+    if given is None:
+        raise lms_error("NOT_AN_INSTRUCTORS_ANSWER", question=id_)
+    fields = Fields()
+    fields.text("text", data.text, TEXT_MAX)
+    fields.done()
+    replace_text(id_, given.place, given.text, data.text, context, data.edits)
+    outdated = given.outdated if is_outdated(query.number, data.text) else 0
+    Answer.update(text=data.text, outdated=outdated).where(this).execute()
+    known = KnownAnswer.get_or_none(KnownAnswer.query == query)
+    if known is not None and known.answer_place == given.place:
+        store_known_answer(
+            query.number, known.question, data.text, given.place, known.published, known.known_ms
+        )
+        mark_replaced(id_, data.text)
+    if not data.silent:
+        _notify_asker(lms.EVENT_KIND_ANSWER_EDITED, query, context)
+    return context.accepted(question_item(query, thread_of(query)))
+
+
+@command(
+    "reword_question",
+    posted="wording",
+    roles=INSTRUCTOR,
+    action="reword questions in the FAQ",
+    label="{author} rewords a question",
+    since=8,
+)
+def reword_question(data: lms.NewWording, context: ApplyContext) -> lms.PostResponse:
+    """The thread keeps the original question."""
+    query = existing_question(data.query_id)
+    id_ = ids.QUERY.id(query.number)
+    # A private question has a wording only if an instructor wrote one for the FAQ.
+    if query.private and (data.publish or not query.wording):
+        raise lms_error("QUESTION_PRIVATE", question=id_)
+    fields = Fields()
+    fields.text("text", data.text, QUESTION_MAX)
+    fields.done()
+    _require_public(data.text, [query])
+    replace_text(id_, ITEM, query.wording or query.text, data.text, context)
+    query.wording = data.text
+    query.save()
+    known = KnownAnswer.get_or_none(KnownAnswer.query == query)
+    if known is not None:
+        store_known_answer(
+            query.number, data.text, known.answer, known.answer_place, known.published, known.known_ms
+        )
+        reword_citations(query.number, data.text)
+    elif data.publish:
+        return _publish_newest(query, context)
+    return context.accepted(question_item(query, thread_of(query)))
+
+
+@command(
+    "endorse",
+    posted="endorsement",
+    roles=INSTRUCTOR,
+    action="endorse answers",
+    label="{author} endorses an answer",
+)
+def endorse(data: lms.NewEndorsement, context: ApplyContext) -> lms.PostResponse:
+    """Also answers a question that was handed over without a message. Follow-ups with a text still need an
+    answer."""
+    query = existing_question(data.query_id)
+    endorsed = _tutor_answer(query)
+    id_ = ids.QUERY.id(query.number)
+    if endorsed is None or endorsed.abstained or endorsed.hint:
+        raise lms_error("NOTHING_TO_ENDORSE", question=id_)
+    if AnswerPart.select().where((AnswerPart.query == query) & AnswerPart.abstained).exists():
+        raise lms_error("PARTLY_ANSWERED", question=id_)
+    if endorsed.outdated:
+        raise lms_error("ANSWER_OUTDATED")
+    if Answer.select().where((Answer.query == query) & Answer.correction).exists():
+        raise lms_error("ANSWER_CORRECTED", question=id_)
+    earlier = Endorsement.select(Endorsement, User).join(User).where(Endorsement.query == query).first()
+    if earlier is not None:
+        raise lms_error("ALREADY_ENDORSED", instructor=shown_name(earlier.author), question=id_)
+    Endorsement.create(query=query, author=context.author.username, endorsed_ms=context.now_ms)
+    # An instructor's own answer is kept as the known answer.
+    if not query.private and not KnownAnswer.select().where(KnownAnswer.query == query).exists():
+        _add_to_faq(query, endorsed, context, published=False)
+    unanswered = FollowUp.select().where(
+        (FollowUp.query == query) & (FollowUp.text != "") & (FollowUp.after_answers >= _answer_count(query))
+    )
+    if unanswered.exists():
+        return _reviewed(query, context)
+    return _answered(query, context, lms.EVENT_KIND_ANSWER_REVIEWED)
+
+
+@command(
+    "correct",
+    posted="correction",
+    roles=INSTRUCTOR,
+    action="correct answers",
+    label="{author} corrects the tutor",
+)
+def correct(data: lms.NewCorrection, context: ApplyContext) -> lms.PostResponse:
+    """Replaces an endorsement. The newest correction is the known answer."""
+    query = existing_question(data.query_id)
+    if _tutor_answer(query) is None:
+        raise lms_error("NOTHING_TO_CORRECT", question=ids.QUERY.id(query.number))
+    correction = _new_answer(query, data.text, context, correction=True)
+    Endorsement.delete().where(Endorsement.query == query).execute()
+    if not query.private:
+        _add_to_faq(query, correction, context, published=False)
+    return _answered(query, context, lms.EVENT_KIND_ANSWER_REVIEWED)
+
+
+@command(
+    "record_tutor_answer",
+    roles=CLUSTER,
+    action="record the tutor's answer",
+    label="the tutor answers {query_id}",
+    once=False,
+    new_fields={"Answer.parts": 9},
+)
+def record_tutor_answer(data: RecordTutorAnswer, context: ApplyContext) -> lms.PostResponse:
+    """Records the first answer only, and none after an instructor's. Long answers are cut: refusing them
+    would leave the question pending for ever."""
+    query = existing_question(data.query_id)
+    _require_for_tutor(query)
+    _require_policy(data.answer, context)
+    if _tutor_answer(query) is not None:
+        raise lms_error("TUTOR_ANSWER_EXISTS", question=data.query_id)
+    if _answer_count(query):
+        raise lms_error("INSTRUCTOR_ANSWER_EXISTS", question=data.query_id)
+    require_current(data.answer)
+    place = _next_place(query)
+    Answer.create(
+        query=query,
+        place=place,
+        text=data.answer.text[:TEXT_MAX],
+        author=None,
+        model=data.answer.model[:TEXT_MAX],
+        abstained=data.answer.abstained,
+        generated=data.answer.generated,
+        answered_ms=context.now_ms,
+        hint=data.answer.hint,
+    )
+    for order, citation in enumerate(data.answer.citations[:CITATIONS_MAX]):
+        AnswerCitation.create(
+            query=query,
+            answer_place=place,
+            place=order,
+            material_id=citation.material_id[:QUOTE_MAX],
+            material_title=citation.material_title[:QUOTE_MAX],
+            material_place=citation.place[:QUOTE_MAX],
+            quote=citation.quote[:QUOTE_MAX],
+            heading=citation.heading[:QUOTE_MAX],
+            quote_start=citation.start,
+            quote_end=citation.end,
+        )
+    for order, part in enumerate(data.answer.parts[:PARTS_MAX]):
+        AnswerPart.create(
+            query=query,
+            place=order,
+            question=part.question[:QUESTION_MAX],
+            abstained=part.abstained,
+            hint=part.hint,
+            short_answer=part.short_answer[:QUOTE_MAX],
+            citation_count=part.citation_count,
+        )
+    if _handed_over(query):
+        _notify_asker(lms.EVENT_KIND_QUERY_ANSWERED, query, context)
+        return context.accepted(question_item(query, thread_of(query)))
+    return _answered(query, context, lms.EVENT_KIND_QUERY_ANSWERED)
+
+
+@command(
+    "report_tutor_delay",
+    roles=CLUSTER,
+    action="report that the tutor is away",
+    label="the tutor's answer is delayed",
+    once=False,
+)
+def report_tutor_delay(data: ReportTutorDelay, context: ApplyContext) -> lms.PostResponse:
+    """Notifies the asker once, if only the tutor can answer."""
+    query = existing_question(data.query_id)
+    _require_for_tutor(query)
+    if query.answered or query.resolved or query.delay_reported or _handed_over(query):
+        raise lms_error("NO_TUTOR_DELAY", question=data.query_id)
+    query.delay_reported = True
+    query.save()
+    _notify_asker(lms.EVENT_KIND_TUTOR_DELAYED, query, context)
+    return context.accepted(question_item(query, Thread()))
+
+
+def _new_answer(query: Query, text: str, context: ApplyContext, *, correction: bool) -> Answer:
+    fields = Fields()
+    fields.text("text", text, TEXT_MAX)
+    fields.done()
+    return Answer.create(
+        query=query,
+        place=_next_place(query),
+        text=text,
+        author=context.author.username,
+        model="",
+        abstained=False,
+        generated=False,
+        answered_ms=context.now_ms,
+        correction=correction,
+    )
+
+
+def _publish_newest(query: Query, context: ApplyContext) -> lms.PostResponse:
+    newest = (
+        Answer.select()
+        .where((Answer.query == query) & Answer.author.is_null(False))
+        .order_by(Answer.place.desc())
+        .first()
+    )
+    if newest is None:
+        raise lms_error("NOTHING_TO_PUBLISH", question=ids.QUERY.id(query.number))
+    if newest.outdated:
+        raise lms_error("ANSWER_OUTDATED")
+    known = KnownAnswer.get_or_none(KnownAnswer.query == query)
+    if known is not None and known.answer_place == newest.place and known.published:
+        raise lms_error("ALREADY_PUBLISHED", question=ids.QUERY.id(query.number))
+    _add_to_faq(query, newest, context, published=True)
+    return context.accepted(question_item(query, thread_of(query)))
+
+
+def _add_to_faq(query: Query, given: Answer, context: ApplyContext, *, published: bool) -> None:
+    question = query.wording or query.text
+    store_known_answer(query.number, question, given.text, given.place, published, context.now_ms)
+
+
+def _tutor_answer(query: Query) -> Answer | None:
+    return Answer.get_or_none((Answer.query == query) & Answer.author.is_null())
+
+
+def _answer_count(query: Query) -> int:
+    return int(Answer.select().where(Answer.query == query).count())
+
+
+def _handed_over(query: Query) -> bool:
+    return bool(FollowUp.select().where(FollowUp.query == query).exists())
+
+
+def _require_for_tutor(query: Query) -> None:
+    if query.recipient != lms.RECIPIENT_TUTOR:
+        raise lms_error("NOT_ASKED_OF_TUTOR", question=ids.QUERY.id(query.number))
+
+
+def _require_policy(given: lms.Answer, context: ApplyContext) -> None:
+    """The policy may have changed since the tutor was asked. Raises LmsError TUTOR_DISABLED,
+    TUTOR_HINTS_ONLY."""
+    policy = tutor_policy()
+    if policy == lms.TUTOR_POLICY_OFF:
+        raise lms_error("TUTOR_DISABLED")
+    quotes = context.version >= UNSURE_ANSWERS_VERSION and any(each.quote for each in given.citations)
+    if policy == lms.TUTOR_POLICY_HINT and (quotes or not (given.hint or given.abstained)):
+        raise lms_error("TUTOR_HINTS_ONLY")
+
+
+def _next_place(query: Query) -> int:
+    place = _answer_count(query)
+    if place >= ANSWERS_MAX:
+        raise lms_error("TOO_MANY_ANSWERS", question=ids.QUERY.id(query.number), max=ANSWERS_MAX)
+    return place
+
+
+def _answered(query: Query, context: ApplyContext, kind: lms.EventKind.ValueType) -> lms.PostResponse:
+    _mark_answered(query, context, kind)
+    return context.accepted(question_item(query, thread_of(query)))
+
+
+def _mark_answered(query: Query, context: ApplyContext, kind: lms.EventKind.ValueType) -> None:
+    query.answered = True
+    query.save()
+    _notify_asker(kind, query, context)
+
+
+def _reviewed(query: Query, context: ApplyContext) -> lms.PostResponse:
+    _notify_asker(lms.EVENT_KIND_ANSWER_REVIEWED, query, context)
+    return context.accepted(question_item(query, thread_of(query)))
+
+
+def _notify_asker(kind: lms.EventKind.ValueType, query: Query, context: ApplyContext) -> None:
+    context.notify(kind, ids.QUERY.id(query.number), Audience.PERSON, query.asker_id)
+
+
+@collection(lms.KIND_FAQ, ids=ids.QUERY, see_all=READERS, filters=["since", "words"], windows=True)
+def find_faq(search: Search) -> list[lms.Item]:
+    """`words`: similar questions, best match first."""
+    rows = _matching_faq(search) if search.filter.words else _faq_page(search)
+    threads = threads_of([row.query_id for row in rows])
+    items = [faq_item(row, threads[row.query_id].answers[row.answer_place]) for row in rows]
+    from_classroom = LogisticsAnswers(search.now_ms, search.principal)
+    for item in items:
+        from_classroom.refresh(item)
+    return items
+
+
+def _faq_page(search: Search) -> list[KnownAnswer]:
+    query = KnownAnswer.select().where(KnownAnswer.known_ms >= search.since_ms)
+    if search.principal.left_term:
+        query = query.where(faq_existed_in(search.principal.left_term))
+    return list(search.page(query, KnownAnswer.query))
+
+
+def _matching_faq(search: Search) -> list[KnownAnswer]:
+    words = search.filter.words
+    is_question = words.rstrip().endswith("?")  # otherwise, all entries on the subject match
+    by_words = [
+        row
+        for row in search_known_answers(words, FOUND_MAX)
+        if is_similar(words, f"{row.question}\n{row.answer}")
+        and not (is_question and is_narrower(words, row.question))
+    ]
+    by_meaning = faq_meant(words, search.meaning, newest_faq())
+    both = {row.query_id: row for row in (*by_meaning, *by_words)}
+    found = [row for row in both.values() if row.known_ms >= search.since_ms]
+    if search.principal.left_term:
+        earlier = KnownAnswer.select(KnownAnswer.query).where(faq_existed_in(search.principal.left_term))
+        readable = {number for (number,) in earlier.tuples().iterator()}
+        found = [row for row in found if row.query_id in readable]
+    places = {row.query_id: place for place, row in enumerate(found)}
+    after = places.get(search.after, -1) if isinstance(search.after, int) else -1
+    return found[after + 1 :][: search.limit]

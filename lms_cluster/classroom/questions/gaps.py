@@ -1,0 +1,153 @@
+"""Gaps in the materials: groups of questions for which the tutor had no sure answer, or a wrong one.
+
+Questions are counted, not askers: the number of askers would show which questions come from the same student.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.operations import collection
+from lms_cluster.classroom.permissions import INSTRUCTOR
+from lms_cluster.classroom.questions.tutoring import LOGISTICS_MODEL
+from lms_cluster.classroom.validation import QUESTION_MAX
+from lms_cluster.errors import invalid_field, lms_error
+from protos import lms_pb2 as lms
+from protos.tutor_index import QUESTIONS_MAX
+from storage.state.models.questions import Answer, AnswerPart, AnswerRating, Endorsement, Query
+from storage.state.search import Wording
+
+EXAMPLES_MAX = 5
+
+
+@dataclass(frozen=True, slots=True)
+class OpenQuestion:
+    number: int
+    text: str
+    """Of a message with several questions, only those without a sure answer."""
+    private: bool
+    rated_wrong: bool
+
+
+def open_questions(search: Search) -> list[OpenQuestion]:
+    """The newest QUESTIONS_MAX questions of all gaps of the term, oldest first. With `keys`, the term is that
+    of the question."""
+    past_term = search.past_term
+    if search.keys is not None:
+        past_term = Query.select(Query.past_term).where(Query.number.in_(search.keys)).scalar() or 0
+    wrong = Query.number.in_(
+        AnswerRating.select(AnswerRating.query).where(AnswerRating.rating == lms.RATING_WRONG)
+    )
+    # "There is no assignment A9" is a sure answer.
+    unsure = Answer.select(Answer.query).where(Answer.abstained & (Answer.model != LOGISTICS_MODEL))
+    partly = AnswerPart.select(AnswerPart.query).where(AnswerPart.abstained)
+    rows = list(
+        Query.select(Query.number, Query.text, Query.private, wrong)
+        .where((Query.past_term == past_term) & ~Query.resolved & ~Query.dismissed)
+        .where(wrong | Query.number.in_(unsure) | Query.number.in_(partly))
+        .where(Query.number.not_in(Answer.select(Answer.query).where(Answer.author.is_null(False))))
+        .where(Query.number.not_in(Endorsement.select(Endorsement.query)))
+        .order_by(Query.number.desc())
+        .limit(QUESTIONS_MAX)
+        .tuples()
+        .iterator()
+    )
+    unanswered = _unanswered_parts([number for number, _, _, rated_wrong in rows if not rated_wrong])
+    return [
+        OpenQuestion(number, unanswered.get(number, text), bool(private), bool(rated_wrong))
+        for number, text, private, rated_wrong in reversed(rows)
+    ]
+
+
+def _unanswered_parts(queries: Sequence[int]) -> Mapping[int, str]:
+    parts = AnswerPart.select().where(AnswerPart.query.in_(queries) & AnswerPart.abstained)
+    found: dict[int, list[str]] = defaultdict(list)
+    for part in parts.order_by(AnswerPart.query, AnswerPart.place):
+        found[part.query_id].append(part.question)
+    return {number: " ".join(questions)[:QUESTION_MAX] for number, questions in found.items()}
+
+
+@collection(
+    lms.KIND_GAP,
+    ids=ids.QUERY,
+    noun="gap",
+    see_all=INSTRUCTOR,
+    action="see gaps in the materials",
+    windows=True,
+)
+def find_gaps(search: Search) -> list[lms.Item]:
+    """The largest first; of equally large ones, that with the newest question."""
+    gaps = _grouped(open_questions(search), search.meaning.groups)
+    gaps.sort(key=lambda gap: (-len(gap), -max(each.number for each in gap)))
+    start = 0
+    if search.keys is not None:
+        gaps = [gap for gap in gaps if any(each.number in search.keys for each in gap)]
+    elif search.window is not None:
+        search.totals.append(len(gaps))
+        start = search.window.skip
+    elif search.after is not None:
+        last = (place for place, gap in enumerate(gaps) if any(each.number == search.after for each in gap))
+        start = next(last, -1) + 1
+    return [_gap_item(gap) for gap in gaps[start : start + search.limit]]
+
+
+def _grouped(questions: Sequence[OpenQuestion], by_meaning: Mapping[str, str]) -> list[list[OpenQuestion]]:
+    """Questions that the tutor has not grouped join the first group with similar words."""
+    groups: dict[str, list[OpenQuestion]] = defaultdict(list)
+    wordings = {text: Wording.of(text) for text in by_meaning.values()}
+    for question in questions:
+        typical, own = by_meaning.get(question.text), Wording.of(question.text)
+        if typical is None or own.names_other_assignments(wordings[typical]):
+            alike = (
+                text for text, its in wordings.items() if own.is_mostly_in(its) and its.is_mostly_in(own)
+            )
+            typical = next(alike, question.text)
+            wordings.setdefault(typical, own)
+        groups[typical].append(question)
+    return [_in_order(group, typical) for typical, group in groups.items()]
+
+
+def _in_order(group: Sequence[OpenQuestion], typical: str) -> list[OpenQuestion]:
+    """The first question is the best one for the FAQ."""
+    return sorted(group, key=lambda each: (each.private, each.text != typical))
+
+
+def _gap_item(gap: Sequence[OpenQuestion]) -> lms.Item:
+    data = lms.Gap(
+        query_ids=[ids.QUERY.id(each.number) for each in gap],
+        examples=[
+            lms.GapQuestion(query_id=ids.QUERY.id(each.number), text=each.text, private=each.private)
+            for each in gap[:EXAMPLES_MAX]
+        ],
+        rated_wrong=sum(each.rated_wrong for each in gap),
+    )
+    return lms.Item(id=data.query_ids[0], gap=data)
+
+
+def dismiss(data: lms.NewResolution, context: ApplyContext) -> lms.PostResponse:
+    """Questions that wait for an instructor still do."""
+    if lms.ROLE_INSTRUCTOR not in context.author.roles:
+        raise lms_error("WRONG_ROLE", roles="instructor", action="dismiss_gap")
+    if data.query_id:
+        raise invalid_field("query_id", "NOT_WITH_DISMISSED")
+    numbers = [each.number for each in named_questions("dismissed_ids", data.dismissed_ids)]
+    Query.update(dismissed=True).where(Query.number.in_(numbers)).execute()
+    context.detail = ", ".join(map(ids.QUERY.id, numbers))
+    return context.accepted()
+
+
+def named_questions(field: str, query_ids: Sequence[str]) -> list[Query]:
+    """Each question once, by number. Raises LmsError INVALID_FIELD, NO_SUCH_ITEM."""
+    if len(query_ids) > QUESTIONS_MAX:
+        raise invalid_field(field, "TOO_MANY", max=QUESTIONS_MAX, sent=len(query_ids))
+    numbers = [ids.QUERY.number(each) for each in query_ids]
+    rows = list(Query.select().where(Query.number.in_(numbers)).order_by(Query.number))
+    known = {row.number for row in rows}
+    for id_, number in zip(query_ids, numbers, strict=True):
+        if number not in known:
+            raise lms_error("NO_SUCH_ITEM", kind=ids.QUERY.noun, id=id_)
+    return rows

@@ -1,0 +1,74 @@
+"""The texts that belong in the tutor's index: all that it may quote to every student."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from itertools import chain, islice
+from threading import Lock
+
+from lms_cluster.classroom.meaning import indexed_key, indexed_passage
+from lms_cluster.classroom.questions.tutoring import announced_passages, quotable_faq, unquotable_materials
+from protos import tutor_pb2
+from protos.tutor_index import KEYS_MAX
+from storage.state.models.materials import Material, Passage
+
+
+@dataclass(frozen=True, slots=True)
+class Catalog:
+    """The keys of one snapshot, at most KEYS_MAX: FAQ, announcements, then materials, the newest first."""
+
+    statements: Mapping[bytes, tutor_pb2.Passage]
+    """Entries of the FAQ, with their question as the heading, and passages of announcements."""
+    passages: Mapping[bytes, int]
+    """The numbers of the materials' passages. Of equal ones, that of the newest material."""
+
+    @property
+    def keys(self) -> list[bytes]:
+        return list(islice(chain(self.statements, self.passages), KEYS_MAX))
+
+
+class IndexedTexts:
+    """Keeps the keys of each material, so that a question does not hash the course. Call `catalog` inside
+    `classroom.reading()`, from any thread."""
+
+    def __init__(self) -> None:
+        self._lock = Lock()
+        self._keys: dict[tuple[int, int, int], Mapping[bytes, int]] = {}
+        """By number, version and extraction of the material, which determine its passages."""
+        self._passages: Mapping[bytes, int] = {}
+        """Those of all materials in `_keys`."""
+
+    def catalog(self, now_ms: int) -> Catalog:
+        quotable = Material.select(Material.number, Material.version, Material.extraction)
+        quotable = quotable.where(Material.number.not_in(unquotable_materials(now_ms)))
+        current = list(quotable.order_by(Material.number).tuples().iterator())
+        with self._lock:
+            if current != list(self._keys):
+                self._keys = {each: self._keys.get(each) or _keys_of(each[0]) for each in current}
+                passages: dict[bytes, int] = {}
+                for key, number in chain.from_iterable(
+                    keys.items() for keys in reversed(self._keys.values())
+                ):
+                    passages.setdefault(key, number)
+                self._passages = passages
+            return Catalog(dict(_statements()), self._passages)
+
+
+def passages_to_index(numbers: Sequence[int], now_ms: int) -> list[tutor_pb2.Passage]:
+    """Those of the passages that the tutor may still get."""
+    rows = Passage.select().where(Passage.number.in_(numbers))
+    rows = rows.where(Passage.material.not_in(unquotable_materials(now_ms)))
+    return [indexed_passage(row.heading, row.text) for row in rows]
+
+
+def _keys_of(material: int) -> Mapping[bytes, int]:
+    rows = Passage.select(Passage.number, Passage.heading, Passage.text).where(Passage.material == material)
+    return {indexed_key(heading, text): number for number, heading, text in rows.tuples().iterator()}
+
+
+def _statements() -> Iterator[tuple[bytes, tutor_pb2.Passage]]:
+    entries = ((row.question, row.answer) for row in quotable_faq())
+    announced = (("", text) for _, _, text in announced_passages())
+    for heading, text in chain(entries, announced):
+        yield indexed_key(heading, text), indexed_passage(heading, text)

@@ -1,0 +1,467 @@
+"""Answers questions about due dates, points and office hours from assignments and announcements, by rules:
+these are exact, and work without the tutor.
+
+The recorded answer holds for everybody. It is recomputed whenever it is read, with the reader's own extension
+and attempts.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from functools import cached_property
+from itertools import islice, product
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.assignments.assignment_versions import rubrics_of
+from lms_cluster.classroom.assignments.assignments import DueDates, Extensions
+from lms_cluster.classroom.permissions import Principal
+from lms_cluster.classroom.points import points_text
+from lms_cluster.classroom.questions.logistics_questions import (
+    AssignmentQuestion,
+    Candidate,
+    Fact,
+    parse_question,
+)
+from lms_cluster.classroom.questions.tutoring import LOGISTICS_MODEL, logistics_faq, tutor_policy
+from lms_cluster.classroom.times import utc, written
+from lms_cluster.errors import translatable
+from protos import lms_pb2 as lms
+from storage.state.models.assignments import Assignment
+from storage.state.models.course import Announcement
+from storage.state.models.questions import KnownAnswer, Query
+from storage.state.models.submissions import Submission
+from storage.state.search import keywords, materials_containing, stem, stems
+
+NEXT_MAX = 5
+"""Assignments in the answer if the question names none."""
+STATEMENTS_MAX = 100
+"""The newest announcements and FAQ answers that are searched."""
+CHANGES_MAX = 2
+WHOLE_ANSWER_MAX = 500
+"""Longer FAQ answers are cut at the end of a sentence."""
+
+_CHANGES = re.compile(
+    r"\b(?:moved?|moves|extend\w*|postpone\w*|chang\w*|instead|new|now|later|correct\w*|wrong|not"
+    r"|verschoben|verlängert|geändert|neue\w?|jetzt|statt|nicht)\b",
+    re.IGNORECASE,
+)
+
+_MINUTE_MS = 60_000
+_PENALTIES = {60: "PENALTY_HOUR", 24 * 60: "PENALTY_DAY", 7 * 24 * 60: "PENALTY_WEEK"}
+"""By minutes."""
+QUOTES_MAX = 3
+"""More than one: the newest announcement may cancel the usual hour this week."""
+_EVENT = re.compile(
+    r"\b(?:office hours?|consultations?|exams?|examinations?|finals?|midterms?|quiz(?:zes)?|tests?|lectures?"
+    r"|class(?:es)?|tutorials?|recitations?|seminars?|labs?|sessions?|meetings?|presentations?|field trips?"
+    r"|excursions?|sprechstunden?|prüfung(?:en)?|klausur(?:en)?|vorlesung(?:en)?|tutori(?:um|en)"
+    r"|exkursion(?:en)?)\b"
+)
+_ASKS_WHERE = re.compile(r"\b(?:where|room|place|building|link|wo|raum|ort)\b")
+_ASKS_WHEN = re.compile(
+    r"\b(?:when|time|day|date|today|tomorrow|week|(?:mon|tues|wednes|thurs|fri)days?"
+    r"|wann|uhrzeit|tag|datum|heute|morgen|woche)\b"
+)
+_ASKS_OTHERWISE = re.compile(
+    r"\b(?:an?|why|how|what (?:is|are)(?! (?:the|your) office)|explain|means?|eine?|warum|wie"
+    r"|(?:may|can|should) (?:i|we) (?:use|bring))\b"
+)
+_SMALL_TALK = frozenset(
+    re.findall(
+        r"\w+",
+        """
+        hi hey hello thanks pls prof professor dr instructor instructors teacher know come go goes held hold
+        holds take takes place next upcoming exactly usually regular today tomorrow week time day date room
+        building link again now start starts begin begins end ends course monday tuesday wednesday thursday
+        friday mondays tuesdays wednesdays thursdays fridays wann wo die der das den im in am ist sind
+        findet finden statt heute morgen woche tag raum ort uhrzeit datum
+        """,
+    )
+)
+_SAYS_WHERE = re.compile(
+    r"\b(?:room|raum|hall|hörsaal|building|gebäude|floor|campus|library|bibliothek|zoom|teams|online|https?)\b",
+    re.IGNORECASE,
+)
+_MONTH = r"(?:jan|feb|mar|mär|apr|may|mai|jun|jul|aug|sep|oct|okt|nov|dec|dez)[a-z]*"
+_SAYS_WHEN = re.compile(
+    r"\b(?:\d{1,2}[:.]\d\d|\d{1,2} ?(?:am|pm|a\.m|p\.m|o'clock|uhr)|noon|midday|mittags?"
+    r"|\d{4}-\d\d-\d\d|\d{1,2}\.\d{1,2}\.|(?:mon|tues|wednes|thurs|fri)days"
+    r"|(?:montag|dienstag|mittwoch|donnerstag|freitag)s"
+    rf"|\d{{1,2}}(?:st|nd|rd|th|\.)? (?:of )?{_MONTH}|{_MONTH} \d{{1,2}}"
+    r"|cancel\w*|entfällt|fällt)\b",
+    re.IGNORECASE,
+)
+_ONLY_ONCE = re.compile(
+    r"\b(?:no|not|cancel\w*|moved|instead|today|tomorrow|this week|next week"
+    r"|keine?|nicht|entfällt|fällt|verschoben|statt|heute|morgen|diese woche|nächste woche)\b",
+    re.IGNORECASE,
+)
+_SENTENCE = re.compile(r"\S(?:[^\n.!?]|[.!?](?!\s+[A-ZÄÖÜ]|\s*$|\s*\n))*[.!?]*")
+
+
+class LogisticsAnswers:
+    """Answers for one student, or for everybody. Valid within one snapshot."""
+
+    def __init__(self, now_ms: int, principal: Principal | None = None, past_term: int = 0) -> None:
+        self._now_ms = now_ms
+        self._past_term = past_term
+        self._student = (
+            principal.username if principal is not None and principal.role == lms.ROLE_STUDENT else None
+        )
+
+    def answer(self, question: str, query_id: str = "") -> lms.Answer | None:
+        """None if the question is about something else or has no answer here. The FAQ entry of the question
+        itself, `query_id`, is not used."""
+        asked = parse_question(question, self._candidates, _in_materials)
+        statements = [each for each in self._statements if each.id != query_id]
+        if asked is None:
+            return _answer([_cited(quote) for quote in find_announced(question, statements)])
+        found = self._meant(asked)
+        if not found:
+            # The syllabus may have work that is not handed in here.
+            return None if any(_in_materials([name]) for name in asked.names) else self._nothing_found(asked)
+        is_known = asked.by_id or any(each.is_set(fact) for each, fact in product(found, asked.facts))
+        if not is_known and any(map(_in_materials, product(asked.names, asked.fact_words))):
+            return None
+        given = [
+            lms.Citation(
+                material_id=ids.ASSIGNMENT.id(each.assignment.number),
+                material_title=each.assignment.title,
+                heading=each.assignment.title,
+                quote=each.text(asked.facts),
+                facts=each.sentences(asked.facts),
+            )
+            for each in found
+        ]
+        asked = replace(asked, assignments=tuple(each.assignment.number for each in found))
+        changes = (_cited(quote) for each in statements for quote in self._changes(asked, each))
+        return _answer([*given, *islice(changes, CHANGES_MAX)])
+
+    def refresh(self, item: lms.Item) -> None:
+        """Recomputes a logistics answer. One that found no assignment keeps its text."""
+        for answer in item.query.answers:
+            if answer.model != LOGISTICS_MODEL or answer.hint:
+                continue
+            if answer.abstained:
+                asked = parse_question(item.query.text, self._candidates, _in_materials)
+                nothing = None if asked is None else self._nothing_found(asked)
+                if nothing is not None and nothing.text == answer.text:
+                    answer.no_assignment.CopyFrom(nothing.no_assignment)
+            elif (current := self.answer(item.query.text, item.id)) is not None:
+                del answer.citations[:]
+                answer.outdated = lms.OUTDATED_UNSPECIFIED
+                answer.MergeFrom(current)
+
+    def _meant(self, asked: AssignmentQuestion) -> list[AssignmentFacts]:
+        """The named assignments, or those that are due next, or those that will open."""
+        if asked.assignments:
+            return [each for each in self._facts if each.assignment.number in asked.assignments]
+        ahead = [each for each in self._facts if each.dates.due_ms >= self._now_ms]
+        to_open = asked.only_next and Fact.OPEN in asked.facts
+        found = [each for each in ahead if each.has_opened != to_open] or ahead
+        return sorted(found, key=lambda each: each.dates.due_ms)[: 1 if asked.only_next else NEXT_MAX]
+
+    def _nothing_found(self, asked: AssignmentQuestion) -> lms.Answer | None:
+        """None without any assignment: the materials may have the dates."""
+        if asked.assignments:
+            text = translatable("NO_SUCH_ASSIGNMENT", assignment=ids.ASSIGNMENT.id(asked.assignments[0]))
+        elif self._facts:
+            text = translatable("NOTHING_DUE")
+        else:
+            return None
+        return lms.Answer(
+            text=text.english, by_tutor=True, model=LOGISTICS_MODEL, abstained=True, no_assignment=text
+        )
+
+    def _changes(self, asked: AssignmentQuestion, statement: Statement) -> Iterator[Quote]:
+        """Announced changes and corrections of the same facts, since assignments cannot be edited."""
+        if statement.question:
+            if self._is_about(asked, statement.question):
+                yield beginning(statement, WHOLE_ANSWER_MAX)
+            return
+        for quote in sentences(statement):
+            if _CHANGES.search(quote.text) and self._is_about(asked, quote.text):
+                yield quote
+
+    def _is_about(self, asked: AssignmentQuestion, text: str) -> bool:
+        stated = parse_question(text, self._candidates, lambda words: False)
+        if stated is None or set(stated.assignments).isdisjoint(asked.assignments):
+            return False
+        return not set(stated.facts).isdisjoint(asked.facts)
+
+    @cached_property
+    def _facts(self) -> list[AssignmentFacts]:
+        given = Assignment.select().where(
+            Assignment.withdrawn_ms.is_null() & (Assignment.past_term == self._past_term)
+        )
+        rows = list(given.order_by(Assignment.number))
+        numbers = [row.number for row in rows]
+        rubrics = rubrics_of(numbers)
+        dates = {row.number: DueDates(row.due_ms, row.cutoff_ms) for row in rows}
+        attempts: Counter[int] | None = None
+        if self._student is not None:
+            extensions = Extensions(numbers, self._student)
+            dates = {row.number: extensions.dates(row, self._student) for row in rows}
+            handed_in = Submission.select(Submission.assignment)
+            handed_in = handed_in.where((Submission.student == self._student) & (Submission.attempt > 0))
+            attempts = Counter(number for (number,) in handed_in.tuples().iterator())
+        return [
+            AssignmentFacts(
+                row,
+                rubrics.get(row.number, ()),
+                self._now_ms,
+                dates[row.number],
+                None if attempts is None else attempts[row.number],
+            )
+            for row in rows
+        ]
+
+    @cached_property
+    def _candidates(self) -> list[Candidate]:
+        return [
+            Candidate(
+                each.assignment.number,
+                each.assignment.title,
+                each.assignment.instructions if each.has_opened else "",
+            )
+            for each in self._facts
+        ]
+
+    @cached_property
+    def _statements(self) -> list[Statement]:
+        """Announcements and FAQ answers of the term, newest first."""
+        announcements = Announcement.select().where(Announcement.past_term == self._past_term)
+        announcements = announcements.order_by(Announcement.number.desc()).limit(STATEMENTS_MAX)
+        known = KnownAnswer.select().join(Query).where(Query.past_term == self._past_term)
+        known = known.where(KnownAnswer.query.not_in(logistics_faq()))
+        statements = [
+            Statement(ids.ANNOUNCEMENT.id(row.number), row.text, row.announced_ms) for row in announcements
+        ]
+        statements += [
+            Statement(ids.QUERY.id(row.query_id), row.answer, row.known_ms, row.question)
+            for row in known.order_by(KnownAnswer.known_ms.desc()).limit(STATEMENTS_MAX)
+        ]
+        return sorted(statements, key=lambda each: each.made_ms, reverse=True)
+
+
+def answer_logistics(question: str, now_ms: int) -> lms.Answer | None:
+    """The answer for everybody, as far as the tutor's policy allows."""
+    answer = LogisticsAnswers(now_ms).answer(question)
+    return _as_hint(answer) if answer is not None and tutor_policy() == lms.TUTOR_POLICY_HINT else answer
+
+
+def _as_hint(answer: lms.Answer) -> lms.Answer:
+    """Names the source without quoting it."""
+    if answer.abstained:
+        return answer
+    cited = {each.material_id: each for each in answer.citations}
+    named = [f"“{each.heading}” ({id_})" if each.heading else id_ for id_, each in cited.items()]
+    return lms.Answer(
+        text=f"This is answered in {'; '.join(named)}.",
+        by_tutor=True,
+        citations=[
+            lms.Citation(
+                material_id=id_, material_title=each.material_title, place=each.place, heading=each.heading
+            )
+            for id_, each in cited.items()
+        ],
+        model=LOGISTICS_MODEL,
+        hint=True,
+    )
+
+
+def _cited(quote: Quote) -> lms.Citation:
+    """With the time of an announcement, since it may say "tomorrow"."""
+    statement = quote.statement
+    return lms.Citation(
+        material_id=statement.id,
+        place="" if statement.question else written(statement.made_ms),
+        heading=statement.question,
+        quote=quote.text,
+        start=quote.start,
+        end=quote.end,
+    )
+
+
+def _answer(citations: Sequence[lms.Citation]) -> lms.Answer | None:
+    """Joins different quotes. None without any."""
+    cited: dict[str, lms.Citation] = {}
+    for each in citations:
+        cited.setdefault(each.quote, each)
+    return (
+        lms.Answer(text="\n".join(cited), by_tutor=True, citations=cited.values(), model=LOGISTICS_MODEL)
+        if cited
+        else None
+    )
+
+
+def _in_materials(words: Sequence[str]) -> bool:
+    return bool(materials_containing(words).exists())
+
+
+@dataclass(frozen=True, slots=True)
+class AssignmentFacts:
+    assignment: Assignment
+    rubric: Sequence[lms.RubricLine]
+    now_ms: int
+    dates: DueDates
+    """For the reading student, or for everybody."""
+    attempts_used: int | None = None
+    """By the reading student; None for everybody."""
+
+    @property
+    def has_opened(self) -> bool:
+        return self.now_ms >= (self.assignment.opens_ms or 0)
+
+    def is_set(self, fact: Fact) -> bool:
+        """False if the instructors have left the default. Their rule may then be in the syllabus."""
+        row = self.assignment
+        optional = {
+            Fact.LATE: row.cutoff_ms is not None or row.late_percent > 0,
+            Fact.RUBRIC: bool(self.rubric),
+            Fact.ATTEMPTS: row.attempts_max > 0,
+        }
+        return optional.get(fact, True)
+
+    def sentences(self, facts: Iterable[Fact]) -> list[lms.Text]:
+        """Before the assignment opens, only the opening time."""
+        if not self.has_opened:
+            return [translatable("OPENS", when=utc(self.assignment.opens_ms or 0))]
+        by_fact = {
+            Fact.OPEN: self._open,
+            Fact.DUE: self._due,
+            Fact.LATE: self._late,
+            Fact.POINTS: self._points,
+            Fact.RUBRIC: self._rubric,
+            Fact.ATTEMPTS: self._attempts,
+        }
+        found = [sentence for fact in facts for sentence in by_fact[fact]()]
+        return list({sentence.english: sentence for sentence in found}.values())
+
+    def text(self, facts: Iterable[Fact]) -> str:
+        """One sentence a line, the first with the title."""
+        lines = "\n".join(sentence.english for sentence in self.sentences(facts))
+        return f"“{self.assignment.title}”{lines.removeprefix('It')}"
+
+    def _open(self) -> Iterator[lms.Text]:
+        if self.dates.cutoff_ms is not None and self.dates.cutoff_ms < self.now_ms:
+            yield translatable("CLOSED", when=utc(self.dates.cutoff_ms))
+            return
+        yield translatable("OPEN")
+        yield from self._due()
+        yield self._taken_until()
+
+    def _due(self) -> Iterator[lms.Text]:
+        reason = "DUE" if self.now_ms <= self.dates.due_ms else "WAS_DUE"
+        due = utc(self.dates.due_ms)
+        if self.dates.extended:
+            yield translatable(f"{reason}_EXTENDED", when=due, everybodys=utc(self.assignment.due_ms))
+        else:
+            yield translatable(reason, when=due)
+
+    def _taken_until(self) -> lms.Text:
+        if self.dates.cutoff_ms is None:
+            return translatable("LATE_WORK")
+        if self.dates.cutoff_ms <= self.dates.due_ms:
+            return translatable("NO_LATE_WORK")
+        return translatable("LATE_WORK_UNTIL", when=utc(self.dates.cutoff_ms))
+
+    def _late(self) -> Iterator[lms.Text]:
+        yield self._taken_until()
+        percent, minimum = self.assignment.late_percent, self.assignment.late_minimum_percent
+        if self.dates.cutoff_ms == self.dates.due_ms:
+            return
+        if not percent:
+            yield translatable("NO_PENALTY")
+            return
+        minutes = self.assignment.late_interval_ms // _MINUTE_MS
+        if minutes in _PENALTIES:
+            yield translatable(_PENALTIES[minutes], percent=percent)
+        elif minutes % 60:
+            yield translatable("PENALTY_MINUTES", percent=percent, count=minutes)
+        else:
+            yield translatable("PENALTY_HOURS", percent=percent, count=minutes // 60)
+        if minimum:
+            yield translatable("PENALTY_MINIMUM", minimum=minimum)
+
+    def _points(self) -> Iterator[lms.Text]:
+        points = points_text(self.assignment.maximum)
+        yield translatable("POINT") if points == "1" else translatable("POINTS", points=points)
+
+    def _rubric(self) -> Iterator[lms.Text]:
+        criteria = ", ".join(f"{line.criterion} {line.points}" for line in self.rubric)
+        yield translatable("RUBRIC", rubric=criteria) if criteria else translatable("NO_RUBRIC")
+
+    def _attempts(self) -> Iterator[lms.Text]:
+        most = self.dates.attempts_max or self.assignment.attempts_max
+        if most == 1:
+            yield translatable("ONE_ATTEMPT")
+        else:
+            yield translatable("ATTEMPTS", count=most) if most else translatable("ANY_ATTEMPTS")
+        if most and self.attempts_used is not None:
+            yield translatable("ATTEMPTS_LEFT", count=max(0, most - self.attempts_used))
+
+
+@dataclass(frozen=True, slots=True)
+class Statement:
+    """An announcement or an FAQ answer."""
+
+    id: str
+    text: str
+    made_ms: int
+    question: str = ""
+    """The question of an FAQ answer."""
+
+
+@dataclass(frozen=True, slots=True)
+class Quote:
+    """A part of the statement's text."""
+
+    statement: Statement
+    start: int
+    end: int
+
+    @property
+    def text(self) -> str:
+        return self.statement.text[self.start : self.end]
+
+
+def find_announced(question: str, statements: Sequence[Statement]) -> list[Quote]:
+    """Quotes that answer the question, newest first. Empty if no statement has the time or place. A
+    cancellation alone is no answer: the usual hour may be in the materials."""
+    asked = question.lower()
+    where, when, event = _ASKS_WHERE.search(asked), _ASKS_WHEN.search(asked), _EVENT.search(asked)
+    if event is None or _ASKS_OTHERWISE.search(asked):
+        return []
+    if not (where or when or "office hours" in asked or event.group() == asked.strip(" ?!.")):
+        return []
+    says = _SAYS_WHERE if where and not when else _SAYS_WHEN
+    subject = {stem(word) for word in keywords(asked) if word not in _SMALL_TALK}
+    quotes = (quote for each in statements for quote in _quote_about(subject, says, each))
+    found = list({quote.text: quote for quote in quotes}.values())
+    usual = next((quote for quote in found if not _ONLY_ONCE.search(quote.text)), None)
+    if usual is None:
+        return []
+    newest = found[:QUOTES_MAX]
+    return newest if usual in newest else [*newest[:-1], usual]
+
+
+def _quote_about(subject: set[str], says: re.Pattern[str], statement: Statement) -> Iterator[Quote]:
+    """The first sentence that has the subject and the requested time or place."""
+    for quote in sentences(statement):
+        if says.search(quote.text) and subject <= stems(f"{statement.question} {quote.text}"):
+            yield quote
+            return
+
+
+def sentences(statement: Statement) -> Iterator[Quote]:
+    return (Quote(statement, *found.span()) for found in _SENTENCE.finditer(statement.text))
+
+
+def beginning(statement: Statement, characters_max: int) -> Quote:
+    """The first whole sentences that fit."""
+    ends = (quote.end for quote in sentences(statement) if quote.end <= characters_max)
+    return Quote(statement, 0, max(ends, default=min(len(statement.text), characters_max)))

@@ -1,0 +1,578 @@
+"""Questions: threads of a question, its answers and follow-ups. Nothing here reveals who asked."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any
+
+from peewee import JOIN, SQL, Case, Expression, fn
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.context import UNSURE_ANSWERS_VERSION, ApplyContext, Search
+from lms_cluster.classroom.course.past_terms import last_ended_term
+from lms_cluster.classroom.names import shown_name, students_named_in
+from lms_cluster.classroom.operations import AuditPolicy, collection, command
+from lms_cluster.classroom.people.accounts import user_item
+from lms_cluster.classroom.permissions import ADMINISTRATOR, GROUP, INSTRUCTOR, STUDENT
+from lms_cluster.classroom.questions.gaps import dismiss
+from lms_cluster.classroom.questions.logistics_answers import LogisticsAnswers
+from lms_cluster.classroom.questions.tutoring import ahead_of, handed_over, tutor_policy
+from lms_cluster.classroom.text_versions import describe_edits, edits_of
+from lms_cluster.classroom.times import HOUR_MS, timestamp
+from lms_cluster.classroom.validation import QUESTION_MAX, Fields
+from lms_cluster.errors import lms_error
+from protos import lms_pb2 as lms
+from storage.state.connection import LIST_PARAMETER, CompiledSelect
+from storage.state.events import Audience
+from storage.state.models.people import User
+from storage.state.models.questions import (
+    Answer,
+    AnswerCitation,
+    AnswerPart,
+    AnswerRating,
+    Endorsement,
+    FollowUp,
+    KnownAnswer,
+    Query,
+)
+from storage.state.search import is_narrower, is_similar
+
+_STEP = 2_531
+"""An odd step visits all names before one repeats, since their number is a power of two."""
+FOLLOW_UPS_MAX = 20
+"""Per question, so that a thread fits into one message."""
+ASKED_MAX = 20
+"""Per student and hour: questions to the tutor, and as many to instructors."""
+ASKED_MAX_IN_GROUP = 100
+"""Per hour and group chat, which many students share."""
+REASON_MAX = 1_000
+WORDS_SEARCHED_MAX = 1_000
+"""The newest questions that a search compares."""
+
+
+def _split(text: str) -> tuple[str, ...]:
+    return tuple(text.split())
+
+
+_COLOURS = _split("""
+    Amber Ash Auburn Azure Beige Blue Brass Bronze Brown Cedar Cherry Clay Cobalt Copper Coral Cream
+    Crimson Cyan Ebony Emerald Fawn Flint Ginger Golden Green Grey Hazel Indigo Iron Ivory Jade Khaki
+    Lavender Lemon Lilac Lime Maroon Mauve Mint Moss Navy Ochre Olive Onyx Opal Orange Pearl Pewter Pink
+    Plum Purple Quartz Red Rose Ruby Russet Saffron Sandy Scarlet Silver Slate Teal Violet White
+""")
+_ANIMALS = _split("""
+    Badger Bear Beaver Bison Bittern Buzzard Camel Cat Chough Cobra Condor Crane Cricket Crow Deer
+    Dolphin Dove Eagle Egret Falcon Ferret Finch Fox Gecko Goat Goose Gull Hare Hawk Hedgehog Heron
+    Horse Hyena Ibis Jackal Jay Kestrel Kite Koala Lark Lemur Lion Lynx Magpie Marmot Mole Moose Newt
+    Octopus Orca Osprey Otter Owl Panda Panther Puffin Rabbit Raven Robin Salmon Seal Swan Tapir Tiger
+""")
+
+_NAMES = len(_COLOURS) * len(_ANIMALS)
+
+
+def pseudonym(query: int) -> str:
+    """A name for the asker, derived from the question's number alone, so that it reveals nothing. The first
+    4,096 questions have different names."""
+    place = query * _STEP % _NAMES
+    name = f"{_COLOURS[place % len(_COLOURS)]} {_ANIMALS[place // len(_COLOURS)]}"
+    earlier = (query - 1) // _NAMES
+    return name if earlier == 0 else f"{name} {earlier + 1}"
+
+
+@dataclass(slots=True)
+class Thread:
+    answers: list[lms.Answer] = field(default_factory=list)
+    """In order."""
+    follow_ups: list[lms.FollowUp] = field(default_factory=list)
+    rating: lms.Rating.ValueType = lms.RATING_UNSPECIFIED
+    published: bool = False
+
+
+# By question numbers.
+_follow_ups = CompiledSelect(
+    FollowUp.select().where(FollowUp.query.in_(LIST_PARAMETER)).order_by(FollowUp.query, FollowUp.place)
+)
+_ratings = CompiledSelect(AnswerRating.select().where(AnswerRating.query.in_(LIST_PARAMETER)))
+_published = CompiledSelect(
+    KnownAnswer.select(KnownAnswer.query).where(KnownAnswer.query.in_(LIST_PARAMETER))
+)
+_citations = CompiledSelect(
+    AnswerCitation.select()
+    .where(AnswerCitation.query.in_(LIST_PARAMETER))
+    .order_by(AnswerCitation.query, AnswerCitation.answer_place, AnswerCitation.place)
+)
+_parts = CompiledSelect(
+    AnswerPart.select()
+    .where(AnswerPart.query.in_(LIST_PARAMETER))
+    .order_by(AnswerPart.query, AnswerPart.place)
+)
+_endorsements = CompiledSelect(
+    Endorsement.select(Endorsement, User).join(User).where(Endorsement.query.in_(LIST_PARAMETER))
+)
+_answers = CompiledSelect(
+    Answer.select(Answer, User)
+    .join(User, JOIN.LEFT_OUTER)
+    .where(Answer.query.in_(LIST_PARAMETER))
+    .order_by(Answer.query, Answer.place)
+)
+
+
+def thread_of(query: Query) -> Thread:
+    return threads_of([query.number])[query.number]
+
+
+def threads_of(queries: Sequence[int]) -> Mapping[int, Thread]:
+    """By question number."""
+    wanted = list(queries)
+    threads = {query: Thread() for query in wanted}
+    _add_answers(threads, wanted)
+    for row in _follow_ups.rows(wanted):
+        follow_up = lms.FollowUp(
+            text=row.text, after_answers=row.after_answers, asked_at=timestamp(row.asked_ms)
+        )
+        threads[row.query_id].follow_ups.append(follow_up)
+    for rated in _ratings.rows(wanted):
+        threads[rated.query_id].rating = lms.Rating.ValueType(rated.rating)
+    for known in _published.rows(wanted):
+        threads[known.query_id].published = True
+    return threads
+
+
+def question_item(row: Query, thread: Thread, own: bool = False) -> lms.Item:
+    """`own`: the reader has asked it."""
+    data = lms.Query(
+        text=row.text,
+        recipient=lms.Recipient.ValueType(row.recipient),
+        state=_state(row),
+        pseudonym=pseudonym(row.number),
+        answers=thread.answers,
+        asked_at=timestamp(row.asked_ms),
+        follow_ups=thread.follow_ups,
+        private=row.private,
+        published=thread.published,
+        rating=thread.rating,
+        own=own,
+        wording=row.wording,
+    )
+    return lms.Item(id=ids.QUERY.id(row.number), query=data)
+
+
+def _state(row: Query) -> lms.QueryState.ValueType:
+    if row.resolved:
+        return lms.QUERY_STATE_RESOLVED
+    return lms.QUERY_STATE_ANSWERED if row.answered else lms.QUERY_STATE_PENDING
+
+
+def faq_item(row: KnownAnswer, answer: lms.Answer) -> lms.Item:
+    """Without the asker, the time and the rest of the thread."""
+    data = lms.Query(text=row.question, state=lms.QUERY_STATE_ANSWERED, answers=[answer], published=True)
+    return lms.Item(id=ids.QUERY.id(row.query_id), query=data)
+
+
+def _add_answers(threads: Mapping[int, Thread], wanted: list[int]) -> None:
+    citations: dict[tuple[int, int], list[AnswerCitation]] = defaultdict(list)
+    for citation in _citations.rows(wanted):
+        citations[citation.query_id, citation.answer_place].append(citation)
+    endorsed_by = {row.query_id: shown_name(row.author) for row in _endorsements.rows(wanted)}
+    parts: dict[int, list[lms.AnswerPart]] = defaultdict(list)
+    for part in _parts.rows(wanted):
+        parts[part.query_id].append(_part_item(part))
+    edits = edits_of(map(ids.QUERY.id, wanted))
+    for row in _answers.rows(wanted):
+        author = None if row.author is None else shown_name(row.author)
+        endorser = endorsed_by.get(row.query_id, "") if author is None else ""
+        cited = citations[row.query_id, row.place]
+        item = _answer_item(row, author, cited, endorser)
+        item.edits.extend(edits.get((ids.QUERY.id(row.query_id), row.place), ()))
+        if author is None:
+            item.parts.extend(parts[row.query_id])
+        threads[row.query_id].answers.append(item)
+
+
+def _part_item(row: AnswerPart) -> lms.AnswerPart:
+    return lms.AnswerPart(
+        question=row.question,
+        abstained=row.abstained,
+        hint=row.hint,
+        short_answer=row.short_answer,
+        citation_count=row.citation_count,
+    )
+
+
+def _answer_item(
+    row: Answer, author: str | None, citations: Sequence[AnswerCitation], endorsed_by: str
+) -> lms.Answer:
+    """`author` and `endorsed_by`: display names. None means the tutor, an empty name nobody."""
+    return lms.Answer(
+        text=row.text,
+        author=author or "",
+        by_tutor=author is None,
+        citations=[
+            lms.Citation(
+                material_id=citation.material_id,
+                material_title=citation.material_title,
+                place=citation.material_place,
+                quote=citation.quote,
+                heading=citation.heading,
+                start=citation.quote_start,
+                end=citation.quote_end,
+            )
+            for citation in citations
+        ],
+        model=row.model,
+        abstained=row.abstained,
+        generated=row.generated,
+        answered_at=timestamp(row.answered_ms),
+        correction=row.correction,
+        endorsed_by=endorsed_by,
+        hint=row.hint,
+        outdated=lms.Outdated.ValueType(row.outdated),
+    )
+
+
+@command(
+    "ask",
+    posted="query",
+    roles=STUDENT | GROUP,
+    action="ask questions",
+    label="somebody asks a question",
+    audit=AuditPolicy.NAMELESS,
+)
+def ask(data: lms.NewQuery, context: ApplyContext) -> lms.PostResponse:
+    fields = Fields()
+    fields.text("text", data.text, QUESTION_MAX)
+    fields.one_of(
+        "recipient", data.recipient, (lms.RECIPIENT_TUTOR, lms.RECIPIENT_INSTRUCTOR), "UNKNOWN_RECIPIENT"
+    )
+    fields.done()
+    if data.recipient == lms.RECIPIENT_TUTOR and tutor_policy() == lms.TUTOR_POLICY_OFF:
+        raise lms_error("TUTOR_OFF")
+    _require_below_limit(data.recipient, context)
+    query = Query.create(
+        asker=context.author.username,
+        text=data.text,
+        recipient=data.recipient,
+        answered=False,
+        delay_reported=False,
+        asked_ms=context.now_ms,
+        private=data.private,
+        after_term=last_ended_term(context),
+    )
+    if data.recipient == lms.RECIPIENT_INSTRUCTOR:
+        _notify_instructors(lms.EVENT_KIND_QUERY_ASKED, query, context)
+    return context.accepted(question_item(query, Thread(), own=True))
+
+
+@command(
+    "follow_up",
+    posted="follow_up",
+    roles=STUDENT,
+    action="follow up on questions",
+    label="a student adds to a question",
+    audit=AuditPolicy.NAMELESS,
+)
+def follow_up(data: lms.NewFollowUp, context: ApplyContext) -> lms.PostResponse:
+    """Sends the question to the instructors and reopens it."""
+    query = _own_question(data.query_id, context)
+    fields = Fields()
+    fields.text("text", data.text, QUESTION_MAX, optional=True)
+    fields.done()
+    place = int(FollowUp.select().where(FollowUp.query == query).count())
+    with_instructors = query.recipient == lms.RECIPIENT_INSTRUCTOR or place > 0
+    id_ = ids.QUERY.id(query.number)
+    if not data.text.strip() and with_instructors:
+        raise lms_error("ALREADY_WITH_INSTRUCTORS", question=id_)
+    if place >= FOLLOW_UPS_MAX:
+        raise lms_error("TOO_MANY_FOLLOW_UPS", question=id_, max=FOLLOW_UPS_MAX)
+    if data.text.strip():
+        _require_below_limit(lms.RECIPIENT_INSTRUCTOR, context)
+    FollowUp.create(
+        query=query,
+        place=place,
+        after_answers=Answer.select().where(Answer.query == query).count(),
+        text=data.text.strip(),
+        asked_ms=context.now_ms,
+    )
+    query.answered = query.resolved = False
+    query.save()
+    _notify_instructors(lms.EVENT_KIND_QUERY_FOLLOWED_UP, query, context)
+    return context.accepted(question_item(query, thread_of(query), own=True))
+
+
+@command(
+    "resolve",
+    posted="resolution",
+    roles=STUDENT | INSTRUCTOR,
+    action="resolve questions",
+    label="a question is resolved",
+    audit=AuditPolicy.NAMELESS,
+    new_fields={"NewResolution.dismissed_ids": 9},
+)
+def resolve(data: lms.NewResolution, context: ApplyContext) -> lms.PostResponse:
+    """The asker can always resolve a question, an instructor only after it has an answer."""
+    if data.dismissed_ids:
+        return dismiss(data, context)
+    by_instructor = context.author.role == lms.ROLE_INSTRUCTOR
+    query = existing_question(data.query_id) if by_instructor else _own_question(data.query_id, context)
+    id_ = ids.QUERY.id(query.number)
+    if query.resolved:
+        raise lms_error("ALREADY_RESOLVED", item=id_)
+    if by_instructor and not _is_answered(query):
+        raise lms_error("NOT_ANSWERED", question=id_)
+    query.resolved = True
+    query.save()
+    return context.accepted(question_item(query, thread_of(query), own=not by_instructor))
+
+
+@command(
+    "rate",
+    posted="rating",
+    roles=STUDENT,
+    action="rate answers",
+    label="a student rates an answer",
+    audit=AuditPolicy.NAMELESS,
+)
+def rate(data: lms.NewRating, context: ApplyContext) -> lms.PostResponse:
+    """Rates the tutor's answer. "Wrong" reopens the question and notifies the instructors, once until one of
+    them responds."""
+    query = _own_question(data.query_id, context)
+    fields = Fields()
+    fields.one_of("rating", data.rating, (lms.RATING_HELPFUL, lms.RATING_WRONG), "UNKNOWN_RATING")
+    fields.done()
+    if not _can_be_rated(query, context):
+        raise lms_error("NOTHING_TO_RATE", question=ids.QUERY.id(query.number))
+    earlier = AnswerRating.get_or_none(AnswerRating.query == query)
+    settled = earlier is not None and _settled_since(query, earlier.rated_ms)
+    wrong = data.rating == lms.RATING_WRONG
+    if earlier is None or earlier.rating != data.rating or (wrong and settled):
+        notified = earlier is not None and earlier.doubted and not settled
+        AnswerRating.delete().where(AnswerRating.query == query).execute()
+        AnswerRating.create(
+            query=query, rating=data.rating, rated_ms=context.now_ms, doubted=wrong or notified
+        )
+        if wrong:
+            query.resolved = query.dismissed = False
+            query.save()
+        if wrong and not notified:
+            _notify_instructors(lms.EVENT_KIND_ANSWER_DOUBTED, query, context)
+    return context.accepted(question_item(query, thread_of(query), own=True))
+
+
+def _can_be_rated(query: Query, context: ApplyContext) -> bool:
+    """Whether the tutor has answered, or has named passages that may help."""
+    given = Answer.get_or_none((Answer.query == query) & Answer.author.is_null())
+    if given is None or not given.abstained:
+        return given is not None
+    cited = AnswerCitation.select().where(AnswerCitation.query == query)
+    return context.version >= UNSURE_ANSWERS_VERSION and bool(cited.exists())
+
+
+@command(
+    "reveal",
+    posted="reveal",
+    roles=ADMINISTRATOR,
+    action="learn who asked a question",
+    label="an administrator looks up who asked a question",
+)
+def reveal(data: lms.NewReveal, context: ApplyContext) -> lms.PostResponse:
+    """Shows an administrator who asked. The audit record has the question and the reason."""
+    fields = Fields()
+    fields.text("reason", data.reason, REASON_MAX)
+    fields.done()
+    query = existing_question(data.query_id)
+    context.object, context.detail = ids.QUERY.id(query.number), data.reason
+    return context.accepted(user_item(query.asker))
+
+
+def existing_question(query_id: str) -> Query:
+    """Raises LmsError NO_SUCH_ITEM."""
+    number = ids.QUERY.number(query_id)
+    query = None if number is None else Query.get_or_none(Query.number == number)
+    if query is None:
+        raise lms_error("NO_SUCH_ITEM", kind=ids.QUERY.noun, id=query_id)
+    return query
+
+
+def _own_question(query_id: str, context: ApplyContext) -> Query:
+    """Raises LmsError PAST_TERM, and NO_SUCH_ITEM also for questions of others."""
+    query = existing_question(query_id)
+    if query.asker_id != context.author.username:
+        raise lms_error("NO_SUCH_ITEM", kind=ids.QUERY.noun, id=query_id)
+    if query.past_term:
+        raise lms_error("PAST_TERM", item=query_id)
+    return query
+
+
+def _is_answered(query: Query) -> bool:
+    """A question that is with the instructors needs their answer, any other one the tutor's."""
+    if query.recipient == lms.RECIPIENT_INSTRUCTOR:
+        return _settled_since(query, query.asked_ms)
+    first_follow_up = FollowUp.get_or_none((FollowUp.query == query) & (FollowUp.place == 0))
+    if first_follow_up is not None:
+        return _settled_since(query, first_follow_up.asked_ms)
+    return bool(Answer.select().where((Answer.query == query) & ~Answer.abstained).exists())
+
+
+def _settled_since(query: Query, since_ms: int) -> bool:
+    """Whether it is resolved, or an instructor has answered it or endorsed the tutor's answer."""
+    answered = (Answer.query == query) & Answer.author.is_null(False) & (Answer.answered_ms >= since_ms)
+    endorsed = (Endorsement.query == query) & (Endorsement.endorsed_ms >= since_ms)
+    return (
+        query.resolved
+        or Answer.select().where(answered).exists()
+        or Endorsement.select().where(endorsed).exists()
+    )
+
+
+def _notify_instructors(kind: lms.EventKind.ValueType, query: Query, context: ApplyContext) -> None:
+    context.notify(kind, ids.QUERY.id(query.number), Audience.INSTRUCTORS, context.author.username)
+
+
+def _require_below_limit(recipient: lms.Recipient.ValueType, context: ApplyContext) -> None:
+    """Raises LmsError TOO_MANY_QUESTIONS."""
+    since_ms = context.now_ms - HOUR_MS
+    by_asker = Query.asker == context.author.username
+    asked = Query.select(Query.asked_ms).where(
+        by_asker & (Query.asked_ms > since_ms) & (Query.recipient == recipient)
+    )
+    recent = [ms for (ms,) in asked.tuples().iterator()]
+    if recipient == lms.RECIPIENT_INSTRUCTOR:
+        followed_up = FollowUp.select(FollowUp.asked_ms).join(Query)
+        followed_up = followed_up.where(by_asker & (FollowUp.asked_ms > since_ms) & (FollowUp.text != ""))
+        recent += [ms for (ms,) in followed_up.tuples().iterator()]
+    recent.sort()
+    asked_max = ASKED_MAX_IN_GROUP if context.author.role == lms.ROLE_GROUP else ASKED_MAX
+    if len(recent) >= asked_max:
+        wait_ms = recent[-asked_max] - since_ms
+        raise lms_error("TOO_MANY_QUESTIONS", retry_seconds=wait_ms / 1000)
+
+
+@collection(
+    lms.KIND_QUERY,
+    ids=ids.QUERY,
+    see_all=INSTRUCTOR,
+    see_own=STUDENT | GROUP,
+    action="see questions",
+    filters=["pending", "since", "words"],
+    windows=True,
+    events=[
+        lms.EVENT_KIND_QUERY_ASKED,
+        lms.EVENT_KIND_QUERY_ANSWERED,
+        lms.EVENT_KIND_TUTOR_DELAYED,
+        lms.EVENT_KIND_TUTOR_OFF,
+        lms.EVENT_KIND_QUERY_FOLLOWED_UP,
+        lms.EVENT_KIND_ANSWER_REVIEWED,
+        lms.EVENT_KIND_ANSWER_DOUBTED,
+        lms.EVENT_KIND_ANSWER_EDITED,
+    ],
+)
+def find_questions(search: Search) -> list[lms.Item]:
+    """`pending`: unanswered questions; for instructors, those that wait for them. `words`: similar
+    questions."""
+    for_instructors = search.filter.pending and not search.own
+    query = Query.select(Query, _waiting_since().alias("waiting_ms")) if for_instructors else Query.select()
+    if search.own:
+        query = query.where(Query.asker == search.principal.username)
+    if search.since_ms:
+        query = query.where(Query.asked_ms >= search.since_ms)
+    if search.filter.pending:
+        unanswered = (Query.answered == 0) & (Query.resolved == 0)
+        query = query.where(unanswered if search.own else awaits_instructors())
+    if search.filter.words:
+        query = query.where(Query.number.in_(_similar(search)))
+    page = search.page(query, Query.number)
+    if for_instructors and search.window is not None and search.window.longest_waiting_first:
+        page = page.order_by(SQL("waiting_ms"), Query.number)
+    rows = list(page)
+    threads = threads_of([row.number for row in rows])
+    items = [question_item(row, threads[row.number], own=search.own) for row in rows]
+    if for_instructors:
+        for row, item in zip(rows, items, strict=True):
+            item.query.waiting_since.CopyFrom(timestamp(row.waiting_ms))  # type: ignore[attr-defined]
+    from_classroom = {
+        past_term: LogisticsAnswers(search.now_ms, search.principal, past_term)
+        for past_term in {row.past_term for row in rows}
+    }
+    for row, item in zip(rows, items, strict=True):
+        from_classroom[row.past_term].refresh(item)
+    if search.keys is not None:
+        for row, item in zip(rows, items, strict=True):
+            _add_details(item, row, search)
+    return items
+
+
+def _add_details(item: lms.Item, row: Query, search: Search) -> None:
+    """What lists leave out."""
+    for place, answer in enumerate(item.query.answers):
+        describe_edits(answer.edits, item.id, place, answer.text, student=search.own)
+    if search.own and search.in_full:
+        item.query.ahead = ahead_of(row)
+    elif search.in_full and not row.private:
+        item.query.named_students.extend(students_named_in(row.wording or row.text))
+
+
+def awaits_instructors() -> Expression:
+    """A condition on Query: it waits for instructors, or the tutor's answer was rated wrong since an
+    instructor's last response."""
+    with_them = (Query.recipient == lms.RECIPIENT_INSTRUCTOR) | handed_over()
+    doubted = (
+        AnswerRating.select(AnswerRating.query)
+        .where(AnswerRating.rating == lms.RATING_WRONG)
+        .where(
+            AnswerRating.query.not_in(
+                Answer.select(Answer.query).where(
+                    Answer.author.is_null(False)
+                    & (Answer.query == AnswerRating.query)
+                    & (Answer.answered_ms >= AnswerRating.rated_ms)
+                )
+            )
+        )
+        .where(
+            AnswerRating.query.not_in(
+                Endorsement.select(Endorsement.query).where(
+                    (Endorsement.query == AnswerRating.query)
+                    & (Endorsement.endorsed_ms >= AnswerRating.rated_ms)
+                )
+            )
+        )
+    )
+    waits = (Query.answered == 0) & with_them
+    return (Query.resolved == 0) & (waits | Query.number.in_(doubted))
+
+
+def _waiting_since() -> Any:
+    """The time of the oldest message that waits for an instructor, of a question that does."""
+    by_instructor = (Answer.query == Query.number) & Answer.author.is_null(False)
+    answered = fn.COALESCE(Answer.select(fn.MAX(Answer.place) + 1).where(by_instructor), 0)
+    # SQLite knows no columns of the outer query in ORDER BY.
+    endorsed = fn.EXISTS(Endorsement.select(Endorsement.query).where(Endorsement.query == FollowUp.query))
+    followed_up = (
+        FollowUp.select(FollowUp.asked_ms)
+        .where((FollowUp.query == Query.number) & (FollowUp.after_answers >= answered))
+        # The endorsement has answered an empty follow-up.
+        .order_by(endorsed & (FollowUp.text == ""), FollowUp.place)
+        .limit(1)
+    )
+    rated = AnswerRating.select(AnswerRating.rated_ms).where(AnswerRating.query == Query.number)
+    asked = (Query.recipient == lms.RECIPIENT_INSTRUCTOR) & (answered == 0)
+    return Case(None, [(asked, Query.asked_ms)], fn.COALESCE(followed_up, rated, Query.asked_ms))
+
+
+def searched_questions(search: Search) -> list[Query]:
+    """The numbers and texts of the questions that a search compares."""
+    query = Query.select(Query.number, Query.text).where(Query.past_term == search.past_term)
+    if search.own:
+        query = query.where(Query.asker == search.principal.username)
+    return list(query.order_by(Query.number.desc()).limit(WORDS_SEARCHED_MAX))
+
+
+def _similar(search: Search) -> list[int]:
+    words = search.filter.words
+    meant = search.meaning.similar_to(words)
+    return [
+        row.number
+        for row in searched_questions(search)
+        if row.text in meant or (is_similar(words, row.text) and not is_narrower(words, row.text))
+    ]

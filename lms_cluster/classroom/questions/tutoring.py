@@ -1,0 +1,278 @@
+"""The tutor's policy, the questions that wait for the tutor, and the passages it may quote."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from itertools import islice
+from operator import itemgetter
+
+from peewee import Expression, ModelSelect, fn
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.meaning import WORDS_ALONE, Meaning, indexed_key
+from lms_cluster.classroom.names import shown_name
+from lms_cluster.classroom.operations import collection, command
+from lms_cluster.classroom.permissions import ADMINISTRATOR, INSTRUCTOR, READERS
+from lms_cluster.classroom.times import timestamp, written
+from lms_cluster.classroom.validation import Fields
+from protos import lms_pb2 as lms
+from protos.tutor_index import QUESTIONS_MAX
+from protos.tutor_pb2 import Passage
+from storage.state.events import Audience
+from storage.state.models.assignments import Assignment, AssignmentFile, Extension
+from storage.state.models.course import Announcement
+from storage.state.models.materials import Material
+from storage.state.models.people import User
+from storage.state.models.questions import Answer, FollowUp, KnownAnswer, Query, Tutoring
+from storage.state.search import (
+    PassageMatch,
+    Wording,
+    first_passages,
+    is_similar,
+    numbered_passages,
+    search_known_answers,
+    search_passages,
+    split_passages,
+)
+
+POLICIES = {lms.TUTOR_POLICY_QUOTE: "quote", lms.TUTOR_POLICY_HINT: "hint", lms.TUTOR_POLICY_OFF: "off"}
+PASSAGES_BY_WORDS = 20
+PASSAGES_BY_MEANING = 12
+UNRELATED_PASSAGES = 3
+"""Passages to send if none matches the question."""
+KNOWN_ANSWERS_MAX = 2
+"""By words, and as many by meaning. The same is true of announcements."""
+KNOWN_ANSWERS_TITLE = "FAQ"
+ANNOUNCEMENTS_MAX = 2
+ANNOUNCEMENTS_SEARCHED = 100
+LOGISTICS_MODEL = "classroom"
+"""The `model` of answers about logistics."""
+TUTORING_ID = "tutor"
+"""The id of the only item."""
+
+
+def tutor_policy() -> lms.TutorPolicy.ValueType:
+    """The current policy."""
+    policy = Tutoring.select(Tutoring.policy).scalar()
+    return lms.TUTOR_POLICY_QUOTE if policy is None else lms.TutorPolicy.ValueType(policy)
+
+
+def unquotable_materials(now_ms: int) -> ModelSelect[Material]:
+    """Selects withdrawn materials, and those whose file is marked as unquotable in any upload, or belongs to
+    an assignment that is still open for somebody."""
+    ends_ms = fn.COALESCE(Assignment.cutoff_ms, Assignment.due_ms)
+    extended = Extension.select(Extension.assignment).where(Extension.due_ms >= now_ms)
+    given_out = (
+        AssignmentFile.select(AssignmentFile.file)
+        .join(Assignment)
+        .where((ends_ms >= now_ms) | Assignment.number.in_(extended))
+    )
+    marked = Material.select(Material.file).where(Material.unquotable)
+    return Material.select(Material.number).where(
+        Material.withdrawn | Material.file.in_(given_out) | Material.file.in_(marked)
+    )
+
+
+@command(
+    "set_tutoring",
+    posted="tutoring",
+    roles=INSTRUCTOR | ADMINISTRATOR,
+    action="set the tutor's policy",
+    label="the tutor's policy is changed",
+)
+def set_tutoring(data: lms.NewTutoring, context: ApplyContext) -> lms.PostResponse:
+    """While the tutor is off, its questions stay pending. Their askers are notified once."""
+    fields = Fields()
+    fields.one_of("policy", data.policy, tuple(POLICIES), "UNKNOWN_TUTOR_POLICY")
+    fields.done()
+    turned_off = data.policy == lms.TUTOR_POLICY_OFF and tutor_policy() != lms.TUTOR_POLICY_OFF
+    Tutoring.delete().execute()
+    row = Tutoring.create(id=1, policy=data.policy, author=context.author.username, set_ms=context.now_ms)
+    if turned_off:
+        for query in waiting_for_tutor_alone():
+            context.notify(
+                lms.EVENT_KIND_TUTOR_OFF, ids.QUERY.id(query.number), Audience.PERSON, query.asker_id
+            )
+    context.detail = POLICIES[data.policy]
+    return context.accepted(tutoring_item(row, shown_name(context.author)))
+
+
+@collection(lms.KIND_TUTORING, noun="tutoring", see_all=READERS)
+def find_tutoring(search: Search) -> list[lms.Item]:
+    row = Tutoring.select(Tutoring, User).join(User).first()
+    item = tutoring_item(row, "" if row is None else shown_name(row.author))
+    wanted = search.keys is None or item.id in search.keys
+    beyond = isinstance(search.after, str) and search.after >= item.id
+    return [item] if wanted and not beyond else []
+
+
+@dataclass(frozen=True, slots=True)
+class PendingQuery:
+    query_id: str
+    text: str
+    asked_ms: int
+    delay_reported: bool
+    """Also true if no report is due."""
+
+
+def pending_tutor_queries() -> list[PendingQuery]:
+    """Unanswered questions to the tutor, oldest first; none while it is off. Includes questions that were
+    handed to instructors, since the tutor's answer helps them."""
+    if tutor_policy() == lms.TUTOR_POLICY_OFF:
+        return []
+    no_report = Query.delay_reported | handed_over()
+    pending = Query.select(Query.number, Query.text, Query.asked_ms, no_report).where(_pending())
+    return [
+        PendingQuery(ids.QUERY.id(number), text, asked_ms, bool(no_report))
+        for number, text, asked_ms, no_report in pending.order_by(Query.number).tuples().iterator()
+    ]
+
+
+def waiting_for_tutor_alone() -> list[Query]:
+    """Pending questions that were not handed to the instructors, oldest first."""
+    return list(Query.select().where(_pending() & ~handed_over()).order_by(Query.number))
+
+
+def handed_over() -> Expression:
+    """A condition on Query: handed to the instructors."""
+    with_them: Expression = Query.number.in_(FollowUp.select(FollowUp.query))
+    return with_them
+
+
+def count_pending_tutor_queries() -> int:
+    return int(Query.select().where(_pending()).count())
+
+
+def ahead_of(query: Query) -> int:
+    """The number of earlier questions that wait for the tutor; 0 if this one does not."""
+    if not Query.select().where(_pending() & (Query.number == query.number)).exists():
+        return 0
+    return int(Query.select().where(_pending() & (Query.number < query.number)).count())
+
+
+def _pending() -> Expression:
+    unanswered = (Query.recipient == lms.RECIPIENT_TUTOR) & (Query.answered == 0) & (Query.resolved == 0)
+    unanswered &= Query.past_term == 0
+    without_answer: Expression = ~fn.EXISTS(Answer.select().where(Answer.query == Query.number))
+    return unanswered & without_answer
+
+
+def passages_for(question: str, now_ms: int, meaning: Meaning = WORDS_ALONE) -> list[Passage]:
+    """Passages for the tutor: FAQ, announcements, then materials by words and by meaning, each best first.
+    The tutor may quote them to everybody, so there are none of private questions, assignments and unquotable
+    materials. If nothing matches, a few passages show the language of the course."""
+    unquotable = unquotable_materials(now_ms)
+    pages = search_passages(question, PASSAGES_BY_WORDS, without=unquotable)
+    by_words = {found.number for found in pages}
+    pages += [found for found in passages_meant(meaning, unquotable) if found.number not in by_words]
+    pages = pages or first_passages(UNRELATED_PASSAGES, without=unquotable)
+    # Scores of different indexes are not comparable, so instructors' answers get the best score.
+    best = max((found.score for found in pages), default=1.0)
+    said = [*_faq_passages(question, best, meaning), *_announcement_passages(question, best, meaning)]
+    return said + [
+        Passage(
+            material_id=ids.MATERIAL.id(found.material),
+            material_title=found.material_title,
+            place=found.place,
+            heading=found.heading,
+            text=found.text,
+            score=found.score,
+            offset=found.offset,
+        )
+        for found in pages
+    ]
+
+
+def passages_meant(meaning: Meaning, without: ModelSelect[Material]) -> list[PassageMatch]:
+    """The passages that were found by meaning, if they still have the same text."""
+    found = numbered_passages(list(meaning.passages), without)
+    return [each for each in found if indexed_key(each.heading, each.text) == meaning.passages[each.number]]
+
+
+def _faq_passages(question: str, score: float, meaning: Meaning) -> list[Passage]:
+    out_of_date = {number for (number,) in logistics_faq().tuples().iterator()}
+    by_words = {
+        row.query_id: row
+        for row in search_known_answers(question, KNOWN_ANSWERS_MAX)
+        if row.query_id not in out_of_date and is_similar(question, row.question)
+    }
+    by_meaning = faq_meant(question, meaning, quotable_faq())[:KNOWN_ANSWERS_MAX]
+    return [
+        Passage(
+            material_id=ids.QUERY.id(row.query_id),
+            material_title=KNOWN_ANSWERS_TITLE,
+            heading=row.question,
+            text=row.answer,
+            score=score if row.query_id in by_words else 0.0,
+            endorsed=True,
+        )
+        for row in ({row.query_id: row for row in by_meaning} | by_words).values()
+    ]
+
+
+def faq_meant(question: str, meaning: Meaning, entries: ModelSelect[KnownAnswer]) -> list[KnownAnswer]:
+    """Those of the entries that ask nearly the same, then those that are related."""
+    if not (meaning.questions or meaning.statements):
+        return []
+    ranks = {each: rank for rank, each in enumerate((*meaning.questions, *meaning.statements))}
+    asked = Wording.of(question)
+    found = []
+    for row in entries:
+        rank = ranks.get(row.question, ranks.get(indexed_key(row.question, row.answer)))
+        if rank is not None and not asked.names_other_assignments(Wording.of(row.question)):
+            found.append((rank, row))
+    return [row for _, row in sorted(found, key=itemgetter(0))]
+
+
+def newest_faq() -> ModelSelect[KnownAnswer]:
+    """Selects the entries that are searched by meaning."""
+    return KnownAnswer.select().order_by(KnownAnswer.query.desc()).limit(QUESTIONS_MAX)
+
+
+def quotable_faq() -> ModelSelect[KnownAnswer]:
+    """Without logistics answers, which may be outdated."""
+    return newest_faq().where(KnownAnswer.query.not_in(logistics_faq()))
+
+
+def _announcement_passages(question: str, score: float, meaning: Meaning) -> list[Passage]:
+    asked, announced = Wording.of(question), list(announced_passages())
+    similar = (each for each in announced if asked.is_mostly_in(Wording.of(each[2])))
+    by_words = list(islice(similar, ANNOUNCEMENTS_MAX))
+    by_key = {indexed_key("", each[2]): each for each in reversed(announced)} if meaning.statements else {}
+    by_meaning = [by_key[key] for key in meaning.statements if key in by_key][:ANNOUNCEMENTS_MAX]
+    return [
+        Passage(
+            material_id=ids.ANNOUNCEMENT.id(row.number),
+            place=written(row.announced_ms),
+            text=text,
+            score=score if (row, offset, text) in by_words else 0.0,
+            offset=offset,
+        )
+        for row, offset, text in dict.fromkeys((*by_words, *by_meaning))
+    ]
+
+
+def announced_passages() -> Iterator[tuple[Announcement, int, str]]:
+    """The passages of the newest announcements with their offsets, newest first."""
+    newest = Announcement.select().where(Announcement.past_term == 0)
+    for row in newest.order_by(Announcement.number.desc()).limit(ANNOUNCEMENTS_SEARCHED):
+        for offset, text in split_passages(row.text):
+            yield row, offset, text
+
+
+def logistics_faq() -> ModelSelect[KnownAnswer]:
+    """Selects the questions of FAQ entries whose answers are about logistics."""
+    given = (Answer.query == KnownAnswer.query) & (Answer.place == KnownAnswer.answer_place)
+    return KnownAnswer.select(KnownAnswer.query).join(Answer, on=given).where(Answer.model == LOGISTICS_MODEL)
+
+
+def tutoring_item(row: Tutoring | None, author: str) -> lms.Item:
+    """`author`: display name. Without a row, the default policy applies."""
+    data = lms.Tutoring(policy=lms.TUTOR_POLICY_QUOTE)
+    if row is not None:
+        data.policy = lms.TutorPolicy.ValueType(row.policy)
+        data.author = author
+        data.set_at.CopyFrom(timestamp(row.set_ms))
+    return lms.Item(id=TUTORING_ID, tutoring=data)

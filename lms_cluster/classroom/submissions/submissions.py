@@ -1,0 +1,564 @@
+"""Submissions. Every attempt is kept; late ones are marked and accepted until the cut-off.
+
+A client can say that work was sent before it arrived. That changes nothing until an instructor accepts it.
+Work that was sent before the cut-off and arrives after it is held: it is stored, but it is no attempt.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from itertools import islice
+
+from peewee import Expression, Function, ModelSelect, fn
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.assignments.assignments import (
+    DueDates,
+    Extensions,
+    due_dates,
+    existing_assignment,
+    late_policy,
+    require_changeable,
+    require_not_withdrawn,
+)
+from lms_cluster.classroom.context import ApplyContext, Row, Search, without_index
+from lms_cluster.classroom.files import all_attached, files_of
+from lms_cluster.classroom.names import shown_name
+from lms_cluster.classroom.operations import COLLECTIONS, ItemFiles, collection
+from lms_cluster.classroom.people.accounts import class_list
+from lms_cluster.classroom.permissions import INSTRUCTOR, STUDENT
+from lms_cluster.classroom.quizzes.quiz_questions import quizzes_of
+from lms_cluster.classroom.times import DAY_MS, instant_ms, timestamp, utc
+from lms_cluster.classroom.validation import TEXT_MAX, Fields
+from lms_cluster.errors import LmsError, lms_error
+from protos import lms_pb2 as lms
+from storage.state.connection import LIST_PARAMETER, CompiledSelect, bound_database
+from storage.state.events import Audience
+from storage.state.models.assignments import Assignment, AssignmentFile
+from storage.state.models.grading import GradeVersion
+from storage.state.models.people import User
+from storage.state.models.submissions import Submission, SubmissionFile, SubmissionReceipt
+
+SAME_FILES_MAX = 20
+SENT_AGO_MAX_MS = 7 * DAY_MS
+"""Earlier times of sending are ignored."""
+
+_team_submissions = CompiledSelect(
+    Submission.select(Submission.number, Submission.team_submission, User)
+    .join(User)
+    .where(Submission.number.in_(LIST_PARAMETER) | Submission.team_submission.in_(LIST_PARAMETER))
+    .order_by(Submission.number)
+)
+_receipts = CompiledSelect(SubmissionReceipt.select().where(SubmissionReceipt.submission.in_(LIST_PARAMETER)))
+_submitted_files = CompiledSelect(
+    SubmissionFile.select(SubmissionFile.submission, SubmissionFile.file).where(
+        SubmissionFile.submission.in_(LIST_PARAMETER)
+    )
+)
+_given_files = CompiledSelect(
+    AssignmentFile.select(AssignmentFile.assignment, AssignmentFile.file).where(
+        AssignmentFile.assignment.in_(LIST_PARAMETER)
+    )
+)
+_with_file = CompiledSelect(
+    SubmissionFile.select(
+        SubmissionFile.file,
+        Submission.number,
+        fn.COALESCE(Submission.team_submission, Submission.number),
+        Submission.student,
+    )
+    .join(Submission)
+    .where(SubmissionFile.file.in_(LIST_PARAMETER) & (Submission.attempt >= 0))
+)
+
+
+def submission_digest(text: str, files: Iterable[lms.File]) -> str:
+    """The SHA-256 for the receipt, in hexadecimal. Anybody can compute it from this manifest:
+
+        homeroom submission 1
+        text SHA-256-OF-THE-TEXT
+        file SHA-256-OF-THE-FILE SIZE NAME
+
+    with one line for each file, in order, and a line feed after every line.
+    """
+    lines = ["homeroom submission 1", f"text {hashlib.sha256(text.encode()).hexdigest()}"]
+    lines += [f"file {file.sha256} {file.size} {file.name}" for file in files]
+    return hashlib.sha256("".join(f"{line}\n" for line in lines).encode()).hexdigest()
+
+
+def submission_times(student: str, since_ms: int) -> list[int]:
+    """When the student has handed in after `since_ms`, the oldest first."""
+    recent = Submission.select(Submission.submitted_ms).where(
+        (Submission.student == student)
+        & (Submission.submitted_ms > since_ms)
+        & Submission.team_submission.is_null()
+    )
+    return [ms for (ms,) in recent.order_by(Submission.submitted_ms).tuples().iterator()]
+
+
+def has_unlimited_attempts(assignment_id: str) -> bool:
+    number = ids.ASSIGNMENT.number(assignment_id)
+    unlimited = (Assignment.number == number) & (Assignment.attempts_max == 0)
+    return bool(Assignment.select().where(unlimited).exists())
+
+
+def submit(data: lms.NewSubmission, context: ApplyContext) -> lms.PostResponse:
+    assignment = existing_assignment(data.assignment_id)
+    require_changeable(assignment)
+    if quizzes_of([assignment.number]):
+        raise lms_error("IS_QUIZ", assignment=ids.ASSIGNMENT.id(assignment.number))
+    student = context.author.username
+    dates = due_dates(assignment, student)
+    attempt = 1 + attempt_count(assignment, student)
+    sent_ms = _sent_ms(data, assignment, context.now_ms)
+    held = bool(sent_ms) and not dates.is_closed(sent_ms) and dates.is_closed(context.now_ms)
+    require_open(assignment, dates, attempt, sent_ms if held else context.now_ms)
+    lateness = lateness_at(assignment, dates, context.now_ms)
+    if held:
+        attempt = _next_held(assignment, student)
+    elif data.HasField("shown"):
+        _require_as_shown(assignment, lateness, data.shown)
+    fields = Fields()
+    fields.text("text", data.text, TEXT_MAX, optional=bool(data.files))
+    files = all_attached(data.files, context, fields)
+    submission, receipt = create_submission(
+        assignment,
+        student,
+        attempt,
+        data.text,
+        files,
+        late=lateness.late,
+        submitted_ms=context.now_ms,
+        sent_ms=sent_ms,
+        context=context,
+    )
+    id_ = ids.SUBMISSION.id(submission.number)
+    context.notify(lms.EVENT_KIND_SUBMISSION_RECEIVED, id_, Audience.INSTRUCTORS, student)
+    status = SubmissionStatus(
+        lateness.late, lateness.percent, receipt=receipt, if_accepted=if_accepted(submission, dates)
+    )
+    return context.accepted(submission_item(submission, shown_name(context.author), files, status))
+
+
+def _sent_ms(data: lms.NewSubmission, assignment: Assignment, now_ms: int) -> int:
+    """0 if the time is impossible. The work is not refused then: the client's clock may be wrong."""
+    sent_ms = instant_ms(data.sent_at) or 0
+    earliest_ms = max(assignment.created_ms, assignment.opens_ms or 0, now_ms - SENT_AGO_MAX_MS)
+    return sent_ms if earliest_ms <= sent_ms < now_ms else 0
+
+
+def _next_held(assignment: Assignment, student: str) -> int:
+    own = (Submission.assignment == assignment.number) & (Submission.student == student)
+    return min(0, int(Submission.select(fn.MIN(Submission.attempt)).where(own).scalar() or 0)) - 1
+
+
+def lateness_at(assignment: Assignment, dates: DueDates, time_ms: int) -> lms.Lateness:
+    percent = late_policy(assignment).percent_lost(time_ms, dates.due_ms)
+    return lms.Lateness(late=dates.is_late(time_ms), percent=percent)
+
+
+def if_accepted(row: Submission, dates: DueDates) -> lms.Lateness | None:
+    """The lateness at the time of sending. None if accepting that time would change nothing."""
+    if not row.sent_ms or row.arrived_ms:
+        return None
+    then = lateness_at(row.assignment, dates, row.sent_ms)
+    return then if row.is_held or then != lateness_at(row.assignment, dates, row.submitted_ms) else None
+
+
+def create_submission(
+    assignment: Assignment,
+    student: str,
+    attempt: int,
+    text: str,
+    files: Sequence[lms.File],
+    *,
+    late: bool,
+    submitted_ms: int,
+    sent_ms: int = 0,
+    context: ApplyContext,
+) -> tuple[Submission, SubmissionReceipt]:
+    submission = Submission.create(
+        assignment=assignment,
+        student=student,
+        attempt=attempt,
+        text=text,
+        late=late,
+        submitted_ms=submitted_ms,
+        sent_ms=sent_ms,
+    )
+    for place, file in enumerate(files):
+        SubmissionFile.create(
+            submission=submission, place=place, file=file.sha256, name=file.name, media_type=file.media_type
+        )
+    receipt = SubmissionReceipt.create(
+        submission=submission,
+        sha256=submission_digest(text, files),
+        log_index=context.index,
+        term=context.term,
+    )
+    return submission, receipt
+
+
+def newest_submission(assignment: Assignment, student: str) -> Submission | None:
+    """None if the student has handed in nothing, and none was recorded."""
+    own = (Submission.assignment == assignment.number) & (Submission.student == student)
+    own &= Submission.attempt >= 0
+    newest: Submission | None = Submission.select().where(own).order_by(Submission.attempt.desc()).first()
+    return newest
+
+
+def record_submission(assignment: Assignment, student: str) -> Submission:
+    """For work that was not handed in here. Raises LmsError WITHDRAWN."""
+    require_not_withdrawn(assignment)
+    return Submission.create(
+        assignment=assignment, student=student, attempt=0, text="", late=False, submitted_ms=0
+    )
+
+
+def attempt_count(assignment: Assignment, student: str) -> int:
+    newest = newest_submission(assignment, student)
+    return 0 if newest is None else newest.attempt
+
+
+def require_open(assignment: Assignment, dates: DueDates, attempt: int, now_ms: int) -> None:
+    """Raises LmsError NOT_OPEN, CLOSED, ATTEMPTS_USED."""
+    id_ = ids.ASSIGNMENT.id(assignment.number)
+    if assignment.opens_ms is not None and now_ms < assignment.opens_ms:
+        raise lms_error("NOT_OPEN", assignment=id_, opens=utc(assignment.opens_ms))
+    if dates.is_closed(now_ms):
+        raise lms_error("CLOSED", assignment=id_, cutoff=utc(dates.cutoff_ms or 0))
+    if dates.attempts_max and attempt > dates.attempts_max:
+        error = lms_error("ATTEMPTS_USED", assignment=id_, max=dates.attempts_max)
+        if dates.attempts_max == 1:
+            message = f"The one attempt at {id_} is used."
+            error = LmsError(error.code, error.reason, message, error.metadata)
+        raise error
+
+
+def _require_as_shown(assignment: Assignment, lateness: lms.Lateness, shown: lms.Lateness) -> None:
+    """Raises LmsError LATER_THAN_SHOWN: the new attempt would replace one that may have been on time."""
+    if (lateness.late and not shown.late) or lateness.percent > shown.percent:
+        id_ = ids.ASSIGNMENT.id(assignment.number)
+        raise lms_error("LATER_THAN_SHOWN", assignment=id_)
+
+
+def can_submit(assignment: Assignment, student: str, now_ms: int) -> bool:
+    try:
+        require_open(
+            assignment, due_dates(assignment, student), 1 + attempt_count(assignment, student), now_ms
+        )
+    except LmsError:
+        return False
+    return True
+
+
+def copy_submission(original: Submission, student: str, submitted_ms: int) -> Submission:
+    """The next attempt of another member of the team, with the same content. Held work stays held."""
+    assignment = original.assignment
+    attempt = _next_held(assignment, student) if original.is_held else 1 + attempt_count(assignment, student)
+    # Somebody who was invited later has sent nothing earlier.
+    same_time = submitted_ms == original.submitted_ms
+    return _copy(
+        original,
+        student=student,
+        attempt=attempt,
+        late=due_dates(assignment, student).is_late(submitted_ms),
+        submitted_ms=submitted_ms,
+        team_submission=original,
+        sent_ms=original.sent_ms if same_time else 0,
+        arrived_ms=original.arrived_ms if same_time else 0,
+    )
+
+
+def attempt_from_held(held: Submission, team_submission: Submission | None) -> Submission:
+    """The student's next attempt, at the time of sending."""
+    return _copy(
+        held,
+        student=held.student_id,
+        attempt=1 + attempt_count(held.assignment, held.student_id),
+        late=due_dates(held.assignment, held.student_id).is_late(held.sent_ms),
+        submitted_ms=held.sent_ms,
+        team_submission=team_submission,
+        sent_ms=held.sent_ms,
+        arrived_ms=held.submitted_ms,
+    )
+
+
+def _copy(original: Submission, **columns: object) -> Submission:
+    """With the same text, files and receipt."""
+    copy = Submission.create(assignment=original.assignment_id, text=original.text, **columns)
+    for file in list(SubmissionFile.select().where(SubmissionFile.submission == original.number)):
+        SubmissionFile.create(
+            submission=copy, place=file.place, file=file.file_id, name=file.name, media_type=file.media_type
+        )
+    # Submissions from before there were receipts have none.
+    for receipt in list(SubmissionReceipt.select().where(SubmissionReceipt.submission == original.number)):
+        SubmissionReceipt.create(
+            submission=copy, sha256=receipt.sha256, log_index=receipt.log_index, term=receipt.term
+        )
+    return copy
+
+
+def with_same_work(submission: Submission) -> list[Submission]:
+    """The submissions of all who got this work, first that of the one who handed it in."""
+    original = submission.team_submission_id or submission.number
+    same = (Submission.number == original) | (Submission.team_submission == original)
+    return list(Submission.select().where(same).order_by(Submission.number))
+
+
+def members_of(submissions: Sequence[Submission]) -> Mapping[int, list[lms.TeamMember]]:
+    """By number, for submissions of teams: everybody who got the work, first the one who handed it in."""
+    first = {row.number: row.team_submission_id or row.number for row in submissions}
+    originals = sorted(set(first.values()))
+    teams: dict[int, list[lms.TeamMember]] = {number: [] for number in originals}
+    for row in _team_submissions.rows(originals, originals):
+        member = lms.TeamMember(
+            username=row.student.username,
+            display_name=shown_name(row.student),
+            submission_id=ids.SUBMISSION.id(row.number),
+        )
+        teams[row.team_submission_id or row.number].append(member)
+    return {number: teams[original] for number, original in first.items() if len(teams[original]) > 1}
+
+
+def _files_of_item(item: lms.Item, search: Search) -> ItemFiles:
+    """With those of the feedback."""
+    feedback = [file for each in COLLECTIONS[lms.KIND_GRADE].find(search) for file in each.grade.files]
+    return ItemFiles([*item.submission.files, *feedback])
+
+
+@collection(
+    lms.KIND_SUBMISSION,
+    ids=ids.SUBMISSION,
+    see_all=INSTRUCTOR,
+    see_own=STUDENT,
+    action="see submissions",
+    filters=["assignment_id", "pending", "people", "sent_earlier", "since", "student"],
+    windows=True,
+    files=_files_of_item,
+    events=[
+        lms.EVENT_KIND_SUBMISSION_RECEIVED,
+        lms.EVENT_KIND_TEAM_SUBMITTED,
+        lms.EVENT_KIND_SENT_TIME_ACCEPTED,
+    ],
+)
+def find_submissions(search: Search) -> list[lms.Item]:
+    query = _matching(search)
+    rows, found = (
+        (list(search.page(query, Submission.number)), None)
+        if search.window is None
+        else _part(query, search, search.window)
+    )
+    files = files_of(SubmissionFile.submission, [row.number for row in rows])
+    statuses = _statuses(rows, search.own)
+    items = [
+        submission_item(row, shown_name(row.student), files[row.number], statuses[row.number]) for row in rows
+    ]
+    if found is not None:
+        for item in items:
+            team = [member for member in item.submission.team if member.submission_id in found]
+            del item.submission.team[:]
+            item.submission.team.extend(team)
+    return items
+
+
+def _part(
+    query: ModelSelect[Submission], search: Search, window: lms.Window
+) -> tuple[list[Submission], set[str] | None]:
+    """The rows of the window. With `one_per_team`, also the ids of all that match and have the same work.
+    Reads the numbers of all submissions, which takes little time, and then only these rows."""
+    numbers = search.matching(query, Submission.number).select(Submission.number, _original_number())
+    same_work: dict[int, list[int]] = {}
+    # Without Peewee's conversion of each row.
+    for number, original in bound_database().execute(numbers.order_by(Submission.number)):
+        same_work.setdefault(original if window.one_per_team else number, []).append(number)
+    search.totals.append(len(same_work))
+    order = reversed(same_work.values()) if window.newest_first else iter(same_work.values())
+    shown = list(islice(order, window.skip, window.skip + search.limit))
+    rows = {row.number: row for row in _joined().where(Submission.number.in_([first for first, *_ in shown]))}
+    found = {ids.SUBMISSION.id(number) for same in shown for number in same}
+    return [rows[first] for first, *_ in shown], found if window.one_per_team else None
+
+
+def _original_number() -> Function:
+    """The number of the submission of the team's member who handed in; otherwise its own."""
+    return fn.COALESCE(Submission.team_submission, Submission.number)
+
+
+def of_students(query: ModelSelect[Row], search: Search) -> ModelSelect[Row]:
+    """Filters rows that are joined with Submission: by student, by assignment, and by what the principal may
+    see. Lists cover the class of one term; an id finds everybody's."""
+    if search.own:
+        query = query.where(Submission.student == search.principal.username)
+    elif search.keys is None:
+        query = query.where(without_index(Submission.student).in_(class_list(search.past_term)))
+    if search.filter.student:
+        query = query.where(Submission.student == search.filter.student)
+    if search.filter.people:
+        query = query.where(Submission.student.in_(list(search.filter.people)))
+    if search.filter.assignment_id:
+        query = query.where(Submission.assignment == ids.ASSIGNMENT.number(search.filter.assignment_id))
+    return query
+
+
+def _statuses(rows: Sequence[Submission], own: bool) -> dict[int, SubmissionStatus]:
+    """Lateness depends on the current due date."""
+    numbers = [row.number for row in rows]
+    graded_query = _graded(own).where(GradeVersion.submission.in_(numbers))
+    graded = {number for (number,) in graded_query.tuples().iterator()}
+    receipts = {receipt.submission_id: receipt for receipt in _receipts.rows(numbers)}
+    extensions = Extensions({row.assignment_id for row in rows})
+    same, teams = same_files(rows, own), members_of(rows)
+    statuses = {}
+    for row in rows:
+        dates = extensions.dates(row.assignment, row.student_id)
+        lateness = lateness_at(row.assignment, dates, row.submitted_ms)
+        statuses[row.number] = SubmissionStatus(
+            late=lateness.late,
+            late_percent=lateness.percent,
+            if_accepted=if_accepted(row, dates),
+            graded=row.number in graded,
+            receipt=receipts.get(row.number),
+            same_files_as=same[row.number],
+            team=teams.get(row.number, ()),
+        )
+    return statuses
+
+
+def _matching(search: Search) -> ModelSelect[Submission]:
+    """`pending`: newest attempts without a grade; for students, without a released one. Without those of
+    withdrawn assignments. Recorded submissions are found only by their id."""
+    query = of_students(_joined(), search)
+    if search.filter.sent_earlier:
+        query = query.where(Submission.number.in_(_sent_earlier(search.matching(query, Submission.number))))
+    elif search.keys is None:
+        query = query.where(Submission.attempt > 0)
+    if search.since_ms:
+        query = query.where(Submission.submitted_ms >= search.since_ms)
+    if search.filter.pending:
+        query = query.where(awaits_grade(search.own))
+    return query
+
+
+def _sent_earlier(query: ModelSelect[Submission]) -> list[int]:
+    """The numbers of those whose time of sending is worth accepting, unless a later attempt replaces them."""
+    open_claim = (Submission.sent_ms > 0) & (Submission.arrived_ms == 0) & Assignment.withdrawn_ms.is_null()
+    rows = list(query.where(open_claim & (Submission.submitted_ms > Assignment.due_ms)))
+    extensions = Extensions({row.assignment_id for row in rows})
+    return [
+        row.number
+        for row in rows
+        if if_accepted(row, extensions.dates(row.assignment, row.student_id)) is not None
+        and later_attempt(row) is None
+    ]
+
+
+def later_attempt(row: Submission) -> Submission | None:
+    """The student's newest attempt, if it replaces this work."""
+    newest = newest_submission(row.assignment, row.student_id)
+    if newest is None or newest == row:
+        return None
+    return None if row.is_held and (newest.sent_ms or newest.submitted_ms) <= row.sent_ms else newest
+
+
+def _joined() -> ModelSelect[Submission]:
+    return Submission.select(Submission, User, Assignment).join(User).switch(Submission).join(Assignment)
+
+
+def awaits_grade(released_only: bool = False) -> Expression:
+    """A condition on Submission joined with Assignment."""
+    later = Submission.alias()
+    is_later = (later.assignment == Submission.assignment) & (later.student == Submission.student)
+    is_later &= (without_index(later.number) > Submission.number) & (without_index(later.attempt) >= 0)
+    graded = _graded(released_only).where(GradeVersion.submission == Submission.number)
+    condition: Expression = ~fn.EXISTS(graded) & ~fn.EXISTS(later.select(later.number).where(is_later))
+    condition &= without_index(Submission.attempt) >= 0
+    return condition & Assignment.withdrawn_ms.is_null()
+
+
+def _graded(released_only: bool) -> ModelSelect[GradeVersion]:
+    """Selects the numbers of graded submissions."""
+    query = GradeVersion.select(GradeVersion.submission).distinct()
+    return query.where(GradeVersion.released_ms.is_null(False)) if released_only else query
+
+
+def same_files(submissions: Sequence[Submission], own: bool) -> Mapping[int, list[int]]:
+    """Other submissions with one of the same files: earlier ones of the same student and, unless `own`, all
+    of other students, with one for each team. At most SAME_FILES_MAX for each submission."""
+    digests = _digests(submissions)
+    submitted = _submissions_with({digest for held in digests.values() for digest in held})
+    found = {}
+    for submission in submissions:
+        others = {
+            number if own else original
+            for digest in digests[submission.number]
+            for number, original, student in submitted[digest]
+            if (number < submission.number if student == submission.student_id else not own)
+        }
+        others.discard(submission.team_submission_id or submission.number)
+        found[submission.number] = sorted(others)[:SAME_FILES_MAX]
+    return found
+
+
+def _digests(submissions: Sequence[Submission]) -> dict[int, set[str]]:
+    """Digests of the submitted files, without those that the assignment gave out."""
+    assignments = {submission.number: submission.assignment_id for submission in submissions}
+    handed_out = set(_given_files.tuples(sorted(set(assignments.values()))))
+    digests: dict[int, set[str]] = {number: set() for number in assignments}
+    for number, digest in _submitted_files.tuples(list(assignments)):
+        if (assignments[number], digest) not in handed_out:
+            digests[number].add(digest)
+    return digests
+
+
+def _submissions_with(digests: set[str]) -> dict[str, list[tuple[int, int, str]]]:
+    """By digest: (submission, that of the member who handed in, student)."""
+    submitted: dict[str, list[tuple[int, int, str]]] = {digest: [] for digest in digests}
+    for digest, *submission in _with_file.tuples(sorted(digests)):
+        submitted[digest].append(tuple(submission))
+    return submitted
+
+
+@dataclass(frozen=True, slots=True)
+class SubmissionStatus:
+    """Derived properties of a submission."""
+
+    late: bool
+    late_percent: int = 0
+    graded: bool = False
+    receipt: SubmissionReceipt | None = None
+    same_files_as: Sequence[int] = ()
+    """Numbers of submissions."""
+    team: Sequence[lms.TeamMember] = ()
+    if_accepted: lms.Lateness | None = None
+
+
+def submission_item(
+    row: Submission, student_name: str, files: Iterable[lms.File], status: SubmissionStatus
+) -> lms.Item:
+    data = lms.Submission(
+        assignment_id=ids.ASSIGNMENT.id(row.assignment_id),
+        student=row.student_id,
+        student_name=student_name,
+        text=row.text,
+        files=files,
+        attempt=max(0, row.attempt),
+        late=status.late,
+        submitted_at=None if not row.attempt else timestamp(row.submitted_ms),
+        graded=status.graded,
+        same_files_as=[ids.SUBMISSION.id(number) for number in status.same_files_as],
+        late_percent=status.late_percent,
+        team=status.team,
+        recorded=not row.attempt,
+        sent_at=timestamp(row.sent_ms) if row.sent_ms else None,
+        sent_accepted=bool(row.arrived_ms),
+        if_accepted=status.if_accepted,
+        held=row.is_held,
+    )
+    if status.receipt is not None:
+        data.sha256 = status.receipt.sha256
+        data.index = status.receipt.log_index
+        data.term = status.receipt.term
+    return lms.Item(id=ids.SUBMISSION.id(row.number), submission=data)

@@ -1,0 +1,1 @@
+"""Teams, their work and their grades."""

@@ -1,0 +1,187 @@
+"""Work that is handed in for a team, and its grade. Each member has a submission and a grade of their own."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from peewee import fn
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.assignments.assignments import due_dates, due_ms_for, existing_assignment
+from lms_cluster.classroom.context import TEAM_RULES_VERSION, ApplyContext, without_index
+from lms_cluster.classroom.grading.grades import existing_submission, grade
+from lms_cluster.classroom.operations import command
+from lms_cluster.classroom.people.accounts import is_in_class
+from lms_cluster.classroom.permissions import INSTRUCTOR, STUDENT
+from lms_cluster.classroom.submissions.submissions import (
+    can_submit,
+    copy_submission,
+    lateness_at,
+    members_of,
+    newest_submission,
+    submit,
+    with_same_work,
+)
+from lms_cluster.errors import invalid_field, lms_error
+from protos import lms_pb2 as lms
+from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
+from storage.state.events import Audience
+from storage.state.models.assignments import Assignment
+from storage.state.models.people import User
+from storage.state.models.submissions import Submission
+from storage.state.models.teams import Team, TeamMember
+
+_team_of = CompiledSelect(
+    Team.select()
+    .join(TeamMember)
+    .where((TeamMember.student == PARAMETER) & TeamMember.joined)
+    .where(without_index(Team.assignment) == PARAMETER)
+)
+_joined_members = CompiledSelect(
+    TeamMember.select(TeamMember.student)
+    .join(User)
+    .where((TeamMember.team == PARAMETER) & TeamMember.joined & is_in_class())
+    .order_by(TeamMember.student)
+)
+_work_of = CompiledSelect(
+    Submission.select(Submission.student, fn.COALESCE(Submission.team_submission, Submission.number))
+    .where((Submission.assignment == PARAMETER) & Submission.student.in_(LIST_PARAMETER))
+    .where(Submission.attempt > 0)
+    .order_by(Submission.number)
+)
+
+
+def team_of(assignment: Assignment, student: str) -> Team | None:
+    """The team that the student has joined."""
+    return next(iter(list(_team_of.rows(student, assignment.number))), None)
+
+
+def joined_members(team: Team) -> list[str]:
+    """Usernames, without disabled users."""
+    return [student for (student,) in _joined_members.tuples(team.number)]
+
+
+def gets_new_work(assignment: Assignment, member: str, author: str, time_ms: int) -> bool:
+    """Whether the member gets what the author hands in for the team. If the author has a later due date, the
+    new work must not replace an attempt of the member that is less late."""
+    if not can_submit(assignment, member, time_ms):
+        return False
+    dates = due_dates(assignment, member)
+    new = lateness_at(assignment, dates, time_ms)
+    if new == lateness_at(assignment, due_dates(assignment, author), time_ms):
+        return True
+    earlier = newest_submission(assignment, member)
+    if earlier is None or not earlier.attempt or dates.due_ms > due_ms_for(assignment, author):
+        return True
+    return new == lateness_at(assignment, dates, earlier.submitted_ms)
+
+
+@command(
+    "submit",
+    posted=("submission", "team_submission"),
+    roles=STUDENT,
+    action="submit",
+    label="{author} hands in {assignment_id}",
+    lateness=True,
+    new_fields={"PostRequest.team_submission": 8, "NewSubmission.members": 8, "NewSubmission.sent_at": 9},
+    optional="sent_at",
+)
+def submit_for_team(data: lms.NewSubmission, context: ApplyContext) -> lms.PostResponse:
+    """Members who do not get the work keep their earlier one."""
+    author = context.author.username
+    accepted = submit(data, context)
+    assignment = existing_assignment(data.assignment_id)
+    team = team_of(assignment, author)
+    others = [] if team is None else [student for student in joined_members(team) if student != author]
+    submission = existing_submission(accepted.item.id)
+    time_ms = submission.sent_ms if submission.is_held else context.now_ms
+    if context.version >= TEAM_RULES_VERSION:
+        others = [student for student in others if gets_new_work(assignment, student, author, time_ms)]
+    else:
+        others = [student for student in others if can_submit(assignment, student, time_ms)]
+    # After the cut-off, the student was shown that no member can hand in.
+    if data.members and not submission.is_held and sorted(data.members) != sorted([author, *others]):
+        raise lms_error("MEMBERS_CHANGED", assignment=ids.ASSIGNMENT.id(assignment.number))
+    for student in others:
+        copy = copy_submission(submission, student, submission.submitted_ms)
+        id_ = ids.SUBMISSION.id(copy.number)
+        if not copy.is_held:
+            context.notify(lms.EVENT_KIND_TEAM_SUBMITTED, id_, Audience.PERSON, student)
+    accepted.item.submission.team.extend(members_of([submission]).get(submission.number, ()))
+    return accepted
+
+
+def share_earlier_work(
+    team: Team, newcomers: Sequence[str], context: ApplyContext, invited_ms: int | None = None
+) -> Mapping[str, str]:
+    """Gives the new members who have handed in nothing the newest work of the team. Returns the ids of their
+    submissions by username.
+
+    For somebody who was invited after the work was handed in, it counts as handed in at that time.
+    """
+    members = joined_members(team)
+    work: dict[str, int] = {}
+    for student, original in _work_of.tuples(team.assignment_id, members):
+        work.pop(student, None)
+        work[student] = original
+    candidates = (Submission.get_by_id(number) for number in dict.fromkeys(reversed(work.values())))
+    if context.version >= TEAM_RULES_VERSION:
+        candidates = (each for each in candidates if _belongs_to(each, members))
+    without_work = [student for student in newcomers if student not in work]
+    newest = next(candidates, None) if without_work else None
+    if newest is None:
+        return {}
+    submitted_ms = max(newest.submitted_ms, invited_ms or 0)
+    return {
+        student: ids.SUBMISSION.id(copy_submission(newest, student, submitted_ms).number)
+        for student in without_work
+        if invited_ms is None or can_submit(team.assignment, student, submitted_ms)
+    }
+
+
+def _belongs_to(work: Submission, members: Sequence[str]) -> bool:
+    """Whether all who have the work are members. So nobody takes it to another team, and no more students
+    share it than a team can have."""
+    return all(row.student_id in members for row in with_same_work(work))
+
+
+@command(
+    "grade_team",
+    posted="team_grade",
+    roles=INSTRUCTOR,
+    action="grade teams",
+    label="a team is graded",
+    lateness=True,
+    since=8,
+)
+def grade_team(data: lms.NewTeamGrade, context: ApplyContext) -> lms.PostResponse:
+    """All members get the grade, or none. The penalty for late work depends on the due date of each."""
+    submission = existing_submission(data.grade.submission_id)
+    if data.grade.version:
+        raise invalid_field("grade.version", "WRONG_VALUE", expected=0, sent=data.grade.version)
+    items = []
+    for submission_id, version in _replaced_versions(data, submission).items():
+        new = lms.NewGrade()
+        new.CopyFrom(data.grade)
+        new.submission_id, new.version = submission_id, version
+        items.append(grade(new, context).item)
+    context.object, context.detail = "", ", ".join(item.id for item in items)
+    return lms.PostResponse(item=items[0], items=items, index=context.index, term=context.term)
+
+
+def _replaced_versions(data: lms.NewTeamGrade, submission: Submission) -> Mapping[str, int]:
+    """By the id of each submission to grade. Without `replaces`: of all members who have not handed in again
+    since. Raises LmsError INVALID_FIELD."""
+    members = {member.submission_id for member in members_of([submission]).get(submission.number, ())}
+    members.add(ids.SUBMISSION.id(submission.number))
+    for place, replaced in enumerate(data.replaces):
+        if replaced.submission_id not in members:
+            field = f"replaces[{place}].submission_id"
+            raise invalid_field(field, "NOT_IN_TEAM", submission=replaced.submission_id)
+    if data.replaces:
+        return {replaced.submission_id: replaced.version for replaced in data.replaces}
+    newest = Submission.select(fn.MAX(Submission.number)).group_by(Submission.student)
+    newest = newest.where((Submission.assignment == submission.assignment_id) & (Submission.attempt >= 0))
+    numbers = {submission.number, *(number for (number,) in newest.tuples().iterator())}
+    current = [ids.SUBMISSION.id(number) for number in sorted(numbers)]
+    return {id_: 0 for id_ in current if id_ in members}

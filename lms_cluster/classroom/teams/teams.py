@@ -1,0 +1,348 @@
+"""Teams for an assignment, which instructors set or students form.
+
+A change affects later submissions. New members who have handed in nothing also get earlier work, but only if
+everybody who has that work is in the team.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from functools import lru_cache
+
+from peewee import ModelSelect, fn
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.assignments.assignments import existing_assignment, require_changeable
+from lms_cluster.classroom.context import ApplyContext, Search, without_index
+from lms_cluster.classroom.names import shown_name
+from lms_cluster.classroom.operations import collection, command
+from lms_cluster.classroom.people.accounts import enrolled_among, is_in_class
+from lms_cluster.classroom.permissions import INSTRUCTOR, STUDENT
+from lms_cluster.classroom.quizzes.quiz_questions import quizzes_of
+from lms_cluster.classroom.submissions.submissions import can_submit
+from lms_cluster.classroom.teams.team_submissions import (
+    gets_new_work,
+    joined_members,
+    share_earlier_work,
+    team_of,
+)
+from lms_cluster.classroom.times import HOUR_MS
+from lms_cluster.classroom.validation import QUESTION_MAX, Fields
+from lms_cluster.errors import lms_error
+from protos import lms_pb2 as lms
+from protos.texts import ACTIONS, search_words
+from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect, CompiledStatement
+from storage.state.events import Audience
+from storage.state.models.assignments import Assignment
+from storage.state.models.course import Audit
+from storage.state.models.people import User
+from storage.state.models.teams import Team, TeamMember
+
+TEAM_SIZE_MAX = 50
+CHANGES_PER_HOUR = 30
+"""By one student. Each change notifies others."""
+TEAMS_MAX = 500
+"""Per request."""
+
+_memberships = CompiledSelect(
+    TeamMember.select(TeamMember, Team)
+    .join(Team)
+    .where((without_index(Team.assignment) == PARAMETER) & TeamMember.student.in_(LIST_PARAMETER))
+    .order_by(TeamMember.team, TeamMember.student)
+)
+_delete_member = CompiledStatement(
+    TeamMember.delete().where((TeamMember.team == PARAMETER) & (TeamMember.student == PARAMETER))
+)
+
+
+@command(
+    "change_team_membership",
+    posted="team_membership",
+    roles=STUDENT,
+    action="change their team",
+    label="a student changes a team",
+    since=8,
+)
+def change_membership(data: lms.NewTeamMembership, context: ApplyContext) -> lms.PostResponse:
+    _require_few_changes(context)
+    if data.team_id:
+        team = _own_team(data.team_id, context.author.username)
+        require_changeable(team.assignment)
+        return _leave(team, context) if data.leave else _join(team, context)
+    return _invite(_assignment_for_teams(data.assignment_id), data.invited, context)
+
+
+def _require_few_changes(context: ApplyContext) -> None:
+    """Counts the author's audit records. Raises LmsError TOO_MANY_TEAM_CHANGES."""
+    earlier = (Audit.username == context.author.username) & (Audit.time_ms > context.now_ms - HOUR_MS)
+    changes = Audit.select().where(earlier & (Audit.deed == ACTIONS["change_team_membership"]))
+    if changes.count() >= CHANGES_PER_HOUR:
+        raise lms_error("TOO_MANY_TEAM_CHANGES", max=CHANGES_PER_HOUR)
+
+
+def _assignment_for_teams(assignment_id: str) -> Assignment:
+    """Raises LmsError NO_SUCH_ITEM, WITHDRAWN, IS_QUIZ."""
+    assignment = existing_assignment(assignment_id)
+    require_changeable(assignment)
+    if quizzes_of([assignment.number]):
+        raise lms_error("IS_QUIZ", assignment=ids.ASSIGNMENT.id(assignment.number))
+    return assignment
+
+
+def _invite(assignment: Assignment, called: Sequence[str], context: ApplyContext) -> lms.PostResponse:
+    id_, author = ids.ASSIGNMENT.id(assignment.number), context.author.username
+    team = team_of(assignment, author)
+    _require_changeable(team)
+    if assignment.team_max < 2:
+        raise lms_error("NO_TEAMS", assignment=id_)
+    invited = _students_called(called, author)
+    if team is None:
+        team = Team.create(assignment=assignment, fixed=False)
+        _add_member(team, author, context, joined=True)
+    members = TeamMember.select(TeamMember.student).where(TeamMember.team == team.number)
+    known = {student for (student,) in members.tuples().iterator()}
+    new = [student for student in invited if student not in known]
+    # Earlier invitations may never be answered, so they take no place.
+    if len(joined_members(team)) + len(new) > assignment.team_max:
+        raise lms_error("TEAM_FULL", assignment=id_, max=assignment.team_max)
+    for student in new:
+        _add_member(team, student, context, joined=False)
+        _notify(team, [student], context)
+    context.detail = ", ".join(new)
+    return context.accepted(_team_item(team))
+
+
+def _join(team: Team, context: ApplyContext) -> lms.PostResponse:
+    """Idempotent."""
+    author, shared = context.author.username, ""
+    before = team_of(team.assignment, author)
+    if before != team:
+        _require_changeable(before)
+        others = joined_members(team)
+        if len(others) >= team.assignment.team_max:
+            id_ = ids.ASSIGNMENT.id(team.assignment_id)
+            raise lms_error("TEAM_FULL", assignment=id_, max=team.assignment.team_max)
+        if before is not None:
+            _remove_member(before, author, context)
+        own = (TeamMember.team == team.number) & (TeamMember.student == author)
+        invitation = TeamMember.get(own)
+        TeamMember.update(joined=True).where(own).execute()
+        shared = share_earlier_work(team, [author], context, invitation.since_ms).get(author, "")
+        _notify(team, others, context)
+    context.detail = "joined"
+    item = _team_item(team, context.now_ms)
+    for member in item.team.members:
+        member.submission_id = shared if member.username == author else ""
+    return context.accepted(item)
+
+
+def _leave(team: Team, context: ApplyContext) -> lms.PostResponse:
+    """Leaves the team, or declines the invitation."""
+    _require_changeable(team)
+    _remove_member(team, context.author.username, context)
+    context.detail = "left"
+    return context.accepted(_team_item(team))
+
+
+@command("set_teams", posted="teams", roles=INSTRUCTOR, action="set teams", label="teams are set", since=8)
+def set_teams(data: lms.NewTeams, context: ApplyContext) -> lms.PostResponse:
+    """Teams that exist already do not change."""
+    assignment = _assignment_for_teams(data.assignment_id)
+    _check_teams(data)
+    if data.HasField("team_max"):
+        _set_team_max(assignment, data.team_max, context)
+    response = context.accepted()
+    for new in data.teams:
+        response.items.append(_set_team(assignment, sorted(new.members), context))
+    details = [ids.ASSIGNMENT.id(assignment.number)]
+    details += [f"team_max={data.team_max}"] if data.HasField("team_max") else []
+    details += [username for new in data.teams for username in new.members]
+    context.detail = ", ".join(details)
+    return response
+
+
+def _set_team_max(assignment: Assignment, team_max: int, context: ApplyContext) -> None:
+    changes = max(1, team_max) != max(1, assignment.team_max)
+    assignment.team_max = team_max
+    assignment.save()
+    if team_max < 2:
+        teams = Team.select(Team.number).where(Team.assignment == assignment.number)
+        changes |= bool(TeamMember.delete().where(TeamMember.team.in_(teams)).execute())
+    if changes and assignment.announced_ms is not None:
+        id_ = ids.ASSIGNMENT.id(assignment.number)
+        context.notify(lms.EVENT_KIND_TEAM_SIZE_CHANGED, id_, Audience.STUDENTS, context.author.username)
+
+
+def _set_team(assignment: Assignment, usernames: Sequence[str], context: ApplyContext) -> lms.Item:
+    """The members get the newest work of the others, unless they have handed in something."""
+    team = team_of(assignment, usernames[0])
+    if team is not None and team.fixed and joined_members(team) == usernames:
+        team.assignment = assignment
+        return _team_item(team)
+    for membership in list(_memberships.rows(assignment.number, list(usernames))):
+        _remove_member(membership.team, membership.student_id, context, but=usernames)
+    team = Team.create(assignment=assignment, fixed=True)
+    for username in usernames:
+        _add_member(team, username, context, joined=True)
+    item = _team_item(team)
+    shared = share_earlier_work(team, [member.username for member in item.team.members], context)
+    for member in item.team.members:
+        member.submission_id = shared.get(member.username, "")
+    _notify(team, usernames, context)
+    return item
+
+
+def _check_teams(data: lms.NewTeams) -> None:
+    """Raises LmsError INVALID_FIELD with all violations."""
+    fields = Fields()
+    if data.HasField("team_max") and not 1 <= data.team_max <= TEAM_SIZE_MAX:
+        fields.wrong("team_max", "OUT_OF_RANGE", min=1, max=TEAM_SIZE_MAX, sent=data.team_max)
+    if len(data.teams) > TEAMS_MAX:
+        fields.wrong("teams", "TOO_MANY", max=TEAMS_MAX, sent=len(data.teams))
+        fields.done()
+    students = enrolled_among({username for team in data.teams for username in team.members})
+    seen: set[str] = set()
+    for place, team in enumerate(data.teams):
+        field = f"teams[{place}]"
+        if not 1 <= len(team.members) <= TEAM_SIZE_MAX:
+            fields.wrong(field, "OUT_OF_RANGE", min=1, max=TEAM_SIZE_MAX, sent=len(team.members))
+        for username in team.members:
+            if username not in students:
+                fields.wrong(field, "NO_SUCH_STUDENT", student=username)
+            elif students[username].disabled:
+                fields.wrong(field, "USER_DISABLED", username=username)
+            elif username in seen:
+                fields.wrong(field, "REPEATED_USER", username=username)
+            seen.add(username)
+    fields.done()
+
+
+def _students_called(called: Sequence[str], author: str) -> list[str]:
+    """The usernames of other students of the class. Each of `called` is one or more usernames, or a name that
+    only one student has. Raises LmsError INVALID_FIELD."""
+    fields = Fields()
+    if not 1 <= len(called) <= TEAM_SIZE_MAX:
+        fields.wrong("invited", "OUT_OF_RANGE", min=1, max=TEAM_SIZE_MAX, sent=len(called))
+        fields.done()
+    names = User.select(User.username, User.display_name).where(is_in_class()).order_by(User.username)
+    students: Mapping[str, str] = dict(names.tuples().iterator())
+    usernames: dict[str, None] = {}
+    for words in called:
+        fields.line("invited", words, QUESTION_MAX)
+        found = words.lower().split()
+        if not all(username in students for username in found):
+            found = _with_name(words, students)
+            if len(found) > 1:
+                fields.wrong("invited", "SEVERAL_STUDENTS", count=len(found), name=words)
+        if not found:
+            fields.wrong("invited", "NO_SUCH_STUDENT", student=words)
+        usernames |= dict.fromkeys(found)
+    if author in usernames:
+        fields.wrong("invited", "OWN_USERNAME")
+    fields.done()
+    return list(usernames)
+
+
+def _with_name(words: str, students: Mapping[str, str]) -> list[str]:
+    """The usernames of those whose name contains all the words."""
+    wanted = set(search_words(words))
+    return [username for username, name in students.items() if wanted and wanted <= {*search_words(name)}]
+
+
+def _own_team(team_id: str, student: str) -> Team:
+    """Raises LmsError NO_SUCH_ITEM."""
+    number = ids.TEAM.number(team_id)
+    own = (TeamMember.team == number) & (TeamMember.student == student)
+    team: Team | None = Team.select().join(TeamMember).where(own).first()
+    if number is None or team is None:
+        raise lms_error("NO_SUCH_ITEM", kind=ids.TEAM.noun, id=team_id)
+    return team
+
+
+def _require_changeable(team: Team | None) -> None:
+    """Raises LmsError TEAM_FIXED."""
+    if team is not None and team.fixed:
+        raise lms_error("TEAM_FIXED", assignment=ids.ASSIGNMENT.id(team.assignment_id))
+
+
+def _add_member(team: Team, student: str, context: ApplyContext, *, joined: bool) -> None:
+    TeamMember.create(team=team, student=student, joined=joined, since_ms=context.now_ms)
+
+
+def _remove_member(team: Team, student: str, context: ApplyContext, but: Iterable[str] = ()) -> None:
+    """Notifies the remaining members, `but` not these."""
+    _delete_member.run(team.number, student)
+    _notify(team, [other for other in joined_members(team) if other not in but], context)
+
+
+def _notify(team: Team, usernames: Iterable[str], context: ApplyContext) -> None:
+    for username in usernames:
+        id_ = ids.TEAM.id(team.number)
+        context.notify(lms.EVENT_KIND_TEAM_CHANGED, id_, Audience.PERSON, username)
+
+
+@collection(
+    lms.KIND_TEAM,
+    ids=ids.TEAM,
+    see_all=INSTRUCTOR,
+    see_own=STUDENT,
+    action="see teams",
+    filters=["assignment_id", "people"],
+    windows=True,
+    events=[lms.EVENT_KIND_TEAM_CHANGED],
+)
+def find_teams(search: Search) -> list[lms.Item]:
+    """Lists leave out teams with a single member."""
+    query = Team.select(Team, Assignment).join(Assignment)
+    if search.own:
+        own = TeamMember.select(TeamMember.team).where(TeamMember.student == search.principal.username)
+        query = query.where(Team.number.in_(own))
+    if search.keys is None:
+        query = query.where(Team.number.in_(_with_several_members()))
+    if search.filter.people:
+        theirs = TeamMember.select(TeamMember.team).where(TeamMember.student.in_(list(search.filter.people)))
+        query = query.where(Team.number.in_(theirs))
+    if search.filter.assignment_id:
+        query = query.where(Team.assignment == ids.ASSIGNMENT.number(search.filter.assignment_id))
+    found = []
+    for team in search.page(query, Team.number):
+        item = _team_item(team)
+        invited = [member.username for member in item.team.members if member.invited]
+        for member in item.team.members if search.own else ():
+            author = search.principal.username
+            member.closed = not gets_new_work(team.assignment, member.username, author, search.now_ms)
+        item.team.invited = search.principal.username in invited
+        found.append(item)
+    return found
+
+
+def _with_several_members() -> ModelSelect[TeamMember]:
+    query = TeamMember.select(TeamMember.team).group_by(TeamMember.team)
+    return query.having(fn.COUNT(TeamMember.student) > 1)
+
+
+@lru_cache(maxsize=8)
+def _members_in(past_term: int) -> CompiledSelect[TeamMember]:
+    """By the number of the team."""
+    members = TeamMember.select(TeamMember, User).join(User)
+    members = members.where((TeamMember.team == PARAMETER) & is_in_class(past_term))
+    return CompiledSelect(members.order_by(TeamMember.joined.desc(), TeamMember.since_ms, TeamMember.student))
+
+
+def _team_item(team: Team, now_ms: int | None = None) -> lms.Item:
+    """Without disabled users. `now_ms`: to tell who cannot hand in any more."""
+    data = lms.Team(
+        assignment_id=ids.ASSIGNMENT.id(team.assignment_id),
+        assignment_title=team.assignment.title,
+        members=[
+            lms.TeamMember(
+                username=member.student_id,
+                display_name=shown_name(member.student),
+                invited=not member.joined,
+                closed=now_ms is not None and not can_submit(team.assignment, member.student_id, now_ms),
+            )
+            for member in _members_in(team.assignment.past_term).rows(team.number)
+        ],
+        fixed=team.fixed,
+    )
+    return lms.Item(id=ids.TEAM.id(team.number), team=data)

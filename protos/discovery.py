@@ -1,0 +1,16 @@
+"""Finds the modules of a package, so that a new module needs no entry in a list."""
+
+from __future__ import annotations
+
+from importlib import import_module
+from pkgutil import iter_modules
+from types import ModuleType
+
+
+def import_modules(package: str) -> list[ModuleType]:
+    """Imports the modules of a package and of its sub-packages, in the order of their names."""
+    modules = []
+    for found in sorted(iter_modules(import_module(package).__path__), key=lambda found: found.name):
+        name = f"{package}.{found.name}"
+        modules += import_modules(name) if found.ispkg else [import_module(name)]
+    return modules

@@ -1,0 +1,59 @@
+"""The errors of a node by their ErrorInfo.reason (domain "homeroom"), with their English messages.
+
+Each module of this package has those of one domain, as ERRORS, FIELD_ERRORS or both.
+
+The names in braces are the keys of ErrorInfo.metadata. Its values are plain text: numbers in digits, times in
+ISO 8601, and identifiers whose English words are in protos/texts.py. A client translates by reason and
+metadata. It shows the English message if it does not know the reason, or if a value is missing: a request
+that is repeated after a refusal gets the stored message alone.
+
+INVALID_FIELD comes with a BadRequest, whose field violations have the reasons of FIELD_ERRORS. In the
+metadata, the values of the first violation have the suffix "-0", as in "max-0" and "sent-0".
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from string import Formatter
+from typing import Any
+
+from protos.discovery import import_modules
+from protos.errors.codes import Code
+
+__all__ = ["DOMAIN", "ERRORS", "FIELD_ERRORS", "TUTOR_ERRORS", "Code", "metadata_keys"]
+
+DOMAIN = "homeroom"
+
+
+def _of_all_modules(table: str) -> dict[str, Any]:
+    merged: dict[str, Any] = {}
+    for module in import_modules(__name__):
+        part = getattr(module, table, {})
+        if repeated := merged.keys() & part.keys():
+            raise ValueError(f"{module.__name__} repeats {sorted(repeated)} in {table}")
+        merged |= part
+    return merged
+
+
+ERRORS: Mapping[str, tuple[Code, str]] = _of_all_modules("ERRORS")
+FIELD_ERRORS: Mapping[str, str] = _of_all_modules("FIELD_ERRORS")
+
+TUTOR_ERRORS = frozenset(
+    {
+        "INVALID_FIELD",
+        "INTERNAL",
+        "LOADING",
+        "MODEL_AWAY",
+        "MODEL_STUMBLED",
+        "NO_WRITER",
+        "OVERLOADED",
+        "STOPPING",
+        "TOO_SLOW",
+    }
+)
+"""The reasons of the tutor, which answers to nodes alone. They have no metadata."""
+
+
+def metadata_keys(message: str) -> frozenset[str]:
+    """The names in braces."""
+    return frozenset(name for _, name, _, _ in Formatter().parse(message) if name)

@@ -1,0 +1,60 @@
+"""Errors of the cluster."""
+
+from protos.errors.codes import Code
+
+ERRORS = {
+    "NO_QUORUM": (Code.UNAVAILABLE, "The course servers are electing a leader; nothing was saved."),
+    "OUTCOME_UNKNOWN": (
+        Code.UNKNOWN,
+        "I could not confirm that it was saved. Repeating the same request is safe.",
+    ),
+    "OVERLOADED": (Code.RESOURCE_EXHAUSTED, "The course servers are busy; nothing was saved."),
+    "NODE_BUSY": (Code.RESOURCE_EXHAUSTED, "This node is busy."),
+    "TOO_MANY_WATCHERS": (Code.RESOURCE_EXHAUSTED, "Too many people watch this node."),
+    "TOO_MANY_HASHES": (Code.RESOURCE_EXHAUSTED, "Other callers wait for the state's hash already."),
+    "DISK_ALMOST_FULL": (
+        Code.RESOURCE_EXHAUSTED,
+        "The course servers' disk is almost full; nothing was saved.",
+    ),
+    "CLOCK_WRONG": (Code.UNAVAILABLE, "The clock of the course server {node} is wrong; nothing was saved."),
+    "NODES_OUTDATED": (
+        Code.FAILED_PRECONDITION,
+        "First start {nodes} with the current release, or remove them from the cluster; nothing was changed.",
+    ),
+    "CUTS_NOT_ALLOWED": (
+        Code.FAILED_PRECONDITION,
+        "Connections can only be cut in a cluster on one machine, while its operator allows it.",
+    ),
+    "BACKUP_RUNNING": (Code.RESOURCE_EXHAUSTED, "Another backup of this node is under way."),
+    "NO_ROOM": (
+        Code.FAILED_PRECONDITION,
+        "The disk of {node} has no room for a backup; nothing was saved.",
+    ),
+    # Where no node leads, `leader` and `address` are empty.
+    "NOT_LEADER": (Code.FAILED_PRECONDITION, "This node does not lead; {leader} at {address} does."),
+    "NOT_TRANSFERRED": (Code.FAILED_PRECONDITION, "Leadership stays here: {cause}."),
+    "TRANSFERRING": (Code.ABORTED, "Leadership is being handed over; try again in a moment."),
+    "CHANGE_PENDING": (
+        Code.ABORTED,
+        "Another change is under way, or the leader is new; try again soon.",
+    ),
+    "NOT_CAUGHT_UP": (
+        Code.FAILED_PRECONDITION,
+        "It has not caught up yet; it gets a vote when it has.",
+    ),
+    "NO_AVAILABLE_QUORUM": (
+        Code.FAILED_PRECONDITION,
+        "Nothing could be saved after this change, because these nodes are down or lack data: {nodes}. "
+        "Start them first, and wait until they have copied the data.",
+    ),
+    "IMPOSSIBLE": (
+        Code.FAILED_PRECONDITION,
+        "The membership does not allow that: only a learner is promoted, and one voter stays.",
+    ),
+}
+
+FIELD_ERRORS = {
+    "NOT_A_VOTER": "must be a voter of the cluster",
+    "NOT_AN_ADDRESS": "must map node ids to host:port, not {node!r} to {address!r}",
+    "NO_NODE": "or promote or remove must name a node",
+}

@@ -1,0 +1,186 @@
+"""Errors about assignments, submissions and grades."""
+
+from protos.errors.codes import Code
+
+ERRORS = {
+    # Assignments and submissions
+    "NOT_OPEN": (Code.FAILED_PRECONDITION, "{assignment} opens on {opens}."),
+    "CLOSED": (Code.FAILED_PRECONDITION, "{assignment} closed on {cutoff}."),
+    "ATTEMPTS_USED": (Code.FAILED_PRECONDITION, "All {max} attempts at {assignment} are used."),
+    "LATER_THAN_SHOWN": (
+        Code.ABORTED,
+        "Nothing was handed in yet: by now {assignment} would be later than you were shown.",
+    ),
+    "NOT_SENT_EARLIER": (
+        Code.FAILED_PRECONDITION,
+        "The time at which {submission} was sent is already accepted, or makes no difference.",
+    ),
+    "SUBMISSION_HELD": (
+        Code.FAILED_PRECONDITION,
+        "{submission} arrived after the cut-off. It can be graded when its time of sending is accepted.",
+    ),
+    "ASSIGNMENT_CHANGED": (
+        Code.ABORTED,
+        "{assignment} was changed by somebody else in the meantime. Nothing was changed.",
+    ),
+    "NOTHING_CHANGED": (Code.FAILED_PRECONDITION, "{assignment} already has this value."),
+    "ATTEMPTS_LEFT": (
+        Code.FAILED_PRECONDITION,
+        "{student} can still hand in {assignment}. For more time, use /extend.",
+    ),
+    "WITHDRAWN": (Code.FAILED_PRECONDITION, "{assignment} was withdrawn."),
+    "IS_QUIZ": (Code.FAILED_PRECONDITION, "{assignment} is a quiz. Answer it with /quiz {assignment}."),
+    "NO_QUIZ": (Code.FAILED_PRECONDITION, "{assignment} is not a quiz."),
+    "QUESTION_ANSWERED": (
+        Code.FAILED_PRECONDITION,
+        "You have already answered question {question} of {assignment}. The first answer counts.",
+    ),
+    "ATTEMPT_FINISHED": (
+        Code.FAILED_PRECONDITION,
+        "This question belongs to an attempt at {assignment} that is finished.",
+    ),
+    "QUESTION_CHANGED": (
+        Code.ABORTED,
+        "{assignment} was changed after you saw this question. Your answer was not saved: answer again.",
+    ),
+    "NO_UNFINISHED_QUIZ": (Code.FAILED_PRECONDITION, "{assignment} has no unfinished attempts to grade."),
+    "MEMBERS_CHANGED": (
+        Code.ABORTED,
+        "Nothing was handed in yet: your team for {assignment} has changed since you were shown it.",
+    ),
+    "NO_TEAMS": (
+        Code.FAILED_PRECONDITION,
+        "Students cannot form teams for {assignment}. An instructor can allow it with /setteams.",
+    ),
+    "TEAM_FIXED": (
+        Code.FAILED_PRECONDITION,
+        "An instructor has set the team for {assignment}. Only instructors can change it.",
+    ),
+    "TOO_MANY_TEAM_CHANGES": (
+        Code.FAILED_PRECONDITION,
+        "You can change your teams {max} times within an hour. Please try again later.",
+    ),
+    "TEAM_FULL": (Code.FAILED_PRECONDITION, "A team for {assignment} has at most {max} members."),
+    "PAST_TERM": (Code.FAILED_PRECONDITION, "{item} belongs to a past term and cannot be changed."),
+    "LEFT_CLASS": (
+        Code.FAILED_PRECONDITION,
+        "The term has ended, and you are not in the new class. You can still read your work, feedback and "
+        "grades.",
+    ),
+    "TERM_CHANGED": (
+        Code.ABORTED,
+        "Somebody else has started a term or changed the assignments in the meantime. Nothing was changed.",
+    ),
+    "NO_OPENING": (Code.FAILED_PRECONDITION, "There is no opening of {assignment} to tell of."),
+    "NO_REMINDER": (Code.FAILED_PRECONDITION, "There is nothing to remind of for {assignment}."),
+    # Grades and regrade requests
+    "GRADE_CHANGED": (Code.ABORTED, "This grade was changed meanwhile (now {points})."),
+    "GRADE_MISSING": (Code.ABORTED, "{submission} has no grade yet."),
+    "IMPORTED_GRADE_CHANGED": (
+        Code.ABORTED,
+        "A grade was changed since the file was checked; nothing was imported.",
+    ),
+    "IMPORTED_FEEDBACK_CHANGED": (
+        Code.ABORTED,
+        "A submission or its grade has changed since the archive was checked; nothing was imported.",
+    ),
+    "FEEDBACK_WITHOUT_GRADE": (
+        Code.FAILED_PRECONDITION,
+        "{submission} has no grade yet. Feedback goes with a grade.",
+    ),
+    "NOTHING_TO_RELEASE": (Code.FAILED_PRECONDITION, "{submission} has no grade to release."),
+    "EARLIER_ATTEMPT": (
+        Code.FAILED_PRECONDITION,
+        "{submission} is an earlier attempt; the newest one, {newest}, is the one to grade.",
+    ),
+    "GRADE_SUPERSEDED": (
+        Code.FAILED_PRECONDITION,
+        "{submission} is an earlier attempt; the grade that counts is that of {newest}.",
+    ),
+    "NO_RELEASED_GRADE": (
+        Code.FAILED_PRECONDITION,
+        "No grade of {assignment} was released to you yet, so there is none to look at again.",
+    ),
+    "TOO_MANY_MESSAGES": (
+        Code.FAILED_PRECONDITION,
+        "{regrade} has {max} messages already; talk to each other.",
+    ),
+    "ALREADY_RESOLVED": (Code.FAILED_PRECONDITION, "{item} is resolved already."),
+}
+
+FIELD_ERRORS = {
+    # Assignments and grades
+    "OPENS_AFTER_DUE": "must be before it is due ({due}), you sent {sent}",
+    "CUTOFF_BEFORE_DUE": "must not be before it is due ({due}), you sent {sent}",
+    "NEEDED_AFTER_CUTOFF": "must be a later date, because {assignment} closed on {cutoff}",
+    "EXTENSION_BEFORE_DUE": ("must not be before everybody's date ({due}), you sent {sent}"),
+    "POINTS_GIVEN": (
+        "must be at least {given}, because {submission} already has {given} points. To set fewer, first give "
+        "{submission} fewer points with /grade"
+    ),
+    "CRITERION_POINTS_GIVEN": (
+        "must have at least {given} points for {criterion}, because {submission} already has {given} there. "
+        "To set fewer, first give {submission} fewer points with /grade"
+    ),
+    "RUBRIC_IN_USE": (
+        "must keep these criteria in this order, because submissions are graded by them: {criteria}. Only "
+        "their points can change"
+    ),
+    "CRITERION_WITH_SEPARATOR": "must name its criteria without colons and commas",
+    "CRITERION_REPEATED": "must name each criterion once",
+    "CRITERION_POINTS": "must give each criterion 1 to {max} points",
+    "RUBRIC_TOTAL": "must add up to {points} points, you sent {sent}",
+    "QUIZ_WITH_RUBRIC": "must be empty for a quiz",
+    "QUIZ_WITHOUT_CUTOFF": "must be set, because a quiz closes",
+    "QUIZ_TOTAL": "must be {points}, the sum of the questions, you sent {sent}",
+    "QUIZ_CHOICES": "must have {min} to {max} different choices, and mark at least one as right",
+    "QUIZ_NUMBER": "must be a number such as 9.81",
+    "QUIZ_IN_USE": (
+        "must keep the number and the order of its questions and choices, because students have answered them"
+    ),
+    "QUIZ_ANSWERED": (
+        "must keep the number and the kind of its questions and choices, because students have answered them"
+    ),
+    "QUIZ_MOVED_AND_REWORDED": (
+        "must change the order and the wording in separate steps, so that every answer stays with its choice"
+    ),
+    "QUIZ_FIXED": "can only change if the assignment is a quiz",
+    "UNKNOWN_QUESTION": "must be one of the {count} questions",
+    "UNKNOWN_CHOICE": "must be one of the choices",
+    "SEVERAL_CHOICES": "must be only one of the choices",
+    "NO_RUBRIC": "must be empty, since the assignment has none",
+    "RUBRIC_INCOMPLETE": "must have one score for each of {criteria}",
+    "NOT_RUBRIC_TOTAL": "must be {points}, the sum of the rubric's scores, you sent {sent}",
+    "POINTS_WITH_FEEDBACK_ONLY": "must be left out when only the feedback changes",
+    "IN_TWO_GROUPS": "{assignment} is already in a group",
+    "TOO_MANY_DROPPED": "{group} can drop at most {max} of its grades, because one has to count",
+    "WEIGHTS_TOTAL": "the weights must add up to 100 %, you sent {sent} %",
+    "GROUP_REPEATED": "the groups must have different names",
+    "POINTS_WITH_EXCUSED": "must be left out for an excused student",
+    "NOT_WITH_SUBMISSION_ID": "must be left out when submission_id is given",
+    "ONLY_WITH_FEEDBACK_ONLY": "goes with feedback_only",
+    "ONLY_WITH_SUBMISSION": "goes with submission_id",
+    "NOT_WITH_SUBMISSION": "must be left out when one submission's grade is released",
+    # Imported grades
+    "NO_SUCH_ASSIGNMENT": "there is no assignment {assignment}",
+    "NO_SUCH_STUDENT": "there is no student {student}",
+    "REPEATED_GRADE": "must be given once for {student} in {assignment}",
+    "NOT_SUBMITTED": "{student} has not handed in {assignment}",
+    "STILL_HAS_TIME": "{student} still has time for {assignment}",
+    "NOT_WITH_STAGED": "must be left out when the import is staged",
+    "NOT_A_STAGED_IMPORT": "must be a file with a staged import",
+    "NO_GRADE_FOR_FEEDBACK": "{submission} must be a newest attempt, with a grade that can get more files",
+    "NOT_AN_ATTEMPT": "must be an attempt of {student} at {assignment}, you sent {sent}",
+    "LATER_ATTEMPT_EXISTS": (
+        "is about {submission}; {newest} was handed in since: "
+        "name that in a column “submission” if it is meant"
+    ),
+    "NOT_WHOLE_POINTS": "must be a whole number from 0 to {max}, you sent {sent}",
+    "LATE_SCORE_TOO_HIGH": (
+        "late work loses {percent} % of the points: with at most {max} before that, it cannot have {sent}"
+    ),
+    "NO_POINTS_FOR_LATE_SCORE": (
+        "no whole number of points from 0 to {max} leaves {sent} of late work, "
+        "which loses {percent} % of {max}"
+    ),
+}

@@ -1,0 +1,164 @@
+"""Assignments, their earlier versions, extensions and reminders."""
+
+from __future__ import annotations
+
+from peewee import (
+    AutoField,
+    BigIntegerField,
+    BlobField,
+    CompositeKey,
+    ForeignKeyField,
+    IntegerField,
+    TextField,
+)
+
+from storage.state.columns import PastTimeField, UsernameField, since
+from storage.state.connection import BaseModel
+from storage.state.models.files import StoredFile
+from storage.state.models.people import User
+
+
+class Assignment(BaseModel):
+    number = AutoField()
+    title = TextField()
+    instructions = TextField()
+    points = IntegerField()
+    due_ms = BigIntegerField()
+    author = ForeignKeyField(User, column_name="author")
+    author_id: str
+    created_ms = PastTimeField()
+    opens_ms = BigIntegerField(null=True)
+    cutoff_ms = BigIntegerField(null=True)
+    attempts_max = IntegerField(default=0)
+    """0 means unlimited."""
+    late_percent = IntegerField(default=0)
+    """Deducted for each started interval, as a share of the maximum points. 0 means no late penalty."""
+    late_interval_ms = BigIntegerField(default=0)
+    late_minimum_percent = IntegerField(default=0)
+    announced_ms = PastTimeField(null=True)
+    """When students were notified, also of a new due date. Null until the assignment first opens."""
+    withdrawn_ms = since(7, PastTimeField(null=True))
+    past_term = since(7, IntegerField(default=0))
+    """The number of the CourseTerm. 0 for the current one."""
+    team_max = since(7, IntegerField(default=0))
+    """Students can form teams of up to this size. 0 or 1: they cannot."""
+    hundredths = since(8, IntegerField(default=0))
+    """In addition to `points`. Only a quiz has them."""
+
+    @property
+    def maximum(self) -> int:
+        """In hundredths of a point."""
+        return 100 * self.points + self.hundredths
+
+
+class AssignmentVersion(BaseModel):
+    """An earlier version of an assignment. The newest one is in the table `assignment`."""
+
+    assignment = ForeignKeyField(Assignment, column_name="assignment")
+    assignment_id: int
+    version = IntegerField()
+    """From 0 for each assignment."""
+    content = BlobField()
+    """A serialized NewAssignment."""
+    author = ForeignKeyField(User, column_name="author")
+    author_id: str
+    """Of the next version."""
+    replaced_ms = PastTimeField()
+    """When the next version replaced it."""
+    log_index = BigIntegerField()
+    """Of the next version."""
+
+    class Meta:
+        since = 7
+        table_name = "assignment_version"
+        primary_key = CompositeKey("assignment", "version")
+
+
+class AssignmentVersionFile(BaseModel):
+    """Keeps the files of an earlier version."""
+
+    assignment = ForeignKeyField(Assignment, column_name="assignment")
+    assignment_id: int
+    version = IntegerField()
+    place = IntegerField()
+    file = ForeignKeyField(StoredFile, column_name="file_sha256", object_id_name="file_id")
+    file_id: str
+
+    class Meta:
+        since = 7
+        table_name = "assignment_version_file"
+        primary_key = CompositeKey("assignment", "version", "place")
+
+
+class RubricLine(BaseModel):
+    assignment = ForeignKeyField(Assignment, column_name="assignment")
+    assignment_id: int
+    place = IntegerField()
+    criterion = TextField()
+    points = IntegerField()
+
+    class Meta:
+        table_name = "rubric_line"
+        primary_key = CompositeKey("assignment", "place")
+
+
+class AssignmentFile(BaseModel):
+    assignment = ForeignKeyField(Assignment, column_name="assignment")
+    assignment_id: int
+    place = IntegerField()
+    file = ForeignKeyField(StoredFile, column_name="file_sha256", object_id_name="file_id")
+    file_id: str
+    name = TextField()
+    media_type = TextField()
+
+    class Meta:
+        table_name = "assignment_file"
+        primary_key = CompositeKey("assignment", "place")
+
+
+class Extension(BaseModel):
+    """The newest extension of a student for an assignment applies."""
+
+    number = AutoField()
+    assignment = ForeignKeyField(Assignment, column_name="assignment")
+    assignment_id: int
+    student = ForeignKeyField(User, column_name="student")
+    student_id: str
+    due_ms = BigIntegerField()
+    author = ForeignKeyField(User, column_name="author")
+    author_id: str
+    granted_ms = PastTimeField()
+
+
+class ExtraAttempt(BaseModel):
+    """The newest one of a student for an assignment applies."""
+
+    number = AutoField()
+    assignment = ForeignKeyField(Assignment, column_name="assignment")
+    assignment_id: int
+    student = ForeignKeyField(User, column_name="student")
+    student_id: str
+    attempts_max = IntegerField()
+    """For this student, if it is more than that of the assignment."""
+    author = ForeignKeyField(User, column_name="author")
+    author_id: str
+    allowed_ms = PastTimeField()
+
+    class Meta:
+        since = 7
+        table_name = "extra_attempt"
+
+
+class Reminder(BaseModel):
+    """A reminder that was sent: to everybody, or to one student with an extension."""
+
+    assignment = ForeignKeyField(Assignment, column_name="assignment")
+    assignment_id: int
+    student = UsernameField()
+    """Empty for everybody without an extension."""
+    due_ms = BigIntegerField()
+    """The due date in the reminder."""
+    reminded_ms = PastTimeField()
+
+    class Meta:
+        primary_key = CompositeKey("assignment", "student", "due_ms")

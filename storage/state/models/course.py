@@ -1,0 +1,88 @@
+"""Terms, announcements, and the audit log."""
+
+from __future__ import annotations
+
+from peewee import AutoField, BigIntegerField, CompositeKey, ForeignKeyField, IntegerField, TextField
+
+from storage.state.columns import PastTimeField, UsernameField, since
+from storage.state.connection import BaseModel
+from storage.state.models.people import User
+
+OPERATOR = "(operator)"
+"""The author of what was done with the cluster's secret. No username contains parentheses."""
+
+
+class CourseTerm(BaseModel):
+    """There are none before the first `start_term`, then the past ones and the current one."""
+
+    number = AutoField()
+    name = TextField()
+    """Empty for a first term without a name."""
+    starts_ms = BigIntegerField()
+    """0 for the first term."""
+    ended_ms = PastTimeField(null=True)
+    """Null for the current term."""
+
+    class Meta:
+        since = 7
+        table_name = "course_term"
+
+
+class TermStudent(BaseModel):
+    """A student who was in the class when the term ended."""
+
+    term = ForeignKeyField(CourseTerm, column_name="term")
+    term_id: int
+    student = ForeignKeyField(User, column_name="student")
+    student_id: str
+
+    class Meta:
+        since = 7
+        table_name = "term_student"
+        primary_key = CompositeKey("term", "student")
+
+
+class Announcement(BaseModel):
+    number = AutoField()
+    text = TextField()
+    author = ForeignKeyField(User, column_name="author")
+    author_id: str
+    announced_ms = PastTimeField()
+    past_term = since(7, IntegerField(default=0))
+    """The number of the CourseTerm. 0 for the current one."""
+
+
+class TextVersion(BaseModel):
+    """An earlier text of an announcement, of an instructor's answer, or of a question in the FAQ."""
+
+    item_id = TextField()
+    """Such as N1 or Q1."""
+    answer = IntegerField()
+    """The answer's place in the query. -1 for the text of the item itself."""
+    version = IntegerField()
+    """From 0 for each text."""
+    text = TextField()
+    author = ForeignKeyField(User, column_name="author")
+    author_id: str
+    """Of the next version."""
+    replaced_ms = PastTimeField()
+    """When the next version replaced it."""
+
+    class Meta:
+        since = 7
+        table_name = "text_version"
+        primary_key = CompositeKey("item_id", "answer", "version")
+
+
+class Audit(BaseModel):
+    """Each log entry writes at most one record."""
+
+    log_index = BigIntegerField(primary_key=True)
+    term = BigIntegerField()
+    username = UsernameField()
+    """Empty if it would reveal who asked a question. OPERATOR for operators."""
+    deed = TextField()
+    object = TextField()
+    """The id of an item, or a username."""
+    detail = TextField()
+    time_ms = PastTimeField()

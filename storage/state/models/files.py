@@ -1,0 +1,49 @@
+"""Uploaded files, in chunks."""
+
+from __future__ import annotations
+
+from peewee import BigIntegerField, BlobField, CompositeKey, ForeignKeyField, IntegerField, TextField
+
+from storage.state.connection import BaseModel
+from storage.state.models.people import User
+
+
+class Chunk(BaseModel):
+    sha256 = BlobField(primary_key=True)
+    data = BlobField()
+
+
+class StoredFile(BaseModel):
+    """Exists only if all chunks of the file are stored."""
+
+    sha256 = TextField(primary_key=True)
+    size = BigIntegerField()
+
+    class Meta:
+        table_name = "stored_file"
+
+
+class FileChunk(BaseModel):
+    file = ForeignKeyField(StoredFile, column_name="file_sha256", object_id_name="file_id", backref="chunks")
+    file_id: str
+    place = IntegerField()
+    """Counts from 0."""
+    chunk = ForeignKeyField(Chunk, column_name="chunk_sha256", object_id_name="chunk_id")
+    chunk_id: bytes
+
+    class Meta:
+        table_name = "file_chunk"
+        primary_key = CompositeKey("file", "place")
+
+
+class FileOwner(BaseModel):
+    """Who uploaded a file. Only they may attach it."""
+
+    file = ForeignKeyField(StoredFile, column_name="file_sha256", object_id_name="file_id")
+    file_id: str
+    user = ForeignKeyField(User, column_name="username", object_id_name="user_id")
+    user_id: str
+
+    class Meta:
+        table_name = "file_owner"
+        primary_key = CompositeKey("file", "user")

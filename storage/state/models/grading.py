@@ -1,0 +1,121 @@
+"""Grades, regrade requests and the course total. A version of a grade never changes."""
+
+from __future__ import annotations
+
+from peewee import AutoField, BlobField, BooleanField, CompositeKey, ForeignKeyField, IntegerField, TextField
+
+from storage.state.columns import PastTimeField, since
+from storage.state.connection import BaseModel
+from storage.state.models.files import StoredFile
+from storage.state.models.people import User
+from storage.state.models.submissions import Submission
+
+
+class GradeVersion(BaseModel):
+    submission = ForeignKeyField(Submission, column_name="submission")
+    submission_id: int
+    version = IntegerField()
+    points = IntegerField()
+    """Whole points; `hundredths` has the rest."""
+    feedback = TextField()
+    grader = ForeignKeyField(User, column_name="grader")
+    grader_id: str
+    graded_ms = PastTimeField()
+    released_ms = PastTimeField(null=True)
+    """Null for a draft. Set once, when the grade is released."""
+    deducted_hundredths = IntegerField(default=0)
+    """The late penalty that was applied, in hundredths of a point."""
+    late_percent = IntegerField(default=0)
+    """The late penalty by the policy, as a share of the maximum points."""
+    hundredths = since(7, IntegerField(default=0))
+    """0 to 99."""
+    excused = since(7, BooleanField(default=False))
+    """There are no points."""
+
+    @property
+    def earned(self) -> int:
+        """Before the late penalty, in hundredths of a point."""
+        return 100 * self.points + self.hundredths
+
+    @property
+    def score(self) -> int:
+        """After the late penalty, in hundredths of a point."""
+        return self.earned - self.deducted_hundredths
+
+    class Meta:
+        table_name = "grade_version"
+        primary_key = CompositeKey("submission", "version")
+
+
+class RubricScore(BaseModel):
+    """`place` is that of the rubric line."""
+
+    submission = ForeignKeyField(Submission, column_name="submission")
+    submission_id: int
+    version = IntegerField()
+    place = IntegerField()
+    points = IntegerField()
+    hundredths = since(7, IntegerField(default=0))
+    """As in GradeVersion."""
+
+    class Meta:
+        table_name = "rubric_score"
+        primary_key = CompositeKey("submission", "version", "place")
+
+
+class FeedbackFile(BaseModel):
+    submission = ForeignKeyField(Submission, column_name="submission")
+    submission_id: int
+    version = IntegerField()
+    place = IntegerField()
+    file = ForeignKeyField(StoredFile, column_name="file_sha256", object_id_name="file_id")
+    file_id: str
+    name = TextField()
+    media_type = TextField()
+
+    class Meta:
+        table_name = "feedback_file"
+        primary_key = CompositeKey("submission", "version", "place")
+
+
+class Regrade(BaseModel):
+    """A request to review a grade. A student has at most one open request for each assignment."""
+
+    number = AutoField()
+    submission = ForeignKeyField(Submission, column_name="submission")
+    submission_id: int
+    resolved = BooleanField()
+    requested_ms = PastTimeField()
+
+
+class RegradeMessage(BaseModel):
+    regrade = ForeignKeyField(Regrade, column_name="regrade")
+    regrade_id: int
+    place = IntegerField()
+    author = ForeignKeyField(User, column_name="author")
+    author_id: str
+    text = TextField()
+    written_ms = PastTimeField()
+
+    class Meta:
+        table_name = "regrade_message"
+        primary_key = CompositeKey("regrade", "place")
+
+
+class GradeWeights(BaseModel):
+    """A definition of the course total. The newest one of a term applies."""
+
+    number = AutoField()
+    content = BlobField()
+    """A serialized NewGradeWeights. Without groups, there is no course total."""
+    author = ForeignKeyField(User, column_name="author")
+    author_id: str
+    set_ms = PastTimeField()
+    past_term = IntegerField(default=0)
+    """As in Assignment."""
+    reviewed = since(8, BooleanField(default=False))
+    """False for a definition of an earlier release, until instructors were told which totals have changed."""
+
+    class Meta:
+        since = 7
+        table_name = "grade_weights"

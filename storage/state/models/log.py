@@ -1,0 +1,70 @@
+"""How far the log is applied, and the outcomes and events of its entries."""
+
+from __future__ import annotations
+
+from peewee import BigIntegerField, BlobField, CompositeKey, IntegerField, TextField
+
+from storage.state.columns import PastTimeField, UsernameField
+from storage.state.connection import BaseModel
+
+
+class Applied(BaseModel):
+    """One row: how far the log has been applied."""
+
+    id = IntegerField(primary_key=True)
+    log_index = BigIntegerField()
+    time_ms = BigIntegerField()
+    """The newest time of any applied command. Time never runs backward."""
+    chain = BlobField()
+    """The history hash, over every entry and its response."""
+    term = BigIntegerField()
+    """Of the entry at `log_index`."""
+    membership = BlobField()
+    """In force at `log_index`, encoded."""
+
+
+class ChainCheckpoint(BaseModel):
+    """Earlier values of `Applied.chain`."""
+
+    log_index = BigIntegerField(primary_key=True)
+    chain = BlobField()
+
+    class Meta:
+        derived = True
+        table_name = "chain_checkpoint"
+
+
+class StoredOutcome(BaseModel):
+    """The outcome of a request, for when it is repeated."""
+
+    request_id = TextField()
+    username = UsernameField()
+    """Empty for commands of the cluster itself."""
+    fingerprint = BlobField()
+    """Hash of the request. It distinguishes a repetition from another request with the same id."""
+    log_index = BigIntegerField(index=True)
+    outcome = BlobField()
+    """A serialized Outcome."""
+
+    class Meta:
+        table_name = "stored_outcome"
+        primary_key = CompositeKey("request_id", "username")
+
+
+class Event(BaseModel):
+    """A notification. Its recipients are decided when it is created."""
+
+    log_index = BigIntegerField()
+    place = IntegerField()
+    """From 0 within the log entry."""
+    kind = IntegerField()
+    """lms.v1.EventKind."""
+    item_id = TextField()
+    audience = IntegerField()
+    """storage.state.events.Audience."""
+    username = UsernameField()
+    """The recipient for Audience.PERSON; otherwise the person who caused the event and is not notified."""
+    time_ms = PastTimeField()
+
+    class Meta:
+        primary_key = CompositeKey("log_index", "place")

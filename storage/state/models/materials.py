@@ -1,0 +1,108 @@
+"""Course materials, their passages, and who has read them."""
+
+from __future__ import annotations
+
+from peewee import AutoField, BooleanField, CompositeKey, ForeignKeyField, IntegerField, TextField
+from playhouse.sqlite_ext import FTS5Model, RowIDField, SearchField
+
+from storage.state.columns import PastTimeField, since
+from storage.state.connection import BaseModel, current_database
+from storage.state.models.files import StoredFile
+from storage.state.models.people import User
+
+
+class Material(BaseModel):
+    number = AutoField()
+    title = TextField()
+    topic = TextField()
+    file = ForeignKeyField(StoredFile, column_name="file_sha256", object_id_name="file_id")
+    file_id: str
+    file_name = TextField()
+    media_type = TextField()
+    author = ForeignKeyField(User, column_name="author")
+    author_id: str
+    passages = IntegerField()
+    """The number of passages."""
+    published_ms = PastTimeField()
+    unquotable = BooleanField(default=False)
+    """The tutor may not use this material, nor any other with the same file."""
+    withdrawn = since(7, BooleanField(default=False))
+    """Only instructors still see it."""
+    version = since(7, IntegerField(default=1))
+    """Earlier versions are in MaterialVersion."""
+    only_term = since(7, IntegerField(default=0))
+    """The number of the past CourseTerm to which the material belongs. 0 for those of the whole course."""
+    extraction = since(8, IntegerField(default=1))
+    """The newest version of the text extraction that has read the file."""
+    after_term = since(8, IntegerField(default=0))
+    """The number of the last CourseTerm that had ended when this version was published; 0 if none had."""
+
+
+class MaterialVersion(BaseModel):
+    """An earlier version of a material. The current one is in Material and MaterialText."""
+
+    material = ForeignKeyField(Material, column_name="material")
+    material_id: int
+    version = IntegerField()
+    title = TextField()
+    topic = TextField()
+    file = ForeignKeyField(StoredFile, column_name="file_sha256", object_id_name="file_id")
+    file_id: str
+    file_name = TextField()
+    media_type = TextField()
+    author = ForeignKeyField(User, column_name="author")
+    author_id: str
+    published_ms = PastTimeField()
+    unquotable = BooleanField()
+    text = TextField()
+
+    class Meta:
+        since = 7
+        table_name = "material_version"
+        primary_key = CompositeKey("material", "version")
+
+
+class MaterialText(BaseModel):
+    """A separate table, because lists of materials do not need the text."""
+
+    material = ForeignKeyField(Material, column_name="material", primary_key=True)
+    material_id: int
+    text = TextField()
+
+    class Meta:
+        table_name = "material_text"
+
+
+class Passage(BaseModel):
+    """`text` is the part of the material's text that starts at `offset`, in characters."""
+
+    number = AutoField()
+    material = ForeignKeyField(Material, column_name="material")
+    material_id: int
+    place = TextField()
+    heading = TextField()
+    offset = IntegerField()
+    text = TextField()
+
+
+class PassageIndex(FTS5Model):  # type: ignore[misc]
+    """Full-text index of Passage; `rowid` is the passage's number."""
+
+    rowid = RowIDField()
+    heading = SearchField()
+    text = SearchField()
+
+    class Meta:
+        database = current_database
+        table_name = "passage_index"
+
+
+class Reading(BaseModel):
+    material = ForeignKeyField(Material, column_name="material")
+    material_id: int
+    user = ForeignKeyField(User, column_name="username", object_id_name="user_id")
+    user_id: str
+    read_ms = PastTimeField()
+
+    class Meta:
+        primary_key = CompositeKey("user", "material")

@@ -1,0 +1,188 @@
+"""Questions, answers and the FAQ. Only `Query.asker` contains who asked; no view shows it."""
+
+from __future__ import annotations
+
+from peewee import (
+    AutoField,
+    BigIntegerField,
+    BooleanField,
+    CompositeKey,
+    ForeignKeyField,
+    IntegerField,
+    TextField,
+)
+from playhouse.sqlite_ext import FTS5Model, RowIDField, SearchField
+
+from storage.state.columns import PastTimeField, since
+from storage.state.connection import BaseModel, current_database
+from storage.state.models.people import User
+
+
+class Tutoring(BaseModel):
+    """How the tutor may answer. One row, or none as long as nobody has changed the default."""
+
+    id = IntegerField(primary_key=True)
+    policy = IntegerField()
+    """lms.v1.TutorPolicy."""
+    author = ForeignKeyField(User, column_name="author")
+    author_id: str
+    set_ms = PastTimeField()
+
+
+class Query(BaseModel):
+    number = AutoField()
+    asker = ForeignKeyField(User, column_name="asker")
+    asker_id: str
+    text = TextField()
+    recipient = IntegerField()
+    """lms.v1.Recipient."""
+    answered = BooleanField()
+    """Set by the first answer."""
+    delay_reported = BooleanField()
+    """Set when the asker has been notified that the tutor is unavailable."""
+    asked_ms = PastTimeField()
+    private = BooleanField(default=False)
+    """Not shown to classmates, not even anonymously."""
+    resolved = BooleanField(default=False)
+    past_term = since(7, IntegerField(default=0))
+    """The number of the CourseTerm. 0 for the current one."""
+    wording = since(7, TextField(default=""))
+    """The question in the FAQ, if an instructor has reworded it."""
+    dismissed = since(8, BooleanField(default=False))
+    """An instructor has decided that it is no gap in the materials."""
+    after_term = since(8, IntegerField(default=0))
+    """As in Material."""
+
+
+class FollowUp(BaseModel):
+    """Text that the asker added later."""
+
+    query = ForeignKeyField(Query, column_name="query")
+    query_id: int
+    place = IntegerField()
+    """From 0 within the query."""
+    after_answers = IntegerField()
+    """The number of answers before it."""
+    text = TextField()
+    asked_ms = PastTimeField()
+
+    class Meta:
+        table_name = "follow_up"
+        primary_key = CompositeKey("query", "place")
+
+
+class Answer(BaseModel):
+    query = ForeignKeyField(Query, column_name="query")
+    query_id: int
+    place = IntegerField()
+    """From 0 within the query."""
+    text = TextField()
+    author = ForeignKeyField(User, column_name="author", null=True)
+    author_id: str | None
+    """None for the tutor."""
+    model = TextField()
+    abstained = BooleanField()
+    generated = BooleanField()
+    answered_ms = PastTimeField()
+    correction = BooleanField(default=False)
+    """An instructor's correction of the tutor's answer."""
+    hint = BooleanField(default=False)
+    """Points to the relevant materials without quoting them."""
+    outdated = since(7, IntegerField(default=0))
+    """lms.v1.Outdated: why the answer is outdated. 0 if it is not."""
+
+    class Meta:
+        primary_key = CompositeKey("query", "place")
+
+
+class AnswerCitation(BaseModel):
+    query = ForeignKeyField(Query, column_name="query")
+    query_id: int
+    answer_place = IntegerField()
+    place = IntegerField()
+    material_id = TextField()
+    material_title = TextField()
+    material_place = TextField()
+    quote = TextField()
+    heading = TextField(default="")
+    quote_start = BigIntegerField(default=0)
+    """In characters, from the start of the material's text."""
+    quote_end = BigIntegerField(default=0)
+
+    class Meta:
+        table_name = "answer_citation"
+        primary_key = CompositeKey("query", "answer_place", "place")
+
+
+class AnswerPart(BaseModel):
+    """The tutor's answer to one of several questions in a message."""
+
+    query = ForeignKeyField(Query, column_name="query")
+    query_id: int
+    place = IntegerField()
+    """From 0 within the tutor's answer."""
+    question = TextField()
+    abstained = BooleanField(index=True)
+    hint = BooleanField()
+    short_answer = TextField()
+    citation_count = IntegerField()
+    """Its citations follow those of the part before."""
+
+    class Meta:
+        since = 8
+        table_name = "answer_part"
+        primary_key = CompositeKey("query", "place")
+
+
+class Endorsement(BaseModel):
+    """An instructor's approval of the tutor's answer. The first one counts."""
+
+    query = ForeignKeyField(Query, column_name="query", primary_key=True)
+    query_id: int
+    author = ForeignKeyField(User, column_name="author")
+    author_id: str
+    endorsed_ms = PastTimeField()
+
+
+class AnswerRating(BaseModel):
+    """The asker's rating of the tutor's answer. The newest one counts."""
+
+    query = ForeignKeyField(Query, column_name="query", primary_key=True)
+    query_id: int
+    rating = IntegerField()
+    """lms.v1.Rating."""
+    rated_ms = PastTimeField()
+    doubted = BooleanField()
+    """Set when the answer was first rated as wrong, and the instructors were notified."""
+
+    class Meta:
+        table_name = "answer_rating"
+
+
+class KnownAnswer(BaseModel):
+    """A question with an answer that an instructor published, endorsed or corrected. Everybody can see it,
+    and the tutor uses it for later questions. It does not contain who asked."""
+
+    query = ForeignKeyField(Query, column_name="query", primary_key=True)
+    query_id: int
+    question = TextField()
+    answer = TextField()
+    answer_place = IntegerField()
+    published = BooleanField()
+    """False if the answer was only reviewed, and not published in the FAQ."""
+    known_ms = PastTimeField()
+
+    class Meta:
+        table_name = "known_answer"
+
+
+class KnownAnswerIndex(FTS5Model):  # type: ignore[misc]
+    """Full-text index of KnownAnswer; `rowid` is the query's number."""
+
+    rowid = RowIDField()
+    question = SearchField()
+    answer = SearchField()
+
+    class Meta:
+        database = current_database
+        table_name = "known_answer_index"

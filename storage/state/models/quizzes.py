@@ -1,0 +1,45 @@
+"""Quizzes and students' answers."""
+
+from __future__ import annotations
+
+from peewee import AutoField, BlobField, ForeignKeyField, IntegerField, TextField
+
+from storage.state.columns import PastTimeField
+from storage.state.connection import BaseModel
+from storage.state.models.assignments import Assignment
+from storage.state.models.people import User
+from storage.state.models.submissions import Submission
+
+
+class Quiz(BaseModel):
+    """The questions of an assignment that is a quiz."""
+
+    assignment = ForeignKeyField(Assignment, column_name="assignment", primary_key=True)
+    assignment_id: int
+    content = BlobField()
+    """A serialized NewQuiz."""
+
+    class Meta:
+        since = 7
+
+
+class QuizAnswer(BaseModel):
+    """A student's answer to one question of a quiz."""
+
+    number = AutoField()
+    assignment = ForeignKeyField(Assignment, column_name="assignment")
+    assignment_id: int
+    student = ForeignKeyField(User, column_name="student")
+    student_id: str
+    question = IntegerField()
+    """Its index, from 0."""
+    answer = TextField()
+    """The indexes of the choices, separated by commas, or a number."""
+    answered_ms = PastTimeField()
+    submission = ForeignKeyField(Submission, column_name="submission", null=True)
+    submission_id: int | None
+    """None until the attempt is finished."""
+
+    class Meta:
+        since = 7
+        table_name = "quiz_answer"

@@ -1,0 +1,72 @@
+"""Submissions. Work that was handed in never changes."""
+
+from __future__ import annotations
+
+from peewee import (
+    AutoField,
+    BigIntegerField,
+    BooleanField,
+    CompositeKey,
+    ForeignKeyField,
+    IntegerField,
+    TextField,
+)
+
+from storage.state.columns import PastTimeField, since
+from storage.state.connection import BaseModel
+from storage.state.models.assignments import Assignment
+from storage.state.models.files import StoredFile
+from storage.state.models.people import User
+
+
+class Submission(BaseModel):
+    number = AutoField()
+    assignment = ForeignKeyField(Assignment, column_name="assignment")
+    assignment_id: int
+    student = ForeignKeyField(User, column_name="student")
+    student_id: str
+    attempt = IntegerField()
+    """From 1 for each student and assignment. 0 if an instructor has recorded the submission, to grade oral
+    work, work on paper or missing work. Negative for held work, which arrived after the cut-off."""
+    text = TextField()
+    late = BooleanField()
+    submitted_ms = PastTimeField()
+    """The time by which lateness is judged. 0 for a recorded submission, which is never late."""
+    team_submission = since(7, ForeignKeyField("self", column_name="team_submission", null=True))
+    """For a member of a team: the submission of the member who handed in. Null for that submission itself."""
+    team_submission_id: int | None
+    sent_ms = since(8, PastTimeField(default=0))
+    """When the student's client says that the work was sent; 0 if it says nothing."""
+    arrived_ms = since(8, PastTimeField(default=0))
+    """If an instructor has accepted `sent_ms`: when the work arrived. Otherwise 0."""
+
+    @property
+    def is_held(self) -> bool:
+        return bool(self.attempt < 0)
+
+
+class SubmissionFile(BaseModel):
+    submission = ForeignKeyField(Submission, column_name="submission")
+    submission_id: int
+    place = IntegerField()
+    file = ForeignKeyField(StoredFile, column_name="file_sha256", object_id_name="file_id")
+    file_id: str
+    name = TextField()
+    media_type = TextField()
+
+    class Meta:
+        table_name = "submission_file"
+        primary_key = CompositeKey("submission", "place")
+
+
+class SubmissionReceipt(BaseModel):
+    """Where a submission is in the log, and a hash of its complete content."""
+
+    submission = ForeignKeyField(Submission, column_name="submission", primary_key=True)
+    submission_id: int
+    sha256 = TextField()
+    log_index = BigIntegerField()
+    term = BigIntegerField()
+
+    class Meta:
+        table_name = "submission_receipt"

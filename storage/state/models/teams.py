@@ -1,0 +1,41 @@
+"""Teams for an assignment."""
+
+from __future__ import annotations
+
+from peewee import AutoField, BooleanField, CompositeKey, ForeignKeyField
+
+from storage.state.columns import PastTimeField
+from storage.state.connection import BaseModel
+from storage.state.models.assignments import Assignment
+from storage.state.models.people import User
+
+
+class Team(BaseModel):
+    """Rows are never deleted, so that an invitation never leads to another team."""
+
+    number = AutoField()
+    assignment = ForeignKeyField(Assignment, column_name="assignment")
+    assignment_id: int
+    fixed = BooleanField()
+    """Set by an instructor: students cannot change it."""
+
+    class Meta:
+        since = 7
+
+
+class TeamMember(BaseModel):
+    """A student has joined at most one team for each assignment."""
+
+    team = ForeignKeyField(Team, column_name="team")
+    team_id: int
+    student = ForeignKeyField(User, column_name="student")
+    student_id: str
+    joined = BooleanField()
+    """False for somebody who is invited."""
+    since_ms = PastTimeField()
+    """The time of the invitation, or when an instructor set the team."""
+
+    class Meta:
+        since = 7
+        table_name = "team_member"
+        primary_key = CompositeKey("team", "student")

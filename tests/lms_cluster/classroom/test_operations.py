@@ -1,0 +1,153 @@
+"""What holds for every declared command and collection. A new one is tested here without an entry.
+
+The expected permissions are those of docs/permissions.md, whose changes are reviewed.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterator
+from string import Formatter
+from types import SimpleNamespace
+from typing import Any
+
+import pytest
+from google.protobuf.descriptor import Descriptor, FieldDescriptor
+
+from lms_cluster.api.entry_labels import label_of
+from lms_cluster.classroom.operations import COLLECTIONS, COMMANDS, EVENTS, POSTS
+from lms_cluster.classroom.permissions import EVERYONE, principal_of
+from lms_cluster.classroom.rules_versions import FIRST_RULES_VERSION, RULES_VERSION, SECOND_RULES_VERSION
+from lms_cluster.errors import LmsError
+from lms_cluster.generate import ROOT, generated_files
+from protos import lms_pb2 as lms
+from protos.command_pb2 import Command
+from raft import Entry, EntryKind
+from tests.lms_cluster.course import Course, token
+
+COMMAND_FIELDS = {field.name: field for field in Command.DESCRIPTOR.oneofs_by_name["data"].fields}
+PERSON_OF = {"student": "ann", "instructor": "grace", "administrator": "root"}
+
+
+def documented(heading: str) -> list[dict[str, str]]:
+    """The rows of the table below this heading."""
+    page = (ROOT / "docs" / "permissions.md").read_text("utf-8")
+    lines = page.split(f"## {heading}\n")[1].split("\n## ")[0].splitlines()
+    heads, _, *rows = (
+        [cell.strip(" `") for cell in line.split("|")] for line in lines if line.startswith("|")
+    )
+    return [dict(zip(heads, row, strict=True)) for row in rows]
+
+
+def test_the_generated_files_are_current() -> None:
+    for path, text in generated_files().items():
+        assert path.read_text("utf-8") == text, "run `python -m lms_cluster.generate`, and review the changes"
+
+
+def test_everything_in_the_contract_is_declared() -> None:
+    assert COMMANDS.keys() == COMMAND_FIELDS.keys()
+    assert POSTS.keys() == {field.name for field in lms.PostRequest.DESCRIPTOR.oneofs_by_name["data"].fields}
+    assert COLLECTIONS.keys() == set(lms.Kind.values()) - {0}
+    assert EVENTS.keys() == set(lms.EventKind.values()) - {0}
+
+
+def test_only_the_documented_roles_may_write(course: Course) -> None:
+    # Some commands end the session or change the role, so each attempt has its own author.
+    for row in documented("Writing"):
+        for role, username in PERSON_OF.items():
+            author = f"{username}{len(course.log)}"
+            course.add(author, lms.Role.Value(f"ROLE_{role.upper()}"))
+            refused = course.outcome(author, **{row["command"]: {}}).refused
+            assert (refused.reason == "WRONG_ROLE") == (not row[role]), (row, role)
+            assert row[role] or refused.message.endswith(f" can {row['action']}."), refused.message
+
+
+def test_only_the_documented_roles_may_read(course: Course) -> None:
+    for row in documented("Reading"):
+        kind = lms.Kind.Value(row["kind"])
+        for role, username in PERSON_OF.items():
+            if row[role]:
+                course.get(username, kind)
+                with course.classroom.reading():
+                    search = COLLECTIONS[kind].search(principal_of(token(username)), course.now_ms)
+                assert search.own == (row[role] == "own"), (row, role)
+            else:
+                assert course.refusal(username, kind).reason == "WRONG_ROLE", (row, role)
+
+
+def test_a_collection_has_what_its_errors_and_ids_need() -> None:
+    for collection in COLLECTIONS.values():
+        assert collection.noun
+        assert collection.action or collection.readers >= EVERYONE, collection.noun
+        assert collection.filters <= set(lms.Filter.DESCRIPTOR.fields_by_name), collection.noun
+    kinds = {
+        collection.ids for collection in COLLECTIONS.values() if collection.ids and collection.ids.letter
+    }
+    assert len({kind.letter for kind in kinds}) == len(kinds)
+
+
+def test_no_label_shows_what_a_request_contains() -> None:
+    def ended_session(view: object) -> None:
+        raise LmsError(16, "SESSION_ENDED", "")
+
+    reader: Any = SimpleNamespace(read_now=ended_session)
+    for name, declared in COMMANDS.items():
+        named = {field for _, field, _, _ in Formatter().parse(declared.label) if field} - {"author"}
+        command = Command(**{name: dict.fromkeys(named, "secret")})
+        label = label_of(Entry(1, 1, EntryKind.COMMAND, command.SerializeToString()), reader)
+        assert label.count("an unknown") == len(named), label
+        assert "secret" not in label
+
+
+def fields_in(
+    message: Descriptor, without: frozenset[str] = frozenset()
+) -> Iterator[tuple[str, FieldDescriptor]]:
+    """At any depth, with their names as in `new_fields`."""
+    for field in message.fields:
+        name = f"{message.name}.{field.name}"
+        if name not in without:
+            yield name, field
+            if field.message_type:
+                yield from fields_in(field.message_type, without | {name})
+
+
+def test_every_field_of_a_command_is_known_to_the_last_release_or_declared_as_new() -> None:
+    """If this fails, give a new command `since`, and a new field to the `new_fields` of its commands."""
+    commands = frozenset(f"Command.{name}" for name in COMMANDS)
+    released = {field.full_name for _, field in fields_in(Command.DESCRIPTOR, commands)}
+    for name, declared in COMMANDS.items():
+        if declared.since <= SECOND_RULES_VERSION:
+            new = frozenset(
+                each for each, added in declared.new_fields.items() if added > SECOND_RULES_VERSION
+            )
+            released.add(COMMAND_FIELDS[name].full_name)
+            released |= {field.full_name for _, field in fields_in(COMMAND_FIELDS[name].message_type, new)}
+    digest = hashlib.sha256(" ".join(sorted(released)).encode()).hexdigest()
+    assert (len(released), digest[:16]) == (313, "42c7280824e8c81d")
+
+
+def test_declared_versions_and_fields_exist() -> None:
+    for name, declared in COMMANDS.items():
+        message = COMMAND_FIELDS[name].message_type
+        fields = {each for each, _ in fields_in(message)} | {
+            f"PostRequest.{each}" for each in declared.posted
+        }
+        assert declared.new_fields.keys() <= fields, name
+        assert not declared.optional or f"{message.name}.{declared.optional}" in declared.new_fields, name
+        assert max([declared.since, *declared.new_fields.values()]) <= RULES_VERSION, name
+
+
+@pytest.mark.parametrize(
+    ("request_", "needed"),
+    [
+        ({"assignment": {"late": {"percent": 10}}, "first_sent": {"seconds": 1}}, FIRST_RULES_VERSION),
+        ({"grade": {"points": 1}}, FIRST_RULES_VERSION),
+        ({"exact_grade": {"points": 1}}, 8),
+        ({"grade_import": {"grades": [{"points": 1}, {"excused": True}]}}, 8),
+        ({"assignment_change": {"assignment_id": "A1"}}, 8),
+        ({"assignment_change": {"assignment": {"quiz": {"questions": [{"hundredths": 50}]}}}}, 9),
+    ],
+)
+def test_a_request_needs_the_rules_of_its_newest_part(request_: dict[str, Any], needed: int) -> None:
+    request = lms.PostRequest(**request_)
+    assert POSTS[request.WhichOneof("data")].rules_needed(request) == needed
