@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING
 import structlog
 
 from protos.tls import TUTOR, Certificate
+from tutor.backends.base import INSTALL_TORCH
 from tutor.backends.chat_completion import CONTEXT_LENGTH, MAX_TOKENS, PROMPT_TOKENS_MIN
 from tutor.cancellation import Stop
 from tutor.evaluation import BASELINES
@@ -28,7 +29,8 @@ WEIGHTS = Path(__file__).parent / "weights"
 WRITER = WEIGHTS / "writer"
 _M_MMAP_THRESHOLD, _M_ARENA_MAX = -3, -8
 """From malloc.h."""
-DEFAULT_DATA = Path("../shared/tutor-data")
+DEFAULT_DATA = Path("tutor-data")
+"""tutor/weights/reader/MODEL_CARD.md describes its files."""
 
 
 def main(arguments: list[str] | None = None) -> int:
@@ -51,7 +53,7 @@ def main(arguments: list[str] | None = None) -> int:
     try:
         return commands[options.command](options)
     except ModuleNotFoundError as error:
-        print(f'tutor: {options.command} needs {error.name}: pip install -e ".[torch]"', file=sys.stderr)
+        print(f"tutor: {options.command} needs {error.name}: {INSTALL_TORCH}", file=sys.stderr)
         return 1
 
 
@@ -108,7 +110,7 @@ def _add_serve_options(serve: argparse.ArgumentParser) -> None:
         "--quotes-only",
         action="store_true",
         default=bool(os.environ.get("HOMEROOM_QUOTES_ONLY")),
-        help="use no model from the hub: no short answers, no search by meaning, 450 MB less memory "
+        help="use no model from the hub: no short answers, no search by meaning, less memory "
         "(also: HOMEROOM_QUOTES_ONLY=1)",
     )
     serve.add_argument(

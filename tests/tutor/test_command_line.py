@@ -2,11 +2,13 @@
 
 import os
 import re
+import shlex
 import shutil
 import signal
 import socket
 import subprocess
 import sys
+import tomllib
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -86,7 +88,9 @@ def test_names_a_missing_package(command: str, tmp_path: Path) -> None:
     arguments = [sys.executable, "-c", program, command, "--out", str(tmp_path)]
     refused = subprocess.run(arguments, capture_output=True, text=True, check=False)
     assert refused.returncode == 1
-    assert refused.stderr == f'tutor: {command} needs torch: pip install -e ".[torch]"\n'
+    project = tomllib.loads((Path(__file__).parents[2] / "pyproject.toml").read_text("utf-8"))["project"]
+    advice = shlex.split(refused.stderr.removeprefix(f"tutor: {command} needs torch: "))
+    assert advice == [sys.executable, "-m", "pip", "install", *project["optional-dependencies"]["torch"]]
 
 
 @pytest.mark.parametrize("port", ["70000", "-1", "grpc"])

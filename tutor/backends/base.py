@@ -3,6 +3,8 @@ threads."""
 
 import math
 import os
+import shlex
+import sys
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import NamedTuple, Protocol
@@ -13,6 +15,9 @@ RETRY_SECONDS = 5.0
 CGROUPS = Path("/sys/fs/cgroup")
 LEXICAL_MODEL_NAME = "words alone"
 """Reported as the model's name if no model was involved."""
+TORCH_EXTRA = ("torch>=2.13,<3", "transformers>=5.0,<6")
+INSTALL_TORCH = shlex.join((sys.executable, "-m", "pip", "install", *TORCH_EXTRA))
+"""The command that installs the extra `torch` into this environment, also without the repository."""
 
 
 class Relevance(NamedTuple):

@@ -13,7 +13,7 @@ import numpy as np
 from numpy.typing import NDArray
 from tokenizers import Tokenizer
 
-from tutor.backends.base import ModelUnusable
+from tutor.backends.base import INSTALL_TORCH, ModelUnusable
 from tutor.backends.cross_encoder import is_cross_encoder
 from tutor.backends.gpt2_weights import TOKENIZER
 from tutor.cancellation import Stop
@@ -171,5 +171,5 @@ def load_writer(model: str) -> Writer:
         # An optional dependency that takes seconds and 300 MB to import.
         from tutor.backends.gpt2_transformers import load_gpt2  # noqa: PLC0415
     except ModuleNotFoundError as error:
-        raise ModelUnusable(f'{model} needs {error.name}: pip install -e ".[torch]"') from error
+        raise ModelUnusable(f"{model} needs {error.name}: {INSTALL_TORCH}") from error
     return load_gpt2(model)

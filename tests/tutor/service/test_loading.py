@@ -57,7 +57,7 @@ def test_the_default_reranker_does_not_need_pytorch() -> None:
 
 def test_the_error_names_the_missing_package(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setitem(sys.modules, "tutor.backends.gpt2_transformers", None)
-    with pytest.raises(ModelUnusable, match=r'pip install -e "\.\[torch\]"'):
+    with pytest.raises(ModelUnusable, match="-m pip install 'torch"):
         load_pipeline(str(tmp_path), WEIGHTS, Mode.QUOTED)
 
 
