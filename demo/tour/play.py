@@ -53,7 +53,8 @@ async def play(cluster: LocalCluster, accounts: Mapping[str, Account]) -> bool:
         state = Path(folder)
         store = BotStore(state / STORE_FILE, ScriptAdapter.name)
         actions = ClusterActions(cluster)
-        adapter = ScriptAdapter([_read_transcript(accounts)], state / "downloads", _print, actions.run)
+        script = read_transcript(TRANSCRIPT, accounts)
+        adapter = ScriptAdapter([script], state / "downloads", _print, actions.run)
         try:
             async with open_classroom(from_file(cluster.folder / CLUSTER_FILE)) as classroom:
                 await run_adapter(adapter, classroom, store)
@@ -104,10 +105,10 @@ class ClusterActions:
         return f"all {len(self._cluster.nodes)} nodes have the same state: {self._cluster.wait_equal_state()}"
 
 
-def _read_transcript(accounts: Mapping[str, Account]) -> Transcript:
+def read_transcript(path: Path, accounts: Mapping[str, Account]) -> Transcript:
     """With the generated passwords of the demo accounts."""
-    text = _PASSWORD.sub(lambda match: accounts[match[1]].password, TRANSCRIPT.read_text(encoding="utf-8"))
-    return Transcript(transcript.parse(TRANSCRIPT.name, text), TRANSCRIPT.parent)
+    text = _PASSWORD.sub(lambda match: accounts[match[1]].password, path.read_text(encoding="utf-8"))
+    return Transcript(transcript.parse(path.name, text), path.parent)
 
 
 def _print(line: str) -> None:

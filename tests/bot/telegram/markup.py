@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from html import unescape
 
 TAGS = {
@@ -27,6 +27,7 @@ class CannotParse(ValueError):
 class Entity:
     kind: str
     text: str
+    start: int = field(default=0, compare=False)
 
 
 def read_html(written: str) -> tuple[str, tuple[Entity, ...]]:
@@ -55,7 +56,7 @@ def read_html(written: str) -> tuple[str, tuple[Entity, ...]]:
             raise CannotParse(f'Unexpected end tag "{tag}"')
         else:
             _, start = opened.pop()
-            entities.append(Entity(TAGS[tag], text[start:]))
+            entities.append(Entity(TAGS[tag], text[start:], start))
     if opened:
         raise CannotParse(f'Can\'t find end tag corresponding to start tag "{opened[-1][0]}"')
     return text, tuple(entities)

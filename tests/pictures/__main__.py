@@ -1,0 +1,147 @@
+"""`python -m tests.pictures` makes docs/chat.png and docs/live-view.png from `messages.txt`.
+
+It plays the messages with the demo course on three nodes, with the tutor and its models, and with the
+Telegram bot on the Bot API server of the tests. It needs Chromium, and uses the fonts Roboto and Noto Color
+Emoji if they are installed.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Iterator
+from contextlib import contextmanager
+from functools import partial
+from io import BytesIO
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from threading import Thread
+
+from PIL import Image
+from playwright.async_api import async_playwright
+
+from bench.browser import BROWSER, MISSING, launch_options
+from bench.cluster import connect
+from bench.tutor import DOWNLOAD_SECONDS_MAX, POLL_SECONDS, wait_for_models
+from bench.tutor_index import indexed_passages
+from bot.client import LmsClient
+from bot.transcript_player import TranscriptFailed
+from demo.classroom import load_accounts, load_course, open_or_create
+from demo.tour.play import ClusterActions, read_transcript
+from lms_cluster.config import CLUSTER_FILE
+from lms_cluster.dev_cluster.cluster import LocalCluster
+from lms_cluster.watch.actions import CONTROLS, local_actions
+from lms_cluster.watch.collector import Collector
+from lms_cluster.watch.command import operator_access
+from lms_cluster.watch.recording import Recording
+from lms_cluster.watch.server import WatchServer
+from tests.bot.telegram.chatting import Chatting
+from tests.bot.telegram.running import running
+from tests.bot.telegram.stage import TelegramStage
+from tests.docs.pages import DOCS
+from tests.pictures.chat import RecordingServer, chat_page
+
+MESSAGES = Path(__file__).with_name("messages.txt")
+SETTLE_SECONDS = 5.0
+"""Until the bot has set its reactions, or the live view has shown the last write."""
+
+
+async def make_pictures(cluster: LocalCluster, folder: Path) -> None:
+    client = connect(cluster)
+    try:
+        await load_course(cluster, client, load_accounts(cluster.folder))
+        await start_tutor(cluster, client)
+        async with async_playwright() as playwright:
+            options = launch_options(folder / "profile")
+            browser = await playwright.chromium.launch_persistent_context(**options, device_scale_factor=1.5)
+            page = browser.pages[0]
+            await page.set_viewport_size({"width": 1240, "height": 1060})
+            with live_view(cluster) as url:
+                chat = await play(cluster, client, folder)
+                await page.goto(url)
+                await asyncio.sleep(SETTLE_SECONDS)
+                save(await page.screenshot(scale="css"), DOCS / "live-view.png")
+                await page.goto("about:blank")
+            await page.set_content(chat)
+            save(await page.locator("body").screenshot(), DOCS / "chat.png")
+            await browser.close()
+    finally:
+        await client.close()
+
+
+async def start_tutor(cluster: LocalCluster, client: LmsClient) -> None:
+    """The course is loaded, so the first index that the tutor completes has all of it."""
+    print("Waiting for the tutor's models and its index …", flush=True)
+    await asyncio.to_thread(cluster.start_tutor)
+    async with asyncio.timeout(DOWNLOAD_SECONDS_MAX):
+        while not indexed_passages(cluster):  # noqa: ASYNC110
+            await asyncio.sleep(POLL_SECONDS)
+    await wait_for_models(client)
+
+
+@contextmanager
+def live_view(cluster: LocalCluster) -> Iterator[str]:
+    """The address of its page."""
+    access = partial(operator_access, cluster.folder / CLUSTER_FILE)
+    recording = Recording(cluster.config.title, list(CONTROLS))
+    collector = Collector(access, recording)
+    with (
+        local_actions(cluster, access, recording, None) as actions,
+        WatchServer(0, recording, actions, lambda at: {}) as server,
+    ):
+        collector.start()
+        Thread(target=server.serve_forever, daemon=True).start()
+        try:
+            yield server.url
+        finally:
+            collector.close()
+            server.shutdown()
+
+
+async def play(cluster: LocalCluster, client: LmsClient, folder: Path) -> str:
+    """The page with the chat. Raises TranscriptFailed."""
+    transcript = read_transcript(MESSAGES, load_accounts(cluster.folder))
+    cluster_actions = ClusterActions(cluster)
+    first, page = 0, ""
+
+    async def act(action: str) -> None:
+        nonlocal first, page
+        if action == "begin the picture":
+            first = len(server.sent)
+        elif action == "end the picture":
+            await asyncio.sleep(SETTLE_SECONDS)
+            page = chat_page(server, server.sent[first])
+        else:
+            await cluster_actions.run(action)
+
+    async with RecordingServer() as server:
+        chatting = Chatting(server, client, folder / "bot.db")
+        async with running(chatting.converse(), server):
+            await TelegramStage(server, chatting, transcript.folder, act).player.play(transcript.steps)
+    if not page:
+        raise TranscriptFailed(f"{MESSAGES.name} lacks the line “! end the picture”")
+    return page
+
+
+def save(screenshot: bytes, path: Path) -> None:
+    """With a palette of 256 colours, to keep the file small."""
+    picture = Image.open(BytesIO(screenshot)).convert("RGB")
+    picture.quantize(256, Image.Quantize.MAXCOVERAGE, dither=Image.Dither.NONE).save(path, optimize=True)
+    print(f"wrote {path}: {picture.width} × {picture.height}, {path.stat().st_size // 1000} KB")
+
+
+def main() -> None:
+    if not BROWSER:
+        raise SystemExit(MISSING)
+    with TemporaryDirectory(prefix="pictures-") as name:
+        cluster = open_or_create(Path(name) / "cluster")
+        try:
+            cluster.start(with_tutor=False)
+            asyncio.run(make_pictures(cluster, Path(name)))
+        except TranscriptFailed as failure:
+            raise SystemExit(str(failure)) from None
+        finally:
+            cluster.stop()
+
+
+if __name__ == "__main__":
+    main()
