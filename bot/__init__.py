@@ -1,1 +1,6 @@
+"""The chat: commands, dialogs and notifications, with adapters for Telegram and the console."""
 
+import os
+
+# Otherwise gRPC prints a line for every failed attempt to connect. It reads this when it is imported.
+os.environ.setdefault("GRPC_VERBOSITY", "ERROR")

@@ -48,7 +48,7 @@ def from_file(path: Path) -> Config:
         nodes = {node["id"]: _address(node["address"]) for node in table["nodes"]}
         time_zone = _zone(table["time_zone"])
         is_encrypted = table.get("tls") and table.get("plaintext") != "use"
-        certificate = Certificate.load(path.parent / table["tls"], CLIENT) if is_encrypted else None
+        certificate = Certificate(path.parent / table["tls"], CLIENT) if is_encrypted else None
     except OSError as error:
         raise ConfigError(f"{error.filename or path}: {error.strerror}") from None
     except ZoneInfoNotFoundError as error:

@@ -1,3 +1,8 @@
 """The LMS node: gRPC services in front of a replicated classroom."""
 
 from __future__ import annotations
+
+import os
+
+# Otherwise gRPC prints a line for every failed attempt to connect. It reads this when it is imported.
+os.environ.setdefault("GRPC_VERBOSITY", "ERROR")

@@ -25,6 +25,7 @@ import json
 import os
 import re
 import secrets
+import time
 import tomllib
 from collections.abc import Mapping
 from contextlib import suppress
@@ -34,7 +35,7 @@ from pathlib import Path
 from typing import Any
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
-from protos.tls import Certificate
+from protos.tls import CLIENT, Certificate
 from raft.runtime.secret import ClusterSecret
 
 NODE_ID = re.compile(r"[a-z][a-z0-9-]{0,31}")
@@ -51,6 +52,10 @@ _ANY_TABLE = re.compile(r"^\s*\[", re.MULTILINE)
 
 class ConfigError(Exception):
     """The message names the file, the place and what was expected."""
+
+
+class CertificateExpired(ConfigError):
+    """The message says when, and what to do."""
 
 
 class Plaintext(Enum):
@@ -118,15 +123,19 @@ class ClusterConfig:
 
     def certificate(self, name: str) -> Certificate | None:
         """The certificate with which a node, or CLIENT, connects. None if connections are not encrypted.
-        Raises ConfigError if it cannot be read."""
-        return None if self.plaintext is Plaintext.USED else self.server_certificate(name)
+        Raises ConfigError if it cannot be read, and CertificateExpired for CLIENT: a command cannot wait for
+        the renewal, as a node does."""
+        own = None if self.plaintext is Plaintext.USED else self.server_certificate(name)
+        if own and name == CLIENT and own.expiry.has_passed(time.time()):
+            raise CertificateExpired(f"{own.file}: {own.problems()[0].text.english}")
+        return own
 
     def server_certificate(self, name: str) -> Certificate | None:
         """The certificate with which a node accepts connections. Raises ConfigError."""
         if self.tls is None:
             return None
         try:
-            return Certificate.load(self.tls, name)
+            return Certificate(self.tls, name)
         except OSError as error:
             raise ConfigError(
                 f"{error.filename}: {error.strerror}. Create it with lmsctl certificates, or copy it"
@@ -291,9 +300,10 @@ def write_config(
     time_zone: str = "UTC",
     data_folder: str = "",
     tls: str | None = None,
+    metrics: Mapping[str, str] | None = None,
 ) -> None:
-    """`addresses`: node ids to "host:port". Each node's data folder has its id as name, in `data_folder` or
-    next to the file. An empty `tls` says that connections shall not be encrypted."""
+    """`addresses`, `metrics`: node ids to "host:port". Each node's data folder has its id as name, in
+    `data_folder` or next to the file. An empty `tls` turns encryption off."""
     lines = [
         f"title = {_quoted(title)}",
         f'time_zone = "{time_zone}"',
@@ -304,7 +314,10 @@ def write_config(
         lines.append(f'tls = "{tls}"' if tls else "tls = false")
     if submissions_per_hour is not None:
         lines.append(f"submissions_per_hour = {submissions_per_hour}")
-    tables = [node_table(node_id, address, data_folder) for node_id, address in addresses.items()]
+    tables = [
+        node_table(node_id, address, data_folder) + (f'metrics = "{metrics[node_id]}"\n' if metrics else "")
+        for node_id, address in addresses.items()
+    ]
     path.write_text("\n".join(lines) + "\n" + "".join(tables), encoding="utf-8")
 
 
@@ -315,7 +328,7 @@ def _quoted(text: str) -> str:
 
 def node_table(node_id: str, address: str, data_folder: str = "") -> str:
     data = f"{data_folder}/{node_id}" if data_folder else node_id
-    return f'\n{NODES_TABLE}\nid = "{node_id}"\naddress = "{address}"\ndata = "{data}"\n'
+    return f'\n{NODES_TABLE}\nid = "{node_id}"\naddress = "{address}"\ndata = {_quoted(data)}\n'
 
 
 def local_time_zone() -> str:

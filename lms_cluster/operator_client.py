@@ -9,7 +9,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from queue import Empty, SimpleQueue
 from typing import TypeVar
 
@@ -20,6 +20,9 @@ from grpc_status import rpc_status
 from lms_cluster.config import ClusterConfig, read_secret
 from protos import lms_pb2 as lms
 from protos.lms_pb2_grpc import AdminServiceStub
+from protos.problems import Survey, in_english, no_answer, survey
+from protos.problems import Views as Views  # noqa: PLC0414
+from protos.problems import leader_of as leader_of  # noqa: PLC0414
 from protos.tls import CLIENT, Certificate, open_blocking_channel
 from raft.runtime.secret import ClusterSecret
 
@@ -50,9 +53,6 @@ UNKNOWN_OUTCOME = (
     "no node confirmed this, so it may or may not take effect. It is safe to run the command again"
 )
 READY = grpc.ChannelConnectivity.READY
-
-Views = Mapping[str, lms.GetClusterStatusResponse | None]
-"""By node id; None for a node that does not answer."""
 
 
 class OperationRefused(Exception):
@@ -98,6 +98,8 @@ class OperatorClient:
         self._addresses = dict(addresses)
         self._certificate = certificate
         self._metadata = secret.metadata if secret else ()
+        self._failures: dict[str, str] = {}
+        """Why each node last failed to give its status."""
 
     def status(self, node_id: str, *, with_state_hash: bool = False) -> lms.GetClusterStatusResponse | None:
         """The node's status, or None if it does not answer. Without the hash if that takes too long."""
@@ -110,8 +112,8 @@ class OperatorClient:
                 if with_state_hash:  # only for a node that has answered: the hash takes long
                     request = lms.GetClusterStatusRequest(with_state_hash=True)
                     view = stub.GetClusterStatus(request, timeout=STATE_HASH_SECONDS, metadata=self._metadata)
-        except grpc.RpcError:
-            return view
+        except grpc.RpcError as error:
+            self._failures[node_id] = _details(error)
         return view
 
     def statuses(self, *, with_state_hash: bool = False) -> Views:
@@ -122,6 +124,10 @@ class OperatorClient:
                 for node_id in self._addresses
             }
             return {node_id: answer.result() for node_id, answer in asked.items()}
+
+    def survey(self, views: Views) -> Survey:
+        """The problems in the result of `statuses`, and those of this client's certificate."""
+        return survey(views, self._failures, self._certificate.problems() if self._certificate else ())
 
     def change_membership(
         self, change: lms.ChangeMembershipRequest, seconds: float = RETRY_SECONDS
@@ -185,8 +191,18 @@ class OperatorClient:
             except grpc.RpcError as error:
                 reason, _ = _reason_of(error)
                 is_unreachable = error.code() == grpc.StatusCode.UNAVAILABLE and reason == "UNAVAILABLE"
-                message = " does not answer" if is_unreachable else f": {_details(error)}"
+                message = (
+                    f" {no_answer(_details(error)).english}" if is_unreachable else f": {_details(error)}"
+                )
                 raise OperationRefused(reason, f"{node_id}{message}") from None
+
+    def confirm_backup(self) -> None:
+        """Tells every node that a backup was stored. Those that miss it learn it from the others."""
+        for address in self._addresses.values():
+            with suppress(grpc.RpcError), _stub(address, self._certificate) as stub:
+                stub.ConfirmBackup(
+                    lms.ConfirmBackupRequest(), timeout=STATUS_SECONDS, metadata=self._metadata
+                )
 
     def _ask(self, ask: Callable[[AdminServiceStub], T], seconds: float, *, is_idempotent: bool = True) -> T:
         """Raises OperationRefused."""
@@ -210,18 +226,16 @@ class OperatorClient:
                         hint = leader
                         break
             time.sleep(PAUSE_SECONDS)
+        if attempts.result.reason == "UNAVAILABLE" and self._certificate:
+            # An attempt to connect does not tell why it has failed.
+            causes = in_english(self.survey(self.statuses()).problems)
+            raise OperationRefused("UNAVAILABLE", "; ".join(causes) or str(attempts.result))
         raise attempts.result
 
 
 def operator_client(config: ClusterConfig) -> OperatorClient:
     """For the whole cluster. Raises ConfigError."""
     return OperatorClient(config.addresses, read_secret(config.secret_file), config.certificate(CLIENT))
-
-
-def leader_of(views: Views) -> lms.GetClusterStatusResponse | None:
-    """The leader of the newest term; None if no node leads."""
-    leaders = [view for view in views.values() if view and view.role == lms.NODE_ROLE_LEADER]
-    return max(leaders, key=lambda view: view.term, default=None)
 
 
 @contextmanager

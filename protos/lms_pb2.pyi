@@ -5442,6 +5442,8 @@ class GetClusterStatusResponse(_message.Message):
     ALARM_TEXTS_FIELD_NUMBER: _builtins.int
     RULES_VERSION_FIELD_NUMBER: _builtins.int
     CLOCK_MS_FIELD_NUMBER: _builtins.int
+    PROBLEMS_FIELD_NUMBER: _builtins.int
+    BACKUPS_FIELD_NUMBER: _builtins.int
     node_id: _builtins.str
     role: Global___NodeRole.ValueType
     term: _builtins.int
@@ -5492,6 +5494,12 @@ class GetClusterStatusResponse(_message.Message):
     def alarm_texts(self) -> _containers.RepeatedCompositeFieldContainer[Global___Text]:
         """The parts of `alarms`."""
 
+    @_builtins.property
+    def problems(self) -> _containers.RepeatedCompositeFieldContainer[Global___Problem]:
+        """The alarms and other problems of this node. The leader adds those of the cluster."""
+
+    @_builtins.property
+    def backups(self) -> Global___BackupTimes: ...
     def __init__(
         self,
         *,
@@ -5522,10 +5530,12 @@ class GetClusterStatusResponse(_message.Message):
         alarm_texts: _abc.Iterable[Global___Text] | None = ...,
         rules_version: _builtins.int = ...,
         clock_ms: _builtins.int = ...,
+        problems: _abc.Iterable[Global___Problem] | None = ...,
+        backups: Global___BackupTimes | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["membership", b"membership"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["backups", b"backups", "membership", b"membership"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alarm_texts", b"alarm_texts", "alarms", b"alarms", "applied_index", b"applied_index", "clock_ms", b"clock_ms", "commit_index", b"commit_index", "disk_free", b"disk_free", "elections", b"elections", "first_index", b"first_index", "last_index", b"last_index", "leader_id", b"leader_id", "membership", b"membership", "node_id", b"node_id", "peers", b"peers", "pending_queries", b"pending_queries", "role", b"role", "rules_version", b"rules_version", "state_hash", b"state_hash", "synced", b"synced", "term", b"term", "tutor_generates", b"tutor_generates", "tutor_model", b"tutor_model", "tutor_queue", b"tutor_queue", "tutor_queue_limit", b"tutor_queue_limit", "tutor_reachable", b"tutor_reachable", "tutor_writer", b"tutor_writer", "tutor_writer_percent", b"tutor_writer_percent", "users", b"users"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alarm_texts", b"alarm_texts", "alarms", b"alarms", "applied_index", b"applied_index", "backups", b"backups", "clock_ms", b"clock_ms", "commit_index", b"commit_index", "disk_free", b"disk_free", "elections", b"elections", "first_index", b"first_index", "last_index", b"last_index", "leader_id", b"leader_id", "membership", b"membership", "node_id", b"node_id", "peers", b"peers", "pending_queries", b"pending_queries", "problems", b"problems", "role", b"role", "rules_version", b"rules_version", "state_hash", b"state_hash", "synced", b"synced", "term", b"term", "tutor_generates", b"tutor_generates", "tutor_model", b"tutor_model", "tutor_queue", b"tutor_queue", "tutor_queue_limit", b"tutor_queue_limit", "tutor_reachable", b"tutor_reachable", "tutor_writer", b"tutor_writer", "tutor_writer_percent", b"tutor_writer_percent", "users", b"users"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -5645,6 +5655,94 @@ class TransferLeadershipResponse(_message.Message):
 Global___TransferLeadershipResponse: _TypeAlias = TransferLeadershipResponse  # noqa: Y015
 
 @_typing.final
+class Problem(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    KIND_FIELD_NUMBER: _builtins.int
+    SUBJECT_FIELD_NUMBER: _builtins.int
+    TEXT_FIELD_NUMBER: _builtins.int
+    CRITICAL_FIELD_NUMBER: _builtins.int
+    kind: _builtins.str
+    """For example node_down, no_backup or certificate. docs/operators/monitoring.md lists all."""
+    subject: _builtins.str
+    """The id of a node, "tutor" or "client". Empty for the whole cluster."""
+    critical: _builtins.bool
+    """Otherwise it is a warning."""
+    @_builtins.property
+    def text(self) -> Global___Text: ...
+    def __init__(
+        self,
+        *,
+        kind: _builtins.str = ...,
+        subject: _builtins.str = ...,
+        text: Global___Text | None = ...,
+        critical: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["text", b"text"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["critical", b"critical", "kind", b"kind", "subject", b"subject", "text", b"text"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Problem: _TypeAlias = Problem  # noqa: Y015
+
+@_typing.final
+class BackupTimes(_message.Message):
+    """In Unix milliseconds."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    LAST_MS_FIELD_NUMBER: _builtins.int
+    SINCE_MS_FIELD_NUMBER: _builtins.int
+    last_ms: _builtins.int
+    """The last backup of any node; 0 if none is known."""
+    since_ms: _builtins.int
+    """When the nodes began to record backups."""
+    def __init__(
+        self,
+        *,
+        last_ms: _builtins.int = ...,
+        since_ms: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["last_ms", b"last_ms", "since_ms", b"since_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___BackupTimes: _TypeAlias = BackupTimes  # noqa: Y015
+
+@_typing.final
+class ConfirmBackupRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    def __init__(
+        self,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ConfirmBackupRequest: _TypeAlias = ConfirmBackupRequest  # noqa: Y015
+
+@_typing.final
+class ConfirmBackupResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    def __init__(
+        self,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ConfirmBackupResponse: _TypeAlias = ConfirmBackupResponse  # noqa: Y015
+
+@_typing.final
 class BackupRequest(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -5667,12 +5765,15 @@ class BackupHeader(_message.Message):
     TERM_FIELD_NUMBER: _builtins.int
     SIZE_FIELD_NUMBER: _builtins.int
     SHA256_FIELD_NUMBER: _builtins.int
+    VERIFIED_FIELD_NUMBER: _builtins.int
     index: _builtins.int
     """The last log entry that the backup includes."""
     term: _builtins.int
     size: _builtins.int
     sha256: _builtins.bytes
     """Of the whole file."""
+    verified: _builtins.bool
+    """The node has checked the file as a restore does."""
     def __init__(
         self,
         *,
@@ -5680,10 +5781,11 @@ class BackupHeader(_message.Message):
         term: _builtins.int = ...,
         size: _builtins.int = ...,
         sha256: _builtins.bytes = ...,
+        verified: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["index", b"index", "sha256", b"sha256", "size", b"size", "term", b"term"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["index", b"index", "sha256", b"sha256", "size", b"size", "term", b"term", "verified", b"verified"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

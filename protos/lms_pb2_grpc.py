@@ -440,6 +440,11 @@ class AdminServiceStub:
                 request_serializer=protos_dot_lms__pb2.BackupRequest.SerializeToString,
                 response_deserializer=protos_dot_lms__pb2.BackupResponse.FromString,
                 _registered_method=True)
+        self.ConfirmBackup = channel.unary_unary(
+                '/lms.v1.AdminService/ConfirmBackup',
+                request_serializer=protos_dot_lms__pb2.ConfirmBackupRequest.SerializeToString,
+                response_deserializer=protos_dot_lms__pb2.ConfirmBackupResponse.FromString,
+                _registered_method=True)
         self.SaveBackup = channel.unary_unary(
                 '/lms.v1.AdminService/SaveBackup',
                 request_serializer=protos_dot_lms__pb2.SaveBackupRequest.SerializeToString,
@@ -518,6 +523,13 @@ class AdminServiceServicer:
 
     def Backup(self, request, context):
         """A consistent copy of the node's applied state. The node keeps running.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def ConfirmBackup(self, request, context):
+        """The caller has stored the result of Backup. The nodes report a problem after two days without a backup.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -609,6 +621,11 @@ def add_AdminServiceServicer_to_server(servicer, server):
                     servicer.Backup,
                     request_deserializer=protos_dot_lms__pb2.BackupRequest.FromString,
                     response_serializer=protos_dot_lms__pb2.BackupResponse.SerializeToString,
+            ),
+            'ConfirmBackup': grpc.unary_unary_rpc_method_handler(
+                    servicer.ConfirmBackup,
+                    request_deserializer=protos_dot_lms__pb2.ConfirmBackupRequest.FromString,
+                    response_serializer=protos_dot_lms__pb2.ConfirmBackupResponse.SerializeToString,
             ),
             'SaveBackup': grpc.unary_unary_rpc_method_handler(
                     servicer.SaveBackup,
@@ -790,6 +807,33 @@ class AdminService:
             '/lms.v1.AdminService/Backup',
             protos_dot_lms__pb2.BackupRequest.SerializeToString,
             protos_dot_lms__pb2.BackupResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def ConfirmBackup(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/lms.v1.AdminService/ConfirmBackup',
+            protos_dot_lms__pb2.ConfirmBackupRequest.SerializeToString,
+            protos_dot_lms__pb2.ConfirmBackupResponse.FromString,
             options,
             channel_credentials,
             insecure,

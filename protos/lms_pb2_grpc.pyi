@@ -145,6 +145,8 @@ class AdminServiceStub:
     """Only on the leader. Returns when another node leads."""
     Backup: _grpc.UnaryStreamMultiCallable[_lms_pb2.BackupRequest, _lms_pb2.BackupResponse]
     """A consistent copy of the node's applied state. The node keeps running."""
+    ConfirmBackup: _grpc.UnaryUnaryMultiCallable[_lms_pb2.ConfirmBackupRequest, _lms_pb2.ConfirmBackupResponse]
+    """The caller has stored the result of Backup. The nodes report a problem after two days without a backup."""
     SaveBackup: _grpc.UnaryUnaryMultiCallable[_lms_pb2.SaveBackupRequest, _lms_pb2.SaveBackupResponse]
     """The same copy, saved on the node's disk, because it contains password hashes and who asked which question."""
     VerifyReceipt: _grpc.UnaryUnaryMultiCallable[_lms_pb2.VerifyReceiptRequest, _lms_pb2.VerifyReceiptResponse]
@@ -186,6 +188,8 @@ class AdminServiceAsyncStub(AdminServiceStub):
     """Only on the leader. Returns when another node leads."""
     Backup: _aio.UnaryStreamMultiCallable[_lms_pb2.BackupRequest, _lms_pb2.BackupResponse]  # type: ignore[assignment]
     """A consistent copy of the node's applied state. The node keeps running."""
+    ConfirmBackup: _aio.UnaryUnaryMultiCallable[_lms_pb2.ConfirmBackupRequest, _lms_pb2.ConfirmBackupResponse]  # type: ignore[assignment]
+    """The caller has stored the result of Backup. The nodes report a problem after two days without a backup."""
     SaveBackup: _aio.UnaryUnaryMultiCallable[_lms_pb2.SaveBackupRequest, _lms_pb2.SaveBackupResponse]  # type: ignore[assignment]
     """The same copy, saved on the node's disk, because it contains password hashes and who asked which question."""
     VerifyReceipt: _aio.UnaryUnaryMultiCallable[_lms_pb2.VerifyReceiptRequest, _lms_pb2.VerifyReceiptResponse]  # type: ignore[assignment]
@@ -254,6 +258,14 @@ class AdminServiceServicer(metaclass=_abc_1.ABCMeta):
         context: _ServicerContext,
     ) -> _typing.Union[_abc.Iterator[_lms_pb2.BackupResponse], _abc.AsyncIterator[_lms_pb2.BackupResponse]]:
         """A consistent copy of the node's applied state. The node keeps running."""
+
+    @_abc_1.abstractmethod
+    def ConfirmBackup(
+        self,
+        request: _lms_pb2.ConfirmBackupRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lms_pb2.ConfirmBackupResponse, _abc.Awaitable[_lms_pb2.ConfirmBackupResponse]]:
+        """The caller has stored the result of Backup. The nodes report a problem after two days without a backup."""
 
     @_abc_1.abstractmethod
     def SaveBackup(

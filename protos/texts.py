@@ -36,6 +36,32 @@ TEXTS: Mapping[str, str] = {
         "the classroom's time is {minutes} min ahead of the clocks, so work is marked late too early: run "
         "lmsctl reset-time"
     ),
+    # Other problems of a cluster. Most of them follow the name of a node or of the tutor.
+    "NO_LEADER": "no node leads: a majority of the voters must run and reach each other",
+    "NO_NODE_ANSWERS": "no node answers, so nothing can be read or saved",
+    "NO_ANSWER": "does not answer",
+    "NOT_REPLICATING": "does not answer the leader",
+    "NO_BACKUP": "no backup was made since {date}: run lmsctl backup, or send /backup",
+    "DISK_LOW": "less than {size} MiB of the disk are free: make room before the node refuses writes",
+    "CERTIFICATE_EXPIRES": "the certificate expires on {date}: renew it with lmsctl certificates",
+    "CERTIFICATE_EXPIRED": (
+        "the certificate expired on {date}, so new connections fail: renew it with lmsctl certificates"
+    ),
+    "AUTHORITY_EXPIRES": (
+        "the certificate authority (ca.crt) expires on {date}: renew it with lmsctl certificates"
+    ),
+    "AUTHORITY_EXPIRED": (
+        "the certificate authority (ca.crt) expired on {date}, so new connections fail: renew it with lmsctl "
+        "certificates"
+    ),
+    "PEER_CERTIFICATE_EXPIRED": (
+        "cannot be reached, because its certificate has expired: renew it with lmsctl certificates"
+    ),
+    "PEER_CERTIFICATE_EARLY": "cannot be reached, because its certificate is not valid yet: check the clocks",
+    "PEER_CERTIFICATE_FOREIGN": (
+        "cannot be reached, because its certificate is for another cluster or address: copy the files that "
+        "lmsctl certificates writes"
+    ),
     # Facts about an assignment. A translation begins with that of "It" if the English text does.
     "OPENS": "It opens {when}.",
     "CLOSED": "It closed {when}.",

@@ -4,15 +4,17 @@ and accepts only others that have one."""
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, field
-from pathlib import Path
-from typing import Any, Self
+from dataclasses import dataclass
+from typing import Any, cast
 
 import grpc
 
+from protos.tls_certificate import AUTHORITY as AUTHORITY  # noqa: PLC0414
+from protos.tls_certificate import Certificate as Certificate  # noqa: PLC0414
+from protos.tls_certificate import Issued
+from protos.tls_channel import RenewingChannel
 from protos.tls_switch import LOOPBACK, Forwarder
 
-AUTHORITY = "ca"
 CLIENT = "client"
 """The name of the certificate for bots and operators."""
 TUTOR = "tutor"
@@ -22,33 +24,21 @@ RESERVED_NAMES = frozenset({AUTHORITY, CLIENT, TUTOR})
 Options = Sequence[tuple[str, Any]]
 
 
-@dataclass(frozen=True, slots=True)
-class Certificate:
-    """In PEM format. A process reads it once, so a new one is used after a restart."""
-
-    authority: bytes
-    certificate: bytes
-    key: bytes = field(repr=False)
-
-    @classmethod
-    def load(cls, folder: Path, name: str) -> Self:
-        """From the files `ca.crt`, `NAME.crt` and `NAME.key`. Raises OSError."""
-        files = (f"{AUTHORITY}.crt", f"{name}.crt", f"{name}.key")
-        return cls(*((folder / file).read_bytes() for file in files))
-
-
 def open_channel(address: str, own: Certificate | None, options: Options = ()) -> grpc.aio.Channel:
     """Without a certificate, the connection is not encrypted."""
     if own is None:
         return grpc.aio.insecure_channel(address, options=options)
-    return grpc.aio.secure_channel(address, _channel_credentials(own), options=options)
+    renewing = RenewingChannel(
+        own, lambda issued: grpc.aio.secure_channel(address, _channel_credentials(issued), options=options)
+    )
+    return cast("grpc.aio.Channel", renewing)
 
 
 def open_blocking_channel(address: str, own: Certificate | None, options: Options = ()) -> grpc.Channel:
-    """As `open_channel`, for code without an event loop."""
+    """As `open_channel`, for code without an event loop. It keeps the certificate that is current now."""
     if own is None:
         return grpc.insecure_channel(address, options=options)
-    return grpc.secure_channel(address, _channel_credentials(own), options=options)
+    return grpc.secure_channel(address, _channel_credentials(own.current()), options=options)
 
 
 @dataclass(frozen=True, slots=True)
@@ -74,9 +64,7 @@ async def start_server(
         port = _bind(server.add_insecure_port, address)
         await server.start()
         return Listening(port)
-    credentials = grpc.ssl_server_credentials(
-        [(own.key, own.certificate)], own.authority, require_client_auth=True
-    )
+    credentials = _server_credentials(own)
     if not accepts_plaintext:
         port = _bind(lambda at: server.add_secure_port(at, credentials), address)
         await server.start()
@@ -96,5 +84,16 @@ def _bind(add_port: Callable[[str], int], address: str) -> int:
         raise OSError(f"cannot listen on {address}: {error}") from error
 
 
-def _channel_credentials(own: Certificate) -> grpc.ChannelCredentials:
+def _server_credentials(own: Certificate) -> grpc.ServerCredentials:
+    def configuration() -> grpc.ServerCertificateConfiguration:
+        """gRPC calls this for each new connection."""
+        issued = own.current()
+        return grpc.ssl_server_certificate_configuration([(issued.key, issued.certificate)], issued.authority)
+
+    return grpc.dynamic_ssl_server_credentials(
+        configuration(), configuration, require_client_authentication=True
+    )
+
+
+def _channel_credentials(own: Issued) -> grpc.ChannelCredentials:
     return grpc.ssl_channel_credentials(own.authority, own.key, own.certificate)

@@ -24,19 +24,19 @@ _sym_db = _symbol_database.Default()
 
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x12protos/tutor.proto\x12\x08tutor.v1\"\x95\x01\n\x07Passage\x12\x13\n\x0bmaterial_id\x18\x01 \x01(\t\x12\x16\n\x0ematerial_title\x18\x02 \x01(\t\x12\r\n\x05place\x18\x03 \x01(\t\x12\x0f\n\x07heading\x18\x04 \x01(\t\x12\x0c\n\x04text\x18\x05 \x01(\t\x12\r\n\x05score\x18\x06 \x01(\x01\x12\x0e\n\x06offset\x18\x07 \x01(\r\x12\x10\n\x08\x65ndorsed\x18\x08 \x01(\x08\".\n\x07\x43ontext\x12#\n\x08passages\x18\x01 \x03(\x0b\x32\x11.tutor.v1.Passage\"\x80\x01\n\x06Source\x12\x13\n\x0bmaterial_id\x18\x01 \x01(\t\x12\x16\n\x0ematerial_title\x18\x02 \x01(\t\x12\r\n\x05place\x18\x03 \x01(\t\x12\r\n\x05quote\x18\x04 \x01(\t\x12\x0f\n\x07heading\x18\x05 \x01(\t\x12\r\n\x05start\x18\x06 \x01(\r\x12\x0b\n\x03\x65nd\x18\x07 \x01(\r\"|\n\x13GetLLMAnswerRequest\x12\x10\n\x08query_id\x18\x01 \x01(\t\x12\r\n\x05query\x18\x02 \x01(\t\x12\"\n\x07\x63ontext\x18\x03 \x01(\x0b\x32\x11.tutor.v1.Context\x12 \n\x06policy\x18\x04 \x01(\x0e\x32\x10.tutor.v1.Policy\"\xf5\x01\n\x14GetLLMAnswerResponse\x12\x10\n\x08query_id\x18\x01 \x01(\t\x12\x0e\n\x06\x61nswer\x18\x02 \x01(\t\x12!\n\x07sources\x18\x03 \x03(\x0b\x32\x10.tutor.v1.Source\x12\r\n\x05model\x18\x04 \x01(\t\x12\"\n\x04mode\x18\x05 \x01(\x0e\x32\x14.tutor.v1.AnswerMode\x12\x12\n\nconfidence\x18\x06 \x01(\x01\x12\x14\n\x0cshort_answer\x18\x07 \x01(\t\x12\x16\n\x0ewrong_language\x18\x08 \x01(\x08\x12#\n\x05parts\x18\t \x03(\x0b\x32\x14.tutor.v1.AnswerPart\"n\n\nAnswerPart\x12\x10\n\x08question\x18\x01 \x01(\t\x12\"\n\x04mode\x18\x02 \x01(\x0e\x32\x14.tutor.v1.AnswerMode\x12\x14\n\x0cshort_answer\x18\x03 \x01(\t\x12\x14\n\x0csource_count\x18\x04 \x01(\r\"\x7f\n\x16StreamLLMAnswerRequest\x12\x10\n\x08query_id\x18\x01 \x01(\t\x12\r\n\x05query\x18\x02 \x01(\t\x12\"\n\x07\x63ontext\x18\x03 \x01(\x0b\x32\x11.tutor.v1.Context\x12 \n\x06policy\x18\x04 \x01(\x0e\x32\x10.tutor.v1.Policy\",\n\x07Sources\x12!\n\x07sources\x18\x01 \x03(\x0b\x32\x10.tutor.v1.Source\",\n\x07Waiting\x12\x10\n\x08position\x18\x01 \x01(\r\x12\x0f\n\x07seconds\x18\x02 \x01(\x01\"\xaf\x01\n\x17StreamLLMAnswerResponse\x12$\n\x07sources\x18\x01 \x01(\x0b\x32\x11.tutor.v1.SourcesH\x00\x12\x0e\n\x04text\x18\x02 \x01(\tH\x00\x12\x30\n\x06\x61nswer\x18\x03 \x01(\x0b\x32\x1e.tutor.v1.GetLLMAnswerResponseH\x00\x12$\n\x07waiting\x18\x04 \x01(\x0b\x32\x11.tutor.v1.WaitingH\x00\x42\x06\n\x04part\"\x17\n\x15GetTutorStatusRequest\"\xd9\x01\n\x16GetTutorStatusResponse\x12\r\n\x05model\x18\x01 \x01(\t\x12\"\n\x04mode\x18\x02 \x01(\x0e\x32\x14.tutor.v1.AnswerMode\x12\x14\n\x0cqueue_length\x18\x03 \x01(\r\x12\x13\n\x0bqueue_limit\x18\x04 \x01(\r\x12\x10\n\x08\x61nswered\x18\x05 \x01(\x04\x12%\n\x06writer\x18\x06 \x01(\x0e\x32\x15.tutor.v1.WriterState\x12\x16\n\x0ewriter_percent\x18\x07 \x01(\r\x12\x10\n\x08index_id\x18\x08 \x01(\t\"\"\n\x11ScoreTextsRequest\x12\r\n\x05texts\x18\x01 \x03(\t\"-\n\x12ScoreTextsResponse\x12\x17\n\x0flog_likelihoods\x18\x01 \x03(\x01\";\n\x14IndexPassagesRequest\x12#\n\x08passages\x18\x01 \x03(\x0b\x32\x11.tutor.v1.Passage\"\x17\n\x15IndexPassagesResponse\"C\n\x15SearchPassagesRequest\x12\r\n\x05query\x18\x01 \x01(\t\x12\x0c\n\x04keys\x18\x02 \x03(\x0c\x12\r\n\x05limit\x18\x03 \x01(\r\"/\n\x0cPassageMatch\x12\x0e\n\x06number\x18\x01 \x01(\r\x12\x0f\n\x07related\x18\x02 \x01(\x08\"R\n\x16SearchPassagesResponse\x12\'\n\x07matches\x18\x01 \x03(\x0b\x32\x16.tutor.v1.PassageMatch\x12\x0f\n\x07missing\x18\x02 \x03(\r\">\n\x1b\x46indSimilarQuestionsRequest\x12\x10\n\x08question\x18\x01 \x01(\t\x12\r\n\x05known\x18\x02 \x03(\t\"/\n\x1c\x46indSimilarQuestionsResponse\x12\x0f\n\x07numbers\x18\x01 \x03(\r\"*\n\x15GroupQuestionsRequest\x12\x11\n\tquestions\x18\x01 \x03(\t\"(\n\x16GroupQuestionsResponse\x12\x0e\n\x06groups\x18\x01 \x03(\r*C\n\x06Policy\x12\x16\n\x12POLICY_UNSPECIFIED\x10\x00\x12\x10\n\x0cPOLICY_QUOTE\x10\x01\x12\x0f\n\x0bPOLICY_HINT\x10\x02*\x88\x01\n\nAnswerMode\x12\x1b\n\x17\x41NSWER_MODE_UNSPECIFIED\x10\x00\x12\x16\n\x12\x41NSWER_MODE_QUOTED\x10\x01\x12\x19\n\x15\x41NSWER_MODE_ABSTAINED\x10\x02\x12\x14\n\x10\x41NSWER_MODE_FREE\x10\x03\x12\x14\n\x10\x41NSWER_MODE_HINT\x10\x04*\x94\x01\n\x0bWriterState\x12\x1c\n\x18WRITER_STATE_UNSPECIFIED\x10\x00\x12\x16\n\x12WRITER_STATE_READY\x10\x01\x12\x18\n\x14WRITER_STATE_LOADING\x10\x02\x12\x1c\n\x18WRITER_STATE_UNREACHABLE\x10\x03\x12\x17\n\x13WRITER_STATE_FAILED\x10\x04\x32\xb8\x05\n\x0cTutorService\x12M\n\x0cGetLLMAnswer\x12\x1d.tutor.v1.GetLLMAnswerRequest\x1a\x1e.tutor.v1.GetLLMAnswerResponse\x12X\n\x0fStreamLLMAnswer\x12 .tutor.v1.StreamLLMAnswerRequest\x1a!.tutor.v1.StreamLLMAnswerResponse0\x01\x12S\n\x0eGetTutorStatus\x12\x1f.tutor.v1.GetTutorStatusRequest\x1a .tutor.v1.GetTutorStatusResponse\x12G\n\nScoreTexts\x12\x1b.tutor.v1.ScoreTextsRequest\x1a\x1c.tutor.v1.ScoreTextsResponse\x12P\n\rIndexPassages\x12\x1e.tutor.v1.IndexPassagesRequest\x1a\x1f.tutor.v1.IndexPassagesResponse\x12S\n\x0eSearchPassages\x12\x1f.tutor.v1.SearchPassagesRequest\x1a .tutor.v1.SearchPassagesResponse\x12\x65\n\x14\x46indSimilarQuestions\x12%.tutor.v1.FindSimilarQuestionsRequest\x1a&.tutor.v1.FindSimilarQuestionsResponse\x12S\n\x0eGroupQuestions\x12\x1f.tutor.v1.GroupQuestionsRequest\x1a .tutor.v1.GroupQuestionsResponseb\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x12protos/tutor.proto\x12\x08tutor.v1\"\x95\x01\n\x07Passage\x12\x13\n\x0bmaterial_id\x18\x01 \x01(\t\x12\x16\n\x0ematerial_title\x18\x02 \x01(\t\x12\r\n\x05place\x18\x03 \x01(\t\x12\x0f\n\x07heading\x18\x04 \x01(\t\x12\x0c\n\x04text\x18\x05 \x01(\t\x12\r\n\x05score\x18\x06 \x01(\x01\x12\x0e\n\x06offset\x18\x07 \x01(\r\x12\x10\n\x08\x65ndorsed\x18\x08 \x01(\x08\".\n\x07\x43ontext\x12#\n\x08passages\x18\x01 \x03(\x0b\x32\x11.tutor.v1.Passage\"\x80\x01\n\x06Source\x12\x13\n\x0bmaterial_id\x18\x01 \x01(\t\x12\x16\n\x0ematerial_title\x18\x02 \x01(\t\x12\r\n\x05place\x18\x03 \x01(\t\x12\r\n\x05quote\x18\x04 \x01(\t\x12\x0f\n\x07heading\x18\x05 \x01(\t\x12\r\n\x05start\x18\x06 \x01(\r\x12\x0b\n\x03\x65nd\x18\x07 \x01(\r\"|\n\x13GetLLMAnswerRequest\x12\x10\n\x08query_id\x18\x01 \x01(\t\x12\r\n\x05query\x18\x02 \x01(\t\x12\"\n\x07\x63ontext\x18\x03 \x01(\x0b\x32\x11.tutor.v1.Context\x12 \n\x06policy\x18\x04 \x01(\x0e\x32\x10.tutor.v1.Policy\"\xf5\x01\n\x14GetLLMAnswerResponse\x12\x10\n\x08query_id\x18\x01 \x01(\t\x12\x0e\n\x06\x61nswer\x18\x02 \x01(\t\x12!\n\x07sources\x18\x03 \x03(\x0b\x32\x10.tutor.v1.Source\x12\r\n\x05model\x18\x04 \x01(\t\x12\"\n\x04mode\x18\x05 \x01(\x0e\x32\x14.tutor.v1.AnswerMode\x12\x12\n\nconfidence\x18\x06 \x01(\x01\x12\x14\n\x0cshort_answer\x18\x07 \x01(\t\x12\x16\n\x0ewrong_language\x18\x08 \x01(\x08\x12#\n\x05parts\x18\t \x03(\x0b\x32\x14.tutor.v1.AnswerPart\"n\n\nAnswerPart\x12\x10\n\x08question\x18\x01 \x01(\t\x12\"\n\x04mode\x18\x02 \x01(\x0e\x32\x14.tutor.v1.AnswerMode\x12\x14\n\x0cshort_answer\x18\x03 \x01(\t\x12\x14\n\x0csource_count\x18\x04 \x01(\r\"\x7f\n\x16StreamLLMAnswerRequest\x12\x10\n\x08query_id\x18\x01 \x01(\t\x12\r\n\x05query\x18\x02 \x01(\t\x12\"\n\x07\x63ontext\x18\x03 \x01(\x0b\x32\x11.tutor.v1.Context\x12 \n\x06policy\x18\x04 \x01(\x0e\x32\x10.tutor.v1.Policy\",\n\x07Sources\x12!\n\x07sources\x18\x01 \x03(\x0b\x32\x10.tutor.v1.Source\",\n\x07Waiting\x12\x10\n\x08position\x18\x01 \x01(\r\x12\x0f\n\x07seconds\x18\x02 \x01(\x01\"\xaf\x01\n\x17StreamLLMAnswerResponse\x12$\n\x07sources\x18\x01 \x01(\x0b\x32\x11.tutor.v1.SourcesH\x00\x12\x0e\n\x04text\x18\x02 \x01(\tH\x00\x12\x30\n\x06\x61nswer\x18\x03 \x01(\x0b\x32\x1e.tutor.v1.GetLLMAnswerResponseH\x00\x12$\n\x07waiting\x18\x04 \x01(\x0b\x32\x11.tutor.v1.WaitingH\x00\x42\x06\n\x04part\"\x17\n\x15GetTutorStatusRequest\"\x91\x02\n\x16GetTutorStatusResponse\x12\r\n\x05model\x18\x01 \x01(\t\x12\"\n\x04mode\x18\x02 \x01(\x0e\x32\x14.tutor.v1.AnswerMode\x12\x14\n\x0cqueue_length\x18\x03 \x01(\r\x12\x13\n\x0bqueue_limit\x18\x04 \x01(\r\x12\x10\n\x08\x61nswered\x18\x05 \x01(\x04\x12%\n\x06writer\x18\x06 \x01(\x0e\x32\x15.tutor.v1.WriterState\x12\x16\n\x0ewriter_percent\x18\x07 \x01(\r\x12\x10\n\x08index_id\x18\x08 \x01(\t\x12\x1b\n\x13\x63\x65rtificate_expires\x18\t \x01(\x03\x12\x19\n\x11\x61uthority_expires\x18\n \x01(\x03\"\"\n\x11ScoreTextsRequest\x12\r\n\x05texts\x18\x01 \x03(\t\"-\n\x12ScoreTextsResponse\x12\x17\n\x0flog_likelihoods\x18\x01 \x03(\x01\";\n\x14IndexPassagesRequest\x12#\n\x08passages\x18\x01 \x03(\x0b\x32\x11.tutor.v1.Passage\"\x17\n\x15IndexPassagesResponse\"C\n\x15SearchPassagesRequest\x12\r\n\x05query\x18\x01 \x01(\t\x12\x0c\n\x04keys\x18\x02 \x03(\x0c\x12\r\n\x05limit\x18\x03 \x01(\r\"/\n\x0cPassageMatch\x12\x0e\n\x06number\x18\x01 \x01(\r\x12\x0f\n\x07related\x18\x02 \x01(\x08\"R\n\x16SearchPassagesResponse\x12\'\n\x07matches\x18\x01 \x03(\x0b\x32\x16.tutor.v1.PassageMatch\x12\x0f\n\x07missing\x18\x02 \x03(\r\">\n\x1b\x46indSimilarQuestionsRequest\x12\x10\n\x08question\x18\x01 \x01(\t\x12\r\n\x05known\x18\x02 \x03(\t\"/\n\x1c\x46indSimilarQuestionsResponse\x12\x0f\n\x07numbers\x18\x01 \x03(\r\"*\n\x15GroupQuestionsRequest\x12\x11\n\tquestions\x18\x01 \x03(\t\"(\n\x16GroupQuestionsResponse\x12\x0e\n\x06groups\x18\x01 \x03(\r*C\n\x06Policy\x12\x16\n\x12POLICY_UNSPECIFIED\x10\x00\x12\x10\n\x0cPOLICY_QUOTE\x10\x01\x12\x0f\n\x0bPOLICY_HINT\x10\x02*\x88\x01\n\nAnswerMode\x12\x1b\n\x17\x41NSWER_MODE_UNSPECIFIED\x10\x00\x12\x16\n\x12\x41NSWER_MODE_QUOTED\x10\x01\x12\x19\n\x15\x41NSWER_MODE_ABSTAINED\x10\x02\x12\x14\n\x10\x41NSWER_MODE_FREE\x10\x03\x12\x14\n\x10\x41NSWER_MODE_HINT\x10\x04*\x94\x01\n\x0bWriterState\x12\x1c\n\x18WRITER_STATE_UNSPECIFIED\x10\x00\x12\x16\n\x12WRITER_STATE_READY\x10\x01\x12\x18\n\x14WRITER_STATE_LOADING\x10\x02\x12\x1c\n\x18WRITER_STATE_UNREACHABLE\x10\x03\x12\x17\n\x13WRITER_STATE_FAILED\x10\x04\x32\xb8\x05\n\x0cTutorService\x12M\n\x0cGetLLMAnswer\x12\x1d.tutor.v1.GetLLMAnswerRequest\x1a\x1e.tutor.v1.GetLLMAnswerResponse\x12X\n\x0fStreamLLMAnswer\x12 .tutor.v1.StreamLLMAnswerRequest\x1a!.tutor.v1.StreamLLMAnswerResponse0\x01\x12S\n\x0eGetTutorStatus\x12\x1f.tutor.v1.GetTutorStatusRequest\x1a .tutor.v1.GetTutorStatusResponse\x12G\n\nScoreTexts\x12\x1b.tutor.v1.ScoreTextsRequest\x1a\x1c.tutor.v1.ScoreTextsResponse\x12P\n\rIndexPassages\x12\x1e.tutor.v1.IndexPassagesRequest\x1a\x1f.tutor.v1.IndexPassagesResponse\x12S\n\x0eSearchPassages\x12\x1f.tutor.v1.SearchPassagesRequest\x1a .tutor.v1.SearchPassagesResponse\x12\x65\n\x14\x46indSimilarQuestions\x12%.tutor.v1.FindSimilarQuestionsRequest\x1a&.tutor.v1.FindSimilarQuestionsResponse\x12S\n\x0eGroupQuestions\x12\x1f.tutor.v1.GroupQuestionsRequest\x1a .tutor.v1.GroupQuestionsResponseb\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
 _builder.BuildTopDescriptorsAndMessages(DESCRIPTOR, 'protos.tutor_pb2', _globals)
 if not _descriptor._USE_C_DESCRIPTORS:
   DESCRIPTOR._loaded_options = None
-  _globals['_POLICY']._serialized_start=2063
-  _globals['_POLICY']._serialized_end=2130
-  _globals['_ANSWERMODE']._serialized_start=2133
-  _globals['_ANSWERMODE']._serialized_end=2269
-  _globals['_WRITERSTATE']._serialized_start=2272
-  _globals['_WRITERSTATE']._serialized_end=2420
+  _globals['_POLICY']._serialized_start=2119
+  _globals['_POLICY']._serialized_end=2186
+  _globals['_ANSWERMODE']._serialized_start=2189
+  _globals['_ANSWERMODE']._serialized_end=2325
+  _globals['_WRITERSTATE']._serialized_start=2328
+  _globals['_WRITERSTATE']._serialized_end=2476
   _globals['_PASSAGE']._serialized_start=33
   _globals['_PASSAGE']._serialized_end=182
   _globals['_CONTEXT']._serialized_start=184
@@ -60,29 +60,29 @@ if not _descriptor._USE_C_DESCRIPTORS:
   _globals['_GETTUTORSTATUSREQUEST']._serialized_start=1248
   _globals['_GETTUTORSTATUSREQUEST']._serialized_end=1271
   _globals['_GETTUTORSTATUSRESPONSE']._serialized_start=1274
-  _globals['_GETTUTORSTATUSRESPONSE']._serialized_end=1491
-  _globals['_SCORETEXTSREQUEST']._serialized_start=1493
-  _globals['_SCORETEXTSREQUEST']._serialized_end=1527
-  _globals['_SCORETEXTSRESPONSE']._serialized_start=1529
-  _globals['_SCORETEXTSRESPONSE']._serialized_end=1574
-  _globals['_INDEXPASSAGESREQUEST']._serialized_start=1576
-  _globals['_INDEXPASSAGESREQUEST']._serialized_end=1635
-  _globals['_INDEXPASSAGESRESPONSE']._serialized_start=1637
-  _globals['_INDEXPASSAGESRESPONSE']._serialized_end=1660
-  _globals['_SEARCHPASSAGESREQUEST']._serialized_start=1662
-  _globals['_SEARCHPASSAGESREQUEST']._serialized_end=1729
-  _globals['_PASSAGEMATCH']._serialized_start=1731
-  _globals['_PASSAGEMATCH']._serialized_end=1778
-  _globals['_SEARCHPASSAGESRESPONSE']._serialized_start=1780
-  _globals['_SEARCHPASSAGESRESPONSE']._serialized_end=1862
-  _globals['_FINDSIMILARQUESTIONSREQUEST']._serialized_start=1864
-  _globals['_FINDSIMILARQUESTIONSREQUEST']._serialized_end=1926
-  _globals['_FINDSIMILARQUESTIONSRESPONSE']._serialized_start=1928
-  _globals['_FINDSIMILARQUESTIONSRESPONSE']._serialized_end=1975
-  _globals['_GROUPQUESTIONSREQUEST']._serialized_start=1977
-  _globals['_GROUPQUESTIONSREQUEST']._serialized_end=2019
-  _globals['_GROUPQUESTIONSRESPONSE']._serialized_start=2021
-  _globals['_GROUPQUESTIONSRESPONSE']._serialized_end=2061
-  _globals['_TUTORSERVICE']._serialized_start=2423
-  _globals['_TUTORSERVICE']._serialized_end=3119
+  _globals['_GETTUTORSTATUSRESPONSE']._serialized_end=1547
+  _globals['_SCORETEXTSREQUEST']._serialized_start=1549
+  _globals['_SCORETEXTSREQUEST']._serialized_end=1583
+  _globals['_SCORETEXTSRESPONSE']._serialized_start=1585
+  _globals['_SCORETEXTSRESPONSE']._serialized_end=1630
+  _globals['_INDEXPASSAGESREQUEST']._serialized_start=1632
+  _globals['_INDEXPASSAGESREQUEST']._serialized_end=1691
+  _globals['_INDEXPASSAGESRESPONSE']._serialized_start=1693
+  _globals['_INDEXPASSAGESRESPONSE']._serialized_end=1716
+  _globals['_SEARCHPASSAGESREQUEST']._serialized_start=1718
+  _globals['_SEARCHPASSAGESREQUEST']._serialized_end=1785
+  _globals['_PASSAGEMATCH']._serialized_start=1787
+  _globals['_PASSAGEMATCH']._serialized_end=1834
+  _globals['_SEARCHPASSAGESRESPONSE']._serialized_start=1836
+  _globals['_SEARCHPASSAGESRESPONSE']._serialized_end=1918
+  _globals['_FINDSIMILARQUESTIONSREQUEST']._serialized_start=1920
+  _globals['_FINDSIMILARQUESTIONSREQUEST']._serialized_end=1982
+  _globals['_FINDSIMILARQUESTIONSRESPONSE']._serialized_start=1984
+  _globals['_FINDSIMILARQUESTIONSRESPONSE']._serialized_end=2031
+  _globals['_GROUPQUESTIONSREQUEST']._serialized_start=2033
+  _globals['_GROUPQUESTIONSREQUEST']._serialized_end=2075
+  _globals['_GROUPQUESTIONSRESPONSE']._serialized_start=2077
+  _globals['_GROUPQUESTIONSRESPONSE']._serialized_end=2117
+  _globals['_TUTORSERVICE']._serialized_start=2479
+  _globals['_TUTORSERVICE']._serialized_end=3175
 # @@protoc_insertion_point(module_scope)

@@ -460,6 +460,8 @@ class GetTutorStatusResponse(_message.Message):
     WRITER_FIELD_NUMBER: _builtins.int
     WRITER_PERCENT_FIELD_NUMBER: _builtins.int
     INDEX_ID_FIELD_NUMBER: _builtins.int
+    CERTIFICATE_EXPIRES_FIELD_NUMBER: _builtins.int
+    AUTHORITY_EXPIRES_FIELD_NUMBER: _builtins.int
     model: _builtins.str
     """The models in use, separated by ", "."""
     mode: Global___AnswerMode.ValueType
@@ -471,6 +473,9 @@ class GetTutorStatusResponse(_message.Message):
     """The progress of the download."""
     index_id: _builtins.str
     """Changes when the index is lost. Empty while the embedding model is not loaded."""
+    certificate_expires: _builtins.int
+    """When the tutor's certificate and its authority expire, in Unix seconds. 0 without encryption."""
+    authority_expires: _builtins.int
     def __init__(
         self,
         *,
@@ -482,10 +487,12 @@ class GetTutorStatusResponse(_message.Message):
         writer: Global___WriterState.ValueType = ...,
         writer_percent: _builtins.int = ...,
         index_id: _builtins.str = ...,
+        certificate_expires: _builtins.int = ...,
+        authority_expires: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answered", b"answered", "index_id", b"index_id", "mode", b"mode", "model", b"model", "queue_length", b"queue_length", "queue_limit", b"queue_limit", "writer", b"writer", "writer_percent", b"writer_percent"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answered", b"answered", "authority_expires", b"authority_expires", "certificate_expires", b"certificate_expires", "index_id", b"index_id", "mode", b"mode", "model", b"model", "queue_length", b"queue_length", "queue_limit", b"queue_limit", "writer", b"writer", "writer_percent", b"writer_percent"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

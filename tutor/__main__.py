@@ -328,7 +328,7 @@ def _serve_local(options: argparse.Namespace) -> int:
 
 def _certificate(options: argparse.Namespace) -> Certificate | None:
     """Raises OSError."""
-    return Certificate.load(options.tls, TUTOR) if options.tls else None
+    return Certificate(options.tls, TUTOR) if options.tls else None
 
 
 def _loader(options: argparse.Namespace) -> HubLoader | None:

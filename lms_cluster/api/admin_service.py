@@ -29,8 +29,10 @@ from lms_cluster.classroom.rules_versions import RULES_VERSION
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.config import ADDRESS, NODE_ID
 from lms_cluster.errors import LmsError, invalid, invalid_field, lms_error, not_leader, violation
+from lms_cluster.node.backup_times import BackupRecord
 from lms_cluster.node.health import Alarms, DiskMonitor
 from lms_cluster.node.incidents import read_incidents
+from lms_cluster.node.problems import NodeProblems
 from lms_cluster.node.replication import Proposer, Reader, new_command
 from lms_cluster.tutor_client.client import TutorClient
 from protos import lms_pb2 as lms
@@ -198,14 +200,22 @@ class AdminService(AdminServiceServicer):
                 yield response
 
     @unary
+    async def ConfirmBackup(  # noqa: N802
+        self, request: lms.ConfirmBackupRequest, context: Context
+    ) -> lms.ConfirmBackupResponse:
+        self._require_secret(context)
+        self._backups.record.made()
+        return lms.ConfirmBackupResponse()
+
+    @unary
     async def SaveBackup(self, request: lms.SaveBackupRequest, context: Context) -> lms.SaveBackupResponse:  # noqa: N802
         token_sha256, deadline = _token_sha256(context), _deadline(context)
         await require_permission(self._reader, token_sha256, "record_backup", deadline)
-        self._backups.require_room(self._node_id)
+        self._backups.require_room()
         command = new_command(secrets.token_hex(16), token_sha256)
         command.record_backup.CopyFrom(RecordBackup(node_id=self._node_id))
         await self._proposer.propose(command, deadline)
-        return await self._backups.save(self._node_id, deadline)
+        return await self._backups.save(deadline)
 
     # --- accounts and receipts ---
 
@@ -453,6 +463,8 @@ class ClusterStatus:
         tutor: TutorClient,
         disk: DiskMonitor,
         alarms: Alarms,
+        problems: NodeProblems,
+        backups: BackupRecord,
         clock: Callable[[], float],
     ) -> None:
         """`clock` returns Unix time in seconds."""
@@ -461,6 +473,8 @@ class ClusterStatus:
         self._tutor = tutor
         self._disk = disk
         self._alarms = alarms
+        self._problems = problems
+        self._backup_record = backups
         self._clock = clock
         self._hashing = asyncio.Lock()
         self._hash_admission = Admission(HASHES_MAX, "TOO_MANY_HASHES")
@@ -499,6 +513,8 @@ class ClusterStatus:
             alarm_texts=self._alarms.texts(),
             rules_version=RULES_VERSION,
             clock_ms=int(self._clock() * 1000),
+            problems=self._problems.current(),
+            backups=self._backup_record.times,
         )
         if with_state_hash:
             with self._hash_admission.admitted():

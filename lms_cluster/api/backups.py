@@ -1,4 +1,4 @@
-"""Backups: a consistent copy of the applied state, streamed to the caller or kept on the node's disk."""
+"""Backups: a verified copy of the applied state, streamed to the caller or kept on the node's disk."""
 
 from __future__ import annotations
 
@@ -8,12 +8,17 @@ import secrets
 from collections.abc import AsyncGenerator, Callable
 from pathlib import Path
 
+import structlog
+
 from lms_cluster.api.limits import Admission, Deadline
 from lms_cluster.errors import lms_error
+from lms_cluster.node.backup_times import BackupRecord
 from lms_cluster.node.health import RESUME_BYTES
 from protos import lms_pb2 as lms
-from raft import StateMachine
+from raft import Snapshot, SnapshotDamaged, StateMachine
 from storage.files import STATE_FILE, replace_durably
+
+_log = structlog.get_logger(__name__)
 
 CHUNK_BYTES = 1 << 20
 PREFIX = "backup-"
@@ -23,8 +28,12 @@ KEPT_MAX = 5
 
 
 class Backups:
-    def __init__(self, folder: Path, state: StateMachine, free: Callable[[], int]) -> None:
+    def __init__(
+        self, node_id: str, folder: Path, state: StateMachine, free: Callable[[], int], record: BackupRecord
+    ) -> None:
         """Deletes unfinished backups in `folder`. `free` returns the free bytes on its disk."""
+        self.record = record
+        self._node_id = node_id
         self._folder = folder
         self._state = state
         self._free = free
@@ -33,18 +42,20 @@ class Backups:
             unfinished.unlink(missing_ok=True)
 
     async def backup(self, deadline: Deadline) -> AsyncGenerator[lms.BackupResponse, None]:
-        """Streams the header, then the file. Raises LmsError BACKUP_RUNNING, TimeoutError, StorageFailed."""
+        """Streams the header, then the file. Raises LmsError BACKUP_RUNNING and BACKUP_DAMAGED, TimeoutError,
+        StorageFailed."""
         path = self._new_path()
         with self._admission.admitted():
             try:
                 async with deadline.limit():
-                    snapshot = await asyncio.to_thread(self._state.write_snapshot, path)
+                    snapshot = await asyncio.to_thread(self._write_verified, path)
                     yield lms.BackupResponse(
                         header=lms.BackupHeader(
                             index=snapshot.index,
                             term=snapshot.term,
                             size=path.stat().st_size,
                             sha256=await asyncio.to_thread(_sha256, path),
+                            verified=True,
                         )
                     )
                     with path.open("rb") as file:
@@ -53,19 +64,20 @@ class Backups:
             finally:
                 path.unlink(missing_ok=True)
 
-    async def save(self, node_id: str, deadline: Deadline) -> lms.SaveBackupResponse:
+    async def save(self, deadline: Deadline) -> lms.SaveBackupResponse:
         """Saves a backup in KEPT_FOLDER, for `lmsctl restore`. Raises the same errors as `backup`."""
         path = self._new_path()
         with self._admission.admitted():
             try:
                 async with deadline.limit():
-                    snapshot = await asyncio.to_thread(self._state.write_snapshot, path)
+                    snapshot = await asyncio.to_thread(self._write_verified, path)
                     sha256 = await asyncio.to_thread(_sha256, path)
                     kept = await asyncio.to_thread(self._keep, path, snapshot.index)
             finally:
                 path.unlink(missing_ok=True)
+        self.record.made()
         return lms.SaveBackupResponse(
-            node_id=node_id,
+            node_id=self._node_id,
             path=str(kept.resolve()),
             index=snapshot.index,
             term=snapshot.term,
@@ -73,11 +85,20 @@ class Backups:
             sha256=sha256,
         )
 
-    def require_room(self, node_id: str) -> None:
+    def require_room(self) -> None:
         """A saved backup must leave enough space for the node to write. Raises LmsError NO_ROOM."""
         copied = sum(file.stat().st_size for file in self._folder.glob(f"{STATE_FILE}*"))
         if self._free() < copied + RESUME_BYTES:
-            raise lms_error("NO_ROOM", node=node_id)
+            raise lms_error("NO_ROOM", node=self._node_id)
+
+    def _write_verified(self, path: Path) -> Snapshot:
+        """Reads the copy as a restore does. Raises LmsError BACKUP_DAMAGED, StorageFailed."""
+        self._state.write_snapshot(path)
+        try:
+            return self._state.read_snapshot(path)
+        except SnapshotDamaged as damaged:
+            _log.error("a backup failed its verification", why=str(damaged))
+            raise lms_error("BACKUP_DAMAGED", node=self._node_id) from damaged
 
     def _new_path(self) -> Path:
         return self._folder / f"{PREFIX}{secrets.token_hex(4)}.db"

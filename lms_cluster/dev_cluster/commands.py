@@ -104,8 +104,9 @@ def roll(_: argparse.Namespace) -> None:
 
 def show(cluster: LocalCluster) -> None:
     """Prints the status of all nodes."""
-    views = cluster.operator().statuses(with_state_hash=True)
-    print("\n".join(status_table(cluster.config.addresses, views)))
+    client = cluster.operator()
+    views = client.statuses(with_state_hash=True)
+    print("\n".join(status_table(cluster.config.addresses, views, client.survey(views))))
     print(f"logs, data and configuration: {cluster.folder}")
 
 

@@ -37,7 +37,7 @@ def _certificates(arguments: argparse.Namespace) -> None:
     config = load_config(arguments.folder / CLUSTER_FILE)
     target = write_certificates(arguments.folder, config)
     print(f"{target} has certificates for {LIFETIME.days} days.")
-    print("Copy them to their machines, and restart one process after the other.")
+    print(f"Copy them and {AUTHORITY}.crt to their machines. Running processes use them without a restart.")
     if config.tls is None:
         print(
             f'The cluster does not use them yet: add tls = "{TLS_FOLDER}" to cluster.toml, above the nodes.'
@@ -50,7 +50,8 @@ def authority_key_file(folder: Path) -> Path:
 
 
 def write_certificates(folder: Path, config: ClusterConfig) -> Path:
-    """Returns their folder. The authority is created only once. Raises CommandFailed, OSError."""
+    """Returns their folder. The authority keeps its key and its name when it is renewed, so old and new
+    certificates accept each other. Raises CommandFailed, OSError."""
     if reserved := sorted(RESERVED_NAMES & config.addresses.keys()):
         raise CommandFailed(f"a node with a certificate cannot have the id {reserved[0]}")
     target = config.tls or folder / TLS_FOLDER
@@ -59,46 +60,57 @@ def write_certificates(folder: Path, config: ClusterConfig) -> Path:
     if certificate_file.exists():
         if not key_file.exists():
             raise CommandFailed(f"{key_file} is missing: only this key can renew the certificates")
-        key = serialization.load_pem_private_key(key_file.read_bytes(), None)
-        authority = x509.load_pem_x509_certificate(certificate_file.read_bytes())
-        if not isinstance(key, ec.EllipticCurvePrivateKey):
-            raise CommandFailed(f"{key_file} is not the key of a Homeroom authority")
+        key, issuer = _read_authority(key_file, certificate_file)
     elif key_file.exists():
         raise CommandFailed(f"{key_file} belongs to another cluster. Move it away, or use another folder")
     else:
-        key = ec.generate_private_key(ec.SECP256R1())
-        authority = _sign("Homeroom authority", key, key, None, (), AUTHORITY_LIFETIME)
+        key, issuer = ec.generate_private_key(ec.SECP256R1()), _name("Homeroom authority")
         _write_key(key_file, key)
-        certificate_file.write_bytes(authority.public_bytes(serialization.Encoding.PEM))
+    now = datetime.now(UTC)
+    _write_certificate(certificate_file, _sign(issuer, key, issuer, key, (), now, AUTHORITY_LIFETIME))
     hosts = {node.id: (node.host,) for node in config.nodes}
     for name, own_hosts in {**hosts, TUTOR: (config.tutor.rpartition(":")[0],), CLIENT: ()}.items():
         own_key = ec.generate_private_key(ec.SECP256R1())
-        certificate = _sign(name, own_key, key, authority, own_hosts, LIFETIME)
+        certificate = _sign(_name(name), own_key, issuer, key, own_hosts, now, LIFETIME)
         _write_key(target / f"{name}.key", own_key)
-        (target / f"{name}.crt").write_bytes(certificate.public_bytes(serialization.Encoding.PEM))
+        _write_certificate(target / f"{name}.crt", certificate)
     return target
 
 
+def _read_authority(key_file: Path, certificate_file: Path) -> tuple[ec.EllipticCurvePrivateKey, x509.Name]:
+    """Raises CommandFailed, OSError."""
+    try:
+        key = serialization.load_pem_private_key(key_file.read_bytes(), None)
+        authority = x509.load_pem_x509_certificate(certificate_file.read_bytes())
+    except (TypeError, ValueError):
+        raise CommandFailed(f"{key_file} or {certificate_file} is damaged: restore it from a copy") from None
+    if not isinstance(key, ec.EllipticCurvePrivateKey) or key.public_key() != authority.public_key():
+        raise CommandFailed(f"{key_file} is not the key of {certificate_file}; nothing was changed")
+    return key, authority.subject
+
+
+def _name(common_name: str) -> x509.Name:
+    return x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, common_name)])
+
+
 def _sign(
-    name: str,
+    subject: x509.Name,
     own_key: ec.EllipticCurvePrivateKey,
+    issuer: x509.Name,
     authority_key: ec.EllipticCurvePrivateKey,
-    authority: x509.Certificate | None,
     hosts: Iterable[str],
+    now: datetime,
     lifetime: timedelta,
 ) -> x509.Certificate:
-    """Without `authority`, this is a new authority."""
-    subject = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, name)])
-    now = datetime.now(UTC)
     builder = (
         x509.CertificateBuilder()
         .subject_name(subject)
-        .issuer_name(authority.subject if authority else subject)
+        .issuer_name(issuer)
         .public_key(own_key.public_key())
         .serial_number(x509.random_serial_number())
         .not_valid_before(now - TOLERANCE)
         .not_valid_after(now + lifetime)
-        .add_extension(x509.BasicConstraints(ca=authority is None, path_length=None), critical=True)
+        .add_extension(x509.BasicConstraints(ca=own_key is authority_key, path_length=None), critical=True)
     )
     if names := [_alternative_name(host) for host in hosts]:
         builder = builder.add_extension(x509.SubjectAlternativeName(names), critical=False)
@@ -112,13 +124,21 @@ def _alternative_name(host: str) -> x509.GeneralName:
         return x509.DNSName(host)
 
 
+def _write_certificate(path: Path, certificate: x509.Certificate) -> None:
+    _replace(path, certificate.public_bytes(serialization.Encoding.PEM), 0o644)
+
+
 def _write_key(path: Path, key: ec.EllipticCurvePrivateKey) -> None:
-    """Replaces the file atomically."""
     data = key.private_bytes(
         serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
     )
+    _replace(path, data, 0o600)
+
+
+def _replace(path: Path, data: bytes, mode: int) -> None:
+    """Atomically."""
     new = path.with_name(path.name + ".new")
     new.unlink(missing_ok=True)
-    with os.fdopen(os.open(new, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as file:
+    with os.fdopen(os.open(new, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode), "wb") as file:
         file.write(data)
     new.replace(path)

@@ -19,6 +19,7 @@ from lms_cluster.config import ClusterConfig, load_config
 from lms_cluster.lmsctl.cluster import CommandFailed
 from lms_cluster.operator_client import OperatorClient, leader_of, operator_client
 from protos import lms_pb2 as lms
+from protos.problems import in_english
 from protos.receipts import DIGITS, read_receipt
 from protos.tls import CLIENT
 from storage.files import replace_durably
@@ -144,7 +145,9 @@ def _backup(arguments: argparse.Namespace) -> None:
     node_id = arguments.node or _least_busy(client)
     config.node(node_id)
     header = receive(client.backup(node_id, BACKUP_SECONDS), file)
-    print(f"{file}: the state of {node_id} at index {header.index}, {header.size} bytes")
+    client.confirm_backup()
+    verified = "verified" if header.verified else f"not verified, because {node_id} runs an earlier release"
+    print(f"{file}: the state of {node_id} at index {header.index}, {header.size} bytes, {verified}")
     if folder and arguments.keep:
         for old in sorted(folder.glob(BACKUPS))[: -arguments.keep]:
             old.unlink()
@@ -190,7 +193,7 @@ def _least_busy(client: OperatorClient) -> str:
     views = client.statuses()
     known = {node_id: view for node_id, view in views.items() if view and view.synced}
     if not known:
-        raise CommandFailed("no node answers")
+        raise CommandFailed("; ".join(in_english(client.survey(views).problems)))
     leader = leader_of(views)
     followers = {n: view for n, view in known.items() if leader is None or n != leader.node_id}
     candidates = followers or known

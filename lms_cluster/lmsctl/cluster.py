@@ -8,6 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from lms_cluster.config import ADDRESS, ID_IN_WORDS, NO_TLS, NODE_ID, ClusterConfig, load_config
 from lms_cluster.operator_client import Views, leader_of, operator_client
 from protos import lms_pb2 as lms
+from protos.problems import NODE_DOWN, Survey, in_english
 
 NO_SHORT_ANSWERS = {
     lms.TUTOR_WRITER_UNREACHABLE: "GPT-2 and RoBERTa cannot be downloaded: huggingface.co cannot be reached",
@@ -36,10 +37,11 @@ class CommandFailed(Exception):
     """The message says why and what to do."""
 
 
-def status_table(addresses: Mapping[str, str], views: Views) -> list[str]:
+def status_table(addresses: Mapping[str, str], views: Views, found: Survey) -> list[str]:
     """One line for each node, then membership, elections, tutor and problems."""
     leader = leader_of(views)
-    peers = {peer.node_id: peer for peer in leader.peers} if leader else {}
+    # Of a node that is down, the leader knows only what it had before.
+    peers = {p.node_id: p for p in leader.peers if not found.has(NODE_DOWN, p.node_id)} if leader else {}
     rows = [HEADINGS, *(_row(n, address, views[n], peers.get(n)) for n, address in addresses.items())]
     widths = [max(len(row[place]) for row in rows) for place in range(len(HEADINGS))]
     lines = [_aligned(row, widths) for row in rows]
@@ -47,15 +49,15 @@ def status_table(addresses: Mapping[str, str], views: Views) -> list[str]:
     if known:
         newest = leader or max(known, key=lambda view: (view.term, view.applied_index))
         lines += ["", *_summary(newest, known)]
-        lines += [f"! {problem}" for problem in _problems(addresses, views, leader)]
-    return lines
+    mismatches = _mismatches(addresses, views, leader) if leader else ()
+    return lines + [f"! {problem}" for problem in (*in_english(found.problems), *mismatches)]
 
 
 def _row(
     node_id: str, address: str, view: lms.GetClusterStatusResponse | None, peer: lms.PeerStatus | None
 ) -> Sequence[str]:
     if view is None:
-        return (node_id, address, "no answer", *(NOTHING,) * 4, *_progress(peer), NOTHING, NOTHING)
+        return (node_id, address, "no answer", *(NOTHING,) * 8)
     return (
         node_id,
         address,
@@ -113,15 +115,10 @@ def _no_short_answers(view: lms.GetClusterStatusResponse) -> str:
     return f"GPT-2 and RoBERTa are being {state}"
 
 
-def _problems(
-    addresses: Mapping[str, str], views: Views, leader: lms.GetClusterStatusResponse | None
+def _mismatches(
+    addresses: Mapping[str, str], views: Views, leader: lms.GetClusterStatusResponse
 ) -> Iterator[str]:
-    for node_id, view in views.items():
-        for alarm in view.alarms if view else ():
-            yield f"{node_id}: {alarm}"
-    if leader is None:
-        yield "no node leads: a majority of the voters must run and reach each other"
-        return
+    """Between the configuration and the cluster, and between the states of the nodes."""
     members = leader.membership
     named = {*members.voters, *members.outgoing, *members.learners}
     for node_id in sorted(named - addresses.keys()):
@@ -180,8 +177,9 @@ def add_commands(areas: argparse._SubParsersAction[argparse.ArgumentParser]) -> 
 
 def _status(arguments: argparse.Namespace) -> None:
     config = load_config(arguments.config)
-    views = operator_client(config).statuses(with_state_hash=True)
-    print("\n".join(status_table(config.addresses, views)))
+    client = operator_client(config)
+    views = client.statuses(with_state_hash=True)
+    print("\n".join(status_table(config.addresses, views, client.survey(views))))
     if config.needs_tls:
         print(f"! {NO_TLS}")
     if not any(views.values()):

@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 import argparse
+import posixpath
+import re
 import shutil
+from collections import Counter
 from collections.abc import Mapping
-from ipaddress import ip_address
-from pathlib import Path
+from ipaddress import IPv4Address, IPv6Address, ip_address
+from pathlib import Path, PurePosixPath
 from string import Template
 from typing import Final
 
@@ -19,6 +22,7 @@ from lms_cluster.config import (
     write_config,
     write_new_secret,
 )
+from lms_cluster.lmsctl import prometheus
 from lms_cluster.lmsctl.certificates import TLS_FOLDER, authority_key_file, write_certificates
 from lms_cluster.lmsctl.cluster import CommandFailed
 
@@ -34,6 +38,7 @@ _NEXT_STEPS: Final = """\
 {folder} has the files of the cluster. Copy it to every machine, for example with scp -r, and install
 Homeroom there in {parent}. Then, where the copy is, on every machine:
   sudo useradd --system --create-home --home-dir {data} homeroom
+  sudo install -d -o homeroom -m 700 {data}
   sudo cp -r {name} {target}
   sudo chown -R homeroom: {target}
   sudo sh -c 'cp {target}/homeroom-* /etc/systemd/system/'
@@ -45,7 +50,23 @@ On the machine of the tutor, {tutor}:
 To use Docker instead of systemd, see the beginning of {folder}/compose.yaml.
 When all nodes run, on one of the machines:
   sudo -u homeroom {bin}/lmsctl --config {target}/cluster.toml bootstrap NAME
-  sudo systemctl enable --now homeroom-backup.timer"""
+  sudo systemctl enable --now homeroom-backup.timer
+For Prometheus, {folder}/{rules} has alert rules."""
+_TRIAL_STEPS: Final = """\
+{folder} has the files of a cluster on this machine, without services, because they {why}.
+For each node, with its own id instead of {first}:
+  lmsctl --config {folder}/cluster.toml init --node {first}
+  homeroom-node --config {folder}/cluster.toml --node {first}
+When all nodes run:
+  lmsctl --config {folder}/cluster.toml bootstrap NAME"""
+_HIDDEN: Final = ("/home", "/root", "/tmp", "/var/tmp", "/run", "/var/run", "/dev", "/proc", "/sys")  # noqa: S108
+"""The services cannot see these folders, or they are emptied when the machine starts."""
+_SHARED: Final = frozenset(
+    {"/", "/boot", "/etc", "/mnt", "/opt", "/srv", "/usr", "/usr/local", "/var", "/var/lib"}
+)
+"""These must not belong to the user of the services."""
+_PLAIN_PATH: Final = re.compile(r"(/[\w.+@-]*)+")
+"""Other characters have a meaning for systemd, Docker or the shell."""
 
 
 def add_commands(areas: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
@@ -60,6 +81,9 @@ def add_commands(areas: argparse._SubParsersAction[argparse.ArgumentParser]) -> 
     command.add_argument("--data", default=DATA, metavar="DIR", help="for the nodes' data (%(default)s)")
     command.add_argument("--bin", default=BIN, metavar="DIR", help="where the programs are (%(default)s)")
     command.add_argument(
+        "--metrics", type=int, metavar="PORT", help="let the nodes serve metrics for Prometheus at this port"
+    )
+    command.add_argument(
         "--no-tls", action="store_true", help="do not encrypt connections, for example in a VPN"
     )
     command.set_defaults(run=_prepare)
@@ -68,10 +92,18 @@ def add_commands(areas: argparse._SubParsersAction[argparse.ArgumentParser]) -> 
 def _prepare(arguments: argparse.Namespace) -> None:
     """Raises CommandFailed, ConfigError, OSError."""
     folder: Path = arguments.folder
-    if not arguments.bin.startswith("/") or arguments.bin.startswith(("/home/", "/root/")):
-        raise CommandFailed(f"--bin {arguments.bin}: expected an absolute path outside of /home")
+    if not _PLAIN_PATH.fullmatch(arguments.bin) or arguments.bin.startswith(("/home/", "/root/")):
+        raise CommandFailed(
+            f"--bin {arguments.bin}: expected an absolute path outside of /home, without spaces"
+        )
     nodes = _nodes(arguments.node)
     tutor = _with_port(arguments.tutor, TUTOR_PORT)
+    unusable = _why_services_cannot_use(arguments.data)
+    if unusable and not all(_ip(address).is_loopback for address in nodes.values()):
+        raise CommandFailed(
+            f"--data {arguments.data}: the services {unusable}. Choose a folder such as {DATA}"
+        )
+    metrics = {} if arguments.metrics is None else _metrics_addresses(nodes, arguments.metrics)
     try:
         folder.mkdir(mode=0o700, parents=True)
     except FileExistsError:
@@ -87,6 +119,7 @@ def _prepare(arguments: argparse.Namespace) -> None:
         time_zone=arguments.time_zone,
         data_folder=arguments.data,
         tls=tls,
+        metrics=metrics,
     )
     try:
         config = load_config(file)
@@ -96,29 +129,70 @@ def _prepare(arguments: argparse.Namespace) -> None:
         shutil.rmtree(folder)
         raise
     write_new_secret(folder / SECRET_FILE)
+    (folder / prometheus.RULES_FILE).write_text(prometheus.alert_rules(), encoding="utf-8")
+    if metrics:
+        scraping = prometheus.scrape_config(metrics.values())
+        (folder / prometheus.CONFIG_FILE).write_text(scraping, encoding="utf-8")
+    if unusable:
+        print(_TRIAL_STEPS.format(folder=folder, why=unusable, first=next(iter(nodes))))
+    else:
+        _write_services(arguments, tutor, tls, next(iter(nodes)))
+    if tls:
+        print(
+            f"Keep {authority_key_file(folder)} and this folder in a safe place, to renew the certificates."
+        )
+
+
+def _write_services(arguments: argparse.Namespace, tutor: str, tls: str, first_node: str) -> None:
+    """Also prints how to install them. Raises OSError."""
+    folder: Path = arguments.folder
     host, _, port = tutor.rpartition(":")
-    values = {"bin": arguments.bin, "folder": FOLDER, "tutor_host": host, "tutor_port": port}
-    values["data"] = arguments.data if arguments.data.startswith("/") else DATA
-    values["tutor_options"] = f" --tls {FOLDER}/{tls}" if tls else ""
+    values = {"bin": arguments.bin, "data": arguments.data, "first": first_node}
+    options = {
+        "tutor_host": host,
+        "tutor_port": port,
+        "tutor_options": f" --tls {FOLDER}/{tls}" if tls else "",
+    }
     for template in sorted(TEMPLATES.iterdir()):
-        text = Template(template.read_text(encoding="utf-8")).substitute(values)
+        text = Template(template.read_text(encoding="utf-8")).substitute(values, folder=FOLDER, **options)
         (folder / template.name).write_text(text, encoding="utf-8")
     print(
         _NEXT_STEPS.format(
             folder=folder,
             name=folder.resolve().name,
-            data=arguments.data,
             parent=Path(arguments.bin).parent,
             target=FOLDER,
             tutor=host,
-            bin=arguments.bin,
-            first=next(iter(nodes)),
+            rules=prometheus.RULES_FILE,
+            **values,
         )
     )
-    if tls:
-        print(
-            f"Keep {authority_key_file(folder)} and this folder in a safe place, to renew the certificates."
-        )
+
+
+def _why_services_cannot_use(data: str) -> str:
+    """Empty if they can write to this folder."""
+    if not _PLAIN_PATH.fullmatch(data):
+        return "need an absolute path for the data, of letters, digits and . _ + @ -"
+    path = PurePosixPath(posixpath.normpath("/" + data.lstrip("/")))
+    if str(path) in _SHARED:
+        return "need a folder of their own for the data"
+    hidden = [folder for folder in (*_HIDDEN, FOLDER) if path.is_relative_to(folder)]
+    return f"cannot keep data in {hidden[0]}" if hidden else ""
+
+
+def _metrics_addresses(nodes: Mapping[str, str], port: int) -> dict[str, str]:
+    """Further nodes of one machine get the next ports."""
+    before: Counter[str] = Counter()
+    addresses = {}
+    for node_id, address in nodes.items():
+        host = address.rpartition(":")[0]
+        addresses[node_id] = f"{host}:{port + before[host]}"
+        before[host] += 1
+    return addresses
+
+
+def _ip(address: str) -> IPv4Address | IPv6Address:
+    return ip_address(address.rpartition(":")[0].strip("[]"))
 
 
 def _nodes(words: list[str]) -> Mapping[str, str]:

@@ -16,16 +16,20 @@ from pathlib import Path
 from statistics import median_low
 
 import grpc
+import structlog
 
 from lms_cluster.api.limits import Deadline
 from lms_cluster.errors import LmsError, lms_error, translatable
 from lms_cluster.node.health import Alarm, Alarms, LeadershipYield
-from protos.lms_pb2 import GetClusterStatusRequest, GetClusterStatusResponse
+from protos.lms_pb2 import GetClusterStatusRequest, GetClusterStatusResponse, Text
 from protos.lms_pb2_grpc import AdminServiceStub
+from protos.problems import certificate_refusal
 from protos.tls import Certificate, open_channel
 from raft import NodeId
 from raft.runtime.grpc_transport import CHANNEL_OPTIONS
 from raft.runtime.raft_node import RaftNode
+
+_log = structlog.get_logger(__name__)
 
 ALARM_SECONDS = 2.0
 """A clock that differs by more raises an alarm."""
@@ -264,8 +268,13 @@ class ClockMonitor:
 class StatusClient:
     """Asks nodes for their status, with one connection to each. Call `close` at the end."""
 
-    def __init__(self, certificate: Certificate | None = None) -> None:
+    def __init__(
+        self, certificate: Certificate | None, on_answer: Callable[[GetClusterStatusResponse], None]
+    ) -> None:
         self._certificate = certificate
+        self._on_answer = on_answer
+        self._refusals: dict[str, Text] = {}
+        """As last logged, by address."""
         self._channels: dict[str, grpc.aio.Channel] = {}
 
     async def ask(self, address: str) -> GetClusterStatusResponse | None:
@@ -273,11 +282,18 @@ class StatusClient:
         if address not in self._channels:
             self._channels[address] = open_channel(address, self._certificate, CHANNEL_OPTIONS)
         try:
-            return await AdminServiceStub(self._channels[address]).GetClusterStatus(
+            status = await AdminServiceStub(self._channels[address]).GetClusterStatus(
                 GetClusterStatusRequest(), timeout=CALL_SECONDS
             )
-        except grpc.aio.AioRpcError:
+        except grpc.aio.AioRpcError as error:
+            refusal = certificate_refusal(error.details() or "")
+            if refusal and refusal != self._refusals.get(address):
+                self._refusals[address] = refusal
+                _log.warning(f"{address}: {refusal.english}")
             return None
+        self._refusals.pop(address, None)
+        self._on_answer(status)
+        return status
 
     async def close(self) -> None:
         await asyncio.gather(*(channel.close() for channel in self._channels.values()))

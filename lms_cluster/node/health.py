@@ -76,6 +76,9 @@ class Alarms:
     def is_active(self, alarm: Alarm) -> bool:
         return alarm in self._active
 
+    def active(self) -> list[tuple[Alarm, Text]]:
+        return list(self._active.items())
+
     def texts(self) -> list[Text]:
         return list(self._active.values())
 

@@ -6,6 +6,7 @@ import asyncio
 import time
 from collections.abc import Awaitable, Callable, Coroutine, Mapping
 from contextlib import suppress
+from functools import partial
 from pathlib import Path
 from random import SystemRandom
 from typing import Any, cast
@@ -28,6 +29,7 @@ from lms_cluster.api.lms_service import LmsService, Reads
 from lms_cluster.api.spelling import Spelling
 from lms_cluster.api.writes import AccountWrites, Writes
 from lms_cluster.config import DEFAULT_LIMITS, NO_TLS, ClusterConfig, HourlyLimits, Plaintext, read_secret
+from lms_cluster.node.backup_times import BackupRecord
 from lms_cluster.node.clocks import ClockMonitor, StatusClient
 from lms_cluster.node.data_dir import JOINING_FILE, DataDir, open_databases
 from lms_cluster.node.health import (
@@ -42,6 +44,7 @@ from lms_cluster.node.health import (
 )
 from lms_cluster.node.incidents import IncidentLog, StatusRecorder
 from lms_cluster.node.membership import ClusterJoin, ForeignDataDetector, JoinRefused, RemovalDetector
+from lms_cluster.node.problems import NodeProblems
 from lms_cluster.node.recovery import HistoryChecker, HistoryDiverged, Scrubber
 from lms_cluster.node.reextractor import Reextractor
 from lms_cluster.node.replication import Proposer, Reader
@@ -97,12 +100,13 @@ class Node:
         Raises ConfigError for an unknown node or an unusable secret, DataDirError and StorageFailed."""
         own = config.node(node_id)
         addresses = config.addresses
-        secret, certificate = read_secret(config.secret_file), config.certificate(node_id)
+        secret = read_secret(config.secret_file)
         self.node_id = node_id
         self.ended: asyncio.Future[BaseException] = asyncio.get_running_loop().create_future()
         self._own = own
         self._config = config
         self._certificate = config.server_certificate(node_id)
+        certificate = None if config.plaintext is Plaintext.USED else self._certificate
         self._folder = DataDir(own.data)
         try:
             self._store, self._classroom = open_databases(own)
@@ -144,6 +148,7 @@ class Node:
             certificate=certificate,
             link_cuts=LinkCuts(config, node_id, transport.cut_links),
         )
+        self._registry.register(self._services.problems)
         self._history = HistoryChecker(
             transport, self._raft_node, self._services.reader, secret, self._alarms, certificate
         )
@@ -180,6 +185,8 @@ class Node:
             "membership": self._watch_membership,
             "cluster id": self._watch_cluster_id,
         }
+        if self._certificate:
+            self._background["certificate"] = partial(self._certificate.watch, _log)
         self._tasks: list[asyncio.Task[None]] = []
 
     async def start(self) -> None:
@@ -322,7 +329,9 @@ class Services:
     ) -> None:
         """`folder` is the node's data folder. `clock` returns Unix time in seconds. It is compared with the
         clocks of `peers`, which returns their addresses. `time_zone` is that of the course."""
-        self._peers = StatusClient(certificate)
+        backups = BackupRecord(folder, clock)
+        self.problems = NodeProblems(raft_node, alarms, disk, tutor, backups, certificate, clock)
+        self._peers = StatusClient(certificate, lambda status: backups.learn(status.backups))
         clocks = None
         if peers:
             versions = folder / "rules.json"
@@ -364,8 +373,8 @@ class Services:
             proposer,
             self.reader,
             passwords,
-            Backups(folder, classroom, lambda: disk.free),
-            ClusterStatus(raft_node, self.reader, tutor, disk, alarms, clock),
+            Backups(raft_node.status().node_id, folder, classroom, lambda: disk.free, backups),
+            ClusterStatus(raft_node, self.reader, tutor, disk, alarms, self.problems, backups, clock),
             secret,
             link_cuts,
             folder,

@@ -71,6 +71,9 @@ class QuestionRejected(Exception):
 class TutorClient:
     """Create it on the event loop, and call `close` at the end."""
 
+    failure = ""
+    """The details of the last error of a status request."""
+
     def __init__(self, address: str, certificate: Certificate | None = None) -> None:
         self._channel = open_channel(address, certificate, CHANNEL_OPTIONS)
         self._stub: TutorServiceAsyncStub = TutorServiceStub(self._channel)
@@ -99,6 +102,7 @@ class TutorClient:
             except grpc.aio.AioRpcError as error:
                 if self.reachable:
                     _log.warning("tutor unreachable", code=error.code().name)
+                self.failure = error.details() or ""
                 self._reached.clear()
             else:
                 if not self.reachable:

@@ -26,6 +26,11 @@ ERRORS = {
         "Connections can only be cut in a cluster on one machine, while its operator allows it.",
     ),
     "BACKUP_RUNNING": (Code.RESOURCE_EXHAUSTED, "Another backup of this node is under way."),
+    "BACKUP_DAMAGED": (
+        Code.FAILED_PRECONDITION,
+        "The backup of {node} failed its verification and was deleted. Make one on another node, and check "
+        "the disk of {node}.",
+    ),
     "NO_ROOM": (
         Code.FAILED_PRECONDITION,
         "The disk of {node} has no room for a backup; nothing was saved.",

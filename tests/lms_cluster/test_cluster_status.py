@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from lms_cluster.lmsctl.cluster import status_table
+from lms_cluster.lmsctl import cluster
 from protos.lms_pb2 import (
     NODE_ROLE_FOLLOWER,
     NODE_ROLE_LEADER,
@@ -14,10 +14,16 @@ from protos.lms_pb2 import (
     GetClusterStatusResponse,
     Membership,
     PeerStatus,
+    Text,
 )
+from protos.problems import NO_MAJORITY, NODE_DOWN, Views, in_english, problem, survey
 
 ADDRESSES = {"n1": "a:1", "n2": "b:1", "n3": "c:1", "n4": "d:1"}
 MEMBERS = Membership(voters=["n1", "n2", "n3"], learners=["n4"])
+
+
+def status_table(addresses: dict[str, str], views: Views) -> list[str]:
+    return cluster.status_table(addresses, views, survey(views, {}))
 
 
 def view(node_id: str, **fields: object) -> GetClusterStatusResponse:
@@ -55,7 +61,33 @@ def test_every_node_has_a_line_and_a_silent_one_says_so() -> None:
     assert rows["n4"][-5:-3] == ["250", "snapshot"]
     assert "voters: n1 n2 n3; learners: n4" in lines
     assert "elections called since each node started: n1 2 by timeout" in lines
-    assert not any(line.startswith("!") for line in lines)
+    assert [line for line in lines if line.startswith("!")] == ["! n3: does not answer"]
+
+
+@pytest.mark.parametrize("own_view", [None, view("n2")])
+def test_a_node_that_does_not_answer_has_no_lag(own_view: GetClusterStatusResponse | None) -> None:
+    """Whether it does not answer lmsctl, or only the leader."""
+    reported = [problem(NODE_DOWN, "n2", Text(english="does not answer the leader"))] if own_view else []
+    views = {"n1": leader(problems=reported), "n2": own_view, "n3": view("n3"), "n4": view("n4")}
+    row = status_table(ADDRESSES, views)[2].split()
+    assert row[0] == "n2"
+    assert "0" not in row
+
+
+def test_a_client_that_does_not_reach_the_leader_believes_a_majority_of_followers() -> None:
+    views = {"n1": None, "n2": view("n2", leader_id="n1"), "n3": view("n3", leader_id="n1")}
+    assert in_english(survey(views, {}).problems) == ["n1: does not answer"]
+    assert survey(views | {"n3": None}, {}).has(NO_MAJORITY)
+
+
+def test_a_node_that_was_removed_is_not_missed() -> None:
+    assert not survey({"n1": leader(), "n9": None}, {}).problems
+
+
+def test_silence_does_not_show_that_a_problem_has_ended() -> None:
+    assert survey({"n1": leader(), "n2": view("n2")}, {}).rules_out("disk_low", "n2")
+    assert not survey({"n1": leader(), "n2": None}, {}).rules_out("disk_low", "n2")
+    assert not survey({"n1": view("n1"), "n2": view("n2")}, {}).rules_out("no_backup", "")
 
 
 @pytest.mark.parametrize(

@@ -71,5 +71,6 @@ async def test_status_shows_every_node_and_who_leads(
     nodes = [line for line in lines if line.startswith(NODES)]
     assert len(nodes) == 3
     assert sum("leader" in line for line in nodes) == 1
-    assert "tutor: unreachable" in lines[-1]
+    assert "tutor: unreachable" in lines[-2]
+    assert lines[-1] == "! tutor: does not answer"
     assert (await cluster.leader()) in NODES

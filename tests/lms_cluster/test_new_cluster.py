@@ -60,13 +60,65 @@ def test_systemd_accepts_the_services(tmp_path: Path, monkeypatch: pytest.Monkey
 def test_docker_compose_accepts_the_containers(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     folder = tmp_path / "cluster"
     prepare(monkeypatch, folder, *NODES)
-    monkeypatch.setenv("NODE", "n2")
+    monkeypatch.delenv("NODE", raising=False)
     command = ["docker-compose", "--file", str(folder / "compose.yaml"), "config", "--format", "json"]
+    without_a_node = json.loads(output_of(*command))["services"]
+    assert without_a_node["tutor"]["command"][-2:] == ["--tls", "/etc/homeroom/tls"]
+    assert {service["restart"] for service in without_a_node.values()} == {"unless-stopped"}
+    (folder / ".env").write_text("NODE=n2\n")
+    assert json.loads(output_of(*command))["services"]["node"]["command"][-2:] == ["--node", "n2"]
+
+
+def output_of(*command: str) -> str:
     done = subprocess.run(command, capture_output=True, text=True, check=False)
-    assert (done.returncode, done.stderr) == (0, "")
-    services = json.loads(done.stdout)["services"]
-    assert services["node"]["command"][-2:] == ["--node", "n2"]
-    assert services["tutor"]["command"][-2:] == ["--tls", "/etc/homeroom/tls"]
+    assert (done.returncode, done.stderr) == (0, ""), done.stdout
+    return done.stdout
+
+
+@pytest.mark.skipif(not shutil.which("promtool"), reason="needs promtool")
+def test_prometheus_alerts_when_a_problem_lasts(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    folder = tmp_path / "cluster"
+    prepare(monkeypatch, folder, *NODES, "--metrics", "9101")
+    output_of("promtool", "check", "config", str(folder / "prometheus.yaml"))
+    down = 'homeroom_problem{{job="homeroom",instance="{}",kind="node_down",subject="n3",severity="warning"}}'
+    series = {
+        # Another node leads from the second minute on, and none from the fourth.
+        down.format("a"): "1 1 stale",
+        down.format("b"): "_ _ 1 1 stale",
+        'raft_role{job="homeroom",role="leader"}': "1 1 1 1 0 0",
+    }
+    alerts = 'count by (alertname, severity) (ALERTS{alertstate="firing"})'
+    expected = {
+        "1m": [],
+        "2m": ['{alertname="HomeroomNodeDown",severity="warning"}'],
+        "5m": ['{alertname="HomeroomNoMajority",severity="critical"}'],
+    }
+    test = {
+        "interval": "1m",
+        "input_series": [{"series": name, "values": values} for name, values in series.items()],
+        "promql_expr_test": [
+            {
+                "expr": alerts,
+                "eval_time": at,
+                "exp_samples": [{"labels": each, "value": 1} for each in firing],
+            }
+            for at, firing in expected.items()
+        ],
+    }
+    (folder / "test.yaml").write_text(json.dumps({"rule_files": ["prometheus-alerts.yaml"], "tests": [test]}))
+    output_of("promtool", "test", "rules", str(folder / "test.yaml"))
+
+
+def test_a_trial_on_this_machine_gets_no_services_that_would_fail(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    folder = tmp_path / "drill"
+    nodes = ("--node", "n1=127.0.0.1:6001", "--node", "n2=127.0.0.1:6002")
+    prepare(monkeypatch, folder, *nodes, "--data", ".", "--metrics", "9101")
+    assert "without services, because they need an absolute path" in capsys.readouterr().out
+    assert not list(folder.glob("homeroom-*"))
+    second = load_config(folder / "cluster.toml").node("n2")
+    assert (second.data, second.metrics) == (folder / "n2", "127.0.0.1:9102")
 
 
 @pytest.mark.parametrize(
@@ -78,6 +130,12 @@ def test_docker_compose_accepts_the_containers(tmp_path: Path, monkeypatch: pyte
         (("--node", "n1=lms-1.example"), "expected an IP address"),
         (("--node", "client=10.0.0.1"), "cannot have the id client"),
         (("--node", "n1=10.0.0.1", "--bin", "/home/ada/.venv/bin"), "outside of /home"),
+        (("--node", "n1=10.0.0.1", "--data", "/home/ada/data"), "cannot keep data in /home"),
+        (("--node", "n1=10.0.0.1", "--data", "//srv/../var/tmp/"), "cannot keep data in /var/tmp"),
+        (("--node", "n1=10.0.0.1", "--data", "data"), "need an absolute path"),
+        (("--node", "n1=10.0.0.1", "--data", "/srv/my data"), "of letters, digits"),
+        (("--node", "n1=10.0.0.1", "--data", "/var/lib/"), "a folder of their own"),
+        (("--node", "n1=10.0.0.1", "--metrics", "99999"), "metrics"),
         (("--node", "n1=10.0.0.1", "--time-zone", "Mars"), "not a known time zone"),
     ],
 )

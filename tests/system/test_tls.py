@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import shutil
-from collections.abc import AsyncIterator, Iterator
+import time
+from collections.abc import AsyncIterator, Callable, Iterator
 from contextlib import suppress
 from pathlib import Path
 
@@ -18,10 +19,11 @@ from bot.config import from_file
 from lms_cluster.config import CLUSTER_FILE, load_config
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from lms_cluster.lmsctl.certificates import authority_key_file, write_certificates
-from lms_cluster.operator_client import operator_client
+from lms_cluster.lmsctl.check import State, check
 from protos.lms_pb2 import GetClusterStatusRequest
 from protos.lms_pb2_grpc import AdminServiceStub
 from protos.tls import CLIENT, TUTOR, Certificate, open_blocking_channel, open_channel
+from tests.certificates import issue
 from tests.system.forked import ForkedCluster
 from tests.world import PEOPLE, sign_in
 from tutor.service.server import listen
@@ -96,8 +98,9 @@ async def test_without_a_certificate_of_the_cluster_nobody_gets_an_answer(
     write_certificates(other, load_config(other / CLUSTER_FILE))
     trusting = tmp_path / "trusting"
     shutil.copytree(other / "tls", trusting)
-    shutil.copy(cluster.folder / "tls" / "ca.crt", trusting)
-    for certificate in (None, Certificate.load(other / "tls", CLIENT), Certificate.load(trusting, CLIENT)):
+    with (trusting / "ca.crt").open("ab") as authorities:
+        authorities.write((cluster.folder / "tls" / "ca.crt").read_bytes())
+    for certificate in (None, Certificate(other / "tls", CLIENT), Certificate(trusting, CLIENT)):
         with open_blocking_channel(cluster.address("n1"), certificate) as channel:
             with pytest.raises(grpc.RpcError) as refused:
                 AdminServiceStub(channel).GetClusterStatus(GetClusterStatusRequest(), timeout=2)
@@ -109,9 +112,9 @@ async def test_without_a_certificate_of_the_cluster_nobody_gets_an_answer(
 
 async def test_the_tutor_answers_only_nodes_of_the_cluster(cluster: LocalCluster) -> None:
     folder = cluster.folder / "tls"
-    running = await listen("127.0.0.1", 0, 4, certificate=Certificate.load(folder, TUTOR))
+    running = await listen("127.0.0.1", 0, 4, certificate=Certificate(folder, TUTOR))
     question = health_pb2.HealthCheckRequest()
-    async with open_channel(f"127.0.0.1:{running.port}", Certificate.load(folder, "n1")) as channel:
+    async with open_channel(f"127.0.0.1:{running.port}", Certificate(folder, "n1")) as channel:
         answer = await health_pb2_grpc.HealthStub(channel).Check(question, timeout=5)
         assert answer.status == health_pb2.HealthCheckResponse.NOT_SERVING  # no model is loaded
     async with open_channel(f"127.0.0.1:{running.port}", None) as channel:
@@ -120,15 +123,25 @@ async def test_the_tutor_answers_only_nodes_of_the_cluster(cluster: LocalCluster
     await running.stop()
 
 
-async def test_certificates_are_renewed_one_node_after_the_other(cluster: LocalCluster) -> None:
-    before = (cluster.folder / "tls" / "n1.crt").read_bytes()
-    write_certificates(cluster.folder, cluster.config)
-    assert (cluster.folder / "tls" / "n1.crt").read_bytes() != before
+def test_problems_reach_the_check_from_the_certificates_of_running_nodes(cluster: LocalCluster) -> None:
+    def line() -> str:
+        return check(cluster.folder / CLUSTER_FILE)[1]
+
+    issue(cluster.folder, days=59)
+    wait_until(lambda: "client, n1, n2, n3: the certificate expires on" in line())
+    assert check(cluster.folder / CLUSTER_FILE)[0] is State.WARNING
+    issue(cluster.folder, days=6)
+    assert check(cluster.folder / CLUSTER_FILE)[0] is State.CRITICAL
+    issue(cluster.folder)
+    wait_until(lambda: line() == "tutor: does not answer | nodes=3;;;0;3 problems=1;;;0")
     assert authority_key_file(cluster.folder).stat().st_mode & 0o777 == 0o600
-    cluster.node("n1").kill()
-    cluster.node("n1").start()
-    await asyncio.to_thread(cluster.wait_caught_up, "n1")
-    assert all((await asyncio.to_thread(operator_client(cluster.config).statuses)).values())
+
+
+def wait_until(condition: Callable[[], bool]) -> None:
+    deadline = time.monotonic() + 60
+    while not condition():
+        assert time.monotonic() < deadline
+        time.sleep(0.2)
 
 
 async def test_a_cluster_changes_to_tls_while_it_is_used(tmp_path: Path) -> None:

@@ -54,8 +54,9 @@ log = structlog.get_logger("tutor")
 class TutorServicer(TutorServiceServicer):
     """Logs the outcome of each question, never its text."""
 
-    def __init__(self, queue: AnswerQueue, loader: HubLoader | None) -> None:
+    def __init__(self, queue: AnswerQueue, loader: HubLoader | None, certificate: Certificate | None) -> None:
         self._queue = queue
+        self._certificate = certificate
         self._loader = loader
         self._indexing = ThreadPoolExecutor(1, "index")
         """One CPU, so that questions are answered meanwhile."""
@@ -112,6 +113,8 @@ class TutorServicer(TutorServiceServicer):
             else tutor_pb2.WRITER_STATE_UNSPECIFIED,
             writer_percent=writer.percent if writer else 0,
             index_id=pipeline.index.id if pipeline.index else "",
+            certificate_expires=int(self._certificate.expiry.own) if self._certificate else 0,
+            authority_expires=int(self._certificate.expiry.authority) if self._certificate else 0,
         )
 
     async def ScoreTexts(  # noqa: N802
@@ -396,7 +399,7 @@ async def listen(
         ]
     )
     queue = AnswerQueue(queue_limit)
-    add_TutorServiceServicer_to_server(TutorServicer(queue, loader), server)
+    add_TutorServiceServicer_to_server(TutorServicer(queue, loader, certificate), server)
     health = health_aio.HealthServicer()
     health_pb2_grpc.add_HealthServicer_to_server(health, server)
     reflection.enable_server_reflection((SERVICE, "grpc.health.v1.Health", reflection.SERVICE_NAME), server)
@@ -437,6 +440,7 @@ async def serve(
 
     for number in (signal.SIGTERM, signal.SIGINT):
         loop.add_signal_handler(number, shut_down)
+    watching = asyncio.create_task(certificate.watch(log)) if certificate else None
     try:
         if metrics:
             endpoint = _serve_metrics(running, metrics)
@@ -452,6 +456,8 @@ async def serve(
     except Stopped:
         log.info("stopping before the model was loaded")
     finally:
+        if watching:
+            watching.cancel()
         await running.stop()
         if endpoint:
             await asyncio.to_thread(endpoint.close)

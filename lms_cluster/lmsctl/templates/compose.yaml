@@ -1,25 +1,39 @@
-# Containers instead of the systemd services. On the machine of the node n1, as root in this folder:
+# Containers instead of the systemd services. On every machine, as root in this folder:
+#   python3 -m pip wheel --no-deps --wheel-dir . PATH_OF_THE_REPOSITORY
 #   chown -R 900 .
-#   export NODE=n1
-#   docker compose run --rm node lmsctl --config $folder/cluster.toml init --node n1
+#   docker compose build node
+#   systemctl enable docker
+# For each node, on its machine, with its own id instead of $first:
+#   echo NODE=$first > .env
+#   docker compose run --rm node lmsctl --config $folder/cluster.toml init --node $first
 #   docker compose up --detach node
-# Likewise, "docker compose up --detach tutor" starts the tutor, and "telegram" the bot.
+# On the machine of the tutor:
+#   docker compose up --detach tutor
+# When all nodes run, on one of the machines:
+#   docker compose run --rm node lmsctl --config $folder/cluster.toml bootstrap NAME
+# There also, with TELEGRAM_BOT_TOKEN=... in telegram.env:
+#   docker compose up --detach telegram
+# And every day, for example from cron:
+#   docker compose run --rm backup
+# Docker also restarts a node that was removed from the cluster. End it with: docker compose rm --stop node
 
 x-homeroom: &homeroom
   build: .
   image: homeroom
   network_mode: host # the addresses in cluster.toml are those of the machines
-  restart: on-failure
+  restart: unless-stopped # also after a reboot
   volumes:
     - ./:$folder:ro
     - data:$data
     - cache:/var/cache/homeroom
     - bot:/var/lib/homeroom-bot
+    - backups:/var/lib/homeroom-backups
 
 services:
   node:
     <<: *homeroom
-    command: homeroom-node --config $folder/cluster.toml --node $${NODE:?export NODE=n1}
+    # Compose expands this for every service, also on machines without a node.
+    command: homeroom-node --config $folder/cluster.toml --node $${NODE:-NODE-is-missing-in-.env}
     stop_grace_period: 15s
   tutor:
     <<: *homeroom
@@ -30,8 +44,14 @@ services:
     env_file:
       - path: telegram.env # TELEGRAM_BOT_TOKEN=...
         required: false
+  backup:
+    <<: *homeroom
+    command: lmsctl --config $folder/cluster.toml backup --keep 14 /var/lib/homeroom-backups
+    restart: "no"
+    profiles: [backup] # only on request
 
 volumes:
   data:
   cache:
   bot:
+  backups:

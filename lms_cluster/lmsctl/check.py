@@ -1,0 +1,61 @@
+"""`lmsctl check`: one line and an exit status, as monitoring plugins give them."""
+
+from __future__ import annotations
+
+import argparse
+import sys
+import time
+from enum import IntEnum
+from pathlib import Path
+from typing import Final
+
+from lms_cluster.config import CertificateExpired, ConfigError, load_config
+from lms_cluster.operator_client import OperatorClient
+from protos.problems import NO_MAJORITY, in_english
+from protos.tls import CLIENT
+
+ELECTION_SECONDS: Final = 3.0
+"""How long it waits for a leader. Monitoring systems wait ten seconds for a plugin."""
+PAUSE_SECONDS: Final = 0.3
+
+
+class State(IntEnum):
+    OK = 0
+    WARNING = 1
+    CRITICAL = 2
+    UNKNOWN = 3
+
+
+def add_commands(areas: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
+    command = areas.add_parser("check", help="print the cluster's problems in one line, for monitoring")
+    command.set_defaults(run=_check)
+
+
+def _check(arguments: argparse.Namespace) -> None:
+    try:
+        state, line = check(arguments.config)
+    except CertificateExpired as expired:
+        state, line = State.CRITICAL, str(expired)
+    except (ConfigError, OSError) as error:
+        state, line = State.UNKNOWN, str(error)
+    print(f"HOMEROOM {state.name} - {' '.join(line.split())}")
+    sys.exit(state.value)
+
+
+def check(config_file: Path) -> tuple[State, str]:
+    """The line ends with performance data. It needs no secret. Raises ConfigError."""
+    config = load_config(config_file)
+    client = OperatorClient(config.addresses, None, config.certificate(CLIENT))
+    deadline = time.monotonic() + ELECTION_SECONDS
+    while True:
+        views = client.statuses()
+        found = client.survey(views)
+        if not found.has(NO_MAJORITY) or not any(views.values()) or time.monotonic() >= deadline:
+            break
+        time.sleep(PAUSE_SECONDS)
+    up = sum(view is not None for view in views.values())
+    data = f"nodes={up};;;0;{len(views)} problems={len(found.problems)};;;0"
+    if not found.problems:
+        return State.OK, f"{up} of {len(views)} nodes and the tutor answer | {data}"
+    state = State.CRITICAL if any(each.critical for each in found.problems) else State.WARNING
+    return state, f"{'; '.join(in_english(found.problems))} | {data}"

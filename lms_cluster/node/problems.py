@@ -1,0 +1,97 @@
+"""The problems that a node reports in its status and its metrics. protos/problems.py has their kinds."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator
+
+from prometheus_client.core import GaugeMetricFamily, Metric
+from prometheus_client.registry import Collector
+
+from lms_cluster.errors import translatable
+from lms_cluster.node.backup_times import BackupRecord
+from lms_cluster.node.health import Alarms, DiskMonitor
+from lms_cluster.tutor_client.client import TutorClient
+from protos.lms_pb2 import Problem
+from protos.problems import (
+    BACKUP_DAYS,
+    DAY_SECONDS,
+    DISK_LOW,
+    DISK_LOW_BYTES,
+    NO_BACKUP,
+    NODE_DOWN,
+    TUTOR_DOWN,
+    Expiry,
+    day_of,
+    no_answer,
+    problem,
+)
+from protos.tls import TUTOR, Certificate
+from raft import Role, Status
+from raft.runtime.raft_node import RaftNode
+
+
+class NodeProblems(Collector):
+    def __init__(
+        self,
+        raft_node: RaftNode,
+        alarms: Alarms,
+        disk: DiskMonitor,
+        tutor: TutorClient,
+        backups: BackupRecord,
+        certificate: Certificate | None,
+        clock: Callable[[], float],
+    ) -> None:
+        """`clock` returns Unix time in seconds."""
+        self._raft_node = raft_node
+        self._alarms = alarms
+        self._disk = disk
+        self._tutor = tutor
+        self._backups = backups
+        self._certificate = certificate
+        self._clock = clock
+
+    def current(self) -> list[Problem]:
+        """Only the leader reports those of the cluster: a node that is cut off knows little about it."""
+        status = self._raft_node.status()
+        found = list(self._of_node(status.node_id))
+        if status.role is Role.LEADER:
+            found += (*_of_peers(status), *self._of_tutor(), *self._of_backups())
+        return found
+
+    def describe(self) -> Iterable[Metric]:
+        return ()
+
+    def collect(self) -> Iterator[Metric]:
+        labels = ["kind", "subject", "severity"]
+        family = GaugeMetricFamily("homeroom_problem", "The current problems", labels=labels)
+        for each in self.current():
+            family.add_metric([each.kind, each.subject, "critical" if each.critical else "warning"], 1)
+        yield family
+
+    def _of_node(self, node_id: str) -> Iterator[Problem]:
+        for alarm, text in self._alarms.active():
+            yield problem(alarm.value, node_id, text)
+        if self._disk.free < DISK_LOW_BYTES:
+            yield problem(DISK_LOW, node_id, translatable("DISK_LOW", size=DISK_LOW_BYTES >> 20))
+        if self._certificate:
+            yield from self._certificate.expiry.problems(node_id, self._clock())
+
+    def _of_tutor(self) -> Iterator[Problem]:
+        if not self._tutor.reachable:
+            yield problem(TUTOR_DOWN, TUTOR, no_answer(self._tutor.failure))
+        elif (status := self._tutor.status).certificate_expires:
+            yield from Expiry(status.certificate_expires, status.authority_expires).problems(
+                TUTOR, self._clock()
+            )
+
+    def _of_backups(self) -> Iterator[Problem]:
+        times = self._backups.times
+        since = (times.last_ms or times.since_ms) / 1000
+        if self._clock() - since > BACKUP_DAYS * DAY_SECONDS:
+            yield problem(NO_BACKUP, "", translatable("NO_BACKUP", date=day_of(since)))
+
+
+def _of_peers(status: Status) -> Iterator[Problem]:
+    for peer in status.peers:
+        if peer.node_id in status.membership.members and not (peer.available or peer.active):
+            yield problem(NODE_DOWN, peer.node_id, translatable("NOT_REPLICATING"))
