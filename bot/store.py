@@ -31,7 +31,7 @@ _DISK_ERRORS = frozenset(
 )
 
 _SCHEMA_VERSION = 5
-"""Of the first release."""
+"""Of version 0.1.0."""
 _SCHEMA = """
 CREATE TABLE chat (
     adapter TEXT NOT NULL,

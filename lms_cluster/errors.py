@@ -59,8 +59,8 @@ class LmsError(Exception):
         self.retry_seconds = retry_seconds
 
     def stored(self) -> Refusal:
-        """The part that is stored and covered by the history hash. It keeps the less specific reasons of the
-        first release, whose nodes must compute the same hash."""
+        """The part that is stored and covered by the history hash. It keeps the less specific reasons of
+        version 0.1.0, whose nodes must compute the same hash."""
         code = Code(self.code)
         as_it_is = code not in _STORED_REASONS or self.reason in _STORED_AS_THEY_ARE
         return Refusal(

@@ -1048,7 +1048,7 @@ class Outcome(_message.Message):
     def refused(self) -> Global___Refusal: ...
     @_builtins.property
     def details(self) -> Global___ErrorDetails:
-        """For the response to the client. It is not stored and not part of the history hash, because nodes of the first release do
+        """For the response to the client. It is not stored and not part of the history hash, because nodes of 0.1.0 do
         not know this field and must compute the same hash.
         """
 

@@ -558,7 +558,7 @@ class AdminServiceServicer:
 
     def ResetTime(self, request, context):
         """Sets the classroom's time back to the clocks of the nodes, after a wrong clock has moved it ahead. Times that are in the future by
-        then become the time of the reset. All nodes must run this release.
+        then become the time of the reset. All nodes must run version 0.2.0 or later.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

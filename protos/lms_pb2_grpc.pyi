@@ -155,7 +155,7 @@ class AdminServiceStub:
     """Invalidates an administrator's password and sessions, and creates a sign-in code. For classrooms whose administrators cannot sign in."""
     ResetTime: _grpc.UnaryUnaryMultiCallable[_lms_pb2.ResetTimeRequest, _lms_pb2.ResetTimeResponse]
     """Sets the classroom's time back to the clocks of the nodes, after a wrong clock has moved it ahead. Times that are in the future by
-    then become the time of the reset. All nodes must run this release.
+    then become the time of the reset. All nodes must run version 0.2.0 or later.
     """
     GetChainCheckpoint: _grpc.UnaryUnaryMultiCallable[_lms_pb2.GetChainCheckpointRequest, _lms_pb2.GetChainCheckpointResponse]
     """The hash of the node's history at one index. Nodes compare it with their own."""
@@ -198,7 +198,7 @@ class AdminServiceAsyncStub(AdminServiceStub):
     """Invalidates an administrator's password and sessions, and creates a sign-in code. For classrooms whose administrators cannot sign in."""
     ResetTime: _aio.UnaryUnaryMultiCallable[_lms_pb2.ResetTimeRequest, _lms_pb2.ResetTimeResponse]  # type: ignore[assignment]
     """Sets the classroom's time back to the clocks of the nodes, after a wrong clock has moved it ahead. Times that are in the future by
-    then become the time of the reset. All nodes must run this release.
+    then become the time of the reset. All nodes must run version 0.2.0 or later.
     """
     GetChainCheckpoint: _aio.UnaryUnaryMultiCallable[_lms_pb2.GetChainCheckpointRequest, _lms_pb2.GetChainCheckpointResponse]  # type: ignore[assignment]
     """The hash of the node's history at one index. Nodes compare it with their own."""
@@ -298,7 +298,7 @@ class AdminServiceServicer(metaclass=_abc_1.ABCMeta):
         context: _ServicerContext,
     ) -> _typing.Union[_lms_pb2.ResetTimeResponse, _abc.Awaitable[_lms_pb2.ResetTimeResponse]]:
         """Sets the classroom's time back to the clocks of the nodes, after a wrong clock has moved it ahead. Times that are in the future by
-        then become the time of the reset. All nodes must run this release.
+        then become the time of the reset. All nodes must run version 0.2.0 or later.
         """
 
     @_abc_1.abstractmethod

@@ -177,7 +177,7 @@ def _log_head(database: SqliteDatabase) -> tuple[LogHead | None, bool]:
             base,
             row["last_index"],
             row["last_crc"],
-            node_id=row.get("node_id", ""),  # missing in files of the first release
+            node_id=row.get("node_id", ""),  # missing in files of version 0.1.0
             cluster_id=ClusterId.decode(row.get("cluster_id", "")),
         )
         return head, head.crc == row["crc"]

@@ -159,8 +159,8 @@ def open_databases(own: NodeConfig) -> tuple[SqliteLogStore, Classroom]:
 
 
 def check_owner(store: SqliteLogStore, own: NodeConfig) -> None:
-    """Raises DataDirError if the log belongs to another node. A log without an owner, which is new or of the
-    first release, is this node's from now on."""
+    """Raises DataDirError if the log belongs to another node. A log without an owner, which is new or of
+    version 0.1.0, is this node's from now on."""
     if not store.node_id:
         store.claim(own.id)
     elif store.node_id != own.id:

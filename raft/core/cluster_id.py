@@ -20,7 +20,7 @@ class ClusterId:
     """
 
     founders: tuple[NodeId, ...] = ()
-    """Empty if unknown: the first release did not record them."""
+    """Empty if unknown: version 0.1.0 did not record them."""
     numbers: tuple[tuple[NodeId, str], ...] = ()
 
     def __bool__(self) -> bool:

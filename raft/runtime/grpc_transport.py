@@ -101,7 +101,7 @@ SERVER_OPTIONS: Final = (
 )
 """For the server with RaftServicer: its keepalive settings must match the clients'."""
 CLUSTER_ID_HEADER: Final = "homeroom-cluster-id"
-"""Nodes of the first release do not send it."""
+"""Nodes of 0.1.0 do not send it."""
 ANOTHER_CLUSTER: Final = grpc.StatusCode.FAILED_PRECONDITION
 """The status of calls from nodes of another cluster."""
 _REFUSALS: Final = (grpc.StatusCode.FAILED_PRECONDITION, grpc.StatusCode.INVALID_ARGUMENT)

@@ -51,7 +51,7 @@ class _Batch:
         if entry.kind is EntryKind.COMMAND:
             outcome = self._outcome_of(entry)
             response = hashed = _serialized(outcome)
-            # The first release does not know `details`, and its nodes must get the same history hash.
+            # Version 0.1.0 does not know `details`, and its nodes must get the same history hash.
             if outcome.HasField("details"):
                 outcome.ClearField("details")
                 hashed = _serialized(outcome)

@@ -89,7 +89,7 @@ class ScriptedNode(LmsServiceServicer):
     async def CorrectSpelling(  # noqa: N802
         self, request: lms_pb2.CorrectSpellingRequest, context: Context
     ) -> lms_pb2.CorrectSpellingResponse:
-        """Not known here, as to a node of the first release, unless there is a script."""
+        """Not known here, as to a node of 0.1.0, unless there is a script."""
         if not self.script:
             await context.abort(grpc.StatusCode.UNIMPLEMENTED, "Method not found!")
         await self._play(request, context)
