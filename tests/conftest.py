@@ -1,5 +1,7 @@
-"""Settings for all tests: quiet libraries, one thread for each model, and separate ports for each worker."""
+"""Settings for all tests: quiet libraries, one thread for each model, separate ports for each worker, and
+fewer garbage collections."""
 
+import gc
 import os
 
 import pytest
@@ -18,6 +20,14 @@ os.environ.setdefault("HOMEROOM_QUOTES_ONLY", "1")
 if worker := os.environ.get("PYTEST_XDIST_WORKER"):
     count = int(os.environ["PYTEST_XDIST_WORKER_COUNT"])
     process.RANGE = process.RANGE[int(worker.removeprefix("gw")) :: count]
+
+# With Python's default of 700 new objects, collections take a quarter of the time of importing the tests.
+gc.set_threshold(50_000)
+
+
+def pytest_collection_finish() -> None:
+    """The modules and tests live until the end, so no collection needs to visit them."""
+    gc.freeze()
 
 
 @pytest.fixture

@@ -13,6 +13,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from types import TracebackType
+from typing import cast
 from zoneinfo import ZoneInfo
 
 import grpc
@@ -24,7 +25,7 @@ from lms_cluster.api.auth import Passwords, digest, new_token
 from lms_cluster.classroom.state_machine import apply_command
 from lms_cluster.config import DEFAULT_LIMITS, HourlyLimits
 from lms_cluster.node.health import Alarms, DiskMonitor
-from lms_cluster.node.node import Services
+from lms_cluster.node.node import Services, UnregisteredMethods
 from lms_cluster.node.replication import new_command
 from protos import lms_pb2
 from protos.command_pb2 import AddFirstAdministrator, AddUser, Command, CreateSession, EndSession, Outcome
@@ -97,7 +98,7 @@ class SoloClassroom:
         )
         self._raft_node.on_applied = lambda index: self._services.applied()
         self._server = grpc.aio.server(options=SERVER_OPTIONS)
-        self._services.add_to(self._server)
+        self._services.add_to(cast("grpc.aio.Server", UnregisteredMethods(self._server)))
         port = self._server.add_insecure_port("127.0.0.1:0")
         await self._server.start()
         self._background = [
