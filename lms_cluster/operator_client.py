@@ -19,6 +19,7 @@ from grpc_status import rpc_status
 
 from lms_cluster.config import ClusterConfig, read_secret
 from protos import lms_pb2 as lms
+from protos.keepalive import KEEPALIVE_OPTIONS
 from protos.lms_pb2_grpc import AdminServiceStub
 from protos.problems import Survey, in_english, no_answer, survey
 from protos.problems import Views as Views  # noqa: PLC0414
@@ -243,7 +244,7 @@ def _stub(
     address: str, certificate: Certificate | None, *, connects_first: bool = False
 ) -> Iterator[AdminServiceStub]:
     """With `connects_first`, any later failure means that the request was sent. Raises Unreachable."""
-    options = (("grpc.use_local_subchannel_pool", 1),)
+    options = (("grpc.use_local_subchannel_pool", 1), *KEEPALIVE_OPTIONS)
     with open_blocking_channel(address, certificate, options) as channel:
         if connects_first:
             _connect(channel)

@@ -22,6 +22,7 @@ from bot.core.command import FIRST_SENT, PAST_TERM
 from bot.core.errors import LmsError
 from protos import lms_pb2
 from protos.errors import ERRORS, FIELD_ERRORS
+from protos.keepalive import KEEPALIVE_OPTIONS
 from protos.lms_pb2_grpc import AdminServiceStub, LmsServiceStub
 from protos.tls import Certificate, open_channel
 
@@ -58,10 +59,7 @@ PAGE_SIZE = 100
 FILTER_PEOPLE_MAX = 100
 """The most that a node accepts in a filter."""
 _CHANNEL_OPTIONS = (
-    # A connection that was lost silently is noticed within eight seconds.
-    ("grpc.keepalive_time_ms", 5_000),
-    ("grpc.keepalive_timeout_ms", 3_000),
-    ("grpc.http2.max_pings_without_data", 0),
+    *KEEPALIVE_OPTIONS,
     ("grpc.initial_reconnect_backoff_ms", 100),
     # Also the timeout of one connection attempt: with the default of 20 s a restarted node is noticed late.
     ("grpc.min_reconnect_backoff_ms", 500),

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, TypeVar
 import grpc
 import structlog
 
+from protos.keepalive import KEEPALIVE_OPTIONS
 from protos.tls import Certificate, open_channel
 from protos.tutor_pb2 import (
     Context,
@@ -26,7 +27,6 @@ from protos.tutor_pb2 import (
     SearchPassagesResponse,
 )
 from protos.tutor_pb2_grpc import TutorServiceStub
-from raft.runtime.grpc_transport import KEEPALIVE_OPTIONS
 
 if TYPE_CHECKING:
     from protos.tutor_pb2_grpc import TutorServiceAsyncStub

@@ -22,6 +22,7 @@ from typing import Any, Final
 import grpc
 import structlog
 
+from protos.keepalive import KEEPALIVE_OPTIONS, SERVER_KEEPALIVE_OPTIONS
 from protos.raft_pb2 import InstallSnapshotResponse
 from protos.raft_pb2_grpc import RaftServiceStub
 from protos.tls import Certificate, open_channel
@@ -74,21 +75,13 @@ WAITING_REQUESTS_MAX: Final = 256
 WAITING_REPLIES_MAX: Final = 1024
 WAITING_VOTERS_MAX: Final = 16
 MESSAGE_BYTES_MAX: Final = 8 << 20
-_PING_MILLISECONDS: Final = 5_000
-KEEPALIVE_OPTIONS: Final = (
-    ("grpc.keepalive_time_ms", _PING_MILLISECONDS),
-    ("grpc.keepalive_timeout_ms", 3_000),
-    ("grpc.keepalive_permit_without_calls", 1),
-    ("grpc.http2.max_pings_without_data", 0),
-)
-"""A connection that was lost silently is noticed within eight seconds."""
 _SHARED_OPTIONS: Final = (
     ("grpc.max_receive_message_length", MESSAGE_BYTES_MAX),
     ("grpc.max_send_message_length", MESSAGE_BYTES_MAX),
-    *KEEPALIVE_OPTIONS,
 )
 CHANNEL_OPTIONS: Final = (
     *_SHARED_OPTIONS,
+    *KEEPALIVE_OPTIONS,
     ("grpc.initial_reconnect_backoff_ms", 50),
     ("grpc.min_reconnect_backoff_ms", 1_000),  # the timeout of one connection attempt
     ("grpc.max_reconnect_backoff_ms", 500),
@@ -96,10 +89,10 @@ CHANNEL_OPTIONS: Final = (
 )
 SERVER_OPTIONS: Final = (
     *_SHARED_OPTIONS,
-    ("grpc.http2.min_ping_interval_without_data_ms", _PING_MILLISECONDS // 2),
+    *SERVER_KEEPALIVE_OPTIONS,
     ("grpc.so_reuseport", 0),
 )
-"""For the server with RaftServicer: its keepalive settings must match the clients'."""
+"""For the server with RaftServicer."""
 CLUSTER_ID_HEADER: Final = "homeroom-cluster-id"
 """Nodes of 0.1.0 do not send it."""
 ANOTHER_CLUSTER: Final = grpc.StatusCode.FAILED_PRECONDITION

@@ -22,6 +22,7 @@ from grpc_status import rpc_status
 from prometheus_client import start_http_server
 
 from protos import tutor_pb2
+from protos.keepalive import SERVER_KEEPALIVE_OPTIONS
 from protos.tls import Certificate, Listening, start_server
 from protos.tutor_pb2_grpc import TutorServiceServicer, add_TutorServiceServicer_to_server
 from tutor.backends.base import GenerationFailed, ServerUnavailable
@@ -395,7 +396,7 @@ async def listen(
         options=[
             ("grpc.max_receive_message_length", MAX_MESSAGE_BYTES),
             ("grpc.so_reuseport", 0),
-            ("grpc.http2.min_ping_interval_without_data_ms", 2_500),  # nodes check their connection
+            *SERVER_KEEPALIVE_OPTIONS,
         ]
     )
     queue = AnswerQueue(queue_limit)

@@ -1,0 +1,23 @@
+"""gRPC options with which both ends notice within eight seconds that a connection forwards nothing."""
+
+from __future__ import annotations
+
+from typing import Final
+
+_PING_MILLISECONDS: Final = 5_000
+_ANSWER_MILLISECONDS: Final = 3_000
+
+KEEPALIVE_OPTIONS: Final = (
+    ("grpc.keepalive_time_ms", _PING_MILLISECONDS),
+    ("grpc.keepalive_timeout_ms", _ANSWER_MILLISECONDS),
+    # Without this one, gRPC waits a minute for the answer to a ping.
+    ("grpc.http2.ping_timeout_ms", _ANSWER_MILLISECONDS),
+    ("grpc.keepalive_permit_without_calls", 1),
+    ("grpc.http2.max_pings_without_data", 0),
+)
+"""For every channel that stays open, or has calls with a long deadline."""
+SERVER_KEEPALIVE_OPTIONS: Final = (
+    *KEEPALIVE_OPTIONS,
+    ("grpc.http2.min_ping_interval_without_data_ms", _PING_MILLISECONDS // 2),
+)
+"""A server also has to accept the pings of its clients."""
