@@ -19,6 +19,7 @@ from lms_cluster.dev_cluster.process import Process, free_ports
 from protos.lms_pb2 import NODE_ROLE_LEADER, GetClusterStatusResponse
 from raft import NodeId
 from tests.chaos.mesh import Mesh
+from tests.chaos.record import Record
 from tests.classday.node import SimulatedClock
 
 T = TypeVar("T")
@@ -46,25 +47,26 @@ class ChaosCluster:
     """Nodes in separate processes, started by `start`, with their data in one folder, and the `mesh` between
     them."""
 
-    def __init__(self, local: LocalCluster, accuse: Callable[[str], None]) -> None:
-        """`accuse` is called for each process that exits, or fails to exit or to serve, without a fault of
-        the test."""
+    def __init__(self, local: LocalCluster, record: Record) -> None:
+        """`record` gets a violation for each process that exits, or fails to exit or to serve, without a
+        fault of the test."""
         self.local = local
         self.mesh = Mesh(local.config.addresses)
-        self.accuse = accuse
+        self.accuse = record.accuse
+        self._wrong_clocks = record.wrong_clocks
         self.states = dict.fromkeys(local.nodes, State.DOWN)
         self.voters = [frozenset(local.nodes)]
         """The possible voters. Contains both memberships during a change."""
         self._claimed: set[str] = set()
 
     @classmethod
-    def create(cls, folder: Path, node_count: int, accuse: Callable[[str], None]) -> ChaosCluster:
+    def create(cls, folder: Path, node_count: int, record: Record) -> ChaosCluster:
         """With `node_count` members and a spare node."""
         founders = LocalCluster.create(folder, node_count, submissions_per_hour=1_000_000).nodes
         spare = f"n{node_count + 1}"
         (port,) = free_ports(1)
         add_node_table(folder / CLUSTER_FILE, spare, f"127.0.0.1:{port}")
-        cluster = cls(LocalCluster.open(folder), accuse)
+        cluster = cls(LocalCluster.open(folder), record)
         cluster.voters = [frozenset(founders)]
         cluster.set_aside(spare)
         return cluster
@@ -116,9 +118,16 @@ class ChaosCluster:
         """Delete the node's disk. It must not be running."""
         shutil.rmtree(self.local.config.node(node_id).data, ignore_errors=True)
 
-    def set_clock(self, node_id: NodeId, ahead: timedelta) -> None:
-        """By how much the node's clock is ahead of this machine's."""
-        SimulatedClock(self._clock_file(node_id)).set_offset(ahead)
+    @contextmanager
+    def clock_ahead(self, node_id: NodeId, ahead: timedelta) -> Iterator[None]:
+        """The node's clock is so far ahead of this machine's, until the end of the context."""
+        clock = SimulatedClock(self._clock_file(node_id))
+        with self._wrong_clocks.wrong(node_id):
+            clock.set_offset(ahead)
+            try:
+                yield
+            finally:
+                clock.set_offset(timedelta())
 
     def _clock_file(self, node_id: NodeId) -> Path:
         return self.local.folder / f"{node_id}.clock"

@@ -84,9 +84,8 @@ async def wrong_clock(fault: Fault, cluster: ChaosCluster, nodes: Sequence[NodeI
     ahead = CLOCK_AHEAD_MAX * (2 * fault.strength - 1)
     with cluster.claimed(nodes[0], CLOCK) as free:
         if free:
-            cluster.set_clock(nodes[0], ahead)
-            await asyncio.sleep(fault.lasts)
-            cluster.set_clock(nodes[0], timedelta())
+            with cluster.clock_ahead(nodes[0], ahead):
+                await asyncio.sleep(fault.lasts)
         return free
 
 

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 
 from bot.client import LmsError
+from tests.chaos.clocks import WrongClocks
 from tests.simulation.linearizability import Operation
 
 OUTCOME_UNKNOWN = "OUTCOME_UNKNOWN"
@@ -36,6 +37,7 @@ class Record:
     """Results that no fault can explain."""
     last_write_at: float = 0.0
     """The time of the last acknowledged write, in seconds of the monotonic clock."""
+    wrong_clocks: WrongClocks = field(default_factory=WrongClocks)
 
     def accuse(self, violation: str) -> None:
         """Record a violation with the current time."""
@@ -46,9 +48,13 @@ class Record:
         if writes:
             self.last_write_at = time.monotonic()
 
-    def failed(self, kind: str, error: LmsError, *, writes: bool) -> None:
+    def is_explained(self, error: LmsError, since: float) -> bool:
+        """Whether faults explain the error of a call that began at `since`, by the monotonic clock."""
+        return error.reason in NO_ANSWER or self.wrong_clocks.explain(error, since)
+
+    def failed(self, kind: str, error: LmsError, since: float, *, writes: bool) -> None:
         """Record a failed call."""
-        if error.reason not in NO_ANSWER:
+        if not self.is_explained(error, since):
             self.accuse(f"{kind}: refused with {error.code} {error.reason}: {error}")
         elif writes and error.reason == OUTCOME_UNKNOWN:
             self.unknown[kind] += 1

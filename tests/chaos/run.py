@@ -48,18 +48,21 @@ class Outcome:
 
 
 class ChaosRun:
-    """`folder` must be new. It contains everything of the run, with a timeline in `chaos.log`. `large_files`
-    at the start ensure that a node without its log needs a snapshot."""
+    """`folder` must be new. It contains everything of the run, with a timeline in `chaos.log`, and the
+    seed and the violations in `verdict.txt`. `large_files` at the start ensure that a node without its log
+    needs a snapshot."""
 
     def __init__(
         self, folder: Path, seed: int, seconds: float, node_count: int, large_files: int = 0
     ) -> None:
         self.outcome = Outcome(Record())
-        self.cluster = ChaosCluster.create(folder, node_count, self.outcome.record.accuse)
+        self.cluster = ChaosCluster.create(folder, node_count, self.outcome.record)
         self._seed = seed
         self._seconds = seconds
         self._large_files = large_files
         self._log = folder / "chaos.log"
+        self._verdict = folder / "verdict.txt"
+        self._command = f"./cluster.sh chaos --minutes {seconds / 60:g} --seed {seed} --nodes {node_count}"
         self._began = time.monotonic()
 
     async def run(self, tell: Callable[[str], None]) -> Outcome:
@@ -67,6 +70,8 @@ class ChaosRun:
         asyncio.get_running_loop().set_default_executor(ThreadPoolExecutor(THREADS))
         addresses = self.cluster.local.config.addresses
         client = LmsClient(addresses)
+        result = "the run did not finish"
+        self._write_verdict(result)
         try:
             await self.cluster.start()
             rounds = math.ceil((self._seconds + HEALING_SECONDS) / HOT_SECONDS) * HOT_GRADES // len(STUDENTS)
@@ -80,8 +85,10 @@ class ChaosRun:
             except (ClusterError, LmsError) as error:
                 self.outcome.record.accuse(f"still not well when all faults were over: {error}")
             await workload.close()
+            result = str(self.outcome)
             return self.outcome
         finally:
+            self._write_verdict(result)
             await client.close()
             await self.cluster.close()
 
@@ -132,6 +139,10 @@ class ChaosRun:
                 f"{time.monotonic() - self._began:5.0f} s  {self.outcome}, "
                 f"longest standstill {progress.longest:.1f} s"
             )
+
+    def _write_verdict(self, result: str) -> None:
+        violations = [f"VIOLATION {violation}" for violation in self.outcome.record.violations]
+        self._verdict.write_text("\n".join([self._command, *violations, result, ""]))
 
     def _note(self, what: str, fault: Fault) -> None:
         with self._log.open("a") as log:

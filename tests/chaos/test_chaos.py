@@ -10,8 +10,12 @@ from tests.chaos.run import ChaosRun
 async def test_a_cluster_under_faults_loses_repeats_and_contradicts_nothing(tmp_path: Path) -> None:
     told: list[str] = []
     run = ChaosRun(tmp_path / "classroom", seed=107, seconds=5.0, node_count=3)
+    run.outcome.record.violations.append("planted")
     outcome = await run.run(told.append)
-    assert outcome.record.violations == []
+    assert outcome.record.violations == ["planted"]
+    command, *verdict = (tmp_path / "classroom" / "verdict.txt").read_text().splitlines()
+    assert "--seed 107" in command
+    assert verdict == ["VIOLATION planted", str(outcome)]
     assert outcome.record.acknowledged.total() > 0
     assert outcome.faults.total() > 0
     assert told

@@ -9,12 +9,13 @@ import pytest
 from lms_cluster.config import load_config
 from tests.chaos.cluster import ChaosCluster, State
 from tests.chaos.proxies import CUT
+from tests.chaos.record import Record
 
 
 @pytest.fixture
 def cluster(tmp_path: Path) -> ChaosCluster:
     """Three members marked as running, without processes."""
-    cluster = ChaosCluster.create(tmp_path / "classroom", 3, pytest.fail)
+    cluster = ChaosCluster.create(tmp_path / "classroom", 3, Record())
     cluster.states |= dict.fromkeys(cluster.members, State.RUNNING)
     return cluster
 
@@ -53,7 +54,7 @@ def test_a_node_belongs_to_one_fault_at_a_time(cluster: ChaosCluster) -> None:
 
 
 async def test_each_node_finds_the_others_behind_proxies_and_itself_where_it_listens(tmp_path: Path) -> None:
-    cluster = ChaosCluster.create(tmp_path / "classroom", 3, pytest.fail)
+    cluster = ChaosCluster.create(tmp_path / "classroom", 3, Record())
     try:
         await cluster.start()
         real = cluster.local.config.addresses
@@ -66,14 +67,15 @@ async def test_each_node_finds_the_others_behind_proxies_and_itself_where_it_lis
 
 
 async def test_a_process_that_ends_by_itself_is_accused_and_started_again(tmp_path: Path) -> None:
-    accused: list[str] = []
-    cluster = ChaosCluster.create(tmp_path / "classroom", 3, accused.append)
+    record = Record()
+    accused = record.violations
+    cluster = ChaosCluster.create(tmp_path / "classroom", 3, record)
     try:
         await cluster.start()
         cluster.local.node("n2").kill()  # behind the cluster's back
         await cluster.restart_dead()
         assert len(accused) == 1
-        assert accused[0].startswith("n2 ended by itself")
+        assert "n2 ended by itself" in accused[0]
         assert cluster.states["n2"] is State.RUNNING
         assert cluster.local.node("n2").pid() is not None
     finally:

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+import time
 from collections import Counter
 
+from bot.client import LmsError
+from lms_cluster.errors import lms_error
 from tests.chaos.grades import CHANGED, Change, Look
 from tests.chaos.progress import Progress
 from tests.chaos.record import Record
@@ -70,6 +73,22 @@ def test_texts_lost_repeated_denied_or_never_handed_in_are_reported() -> None:
         "denied, and applied: denied",
         "never handed in: from nowhere",
     ]
+
+
+def test_a_refusal_for_a_wrong_clock_is_right_only_from_that_node_and_in_a_call_during_the_fault() -> None:
+    def is_violation(node_id: str, since: float) -> bool:
+        before = len(record.violations)
+        error = LmsError("UNAVAILABLE", "CLOCK_WRONG", str(lms_error("CLOCK_WRONG", node=node_id)))
+        record.failed("text", error, since, writes=True)
+        return len(record.violations) > before
+
+    record, began = Record(), time.monotonic()
+    assert is_violation("n1", began)
+    with record.wrong_clocks.wrong("n1"):
+        assert not is_violation("n1", began)
+        assert is_violation("n2", began)
+    assert not is_violation("n1", began)
+    assert is_violation("n1", time.monotonic() + 0.001)
 
 
 def test_a_standstill_counts_from_when_one_majority_is_whole_to_the_next_write() -> None:

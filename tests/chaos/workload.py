@@ -15,7 +15,7 @@ from bot.client import UPLOAD_BYTES_MAX, LmsClient, LmsError
 from raft import NodeId
 from tests.chaos.classroom import GRADERS, STUDENTS, Classroom, hand_in
 from tests.chaos.grades import CHANGED, Change, Grade, Look
-from tests.chaos.record import NO_ANSWER, OUTCOME_UNKNOWN, Record
+from tests.chaos.record import OUTCOME_UNKNOWN, Record
 from tests.simulation.linearizability import UNKNOWN, Operation
 
 T = TypeVar("T")
@@ -96,6 +96,7 @@ class Workload:
 
     async def _write(self, name: str, client: LmsClient, token: str) -> None:
         text, request_id = f"text {name}", f"chaos-{name}"
+        since = time.monotonic()
         try:
             receipt = await self._insist(
                 client,
@@ -104,7 +105,7 @@ class Workload:
         except LmsError as error:
             unknown = error.reason == OUTCOME_UNKNOWN
             (self.record.unknown_texts if unknown else self.record.denied_texts).add(text)
-            self.record.failed("text", error, writes=True)
+            self.record.failed("text", error, since, writes=True)
             return
         self.record.acknowledged_texts[text] = receipt.item.id
         self.record.done("text", writes=True)
@@ -113,12 +114,13 @@ class Workload:
 
     async def _find(self, submission: str, text: str, token: str) -> None:
         """An acknowledged text must be found through any node."""
+        since = time.monotonic()
         try:
             found = await self._try(
                 self._other(), lambda each: each.submission(token, submission), FIND_SECONDS
             )
         except LmsError as error:
-            self.record.failed("find", error, writes=False)
+            self.record.failed("find", error, since, writes=False)
             return
         self.record.done("find", writes=False)
         if found.text != text:
@@ -143,7 +145,7 @@ class Workload:
             seen = grade.version, grade.feedback
         except LmsError as error:
             if error.reason != "NO_SUCH_ITEM":
-                self.record.failed("look", error, writes=False)
+                self.record.failed("look", error, self._began + invoked_at, writes=False)
                 return
         self._heard(name, invoked_at, Look(submission), seen)
         self.record.done("look", writes=False)
@@ -166,7 +168,7 @@ class Workload:
                 return
             if error.reason == OUTCOME_UNKNOWN:
                 self.record.history.append(Operation(name, invoked_at, None, change, UNKNOWN))
-            self.record.failed("change", error, writes=True)
+            self.record.failed("change", error, self._began + invoked_at, writes=True)
             return
         self._heard(name, invoked_at, change, (receipt.item.version, receipt.item.feedback))
         self.record.done("change", writes=True)
@@ -187,10 +189,11 @@ class Workload:
 
     async def _hand_in_file(self, name: str, client: LmsClient, size: int) -> None:
         content = self._random.randbytes(size)
+        since = time.monotonic()
         try:
             submission = await hand_in(client, self._classroom, name, content)
         except LmsError as error:
-            self.record.failed("file", error, writes=True)
+            self.record.failed("file", error, since, writes=True)
             return
         self.record.files[submission] = hashlib.sha256(content).hexdigest()
         self.record.done("file", writes=True)
@@ -213,11 +216,12 @@ class Workload:
             if error.reason != OUTCOME_UNKNOWN or self._random.random() < 0.5:
                 raise
             unknown = error
+        since = time.monotonic()
         try:
             return await act(self._other())
         except LmsError as error:
             # Even "nothing was saved" only refers to this attempt, not to the first one.
-            raise (error if error.reason not in NO_ANSWER else unknown) from None
+            raise (unknown if self.record.is_explained(error, since) else error) from None
 
     async def _try(self, client: LmsClient, act: Act[T], patience: float | None) -> T:
         """Call with a timeout, after which the outcome is unknown. Raises LmsError."""
