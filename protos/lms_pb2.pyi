@@ -6332,7 +6332,8 @@ class Incident(_message.Message):
     """By the clock of the node, in Unix milliseconds."""
     kind: _builtins.str
     """started, stopped, failed, leader_lost (no message from the leader), candidate, leader, follower,
-    stepped_down, peer_lost (a peer does not reply to this leader), peer_back, members, snapshot_sent, snapshot_installed, alarm, alarm_ended.
+    stepped_down, peer_lost (a peer does not reply to this leader), peer_back, members, snapshot_sent, snapshot_installed, alarm, alarm_ended,
+    older_copy (the node lacks what it has acknowledged).
     """
     term: _builtins.int
     peer: _builtins.str

@@ -71,6 +71,65 @@ class Entry(_message.Message):
 Global___Entry: _TypeAlias = Entry  # noqa: Y015
 
 @_typing.final
+class Acknowledgement(_message.Message):
+    """The node has been in this term, and had the committed entry (index, log_term) on its disk. A node that lacks either was
+    started with an older copy of its disk.
+    """
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NODE_ID_FIELD_NUMBER: _builtins.int
+    TERM_FIELD_NUMBER: _builtins.int
+    INDEX_FIELD_NUMBER: _builtins.int
+    LOG_TERM_FIELD_NUMBER: _builtins.int
+    node_id: _builtins.str
+    term: _builtins.int
+    index: _builtins.int
+    log_term: _builtins.int
+    def __init__(
+        self,
+        *,
+        node_id: _builtins.str = ...,
+        term: _builtins.int = ...,
+        index: _builtins.int = ...,
+        log_term: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["index", b"index", "log_term", b"log_term", "node_id", b"node_id", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Acknowledgement: _TypeAlias = Acknowledgement  # noqa: Y015
+
+@_typing.final
+class TermSpan(_message.Message):
+    """The committed entries from first to last have this term."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    FIRST_FIELD_NUMBER: _builtins.int
+    LAST_FIELD_NUMBER: _builtins.int
+    TERM_FIELD_NUMBER: _builtins.int
+    first: _builtins.int
+    last: _builtins.int
+    term: _builtins.int
+    def __init__(
+        self,
+        *,
+        first: _builtins.int = ...,
+        last: _builtins.int = ...,
+        term: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["first", b"first", "last", b"last", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___TermSpan: _TypeAlias = TermSpan  # noqa: Y015
+
+@_typing.final
 class RequestVoteRequest(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -81,6 +140,7 @@ class RequestVoteRequest(_message.Message):
     LAST_LOG_TERM_FIELD_NUMBER: _builtins.int
     PRE_VOTE_FIELD_NUMBER: _builtins.int
     LEADERSHIP_TRANSFER_FIELD_NUMBER: _builtins.int
+    ACKNOWLEDGEMENTS_FIELD_NUMBER: _builtins.int
     to: _builtins.str
     term: _builtins.int
     last_log_index: _builtins.int
@@ -89,6 +149,10 @@ class RequestVoteRequest(_message.Message):
     """Only asks whether the receiver would vote for the sender in this term. Changes no state."""
     leadership_transfer: _builtins.bool
     """The leader requested this campaign (TimeoutNow), so nodes that still hear from the leader vote too."""
+    @_builtins.property
+    def acknowledgements(self) -> _containers.RepeatedCompositeFieldContainer[Global___Acknowledgement]:
+        """The newest that the sender knows of each member."""
+
     def __init__(
         self,
         *,
@@ -98,10 +162,11 @@ class RequestVoteRequest(_message.Message):
         last_log_term: _builtins.int = ...,
         pre_vote: _builtins.bool = ...,
         leadership_transfer: _builtins.bool = ...,
+        acknowledgements: _abc.Iterable[Global___Acknowledgement] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["from", b"from", "last_log_index", b"last_log_index", "last_log_term", b"last_log_term", "leadership_transfer", b"leadership_transfer", "pre_vote", b"pre_vote", "term", b"term", "to", b"to"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["acknowledgements", b"acknowledgements", "from", b"from", "last_log_index", b"last_log_index", "last_log_term", b"last_log_term", "leadership_transfer", b"leadership_transfer", "pre_vote", b"pre_vote", "term", b"term", "to", b"to"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -116,10 +181,15 @@ class RequestVoteResponse(_message.Message):
     TERM_FIELD_NUMBER: _builtins.int
     VOTE_GRANTED_FIELD_NUMBER: _builtins.int
     PRE_VOTE_FIELD_NUMBER: _builtins.int
+    ACKNOWLEDGEMENTS_FIELD_NUMBER: _builtins.int
     to: _builtins.str
     term: _builtins.int
     vote_granted: _builtins.bool
     pre_vote: _builtins.bool
+    @_builtins.property
+    def acknowledgements(self) -> _containers.RepeatedCompositeFieldContainer[Global___Acknowledgement]:
+        """The newest that the sender knows of each member."""
+
     def __init__(
         self,
         *,
@@ -127,10 +197,11 @@ class RequestVoteResponse(_message.Message):
         term: _builtins.int = ...,
         vote_granted: _builtins.bool = ...,
         pre_vote: _builtins.bool = ...,
+        acknowledgements: _abc.Iterable[Global___Acknowledgement] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["from", b"from", "pre_vote", b"pre_vote", "term", b"term", "to", b"to", "vote_granted", b"vote_granted"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["acknowledgements", b"acknowledgements", "from", b"from", "pre_vote", b"pre_vote", "term", b"term", "to", b"to", "vote_granted", b"vote_granted"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -149,6 +220,9 @@ class AppendEntriesRequest(_message.Message):
     ENTRIES_FIELD_NUMBER: _builtins.int
     READ_ROUND_FIELD_NUMBER: _builtins.int
     SYNC_RUN_FIELD_NUMBER: _builtins.int
+    ACKNOWLEDGEMENTS_FIELD_NUMBER: _builtins.int
+    PREV_CHECKSUM_FIELD_NUMBER: _builtins.int
+    COMPACTED_TERMS_FIELD_NUMBER: _builtins.int
     to: _builtins.str
     term: _builtins.int
     prev_index: _builtins.int
@@ -158,8 +232,18 @@ class AppendEntriesRequest(_message.Message):
     """The newest read round, or 0."""
     sync_run: _builtins.int
     """If this equals the receiver's unsynced_run, the receiver is synced from now on."""
+    prev_checksum: _builtins.int
+    """In probes: 1 + the CRC-32 of the data of the entry at prev_index, started with its kind. 0 if it is compacted."""
     @_builtins.property
     def entries(self) -> _containers.RepeatedCompositeFieldContainer[Global___Entry]: ...
+    @_builtins.property
+    def acknowledgements(self) -> _containers.RepeatedCompositeFieldContainer[Global___Acknowledgement]:
+        """In heartbeats and probes: the newest that the leader knows of each member."""
+
+    @_builtins.property
+    def compacted_terms(self) -> _containers.RepeatedCompositeFieldContainer[Global___TermSpan]:
+        """In probes: the terms of the entries that the leader compacted last."""
+
     def __init__(
         self,
         *,
@@ -171,10 +255,13 @@ class AppendEntriesRequest(_message.Message):
         entries: _abc.Iterable[Global___Entry] | None = ...,
         read_round: _builtins.int = ...,
         sync_run: _builtins.int = ...,
+        acknowledgements: _abc.Iterable[Global___Acknowledgement] | None = ...,
+        prev_checksum: _builtins.int = ...,
+        compacted_terms: _abc.Iterable[Global___TermSpan] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["commit_index", b"commit_index", "entries", b"entries", "from", b"from", "prev_index", b"prev_index", "prev_term", b"prev_term", "read_round", b"read_round", "sync_run", b"sync_run", "term", b"term", "to", b"to"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["acknowledgements", b"acknowledgements", "commit_index", b"commit_index", "compacted_terms", b"compacted_terms", "entries", b"entries", "from", b"from", "prev_checksum", b"prev_checksum", "prev_index", b"prev_index", "prev_term", b"prev_term", "read_round", b"read_round", "sync_run", b"sync_run", "term", b"term", "to", b"to"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -208,7 +295,9 @@ class AppendEntriesResponse(_message.Message):
     prev_index: _builtins.int
     """The prev_index of the request, to recognise delayed refusals."""
     unsynced_run: _builtins.int
-    """If not 0, the sender has a new disk and does not count yet. A random number that identifies the run of its process."""
+    """If not 0, the sender has a new or older disk and does not count yet.
+    A random number that identifies the run of its process.
+    """
     def __init__(
         self,
         *,

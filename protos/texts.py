@@ -15,8 +15,13 @@ TEXTS: Mapping[str, str] = {
     # Alarms of a node
     "DISK_STALLED": "the disk does not answer: nothing is acknowledged here",
     "UNSYNCED": (
-        "this node is new, or lost its disk: it neither votes nor counts until the others have given it "
-        "the log"
+        "this node is new, lost its disk, or has an older copy of its data: it neither votes nor counts "
+        "until the others have given it the log"
+    ),
+    "DIVERGED": (
+        "WRITES ARE LOST: this node has confirmed writes that the leader lacks. They begin at entry {index} "
+        "or earlier. It keeps them and serves no requests. Do not delete its data folder: see “Lost writes” "
+        "in the manual for operators"
     ),
     "DISK_ALMOST_FULL": (
         "the disk is almost full (less than {size} MiB are free): this node takes no writes until there is "

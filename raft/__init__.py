@@ -1,6 +1,7 @@
 """Raft consensus. `raft.core` makes the decisions and does no I/O; `raft.runtime` runs it."""
 
 from raft.core.cluster_id import UNKNOWN_CLUSTER, ClusterId
+from raft.core.evidence import NO_EVIDENCE, Acknowledgement, Evidence, EvidenceStore, TermSpan
 from raft.core.membership import Membership, MembershipChange
 from raft.core.messages import (
     AppendEntries,
@@ -45,7 +46,9 @@ from raft.core.types import (
 )
 
 __all__ = [
+    "NO_EVIDENCE",
     "UNKNOWN_CLUSTER",
+    "Acknowledgement",
     "AppendEntries",
     "AppendEntriesReply",
     "ClusterId",
@@ -53,6 +56,8 @@ __all__ = [
     "ElectionState",
     "Entry",
     "EntryKind",
+    "Evidence",
+    "EvidenceStore",
     "HardState",
     "Index",
     "InstallSnapshot",
@@ -89,5 +94,6 @@ __all__ = [
     "Status",
     "StorageFailed",
     "Term",
+    "TermSpan",
     "TimeoutNow",
 ]

@@ -9,7 +9,7 @@ from contextlib import closing
 from dataclasses import replace
 from pathlib import Path
 
-from raft import Entry, EntryKind, HardState, Membership, NodeId, Snapshot
+from raft import NO_EVIDENCE, Entry, EntryKind, HardState, Membership, NodeId, Snapshot
 from storage.errors import storage_errors
 from storage.files import LOG_FILE, SNAPSHOT_FOLDER, STATE_FILE, side_files, sync
 from storage.integrity import load_verified_progress
@@ -68,7 +68,8 @@ def force_membership(path: Path, membership: Membership) -> Entry:
     This is a log entry and not a new base, because the entries before it do not change, and a membership
     applies as soon as it is appended. The entry gets a new term, in which no other node can have won an
     election with this node's vote. The node then elects itself and commits the whole log. The cluster gets a
-    new id, so that the node refuses others that start with their old files.
+    new id, so that the node refuses others that start with their old files. A node that has diverged takes
+    part again, because its history is the cluster's from now on.
 
     Raises LogCorrupted, StorageFailed.
     """
@@ -77,6 +78,7 @@ def force_membership(path: Path, membership: Membership) -> Entry:
         entry = Entry(term, store.last_index() + 1, EntryKind.MEMBERSHIP, membership.encode())
         store.set_cluster_id(new_cluster_id(membership.voters[0], membership.voters))
         store.append(HardState(term), [entry])
+        store.save_evidence(NO_EVIDENCE)
     return entry
 
 

@@ -50,6 +50,7 @@ class Alarm(Enum):
     DISK_STALLED = "disk_stalled"
     DISK_ALMOST_FULL = "disk_almost_full"
     HISTORIES_DIFFER = "histories_differ"
+    DIVERGED = "diverged"
     CLOCK_WRONG = "clock_wrong"
     TIME_AHEAD = "time_ahead"
 
@@ -105,8 +106,8 @@ class HealthReporter:
         if self._leader != (status.leader_id, status.term):
             self._leader = (status.leader_id, status.term)
             _log.info("leader", leader=status.leader_id, term=status.term)
-        is_healthy = not (
-            self._alarms.is_active(Alarm.UNSYNCED) or self._alarms.is_active(Alarm.DISK_STALLED)
+        is_healthy = not any(
+            map(self._alarms.is_active, (Alarm.UNSYNCED, Alarm.DIVERGED, Alarm.DISK_STALLED))
         )
         for service in ("", LMS):
             await self._report(service, is_healthy)
@@ -117,6 +118,8 @@ class HealthReporter:
             self._alarms.end(Alarm.UNSYNCED)
         else:
             self._alarms.start(Alarm.UNSYNCED, translatable("UNSYNCED"))
+        if status.diverged_at:
+            self._alarms.start(Alarm.DIVERGED, translatable("DIVERGED", index=status.diverged_at))
         if self._raft_node.is_stalled:
             self._alarms.start(Alarm.DISK_STALLED, translatable("DISK_STALLED"))
         else:

@@ -113,6 +113,8 @@ class StatusRecorder:
             members = status.membership
             learners = f"; learners: {' '.join(members.learners)}" if members.learners else ""
             self._incidents.add("members", status.term, detail=f"{' '.join(members.voters)}{learners}")
+        if before.synced and not status.synced:
+            self._incidents.add("older_copy", status.term)
         if status.first_index > before.last_index + 1:  # only a snapshot replaces the whole log
             self._incidents.add("snapshot_installed", status.term, status.leader_id or "")
         if status.peers and before.peers:

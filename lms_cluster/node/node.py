@@ -71,6 +71,8 @@ ADMIN = "lms.v1.AdminService"
 GRACE_SECONDS = 1.0
 HAND_OVER_SECONDS = 2.0
 RESTART_SECONDS = 1.0
+STARTUP_TICKS = 40
+"""Two seconds, in which every peer that is up reconnects, and the node asks all of them for a pre-vote."""
 UTC = ZoneInfo("UTC")
 STREAMS_MAX = 2_000
 """Calls at once over one connection."""
@@ -120,13 +122,14 @@ class Node:
             node_id, addresses, secret, self._store.cluster_id, self._store.set_cluster_id, certificate
         )
         self._raft_node = RaftNode(
-            Config(node_id, defer_commit_index=True),
+            Config(node_id, defer_commit_index=True, startup_ticks=STARTUP_TICKS),
             self._store,
             self._classroom,
             transport,
             snapshot_folder=own.data / "snapshots",
             random=SystemRandom(),
             metrics=Metrics(self._registry),
+            evidence_store=self._store,
         )
         transport.on_disconnected = self._raft_node.peer_disconnected
         self._raft_node.failed.add_done_callback(lambda failed: self._end(failed.result()))

@@ -32,6 +32,7 @@ SENTENCES: Final[Mapping[str, str]] = {
     "peer_back": "the leader {name} got replies from {peer} again",
     "members": "{name} learned of a change: the voters are {detail}",
     "snapshot_sent": "the leader {name} sent a snapshot to {peer}",
+    "older_copy": "{name} learned that it has an older copy of its data, and lost its vote",
     "snapshot_installed": "{name} replaced its state by a snapshot",
     "alarm": "alarm on {name}: {detail}",
     "alarm_ended": "end of an alarm on {name}: {detail}",

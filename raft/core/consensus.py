@@ -4,9 +4,12 @@ messages, and the invariants."""
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from random import Random
 
+from raft.core.divergence import Diverged, find_divergence
 from raft.core.elections import Candidate, answer_vote_request
+from raft.core.evidence import Evidence
 from raft.core.follower import Follower
 from raft.core.leader import Leader
 from raft.core.log import Log
@@ -41,13 +44,16 @@ from raft.core.types import (
     Snapshot,
     Term,
 )
+from raft.core.witness import Witness
 
 
 class Core:
     """Has no side effects: messages and results are collected in lists until the node returns them in a
     Ready."""
 
-    def __init__(self, config: Config, store: LogStore, applied_index: Index, random: Random) -> None:
+    def __init__(
+        self, config: Config, store: LogStore, applied_index: Index, random: Random, evidence: Evidence
+    ) -> None:
         """Raises LocalMistake if the configuration, the log and the applied state do not fit together."""
         self.config = config
         self.node_id = config.node_id
@@ -67,6 +73,8 @@ class Core:
         if not self.log.base.index <= applied_index <= self.log.last_index:
             raise LocalMistake(f"applied index {applied_index} is not in the log")
         self.commit_index: Index = applied_index
+        self.evidence = evidence
+        self.witness = Witness(self)
 
         self.messages: list[Message] = []
         self.messages_after_durable: list[Message] = []
@@ -83,7 +91,7 @@ class Core:
         self._random = random
         self._run = self._wire_id = 1 + random.getrandbits(62)
         self._previous = (self.term, self.vote, self.commit_index)
-        self.role_state: RoleState = Follower(self, None)
+        self.role_state: RoleState = Diverged(self) if evidence.diverged_at else Follower(self, None)
 
     @property
     def membership(self) -> Membership:
@@ -116,12 +124,18 @@ class Core:
     # Called by the node
 
     def tick(self) -> None:
+        self.witness.tick()
         self.role_state.tick()
         self._check_invariants()
 
     def step(self, message: Message) -> None:
         """Raises PeerMistake for a message that no correct peer sends; it then has no effect."""
         validate(message, self.node_id)
+        self._check_history(message)
+        if self.evidence.diverged_at:
+            return
+        if isinstance(message, (AppendEntries, RequestVote, RequestVoteReply)):
+            self.witness.hear(message)
         match message:
             case RequestVote():
                 answer_vote_request(self, message)
@@ -161,6 +175,13 @@ class Core:
 
     def become_leader(self) -> None:
         self._change_role(Leader(self))
+
+    def become_unsynced(self) -> None:
+        """The node has forgotten what it once acknowledged, so it goes on as after a lost disk."""
+        self.is_synced = False
+        self._run = 1 + self._random.getrandbits(62)
+        self.messages_after_durable.clear()
+        self.become_follower(self.term, None)
 
     def commit_to(self, index: Index) -> None:
         self.commit_index = max(self.commit_index, index)
@@ -214,6 +235,16 @@ class Core:
     def fresh_wire_id(self) -> int:
         self._wire_id += 1
         return self._wire_id
+
+    # History
+
+    def _check_history(self, message: Message) -> None:
+        """Leaders of earlier terms may rightly lack what this node has committed."""
+        if not isinstance(message, (AppendEntries, InstallSnapshot)) or message.term < self.term:
+            return
+        if not self.evidence.diverged_at and (index := find_divergence(self, message)):
+            self.evidence = replace(self.evidence, diverged_at=index)
+            self._change_role(Diverged(self))
 
     # Terms
 

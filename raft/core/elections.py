@@ -57,6 +57,7 @@ class Candidate(RoleState):
                     last_log_term=core.log.last_term,
                     pre_vote=self._pre_vote,
                     leadership_transfer=self._leadership_transfer,
+                    acknowledgements=core.witness.acknowledgements(),
                 )
             )
         if self._pre_vote:
@@ -83,7 +84,7 @@ class Candidate(RoleState):
     def _grant(self, voter: NodeId) -> None:
         # A set, so that duplicated replies count once.
         self._granted.add(voter)
-        if self._core.quorum.agrees(self._granted):
+        if self._core.quorum.agrees(self._granted) and not self._core.witness.is_waiting:
             if self._pre_vote:
                 self._core.become_candidate(pre_vote=False)
             else:
@@ -117,9 +118,13 @@ def _may_grant(core: Core, request: RequestVote, is_later: bool) -> bool:
         core.is_synced
         and (is_free or (is_later and request.pre_vote))
         and core.log.is_behind_or_equal(request.last_log_term, request.last_log_index)
+        and not core.witness.is_waiting
+        and not core.witness.is_of_another_history(request.acknowledgements)
     )
 
 
 def _reply(core: Core, request: RequestVote, is_granted: bool) -> None:
     term = request.term if is_granted else core.term
-    core.send_after_durable(RequestVoteReply(core.node_id, request.from_, term, is_granted, request.pre_vote))
+    known = core.witness.acknowledgements()
+    reply = RequestVoteReply(core.node_id, request.from_, term, is_granted, request.pre_vote, known)
+    core.send_after_durable(reply)

@@ -20,7 +20,7 @@ from raft.core.messages import (
     TimeoutNow,
 )
 from raft.core.role import RoleState, refuse_request
-from raft.core.types import NodeId, PeerMistake, Proposal, Role
+from raft.core.types import NodeId, Proposal, Role
 
 if TYPE_CHECKING:
     from raft.core.consensus import Core
@@ -218,7 +218,8 @@ class Follower(RoleState):
             core.become_follower(core.term, None)
 
     def _append(self, message: AppendEntries) -> None:
-        """Paper figure 2, AppendEntries, receiver steps 2 to 5."""
+        """Paper figure 2, AppendEntries, receiver steps 2 to 5. The core has checked that the message agrees
+        with the committed entries."""
         core = self._core
         log = core.log
         if not log.matches(message.prev_index, message.prev_term):
@@ -229,8 +230,6 @@ class Follower(RoleState):
             known = log.first_conflict(entries)
             if known < len(entries):
                 first_new = entries[known].index
-                if first_new <= core.commit_index:
-                    raise PeerMistake(f"{message.from_} tries to replace the committed entry {first_new}")
                 # Only truncate on a real conflict: entries missing from a delayed duplicate may already be
                 # acknowledged.
                 if first_new <= log.last_index:

@@ -311,6 +311,7 @@ class Leader(RoleState):
             self._heartbeat_elapsed = 0
             self._heartbeat_due = True
         self._replication.tick()
+        self._core.witness.record(self._matches())
         self._membership_changes.tick()
         self._quorum_elapsed += 1
         if self._quorum_elapsed >= config.election_ticks:
@@ -435,11 +436,16 @@ class Leader(RoleState):
         if progress is not None:
             progress.snapshot_arrived(reply.match_index)
 
-    def _advance_commit(self) -> None:
+    def _matches(self) -> dict[NodeId, Index]:
+        """Those of the peers, and this node's own."""
         core = self._core
         matches = self._replication.matches()
         matches[core.node_id] = core.log.durable_index
-        index = core.quorum.reached(matches)
+        return matches
+
+    def _advance_commit(self) -> None:
+        core = self._core
+        index = core.quorum.reached(self._matches())
         # Only entries of the current term are committed by counting replicas (paper §5.4.2, figure 8). All
         # entries from the no-op on are.
         if index >= self._noop_index and index > core.commit_index:

@@ -88,6 +88,10 @@ class Log:
                 return found[:count]
         return found
 
+    def entry(self, index: Index) -> Entry:
+        """Raises LogGap for a compacted one."""
+        return self.entries(index, index + 1, 0)[0]
+
     def unstable(self) -> list[Entry]:
         """Entries that are not yet durable."""
         return self._window[self.durable_index - self._prior_index :]

@@ -2,12 +2,16 @@
 
 `from_` and `to` are node ids. `term` is the sender's current term; in a pre-vote request, and in a reply that
 grants one, it is the term of the planned campaign.
+
+Fields that are not compared only serve to detect a disk that was rolled back (see `witness` and
+`divergence`). A sender may leave them out, as earlier releases do.
 """
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
+from raft.core.evidence import Acknowledgement, TermSpan
 from raft.core.membership import Membership
 from raft.core.types import Entry, EntryKind, Index, NodeId, PeerMistake, Proposal, Snapshot, Term
 
@@ -24,6 +28,7 @@ class RequestVote:
     last_log_term: Term
     pre_vote: bool = False
     leadership_transfer: bool = False
+    acknowledgements: tuple[Acknowledgement, ...] = field(default=(), compare=False)
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,12 +38,14 @@ class RequestVoteReply:
     term: Term
     vote_granted: bool
     pre_vote: bool = False
+    acknowledgements: tuple[Acknowledgement, ...] = field(default=(), compare=False)
 
 
 @dataclass(frozen=True, slots=True)
 class AppendEntries:
     """A heartbeat if it has no entries. The receiver returns `read_round`. If `sync_run` equals the
-    receiver's `unsynced_run`, the receiver is synced from now on."""
+    receiver's `unsynced_run`, the receiver is synced from now on. Probes have the checksum of the entry at
+    `prev_index`, unless it is compacted, and the leader's `compacted_terms`."""
 
     from_: NodeId
     to: NodeId
@@ -49,6 +56,9 @@ class AppendEntries:
     entries: tuple[Entry, ...] = ()
     read_round: int = 0
     sync_run: int = 0
+    acknowledgements: tuple[Acknowledgement, ...] = field(default=(), compare=False)
+    prev_checksum: int = field(default=0, compare=False)
+    compacted_terms: tuple[TermSpan, ...] = field(default=(), compare=False)
 
 
 @dataclass(frozen=True, slots=True)
@@ -194,6 +204,8 @@ def validate(message: Message, node_id: NodeId) -> None:
             _validate_append_reply(message)
         case RequestVote():
             _validate_vote_request(message)
+        case RequestVoteReply():
+            _validate_acknowledgements(message)
         case ProposeReply():
             _validate_results(message)
         case InstallSnapshot():
@@ -201,7 +213,7 @@ def validate(message: Message, node_id: NodeId) -> None:
         case ReadIndexReply(index=index) | InstallSnapshotReply(match_index=index):
             if index < 0:
                 raise PeerMistake(f"negative index in {message}")
-        case RequestVoteReply() | ProposeRequest() | ReadIndexRequest() | TimeoutNow():
+        case ProposeRequest() | ReadIndexRequest() | TimeoutNow():
             pass  # all values are valid
 
 
@@ -217,6 +229,9 @@ def _validate_append(message: AppendEntries) -> None:
         term = entry.term
     if term > message.term:
         raise PeerMistake(f"{message.from_!r} sent an entry of a later term than its own: {term}")
+    if not all(1 <= span.first <= span.last and span.term >= 1 for span in message.compacted_terms):
+        raise PeerMistake(f"invalid terms of compacted entries from {message.from_!r}")
+    _validate_acknowledgements(message)
     kind = EntryKind.MEMBERSHIP
     for entry in [entry for entry in message.entries if entry.kind is kind]:
         _validate_membership(entry, message.from_)
@@ -240,6 +255,13 @@ def _validate_append_reply(message: AppendEntriesReply) -> None:
 def _validate_vote_request(message: RequestVote) -> None:
     if message.last_log_index < 0 or not 0 <= message.last_log_term <= message.term:
         raise PeerMistake(f"invalid last log position in {message}")
+    _validate_acknowledgements(message)
+
+
+def _validate_acknowledgements(message: AppendEntries | RequestVote | RequestVoteReply) -> None:
+    for each in message.acknowledgements:
+        if each.index < 1 or not 1 <= each.log_term <= each.term:
+            raise PeerMistake(f"{message.from_!r} sent the invalid {each}")
 
 
 def _validate_results(message: ProposeReply) -> None:

@@ -19,11 +19,13 @@ one Ready at a time may be waiting for `persisted`. Readies are applied in order
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from random import Random
 
 from raft.core.consensus import Core
+from raft.core.divergence import terms_after_compaction
 from raft.core.elections import Candidate
+from raft.core.evidence import NO_EVIDENCE, Evidence
 from raft.core.leader import Leader
 from raft.core.membership import Membership, MembershipChange
 from raft.core.messages import Message, ProposalResult, ReadReady
@@ -82,7 +84,7 @@ class PeerProgress:
 class Status:
     """`membership` is the latest in the log, committed or not. `transferee` is the target of a leadership
     transfer. `peers` is empty unless the node leads; it also contains recently removed members. Campaigns are
-    counted since the node was created, after a successful pre-vote."""
+    counted since the node was created, after a successful pre-vote. `diverged_at`: see Evidence."""
 
     node_id: NodeId
     role: Role
@@ -98,6 +100,7 @@ class Status:
     campaigns_by_timeout: int
     campaigns_by_transfer: int
     peers: tuple[PeerProgress, ...]
+    diverged_at: Index = 0
 
 
 @dataclass(frozen=True, slots=True)
@@ -114,10 +117,17 @@ class ElectionState:
 
 
 class Node:
-    def __init__(self, config: Config, store: LogStore, applied_index: Index, random: Random) -> None:
+    def __init__(
+        self,
+        config: Config,
+        store: LogStore,
+        applied_index: Index,
+        random: Random,
+        evidence: Evidence = NO_EVIDENCE,
+    ) -> None:
         """Starts as a follower in the stored term. Raises LocalMistake if the configuration, the log and
-        `applied_index` do not fit together."""
-        self._core = Core(config, store, applied_index, random)
+        `applied_index` do not fit together. `evidence` is that of the run before."""
+        self._core = Core(config, store, applied_index, random, evidence)
         self._applying_index = applied_index
         self._applied_index = applied_index
         self._unapplied_bytes = 0
@@ -242,7 +252,14 @@ class Node:
             raise LocalMistake(
                 f"cannot compact to {index}: base {log.base.index}, applied {self._applied_index}"
             )
+        terms = terms_after_compaction(self.evidence.compacted_terms, log, index)
+        self._core.evidence = replace(self.evidence, compacted_terms=terms)
         return log.compact(index)
+
+    @property
+    def evidence(self) -> Evidence:
+        """Store it now and then, for the next run. No message has to wait for that."""
+        return self._core.evidence
 
     @property
     def commit_index(self) -> Index:
@@ -267,6 +284,7 @@ class Node:
             applied_index=self._applied_index,
             first_index=core.log.base.index + 1,
             synced=core.is_synced,
+            diverged_at=core.evidence.diverged_at,
             membership=core.membership,
             campaigns_by_timeout=core.campaigns_by_timeout,
             campaigns_by_transfer=core.campaigns_by_transfer,
@@ -307,9 +325,7 @@ class Node:
         """The end of the log, read from disk if necessary."""
         log = self._core.log
         first = max(log.base.index, log.last_index - count) + 1
-        return [
-            entry for index in range(first, log.last_index + 1) for entry in log.entries(index, index + 1, 0)
-        ]
+        return [log.entry(index) for index in range(first, log.last_index + 1)]
 
     def _take_committed(self) -> tuple[Entry, ...]:
         """The next committed entries. Those that are not yet durable here are part of the same Ready."""

@@ -40,7 +40,7 @@ class Progress:
     with it.
     `read_round`: the newest read round that the follower has acknowledged. `round_sent` and `commit_sent` are
     the last values sent to it. `commit_due`: commit indexes up to this one are not deferred. `resync` is set
-    while the follower is not synced.
+    while the follower is not synced. `probed`: the index and checksum of the entry in the last probe.
     """
 
     __slots__ = (
@@ -55,6 +55,7 @@ class Progress:
         "commit_sent",
         "match_index",
         "next_index",
+        "probed",
         "read_round",
         "replies",
         "resync",
@@ -81,6 +82,7 @@ class Progress:
         self.commit_sent: Index = 0
         self.commit_due: Index = 0
         self.resync = resync
+        self.probed: tuple[Index, int] = (0, 0)
         self._probe_sent = False
         self._probe_refused = False
         self._inflight: deque[tuple[Index, int]] = deque()
@@ -132,7 +134,8 @@ class Progress:
 
     def refused(self, prev_index: Index, retry_index: Index) -> None:
         """The follower refused an append after `prev_index`. `retry_index`, at most `prev_index`, is the next
-        one to try. Delayed and duplicated refusals are ignored."""
+        one to try. Delayed and duplicated refusals are ignored. So are those of a follower whose disk was
+        rolled back: it learns of that from the next heartbeat, and then replies as not synced."""
         if prev_index <= self.match_index:
             if self.resync is None:
                 return
@@ -169,7 +172,7 @@ class Progress:
 
 
 class Resync:
-    """Readmits a node that lost its disk or has a new one.
+    """Readmits a node that lost its disk, has a new one, or has an older copy of it.
 
     Such a node may have cast votes and acknowledged entries that it no longer knows. Until a leader has
     proved that none of them matters, the node is not synced: it does not vote, and its leader counts it as
@@ -217,12 +220,13 @@ class Replication:
     """The replication state of one leader in one term. `peers` contains all other members, and for a while
     the removed ones. `read_round` is sent with every append."""
 
-    __slots__ = ("_core", "peers", "read_round")
+    __slots__ = ("_core", "_is_heartbeat_due", "peers", "read_round")
 
     def __init__(self, core: Core) -> None:
         self._core = core
         self.peers: dict[NodeId, Progress] = {}
         self.read_round = 0
+        self._is_heartbeat_due = False
 
     def add(self, peer: NodeId, resync: Resync | None = None) -> None:
         """Start with `peer`, or start over: nothing is known about its log."""
@@ -322,6 +326,7 @@ class Replication:
         )
 
     def flush(self, is_heartbeat_due: bool) -> None:
+        self._is_heartbeat_due = is_heartbeat_due
         base_index = self._core.log.base.index
         for peer, progress in self.peers.items():
             if progress.next_index <= base_index and progress.state is not ProgressState.SNAPSHOT:
@@ -375,6 +380,7 @@ class Replication:
         prev_index = progress.prev_index
         progress.commit_sent = core.commit_index
         progress.round_sent = self.read_round
+        is_probe = progress.state is not ProgressState.REPLICATE
         core.send(
             AppendEntries(
                 core.node_id,
@@ -386,5 +392,17 @@ class Replication:
                 entries,
                 self.read_round,
                 progress.resync.run_to_confirm(core.commit_index) if progress.resync is not None else 0,
+                core.witness.acknowledgements() if is_probe or self._is_heartbeat_due else (),
+                self._prev_checksum(progress) if is_probe else 0,
+                core.evidence.compacted_terms if is_probe else (),
             )
         )
+
+    def _prev_checksum(self, progress: Progress) -> int:
+        """The entry is read only once, although a peer that is down gets the same probe again and again."""
+        log, index = self._core.log, progress.prev_index
+        if index <= log.base.index:
+            return 0
+        if progress.probed[0] != index:
+            progress.probed = (index, log.entry(index).checksum)
+        return progress.probed[1]

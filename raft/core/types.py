@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from enum import Enum
 from typing import TYPE_CHECKING, Protocol
+from zlib import crc32
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -35,6 +36,11 @@ class Entry:
     kind: EntryKind
     data: bytes = b""
 
+    @property
+    def checksum(self) -> int:
+        """Of the kind and the data. Never 0."""
+        return crc32(self.data, self.kind.value) + 1
+
 
 @dataclass(frozen=True, slots=True)
 class HardState:
@@ -42,7 +48,8 @@ class HardState:
     sent.
 
     `synced` is False on a disk that is new, wiped or damaged, unless the node founded the cluster: the node
-    may have cast votes and acknowledged entries that it no longer knows. Until a leader clears it (see
+    may have cast votes and acknowledged entries that it no longer knows. It also becomes False when a peer
+    shows that the disk is an older copy (see `witness`). Until a leader sets it again (see
     `replication.Resync`), the node does not vote and does not count in any quorum.
     """
 
@@ -100,7 +107,7 @@ class SnapshotDamaged(RaftError):
 
 class NotProposed(RaftError):
     """The proposal is not in the log and never will be, so it is safe to retry. `reason` is a refusal from
-    ProposalResult, "lost" (an entry of another term was committed at its index) or "stopping"."""
+    ProposalResult, "lost" (an entry of another term was committed at its index), "diverged" or "stopping"."""
 
     def __init__(self, reason: str) -> None:
         super().__init__(reason)
@@ -220,3 +227,6 @@ class Config:
     """Whether a leader sends a new commit index with its next message, after one tick at most, rather than
     at once. This halves the messages of a single write. Followers that wait for a proposal or a membership
     change still get it at once."""
+    startup_ticks: int = 0
+    """How long after its start a node waits to hear from a leader or from all other voters, before it takes
+    part in an election without them. They may know that its disk is an older copy."""

@@ -3,10 +3,12 @@ numbers that the log cannot store."""
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Any, Final, overload
 
 from protos import raft_pb2 as wire
 from raft import (
+    Acknowledgement,
     AppendEntries,
     AppendEntriesReply,
     Entry,
@@ -25,6 +27,7 @@ from raft import (
     RequestVoteReply,
     Snapshot,
     Term,
+    TermSpan,
     TimeoutNow,
 )
 from raft.runtime.transport import (
@@ -109,6 +112,12 @@ def encode(message: NonSnapshotMessage) -> WireMessage:  # noqa: PLR0911 - one c
                 ],
                 read_round=message.read_round,
                 sync_run=message.sync_run,
+                acknowledgements=_encode_acknowledgements(message.acknowledgements),
+                prev_checksum=message.prev_checksum,
+                compacted_terms=[
+                    wire.TermSpan(first=span.first, last=span.last, term=span.term)
+                    for span in message.compacted_terms
+                ],
             )
         case AppendEntriesReply():
             return wire.AppendEntriesResponse(
@@ -151,10 +160,14 @@ def encode(message: NonSnapshotMessage) -> WireMessage:  # noqa: PLR0911 - one c
                 last_log_term=message.last_log_term,
                 pre_vote=message.pre_vote,
                 leadership_transfer=message.leadership_transfer,
+                acknowledgements=_encode_acknowledgements(message.acknowledgements),
             )
         case RequestVoteReply():
             return wire.RequestVoteResponse(
-                **fields, vote_granted=message.vote_granted, pre_vote=message.pre_vote
+                **fields,
+                vote_granted=message.vote_granted,
+                pre_vote=message.pre_vote,
+                acknowledgements=_encode_acknowledgements(message.acknowledgements),
             )
         case TimeoutNow():
             return wire.TimeoutNowRequest(**fields)
@@ -173,6 +186,9 @@ def decode(received: WireMessage) -> NonSnapshotMessage:  # noqa: PLR0911 - one 
                 tuple([_entry(entry) for entry in received.entries]),
                 _number(received.read_round),
                 _number(received.sync_run),
+                _acknowledgements(received.acknowledgements),
+                _number(received.prev_checksum),
+                tuple([_term_span(span) for span in received.compacted_terms]),
             )
         case wire.AppendEntriesResponse():
             return AppendEntriesReply(
@@ -207,9 +223,15 @@ def decode(received: WireMessage) -> NonSnapshotMessage:  # noqa: PLR0911 - one 
                 _number(received.last_log_term),
                 received.pre_vote,
                 received.leadership_transfer,
+                _acknowledgements(received.acknowledgements),
             )
         case wire.RequestVoteResponse():
-            return RequestVoteReply(*fields, received.vote_granted, received.pre_vote)
+            return RequestVoteReply(
+                *fields,
+                received.vote_granted,
+                received.pre_vote,
+                _acknowledgements(received.acknowledgements),
+            )
         case wire.TimeoutNowRequest():
             return TimeoutNow(*fields)
 
@@ -224,6 +246,26 @@ def _decode_header(
 ) -> tuple[NodeId, NodeId, Term]:
     """Returns from, to and term. Raises Malformed."""
     return (_node_id(getattr(received, "from")), _node_id(received.to), _number(received.term))
+
+
+def _encode_acknowledgements(acknowledgements: Iterable[Acknowledgement]) -> list[wire.Acknowledgement]:
+    return [
+        wire.Acknowledgement(node_id=each.node_id, term=each.term, index=each.index, log_term=each.log_term)
+        for each in acknowledgements
+    ]
+
+
+def _acknowledgements(received: Iterable[wire.Acknowledgement]) -> tuple[Acknowledgement, ...]:
+    return tuple(
+        Acknowledgement(
+            _node_id(each.node_id), _number(each.term), _number(each.index), _number(each.log_term)
+        )
+        for each in received
+    )
+
+
+def _term_span(received: wire.TermSpan) -> TermSpan:
+    return TermSpan(_number(received.first), _number(received.last), _number(received.term))
 
 
 def _entry(received: wire.Entry) -> Entry:

@@ -18,8 +18,10 @@ from typing import Final
 import structlog
 
 from raft import (
+    NO_EVIDENCE,
     Config,
     Entry,
+    EvidenceStore,
     Index,
     InstallSnapshot,
     InstallSnapshotReply,
@@ -49,6 +51,8 @@ from raft.runtime.transport import SnapshotLimits, Transport
 INBOX_MESSAGES_MAX: Final = 4096
 TICKS_CAUGHT_UP_MAX: Final = 2
 """After a stall of the event loop, so that queued heartbeats are processed before an election starts."""
+EVIDENCE_SECONDS: Final = 1.0
+"""The shortest time between two writes of the evidence, which changes with every commit."""
 
 log = structlog.get_logger("raft.node")
 
@@ -93,11 +97,16 @@ class NodeTask:
         random: Random,
         on_applied: Callable[[Index], None],
         on_status: Callable[[Status], None],
+        evidence_store: EvidenceStore | None,
     ) -> None:
         """Raises LocalMistake if the configuration, the log and the state do not fit together."""
         applied = complete_install(store, state_machine)
         self._loop = asyncio.get_running_loop()
-        self.node = Node(config, store, applied.index, random)
+        self._evidence_store = evidence_store
+        self._saved_evidence = evidence_store.evidence() if evidence_store else NO_EVIDENCE
+        self._evidence_due = self._loop.time()
+        self._was_synced = store.hard_state().synced
+        self.node = Node(config, store, applied.index, random, self._saved_evidence)
         self.requests = PendingRequests(applied, metrics)
         self.applier = Applier(state_machine, self._after_apply)
         self.disk = DiskWatchdog(self._loop.time, tick_seconds, config.election_ticks, metrics)
@@ -177,6 +186,8 @@ class NodeTask:
                     self._feed_node()
                     if self.disk.was_slow and ready.entries:
                         self._compare_disks(ready.entries[-1].index)
+                    await self._save_evidence()
+                await self._save_evidence()
         finally:
             self._log_writer.shutdown(wait=False)
 
@@ -272,6 +283,15 @@ class NodeTask:
         self.compactor.installed(snapshot.index)
         log.info("snapshot installed", node=self._node_id, index=snapshot.index, term=snapshot.term)
 
+    async def _save_evidence(self) -> None:
+        """If it has changed and is due. That the node has diverged is saved at once."""
+        evidence, saved, now = self.node.evidence, self._saved_evidence, self._loop.time()
+        if evidence is saved or self._evidence_store is None or self._is_stopping:
+            return
+        if now >= self._evidence_due or evidence.diverged_at != saved.diverged_at:
+            self._saved_evidence, self._evidence_due = evidence, now + EVIDENCE_SECONDS
+            await self._commit(self._evidence_store.save_evidence, evidence)
+
     async def _commit(self, write: Callable[..., None], *arguments: object) -> None:
         """One durable commit to the log."""
         with self.disk.commit():
@@ -315,6 +335,13 @@ class NodeTask:
         status = self.node.status()
         self.requests.transfers.update(status)
         self._on_status(status)
+        if self._was_synced and not status.synced:
+            log.warning(
+                "this node has an older copy of its data: it lacks what it has acknowledged to its peers, "
+                "and has no vote until it has copied the rest from them",
+                node=self._node_id,
+            )
+        self._was_synced = status.synced
         addresses = dict(status.membership.addresses)
         followed = (*status.membership.members, *(peer.node_id for peer in status.peers))
         peers = {peer: addresses.get(peer, "") for peer in followed if peer != self._node_id}

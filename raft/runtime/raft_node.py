@@ -17,6 +17,7 @@ from prometheus_client import CollectorRegistry
 
 from raft import (
     Config,
+    EvidenceStore,
     Index,
     LogStore,
     Membership,
@@ -53,7 +54,8 @@ class RaftNode:
     closes `store` and `state_machine` after `stop`.
 
     `snapshot_folder` is for this node only, and on the same file system as the state. `wall_clock` returns
-    the time of day in seconds.
+    the time of day in seconds. Without `evidence_store`, the node forgets at a restart what its peers have
+    acknowledged, and that it has diverged.
 
     `on_applied` is called on the event loop with each new applied index, `on_status` once per tick and when
     the term may have changed. `failed` completes with the error if a disk fails or hangs, or a contract is
@@ -74,6 +76,7 @@ class RaftNode:
         snapshot_limits: SnapshotLimits = SnapshotLimits(),  # noqa: B008 - a value
         metrics: Metrics | None = None,
         wall_clock: Callable[[], float] = time.time,
+        evidence_store: EvidenceStore | None = None,
     ) -> None:
         """Raises LocalMistake if the configuration, the log and the state do not fit together."""
         self._loop = asyncio.get_running_loop()
@@ -91,6 +94,7 @@ class RaftNode:
             random=random,
             on_applied=self._applied,
             on_status=self._status_seen,
+            evidence_store=evidence_store,
         )
         self._metrics.watch(self.status, lambda: transport.dropped + self._task.dropped)
         self._clock = ClockWatchdog(wall_clock, self._loop.time, self._metrics)
@@ -174,7 +178,7 @@ class RaftNode:
                     await asyncio.sleep(READ_RETRY_SECONDS)
         except TimeoutError:
             raise ReadUnavailable(f"no leader confirmed the read within {timeout} s") from None
-        raise ReadUnavailable("stopping")
+        raise ReadUnavailable(self._refusal)
 
     def peer_disconnected(self, peer: NodeId) -> None:
         """See `Node.peer_disconnected`."""
@@ -273,6 +277,13 @@ class RaftNode:
         self.on_applied(index)  # the caller may set it after the constructor
 
     def _status_seen(self, status: Status) -> None:
+        if status.diverged_at and not self._refusal:
+            self._refusal = "diverged"
+            log.critical(
+                "this node has confirmed writes that the leader lacks; it keeps them and stops serving",
+                node=self.node_id,
+                index=status.diverged_at,
+            )
         self.on_status(status)
 
     def _check_accepting(self) -> None:

@@ -15,10 +15,12 @@ from typing import Final
 from peewee import DatabaseError, OperationalError, PeeweeException, SqliteDatabase
 
 from raft import (
+    NO_EVIDENCE,
     UNKNOWN_CLUSTER,
     ClusterId,
     Entry,
     EntryKind,
+    Evidence,
     HardState,
     Index,
     LogGap,
@@ -29,7 +31,16 @@ from raft import (
     Term,
 )
 from storage.errors import LogCorrupted, is_corruption
-from storage.log.schema import SELECT_CRC, SELECT_ENTRIES, SELECT_HEAD, base_crc, entry_crc, head_crc
+from storage.log.schema import (
+    SELECT_CRC,
+    SELECT_ENTRIES,
+    SELECT_EVIDENCE,
+    SELECT_HEAD,
+    base_crc,
+    decode_evidence,
+    entry_crc,
+    head_crc,
+)
 
 _INDEX_MAX: Final = (1 << 63) - 1
 _MEMBERSHIP: Final = EntryKind.MEMBERSHIP.value
@@ -208,6 +219,15 @@ class LogReader:
         if row is None:
             raise RowMissing(index)
         return int(row[0])
+
+    def evidence(self) -> Evidence:
+        """Raises LogCorrupted, StorageFailed."""
+        with self.guarded(lambda: 0):
+            row = self._database.execute_sql(SELECT_EVIDENCE).fetchone()
+            evidence = NO_EVIDENCE if row is None else decode_evidence(*row)
+        if evidence is None:
+            raise self.corrupted(0, "checksum mismatch of the evidence")
+        return evidence
 
     def corrupted(self, index: Index, problem: str) -> LogCorrupted:
         corrupted = LogCorrupted(self._path, index, problem)

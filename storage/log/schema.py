@@ -10,13 +10,26 @@ connection.
 
 from __future__ import annotations
 
+import json
 import struct
+from dataclasses import astuple
 from typing import Final
 
 from google_crc32c import extend
-from peewee import BlobField, BooleanField, Database, IntegerField, Model, TextField, fn
+from peewee import BlobField, BooleanField, Database, IntegerField, Model, SqliteDatabase, TextField, fn
 
-from raft import UNKNOWN_CLUSTER, ClusterId, HardState, Index, Membership, NodeId, Term
+from raft import (
+    UNKNOWN_CLUSTER,
+    Acknowledgement,
+    ClusterId,
+    Evidence,
+    HardState,
+    Index,
+    Membership,
+    NodeId,
+    Term,
+    TermSpan,
+)
 from storage.sqlite import Schema
 
 CHAIN_START: Final = 0
@@ -49,6 +62,24 @@ def head_crc(
     if node_id or cluster_id:  # a migrated head has neither, and keeps its checksum
         crc = extend(crc, f"\0{node_id}\0{cluster_id.encode()}".encode())
     return crc
+
+
+def encode_evidence(evidence: Evidence) -> tuple[bytes, int]:
+    """The data, and its checksum."""
+    data = json.dumps(astuple(evidence), separators=(",", ":")).encode()
+    return data, extend(0, data)
+
+
+def decode_evidence(data: bytes, crc: int) -> Evidence | None:
+    """None if the checksum does not match."""
+    if extend(0, data) != crc:
+        return None
+    acknowledgements, spans, diverged_at = json.loads(data)
+    return Evidence(
+        tuple(Acknowledgement(*each) for each in acknowledgements),
+        tuple(TermSpan(*span) for span in spans),
+        diverged_at,
+    )
 
 
 class EntryRow(Model):
@@ -89,6 +120,17 @@ class HeadRow(Model):
         table_name = "head"
 
 
+class EvidenceRow(Model):
+    """At most one row, with a `raft.Evidence`."""
+
+    id = IntegerField(primary_key=True)
+    data = BlobField()
+    crc = IntegerField()
+
+    class Meta:
+        table_name = "evidence"
+
+
 def _create_tables(database: Database) -> None:
     """With the head of a new node: no term, no vote, no entries, not synced."""
     database.execute_sql(
@@ -118,7 +160,14 @@ def _add_ids(database: Database) -> None:
     database.execute_sql("ALTER TABLE head ADD COLUMN cluster_id TEXT NOT NULL DEFAULT ''")
 
 
-SCHEMA: Final = Schema(first_version=2, create=_create_tables, migrations=(_add_ids,))
+def _add_evidence(database: Database) -> None:
+    database.execute_sql(
+        "CREATE TABLE evidence (id INTEGER PRIMARY KEY CHECK (id = 1), data BLOB NOT NULL,"
+        " crc INTEGER NOT NULL)"
+    )
+
+
+SCHEMA: Final = Schema(first_version=2, create=_create_tables, migrations=(_add_ids, _add_evidence))
 
 _COLUMNS: Final = (EntryRow.log_index, EntryRow.term, EntryRow.kind, EntryRow.data, EntryRow.crc)
 
@@ -168,3 +217,11 @@ UPDATE_BASE: Final[str] = HeadRow.update(dict.fromkeys(_BASE_COLUMNS, 0)).sql()[
 """Takes index, term, chain_crc, membership."""
 SELECT_HEAD: Final[str] = HeadRow.select(*_END_COLUMNS, *_BASE_COLUMNS).sql()[0]
 """Returns the columns of both updates."""
+REPLACE_EVIDENCE: Final[str] = (
+    EvidenceRow.insert_many([(0, b"", 0)], fields=(EvidenceRow.id, EvidenceRow.data, EvidenceRow.crc))
+    .on_conflict_replace()
+    .bind(SqliteDatabase(None))
+    .sql()[0]
+)
+"""Takes 1, data, crc."""
+SELECT_EVIDENCE: Final[str] = EvidenceRow.select(EvidenceRow.data, EvidenceRow.crc).sql()[0]

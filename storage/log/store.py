@@ -18,6 +18,7 @@ from typing import Final
 from raft import (
     ClusterId,
     Entry,
+    Evidence,
     HardState,
     Index,
     LocalMistake,
@@ -37,10 +38,12 @@ from storage.log.schema import (
     DELETE_FROM,
     DELETE_UP_TO,
     INSERT_ENTRY,
+    REPLACE_EVIDENCE,
     SCHEMA,
     SELECT_SIZES,
     UPDATE_BASE,
     UPDATE_HEAD,
+    encode_evidence,
     entry_crc,
 )
 from storage.log.wal_check import find_lost_frame
@@ -61,7 +64,7 @@ _PRAGMAS: Final = {
 
 
 class SqliteLogStore:
-    """Implements `raft.LogStore` in the SQLite file `path`.
+    """Implements `raft.LogStore` and `raft.EvidenceStore` in the SQLite file `path`.
 
     A missing file is created, with `synced` False: the node then has no vote until the cluster has given it
     the log. Use `create` for the first members of a cluster. Opening verifies every entry, in constant
@@ -90,6 +93,7 @@ class SqliteLogStore:
                 SCHEMA.migrate(self._writer)
                 self._read_connection.connect()
             self._head = self._reader.head()
+            self._evidence = self._reader.evidence()
             self._cluster_id = self._head.cluster_id
             with self._reader.guarded(lambda: 0):
                 self._sync_wal()
@@ -144,6 +148,15 @@ class SqliteLogStore:
     def set_cluster_id(self, cluster_id: ClusterId) -> None:
         """Written together with the next append, so that it does not block. Any thread may call this."""
         self._cluster_id = cluster_id
+
+    def evidence(self) -> Evidence:
+        return self._evidence
+
+    def save_evidence(self, evidence: Evidence) -> None:
+        """Raises StorageFailed."""
+        with self._transaction():
+            self._writer.execute_sql(REPLACE_EVIDENCE, (1, *encode_evidence(evidence)))
+        self._evidence = evidence
 
     def hard_state(self) -> HardState:
         return self._head.hard_state

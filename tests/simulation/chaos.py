@@ -47,6 +47,8 @@ class Profile:
     """For all nodes. Some limits are so small that every batch is split."""
     has_classroom: bool
     """Use the real classroom as the state machine. Slow, so only rarely."""
+    keeps_evidence: bool = False
+    has_rollbacks: bool = False
 
 
 def draw_profile(random: Random, kinds: tuple[str, ...]) -> Profile:

@@ -114,7 +114,9 @@ class Checkers:
         if after.term < before.term or (after.term == before.term and before.vote not in (None, after.vote)):
             self.violate(f"hard state regressed on {node_id}: {before} became {after}")
         if before.synced and not after.synced:
-            self.violate(f"{node_id} forgot that it was synced")
+            if not self._nodes[node_id].is_rolled_back:
+                self.violate(f"{node_id} forgot that it was synced")
+            self._nodes[node_id].is_rolled_back = False
         if not entries:
             return
         for entry in replaced:
@@ -308,6 +310,8 @@ class Checkers:
             and seen.applied_index <= status.applied_index <= status.commit_index
         ):
             self.violate(f"{node.id} went back, or applied what is not committed: {seen}, then {status}")
+        if status.diverged_at:
+            self.violate(f"{node.id} takes its history for another than the leader's: {status}")
         if status.term != seen.term:
             seen.matches.clear()
         seen.term, seen.commit_index = status.term, status.commit_index

@@ -5,20 +5,31 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
-from raft import Entry, EntryKind, HardState, LogGap, Membership, Snapshot, StorageFailed
+from raft import (
+    NO_EVIDENCE,
+    Entry,
+    EntryKind,
+    Evidence,
+    HardState,
+    LogGap,
+    Membership,
+    Snapshot,
+    StorageFailed,
+)
 
 LogWritten = Callable[[HardState, Sequence[Entry], Sequence[Entry]], None]
 """Called after each append with the previous hard state, the new entries and the removed ones."""
 
 
 class LogDisk:
-    """Implements raft.LogStore, and outlives the processes that use it."""
+    """Implements raft.LogStore and raft.EvidenceStore, and outlives the processes that use it."""
 
     def __init__(self, membership: Membership | None = None) -> None:
         """The disk of a founder of `membership`, or without it an empty disk."""
         self._hard_state = HardState(synced=membership is not None)
         self._base = Snapshot(0, 0, membership or Membership())
         self._log: list[Entry] = []
+        self._evidence = NO_EVIDENCE
         self.node_id = ""
         """The node that has used it first."""
         self.fails = False
@@ -29,11 +40,18 @@ class LogDisk:
     def copied(self) -> LogDisk:
         copy = LogDisk()
         copy._hard_state, copy._base, copy._log = self._hard_state, self._base, self._log[:]
-        copy.node_id = self.node_id
+        copy.node_id, copy._evidence = self.node_id, self._evidence
         return copy
 
     def claim(self, node_id: str) -> None:
         self.node_id = node_id
+
+    def evidence(self) -> Evidence:
+        return self._evidence
+
+    def save_evidence(self, evidence: Evidence) -> None:
+        self._check()
+        self._evidence = evidence
 
     def hard_state(self) -> HardState:
         return self._hard_state

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from copy import deepcopy
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from random import Random
 from typing import Final, cast
@@ -12,6 +12,7 @@ from typing import Final, cast
 from lms_cluster.config import NodeConfig
 from lms_cluster.node.data_dir import DataDirError, check_owner
 from lms_cluster.node.membership import ChangeMembership, ClusterJoin, JoinRefused
+from lms_cluster.node.node import STARTUP_TICKS
 from protos.lms_pb2 import ChangeMembershipRequest
 from raft import Config, Membership, NodeId, StorageFailed
 from raft.runtime.compaction import CompactionPolicy
@@ -22,7 +23,7 @@ from tests.simulation.disk import LogDisk
 from tests.simulation.loop import SimulatedLoop
 from tests.simulation.network import Network, SimulatedTransport
 from tests.simulation.process import Process
-from tests.simulation.registers import Machine, Subject
+from tests.simulation.registers import Machine, StateDisk, Subject
 
 TICK_SECONDS: Final = 0.05
 CHUNK_BYTES: Final = 512
@@ -35,6 +36,12 @@ class DiskSpeed:
 
     seconds: float = 0.002
     is_hung: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class DiskCopy:
+    log: LogDisk
+    state: StateDisk
 
 
 class SimulatedNode:
@@ -57,7 +64,10 @@ class SimulatedNode:
         self.folder = folder / node_id
         self.state = subject.new_disk(self.folder, founders)
         self.lost_log: LogDisk | None = None
-        """The content of a wiped disk, until the node is synced: earlier quorums rightly relied on it."""
+        """The content of a disk that was wiped or rolled back, until the node is synced again: earlier
+        quorums rightly relied on it."""
+        self.is_rolled_back = False
+        """Its disk is an older copy, and does not say so yet."""
         self.disk_number = 0
         self.joining_file = folder / f"{node_id}.joining"
         self.change_membership: ChangeMembership | None = None
@@ -80,6 +90,7 @@ class SimulatedNode:
         self.on_start: Callable[[SimulatedNode], None] = lambda node: None
         self.on_failure: Callable[[SimulatedNode, BaseException], None] = lambda node, failure: None
         self.on_join_refused: Callable[[SimulatedNode], None] = lambda node: None
+        self._keeps_evidence = False
         self._loop = loop
         self._network = network
         self._random = random
@@ -94,10 +105,15 @@ class SimulatedNode:
         return self.raft_node is not None and self.raft_node.status().leader_id == self.id
 
     def disks(self) -> list[LogDisk]:
-        """The current log disk, and the wiped one while it matters."""
-        if self.lost_log is not None and self.log.hard_state().synced:
+        """The current log disk, and the lost one while it matters."""
+        if self.lost_log is not None and self.log.hard_state().synced and not self.is_rolled_back:
             self.lost_log = None
         return [self.log] if self.lost_log is None else [self.log, self.lost_log]
+
+    def keep_evidence(self) -> None:
+        """From the next run on, store the evidence and wait for the peers after a start, as real nodes do."""
+        self._keeps_evidence = True
+        self.config = replace(self.config, startup_ticks=STARTUP_TICKS)
 
     def start(self) -> None:
         assert self.process is None, f"{self.id} runs already"
@@ -132,13 +148,25 @@ class SimulatedNode:
     def wipe(self) -> None:
         """Replace the disks with empty ones. The node must not be running."""
         assert self.process is None, f"{self.id} runs"
-        if self.log.hard_state().synced:
+        if self.log.hard_state().synced and not self.is_rolled_back:
             self.lost_log = self.log
+        self.is_rolled_back = False
         self._use_log(LogDisk())
         self.state = self.subject.new_disk(self.folder, None)
         self.disk_number += 1
         self.joining_file.unlink(missing_ok=True)
         self.joins = self.is_learner = False
+
+    def copy_disks(self) -> DiskCopy:
+        """Also while the node runs. Not for the real classroom, whose state is in files."""
+        return DiskCopy(self.log.copied(), deepcopy(self.state))
+
+    def roll_back(self, copy: DiskCopy) -> None:
+        """Replace the disks with an older copy of them. The node must not be running."""
+        self.wipe()
+        self._use_log(copy.log.copied())
+        self.state = deepcopy(copy.state)
+        self.is_rolled_back = True
 
     def use_folder_of(self, other: SimulatedNode) -> None:
         """As when a machine is set up from the disk of another. The node must not be running."""
@@ -162,8 +190,8 @@ class SimulatedNode:
 
     @property
     def has_whole_disk(self) -> bool:
-        """Whether its disk has everything that it ever acknowledged. A copy of another disk does not."""
-        return self.log.hard_state().synced and self.log.node_id in ("", self.id)
+        """Whether its disk has everything that it ever acknowledged. A copy does not."""
+        return self.log.hard_state().synced and self.log.node_id in ("", self.id) and not self.is_rolled_back
 
     def fail_next_write(self) -> None:
         self.log.fails = self.is_failure_expected = True
@@ -199,6 +227,7 @@ class SimulatedNode:
             compaction=CompactionPolicy(tail_entries=self._tail_entries),
             snapshot_limits=SnapshotLimits(chunk_bytes=CHUNK_BYTES),
             wall_clock=self._loop.time,
+            evidence_store=self.log if self._keeps_evidence else None,
         )
         self.machine, self.raft_node = machine, raft_node
         self.on_start(self)

@@ -18,8 +18,11 @@ from tests.simulation.cluster import Cluster, Violated, memory_folder
 from tests.simulation.linearizability import Operation
 from tests.simulation.node import SimulatedNode
 from tests.simulation.registers import Read, Registers
+from tests.simulation.rollbacks import Rollbacks
 
 STEP_SECONDS: Final = 0.25
+WITH_ROLLBACKS: Final = 0.3
+"""The share of seeds in which disks are rolled back, and the members stay the same."""
 RECOVERY_SECONDS_MAX: Final = 60.0
 """The simulated time in which a repaired quorum must make progress, about sixty election timeouts."""
 
@@ -38,11 +41,16 @@ class Report:
     """Empty if there was none."""
 
 
-def run_seed(seed: int, *, defer_commit_index: bool = True) -> Report:
-    """Real nodes defer the commit index. Seeds that were found without that run differently with it."""
+def run_seed(seed: int, *, defer_commit_index: bool = True, keeps_evidence: bool = True) -> Report:
+    """Real nodes defer the commit index and keep evidence. Seeds that were found without that run differently
+    with it."""
     random = Random(f"{seed} swarm")
     profile = draw_profile(random, tuple(FAULTS))
     profile = replace(profile, config=replace(profile.config, defer_commit_index=defer_commit_index))
+    profile = replace(profile, keeps_evidence=keeps_evidence)
+    if keeps_evidence and not profile.has_classroom and random.random() < WITH_ROLLBACKS:
+        faults = profile.faults | {"membership change": 0.0, "node joins": 0.0}
+        profile = replace(profile, faults=faults, has_rollbacks=True)
     with memory_folder() as folder:
         return _run(folder, seed, profile, random)
 
@@ -77,11 +85,16 @@ async def _live(cluster: Cluster, profile: Profile, chaos: Chaos, random: Random
     for node, rate, seconds in zip(nodes, profile.clock_rates, profile.disk_seconds, strict=True):
         node.clock_rate, node.speed.seconds = rate, seconds
         node.config = replace(profile.config, node_id=node.id)
+        if profile.keeps_evidence:
+            node.keep_evidence()
         node.start()
     cluster.workload.start(profile.clients, profile.keys, profile.pause_seconds)
+    rollbacks = Rollbacks(cluster, random)
     while cluster.loop.now < profile.seconds:
         await asyncio.sleep(STEP_SECONDS)
         chaos.step()
+        if profile.has_rollbacks:
+            rollbacks.step()
     chaos.is_over = chaos.operators.are_paused = True
     healed = _heal_quorum(cluster, chaos, random)
     await _progress(cluster, healed, "a quorum healed, and the cluster did not come to work again")

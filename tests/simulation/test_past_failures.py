@@ -26,10 +26,10 @@ SEEDS = {
 
 @pytest.mark.parametrize("seed", SEEDS)
 def test_a_seed_that_failed_once_fails_no_more(seed: int) -> None:
-    report = run_seed(seed, defer_commit_index=False)
+    report = run_seed(seed, defer_commit_index=False, keeps_evidence=False)
     assert not report.violation, f"{SEEDS[seed]}\n{report.violation}"
 
 
 def test_a_copy_of_another_disk_is_no_part_of_the_quorum_that_heals() -> None:
     """In this seed, it is put in place at the last moment."""
-    assert not run_seed(142).violation
+    assert not run_seed(142, keeps_evidence=False).violation

@@ -11,6 +11,7 @@ from collections import Counter
 import pytest
 
 from tests.simulation.chaos import FAULTS
+from tests.simulation.rollbacks import ROLLED_BACK
 from tests.simulation.swarm import Report, run_seed
 
 SEEDS_AT_ONCE = 4
@@ -24,9 +25,9 @@ def test_s44_every_invariant_holds_in_the_swarm_and_what_heals_works_again(first
 
 
 def test_the_swarm_does_all_that_it_can_do_and_clients_get_something_done() -> None:
-    reports = [run_seed(seed) for seed in range(101, 116)]
+    reports = [run_seed(seed) for seed in (*range(101, 116), 120)]
     faults: Counter[str] = sum((report.faults for report in reports), Counter())
-    assert not set(FAULTS) - set(faults)
+    assert not {*FAULTS, ROLLED_BACK} - set(faults)
     assert sum(report.operations for report in reports) > 500
 
 

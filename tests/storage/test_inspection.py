@@ -60,7 +60,7 @@ def test_a_sound_log_is_described(log: Path) -> None:
     assert report.memberships == ((10, MEMBERS), (20, GROWN))
     assert (report.lost, report.first_damaged) == ((), None)
     assert report.file_bytes["raft.db"] == log.stat().st_size
-    assert report.schema_version == 3
+    assert report.schema_version == 4
     records = list(log_records(log))
     assert records[0] == FoundEntry(11, 2, EntryKind.COMMAND.value, entry(11).data, True)
 

@@ -63,8 +63,8 @@ PROTOCOL = (
     ),
     Mutant(
         "raft/core/elections.py",
-        "core.send_after_durable(RequestVoteReply(",
-        "core.send(RequestVoteReply(",
+        "core.send_after_durable(reply)",
+        "core.send(reply)",
         "a vote is sent before it is durable",
         "tests/raft/core/test_durability.py",
     ),
@@ -186,5 +186,26 @@ PROTOCOL = (
         "if False:",
         "a leader without a quorum accepts unlimited proposals",
         "tests/raft/core/test_forwarding.py",
+    ),
+    Mutant(
+        "raft/core/witness.py",
+        "min(index, core.commit_index)",
+        "index",
+        "a leader records acknowledgements of entries that may be removed again",
+        "tests/raft/core/test_older_copy.py",
+    ),
+    Mutant(
+        "raft/core/witness.py",
+        "if follows_another or self.is_of_another_history(message.acknowledgements):",
+        "if follows_another:",
+        "a node gives up its vote for a history that the cluster has left",
+        "tests/raft/core/test_older_copy.py",
+    ),
+    Mutant(
+        "raft/core/consensus.py",
+        "Diverged(self) if evidence.diverged_at else Follower(self, None)",
+        "Follower(self, None)",
+        "a node that has diverged campaigns after a restart",
+        "tests/raft/core/test_older_copy.py",
     ),
 )

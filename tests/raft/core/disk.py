@@ -23,6 +23,7 @@ class Disk:
         self._base = base or Snapshot(0, 0, Membership(tuple(voters)))
         self.log = list(log)
         self.reads = 0
+        self.is_older_copy = False
 
     @classmethod
     def blank(cls) -> Disk:
@@ -65,7 +66,7 @@ class Disk:
         if hard_state is not None:
             before = self._hard_state
             assert hard_state.term >= before.term, "the stored term went back"
-            assert hard_state.synced >= before.synced, "a synced node is not synced any more"
+            assert hard_state.synced >= before.synced or self.is_older_copy, "a false alarm"
             if hard_state.term == before.term:
                 assert before.vote in (None, hard_state.vote), "a stored vote was changed within its term"
             self._hard_state = hard_state

@@ -23,7 +23,6 @@ from raft import (
     Membership,
     Message,
     Node,
-    PeerMistake,
     RequestVoteReply,
     Snapshot,
     StorageFailed,
@@ -270,8 +269,8 @@ def test_a_conflict_with_what_was_applied_is_refused_and_the_log_stays(tmp_path:
     with closing(SqliteLogStore.create(tmp_path / "raft.db", MEMBERSHIP)) as store:
         store.append(HardState(1), commands(1, 4))
         node = started(store, applied_index=3)
-        with pytest.raises(PeerMistake):
-            node.step(append(2, (0, 0), commands(1, 2, term=2)))
+        node.step(append(2, (0, 0), commands(1, 2, term=2)))
+        assert (node.status().diverged_at, node.has_ready()) == (1, False)
         assert held(store) == commands(1, 4)
 
 

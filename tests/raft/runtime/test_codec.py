@@ -1,11 +1,13 @@
 """All messages can be encoded and decoded, and invalid ones are refused."""
 
+from dataclasses import astuple
 from typing import Any
 
 import pytest
 
 from protos import raft_pb2 as wire
 from raft import (
+    Acknowledgement,
     AppendEntries,
     AppendEntriesReply,
     Entry,
@@ -22,6 +24,7 @@ from raft import (
     RequestVote,
     RequestVoteReply,
     Snapshot,
+    TermSpan,
     TimeoutNow,
 )
 from raft.runtime.codec import (
@@ -45,13 +48,14 @@ from raft.runtime.transport import (
 )
 
 BIG = (1 << 63) - 1
+KNOWN = (Acknowledgement("n2", 7, 29, 6), Acknowledgement("n3", 5, 12, 4))
 
 MESSAGES: list[NonSnapshotMessage] = [
     RequestVote("n1", "n2", 7, 30, 6, pre_vote=True),
-    RequestVote("n1", "n2", 7, 30, 6),
+    RequestVote("n1", "n2", 7, 30, 6, acknowledgements=KNOWN),
     RequestVote("n1", "n2", 7, 30, 6, leadership_transfer=True),
     RequestVoteReply("n2", "n1", 7, vote_granted=True, pre_vote=True),
-    RequestVoteReply("n2", "n1", BIG, vote_granted=False),
+    RequestVoteReply("n2", "n1", BIG, vote_granted=False, acknowledgements=KNOWN),
     AppendEntries("n1", "n2", 7, 30, 6, 29),
     AppendEntries(
         "n1",
@@ -68,6 +72,7 @@ MESSAGES: list[NonSnapshotMessage] = [
         read_round=5,
     ),
     AppendEntries("n1", "n2", 7, 30, 6, 29, sync_run=31),
+    AppendEntries("n1", "n2", 7, 30, 6, 29, (), 0, 0, KNOWN, 1 << 32, (TermSpan(1, 20, 4),)),
     AppendEntriesReply("n2", "n1", 7, True, 30, match_index=32, read_round=5),
     AppendEntriesReply("n2", "n1", 7, False, 30, conflict_term=4, conflict_index=12),
     AppendEntriesReply("n2", "n1", 7, True, 30, match_index=32, unsynced_run=9),
@@ -83,7 +88,8 @@ MESSAGES: list[NonSnapshotMessage] = [
 @pytest.mark.parametrize("message", MESSAGES, ids=lambda message: type(message).__name__)
 def test_a_message_comes_out_as_it_went_in(message: NonSnapshotMessage) -> None:
     sent = encode(message)
-    assert decode(type(sent).FromString(sent.SerializeToString())) == message
+    received = decode(type(sent).FromString(sent.SerializeToString()))
+    assert (type(received), astuple(received)) == (type(message), astuple(message))
 
 
 def header(from_: str = "n1", to: str = "n2", term: int = 7) -> dict[str, Any]:

@@ -80,7 +80,7 @@ def test_a_released_file_records_the_ids_and_keeps_everything_else(path: Path) -
         assert store.entries(1, store.last_index() + 1, 1 << 30) == entries
         assert (store.hard_state(), store.base()) == (before.hard_state, before.base)
     after = inspect_log(path)
-    assert (after.schema_version, after.node_id, after.is_head_sound) == (3, "n2", True)
+    assert (after.schema_version, after.node_id, after.is_head_sound) == (4, "n2", True)
     assert (after.entries, after.memberships) == (before.entries, before.memberships)
 
 

@@ -1,0 +1,95 @@
+"""Detects that a leader's history differs from what this node has committed.
+
+That happens only if a node with an older copy of its disk has helped to elect a leader that lacks committed
+entries. This node may then have the only copy of them, so it leaves the protocol and keeps its log and its
+state as they are.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from raft.core.evidence import TermSpan
+from raft.core.messages import AppendEntries, InstallSnapshot, Message
+from raft.core.role import RoleState
+from raft.core.types import Index, Role, Term
+
+if TYPE_CHECKING:
+    from raft.core.consensus import Core
+    from raft.core.log import Log
+
+TERM_SPANS_MAX: Final = 64
+
+
+class Diverged(RoleState):
+    """The last role of a node: it neither replies, votes nor campaigns, also after a restart."""
+
+    __slots__ = ()
+
+    role = Role.FOLLOWER
+
+    def tick(self) -> None:
+        """It never starts a campaign."""
+
+    def step(self, message: Message) -> None:
+        """It ignores every message."""
+
+
+def contradicts(core: Core, index: Index, term: Term) -> bool:
+    """Whether a log with an entry of `term` at `index` lacks entries that this node has committed. Terms
+    never decrease along a log, which says something about indexes outside of the committed log too."""
+    log = core.log
+    if index > core.commit_index:
+        return term < log.term(core.commit_index)
+    if index < log.base.index:
+        return term > log.base.term
+    return term != log.term(index)
+
+
+def find_divergence(core: Core, message: AppendEntries | InstallSnapshot) -> Index:
+    """An index at or before which the history of this leader, of the current term or a later one, differs.
+    0 if the message shows no difference."""
+    if isinstance(message, InstallSnapshot):
+        positions = [(message.snapshot.index, message.snapshot.term)]
+    else:
+        committed = core.commit_index
+        positions = [(message.prev_index, message.prev_term)]
+        positions += [(entry.index, entry.term) for entry in message.entries if entry.index <= committed]
+        # Otherwise a snapshot would replace the state, and nothing would show that it was different.
+        spans = message.compacted_terms
+        positions += [(min(span.last, committed), span.term) for span in spans if span.first <= committed]
+    differing = [min(index, core.commit_index) for index, term in positions if contradicts(core, index, term)]
+    if differing:
+        return min(differing)
+    return _other_content(core.log, message) if isinstance(message, AppendEntries) else 0
+
+
+def _other_content(log: Log, message: AppendEntries) -> Index:
+    """The index of an entry that has the same term in both logs, but other data, or 0. A node that has
+    forgotten its vote can elect a second leader in one term."""
+
+    def has(index: Index, term: Term) -> bool:
+        return index > log.base.index and log.matches(index, term)
+
+    index = message.prev_index
+    is_comparable = message.prev_checksum and has(index, message.prev_term)
+    if is_comparable and log.entry(index).checksum != message.prev_checksum:
+        return index
+    for entry in message.entries[: max(log.last_index - index, 0)]:
+        if has(entry.index, entry.term) and log.entry(entry.index) != entry:
+            return entry.index
+    return 0
+
+
+def terms_after_compaction(known: tuple[TermSpan, ...], log: Log, index: Index) -> tuple[TermSpan, ...]:
+    """`known`, and the terms of the entries from the base to `index`, which are about to be compacted."""
+    spans = list(known)
+    first = max(log.base.index, spans[-1].last + 1 if spans else 1)
+    while first <= index:
+        term = log.term(first)
+        last = log.last_index_of_term_up_to(term, index)
+        if spans and spans[-1].term == term:
+            first = spans.pop().first
+        spans.append(TermSpan(first, last, term))
+        first = last + 1
+    return tuple(spans[-TERM_SPANS_MAX:])
