@@ -34,7 +34,7 @@ from storage.state.history import applied_index, state_hash
 
 PAUSE_SECONDS_MIN = 0.01
 PAUSE_SECONDS_MAX = 0.2
-LOCAL_FAILURES = frozenset({"stopping", "disk_stalled"})
+LOCAL_FAILURES = frozenset({"stopping", "disk_stalled", "diverged"})
 """Failures of this node alone: the client should try another node at once."""
 THREADS = 2
 CATCH_UP_SECONDS = 0.3
