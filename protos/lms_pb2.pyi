@@ -806,6 +806,8 @@ class Assignment(_message.Message):
     DRAFTS_FIELD_NUMBER: _builtins.int
     GRADED_FIELD_NUMBER: _builtins.int
     HUNDREDTHS_FIELD_NUMBER: _builtins.int
+    LATENESS_FIELD_NUMBER: _builtins.int
+    LATENESS_SINCE_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     instructions: _builtins.str
     points: _builtins.int
@@ -867,6 +869,14 @@ class Assignment(_message.Message):
     def earlier_files(self) -> _containers.RepeatedCompositeFieldContainer[Global___EarlierFile]:
         """For instructors. Not in lists."""
 
+    @_builtins.property
+    def lateness(self) -> Global___Lateness:
+        """For a student: the lateness of work that they hand in now, for NewSubmission.shown. Not in lists and events."""
+
+    @_builtins.property
+    def lateness_since(self) -> _timestamp_pb2.Timestamp:
+        """If that is late: since when work has had this lateness."""
+
     def __init__(
         self,
         *,
@@ -894,10 +904,12 @@ class Assignment(_message.Message):
         drafts: _builtins.int = ...,
         graded: _builtins.int = ...,
         hundredths: _builtins.int = ...,
+        lateness: Global___Lateness | None = ...,
+        lateness_since: _timestamp_pb2.Timestamp | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["created_at", b"created_at", "cutoff", b"cutoff", "due", b"due", "extended_due", b"extended_due", "late", b"late", "opens", b"opens"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["created_at", b"created_at", "cutoff", b"cutoff", "due", b"due", "extended_due", b"extended_due", "late", b"late", "lateness", b"lateness", "lateness_since", b"lateness_since", "opens", b"opens"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["attempts_max", b"attempts_max", "changes", b"changes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "files", b"files", "graded", b"graded", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "opens", b"opens", "past_term", b"past_term", "points", b"points", "questions", b"questions", "rubric", b"rubric", "submissions", b"submissions", "team_max", b"team_max", "title", b"title", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["attempts_max", b"attempts_max", "changes", b"changes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "files", b"files", "graded", b"graded", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "lateness", b"lateness", "lateness_since", b"lateness_since", "opens", b"opens", "past_term", b"past_term", "points", b"points", "questions", b"questions", "rubric", b"rubric", "submissions", b"submissions", "team_max", b"team_max", "title", b"title", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2487,7 +2499,7 @@ class Audit(_message.Message):
     operator: _builtins.bool
     """Done by an operator, with the cluster's secret."""
     command: _builtins.str
-    """The command of `deed`, such as "add_user": a key of ACTIONS in protos/texts.py."""
+    """The command of `deed`, such as "add_user": a key of ACTIONS in protos/phrases.py."""
     @_builtins.property
     def time(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -2809,11 +2821,14 @@ class NewAssignmentChange(_message.Message):
     VERSION_FIELD_NUMBER: _builtins.int
     ASSIGNMENT_FIELD_NUMBER: _builtins.int
     DRY_RUN_FIELD_NUMBER: _builtins.int
+    MOVE_CUTOFF_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     version: _builtins.int
     """The version that this change is based on. Fails with ABORTED if there is a newer one."""
     dry_run: _builtins.bool
     """Returns the effects without changing anything."""
+    move_cutoff: _builtins.bool
+    """Instead of `assignment.cutoff`: the cut-off moves with the due date, by the same time on the course's clock."""
     @_builtins.property
     def assignment(self) -> Global___NewAssignment:
         """The whole assignment after the change."""
@@ -2825,10 +2840,11 @@ class NewAssignmentChange(_message.Message):
         version: _builtins.int = ...,
         assignment: Global___NewAssignment | None = ...,
         dry_run: _builtins.bool = ...,
+        move_cutoff: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["assignment", b"assignment"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment", b"assignment", "assignment_id", b"assignment_id", "dry_run", b"dry_run", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment", b"assignment", "assignment_id", b"assignment_id", "dry_run", b"dry_run", "move_cutoff", b"move_cutoff", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2869,6 +2885,7 @@ class NewTerm(_message.Message):
     ENDED_TERM_FIELD_NUMBER: _builtins.int
     ASSIGNMENTS_FIELD_NUMBER: _builtins.int
     DRY_RUN_FIELD_NUMBER: _builtins.int
+    MOVE_WEEKS_FIELD_NUMBER: _builtins.int
     name: _builtins.str
     ended_name: _builtins.str
     """A name for the term that ends, if it has none."""
@@ -2876,6 +2893,10 @@ class NewTerm(_message.Message):
     """The number of the term that ends; 0 if there are no terms yet. Fails with ABORTED if it has ended."""
     dry_run: _builtins.bool
     """Returns the effects without changing anything."""
+    move_weeks: _builtins.int
+    """Instead of `assignments`: all dates move by this many weeks, to the same time on the course's clock. An assignment without an
+    opening date opens in the week in which it was created, but not before the term starts. TermEffects.copies has the dates.
+    """
     @_builtins.property
     def starts(self) -> _timestamp_pb2.Timestamp:
         """The first day."""
@@ -2893,10 +2914,11 @@ class NewTerm(_message.Message):
         ended_term: _builtins.int = ...,
         assignments: _abc.Iterable[Global___CopiedAssignment] | None = ...,
         dry_run: _builtins.bool = ...,
+        move_weeks: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["starts", b"starts"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignments", b"assignments", "dry_run", b"dry_run", "ended_name", b"ended_name", "ended_term", b"ended_term", "name", b"name", "starts", b"starts"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignments", b"assignments", "dry_run", b"dry_run", "ended_name", b"ended_name", "ended_term", b"ended_term", "move_weeks", b"move_weeks", "name", b"name", "starts", b"starts"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -3369,7 +3391,7 @@ class NewRelease(_message.Message):
     version: _builtins.int
     """The version of the submission's grade. Fails with ABORTED if there is a newer one. 0: any."""
     team: _builtins.bool
-    """With submission_id: also the grades of the other members of the team, unless they have handed in again. As `teaching`."""
+    """With submission_id: also the grades of the other members of the team, unless they have handed in again."""
     def __init__(
         self,
         *,
@@ -3399,7 +3421,7 @@ class NewGradeImport(_message.Message):
     dry_run: _builtins.bool
     """Checks the import without changing anything."""
     staged_sha256: _builtins.str
-    """Instead of `grades`: a file that the caller has uploaded, with a serialized StagedImport. As `teaching`."""
+    """Instead of `grades`: a file that the caller has uploaded, with a serialized StagedImport."""
     missing_work: _builtins.bool
     """The grades are for missing work. Fails with ABORTED if one of the students still has time, or is disabled. Ignored until all nodes
     know it.
@@ -4027,7 +4049,7 @@ class NewRoster(_message.Message):
     def rows(self) -> _containers.RepeatedCompositeFieldContainer[Global___RosterRow]: ...
     @_builtins.property
     def renames(self) -> _containers.RepeatedCompositeFieldContainer[Global___NewName]:
-        """At most 50 users who are renamed first, as part of the import. As `teaching`."""
+        """At most 50 users who are renamed first, as part of the import."""
 
     def __init__(
         self,
@@ -4395,51 +4417,37 @@ class PostRequest(_message.Message):
     @_builtins.property
     def withdrawal(self) -> Global___NewWithdrawal: ...
     @_builtins.property
-    def teaching(self) -> Global___NewTeaching:
-        """Refused with NODES_OUTDATED until all nodes run a release that knows it."""
-
+    def teaching(self) -> Global___NewTeaching: ...
     @_builtins.property
-    def assignment_change(self) -> Global___NewAssignmentChange:
-        """As `teaching`."""
-
+    def assignment_change(self) -> Global___NewAssignmentChange: ...
     @_builtins.property
     def assignment_withdrawal(self) -> Global___NewAssignmentWithdrawal: ...
     @_builtins.property
-    def material_withdrawal(self) -> Global___NewMaterialWithdrawal:
-        """As `teaching`."""
-
+    def material_withdrawal(self) -> Global___NewMaterialWithdrawal: ...
     @_builtins.property
-    def material_version(self) -> Global___NewMaterialVersion:
-        """As `teaching`."""
-
+    def material_version(self) -> Global___NewMaterialVersion: ...
     @_builtins.property
     def quiz(self) -> Global___NewAssignment:
-        """As `assignment`, for one with a quiz. As `teaching`."""
+        """As `assignment`, for one with a quiz."""
 
     @_builtins.property
     def quiz_answer(self) -> Global___NewQuizAnswer:
-        """As `teaching`. The response has the submission if this answer finished the attempt, and no item otherwise."""
+        """The response has the submission if this answer finished the attempt, and no item otherwise."""
 
     @_builtins.property
     def team_submission(self) -> Global___NewSubmission:
-        """As `teaching`. A submission with `members`."""
+        """A submission with `members`."""
 
     @_builtins.property
-    def team_grade(self) -> Global___NewTeamGrade:
-        """As `teaching`."""
-
+    def team_grade(self) -> Global___NewTeamGrade: ...
     @_builtins.property
     def team_membership(self) -> Global___NewTeamMembership: ...
     @_builtins.property
     def teams(self) -> Global___NewTeams: ...
     @_builtins.property
-    def extra_attempt(self) -> Global___NewExtraAttempt:
-        """As `teaching`."""
-
+    def extra_attempt(self) -> Global___NewExtraAttempt: ...
     @_builtins.property
-    def term(self) -> Global___NewTerm:
-        """As `teaching`."""
-
+    def term(self) -> Global___NewTerm: ...
     @_builtins.property
     def announcement_edit(self) -> Global___NewAnnouncementEdit: ...
     @_builtins.property
@@ -4450,26 +4458,20 @@ class PostRequest(_message.Message):
     def name(self) -> Global___NewName: ...
     @_builtins.property
     def exact_grade(self) -> Global___NewGrade:
-        """As `grade` and `grade_import`, with the fields that nodes of 0.1.0 do not know. As `teaching`."""
+        """As `grade` and `grade_import`, with the fields that nodes of 0.1.0 do not know."""
 
     @_builtins.property
     def exact_grade_import(self) -> Global___NewGradeImport: ...
     @_builtins.property
-    def grade_weights(self) -> Global___NewGradeWeights:
-        """As `teaching`."""
-
+    def grade_weights(self) -> Global___NewGradeWeights: ...
     @_builtins.property
-    def password_replacement(self) -> Global___NewPasswordReplacement:
-        """As `teaching`."""
-
+    def password_replacement(self) -> Global___NewPasswordReplacement: ...
     @_builtins.property
     def group(self) -> Global___NewGroup:
-        """As `teaching`. The response has the group as a user."""
+        """The response has the group as a user."""
 
     @_builtins.property
-    def sent_time_acceptance(self) -> Global___NewSentTimeAcceptance:
-        """As `teaching`."""
-
+    def sent_time_acceptance(self) -> Global___NewSentTimeAcceptance: ...
     @_builtins.property
     def first_sent(self) -> _timestamp_pb2.Timestamp:
         """For a retry long after the first attempt: when that was. Outcomes are not kept for ever, and without this time the retry of a
@@ -4641,6 +4643,7 @@ class TermEffects(_message.Message):
     DRAFTS_FIELD_NUMBER: _builtins.int
     UNANSWERED_FIELD_NUMBER: _builtins.int
     MATERIALS_FIELD_NUMBER: _builtins.int
+    COPIES_FIELD_NUMBER: _builtins.int
     students: _builtins.int
     """Students who leave the class."""
     ungraded: _builtins.int
@@ -4653,6 +4656,10 @@ class TermEffects(_message.Message):
     def materials(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Ids of the materials that stay with the past term."""
 
+    @_builtins.property
+    def copies(self) -> _containers.RepeatedCompositeFieldContainer[Global___MovedAssignment]:
+        """Only with NewTerm.move_weeks."""
+
     def __init__(
         self,
         *,
@@ -4661,14 +4668,38 @@ class TermEffects(_message.Message):
         drafts: _builtins.int = ...,
         unanswered: _builtins.int = ...,
         materials: _abc.Iterable[_builtins.str] | None = ...,
+        copies: _abc.Iterable[Global___MovedAssignment] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["drafts", b"drafts", "materials", b"materials", "students", b"students", "unanswered", b"unanswered", "ungraded", b"ungraded"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["copies", b"copies", "drafts", b"drafts", "materials", b"materials", "students", b"students", "unanswered", b"unanswered", "ungraded", b"ungraded"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___TermEffects: _TypeAlias = TermEffects  # noqa: Y015
+
+@_typing.final
+class MovedAssignment(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TITLE_FIELD_NUMBER: _builtins.int
+    DATES_FIELD_NUMBER: _builtins.int
+    title: _builtins.str
+    @_builtins.property
+    def dates(self) -> Global___CopiedAssignment: ...
+    def __init__(
+        self,
+        *,
+        title: _builtins.str = ...,
+        dates: Global___CopiedAssignment | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["dates", b"dates"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["dates", b"dates", "title", b"title"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___MovedAssignment: _TypeAlias = MovedAssignment  # noqa: Y015
 
 @_typing.final
 class AssignmentEffects(_message.Message):

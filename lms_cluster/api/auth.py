@@ -25,13 +25,12 @@ from lms_cluster.errors import LmsError, invalid_field, lms_error
 from lms_cluster.node.replication import Proposer, Reader, new_command
 from protos import lms_pb2 as lms
 from protos.command_pb2 import CreateSession, EndSession
+from protos.limits import PASSWORD_CHARACTERS_MAX, PASSWORD_CHARACTERS_MIN
 from storage.state.events import Cursor
 
 TOKEN_BYTES = 32
 SCHEME = "Bearer "
 HEADER_CHARACTERS_MAX = 256
-PASSWORD_CHARACTERS_MIN = 8
-PASSWORD_CHARACTERS_MAX = 256
 HASHES_AT_ONCE = 2
 HASHES_WAITING_MAX = 64
 HASHER = PasswordHasher(time_cost=2, memory_cost=19 * 1024, parallelism=1)

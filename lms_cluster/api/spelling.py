@@ -23,12 +23,13 @@ from peewee import fn
 
 from lms_cluster.api.limits import Deadline, FairAdmission
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.validation import QUESTION_MAX, Fields
+from lms_cluster.classroom.validation import Fields
 from lms_cluster.node.replication import Reader
 from lms_cluster.text_extraction import EXTRACTION_VERSION
 from lms_cluster.tutor_client.client import TutorClient, TutorUnavailable
 from lms_cluster.tutor_client.meaning_search import Read
 from protos import lms_pb2 as lms
+from protos.limits import QUESTION_CHARACTERS_MAX
 from storage.state.history import applied_index
 from storage.state.models.assignments import Assignment
 from storage.state.models.course import Announcement, TextVersion
@@ -295,14 +296,14 @@ class Spelling:
     ) -> lms.CorrectSpellingResponse:
         """Raises LmsError INVALID_FIELD, SESSION_ENDED, NO_QUORUM and NODE_BUSY."""
         fields = Fields()
-        fields.text("text", request.text, QUESTION_MAX)
+        fields.text("text", request.text, QUESTION_CHARACTERS_MAX)
         fields.done()
         principal = await self._reader.principal(token_sha256, deadline)
         if principal.left_term:  # the vocabulary has the words of later materials
             return lms.CorrectSpellingResponse(text=request.text)
         with self._admission.admitted(principal.username):
             correction = await self._corrector.correct(request.text, deadline)
-        if len(correction.text) > QUESTION_MAX:  # too long for a question
+        if len(correction.text) > QUESTION_CHARACTERS_MAX:  # too long for a question
             return lms.CorrectSpellingResponse(text=request.text)
         words = [
             lms.CorrectedWord(start=each.start, end=each.end, typed=each.typed) for each in correction.words

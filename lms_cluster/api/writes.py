@@ -12,12 +12,12 @@ from functools import partial
 
 from lms_cluster.api.auth import Caller, PasswordCheck, Passwords, digest, new_token, require_permission
 from lms_cluster.api.limits import Deadline
-from lms_cluster.classroom.operations import POSTS
+from lms_cluster.classroom.operations import POSTS, CommandType
 from lms_cluster.classroom.people.accounts import credentials_of
 from lms_cluster.classroom.people.sign_in_links import links_in_force, users_without_access
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.submissions.submissions import has_unlimited_attempts, submission_times
-from lms_cluster.classroom.validation import LINK_CODES_MAX, Fields
+from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error
 from lms_cluster.node.replication import Proposer, Reader
 from lms_cluster.text_extraction import Extracted, ExtractionError
@@ -33,6 +33,7 @@ from protos.command_pb2 import (
     SetPassword,
 )
 from protos.command_pb2 import Section as SectionMessage
+from protos.limits import LINK_CODES_MAX
 from storage.state import blobs
 from storage.state.history import applied_index
 from storage.state.idempotency import find_outcome
@@ -80,6 +81,19 @@ class Writes:
             return await self._replace(request.material_version, command, deadline)
         await self._require_session(token_sha256, deadline)
         declared, data = POSTS[kind], getattr(request, kind)
+        if declared.prepare is None:
+            return await self._propose(declared, request, command, deadline)
+        await self._reader.barrier(deadline)
+        response = await self._reader.read(partial(declared.prepare, data, self._reader.time_zone))
+        response.MergeFrom(await self._propose(declared, request, command, deadline))
+        return response
+
+    async def _propose(
+        self, declared: CommandType, request: lms.PostRequest, command: Command, deadline: Deadline
+    ) -> lms.PostResponse:
+        """For a request whose message is that of the command."""
+        kind = str(request.WhichOneof("data"))
+        data = getattr(request, kind)
         if declared.optional:
             added = declared.new_fields[f"{data.DESCRIPTOR.name}.{declared.optional}"]
             if self._proposer.rules_version() < added:
@@ -89,7 +103,7 @@ class Writes:
         if declared.lateness and self._proposer.all_nodes_know_the_rules():
             command.utc_offset_changes.extend(self._reader.utc_offset_changes())
         if self._has_hourly_limit(kind, request):
-            with self._below_limit(request.request_id, token_sha256):
+            with self._below_limit(request.request_id, command.token_sha256):
                 return await self._proposer.propose(command, deadline)
         return await self._proposer.propose(command, deadline)
 

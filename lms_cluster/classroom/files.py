@@ -15,6 +15,7 @@ from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import DeleteUploads, PutChunk, PutFile
+from protos.limits import FILE_BYTES_MAX, FILES_MAX
 from storage.state import blobs
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.models.assignments import AssignmentFile
@@ -22,8 +23,6 @@ from storage.state.models.files import StoredFile
 from storage.state.models.grading import FeedbackFile
 from storage.state.models.submissions import SubmissionFile
 
-FILES_MAX = 10
-"""In one request."""
 EARLIER_FILES_MAX = 50
 """The newest ones of earlier versions, in one item."""
 NAME_MAX = 255
@@ -50,7 +49,7 @@ def put_chunk(data: PutChunk, context: ApplyContext) -> lms.PostResponse:
 )
 def put_file(data: PutFile, context: ApplyContext) -> lms.PostResponse:
     """Its chunks are stored. The accepting node has verified the SHA-256 of the whole file."""
-    if data.size > blobs.FILE_BYTES_MAX:
+    if data.size > FILE_BYTES_MAX:
         raise lms_error("TOO_LARGE")
     fields = Fields()
     fields.sha256("sha256", data.sha256)

@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from enum import Enum
 from types import MappingProxyType
 from typing import Any, NamedTuple, TypeVar
+from zoneinfo import ZoneInfo
 
 from google.protobuf.message import Message
 
@@ -23,6 +24,7 @@ from protos import lms_pb2 as lms
 
 Handler = Callable[[Any, ApplyContext], lms.PostResponse]
 Finder = Callable[[Search], list[lms.Item]]
+Preparation = Callable[[Any, ZoneInfo], lms.PostResponse]
 _Handler = TypeVar("_Handler", bound=Handler)
 _Finder = TypeVar("_Finder", bound=Finder)
 _Key = TypeVar("_Key")
@@ -53,6 +55,7 @@ class CommandType:
     audit: AuditPolicy
     once: bool
     fingerprint: Callable[[Any], Message] | None
+    prepare: Preparation | None
     lateness: bool
     since: int
     new_fields: Mapping[str, int]
@@ -143,6 +146,7 @@ def command(
     audit: AuditPolicy | None = None,
     once: bool = True,
     fingerprint: Callable[[Any], Message] | None = None,
+    prepare: Preparation | None = None,
     lateness: bool = False,
     since: int = FIRST_RULES_VERSION,
     new_fields: Mapping[str, int] = MappingProxyType({}),
@@ -160,6 +164,8 @@ def command(
     audit        By default BY_NAME, and NOT for commands of the cluster.
     once         Whether the outcome is stored for retries. If not, the function must be idempotent.
     fingerprint  Returns the client's request, if the node adds values to it that differ in a retry.
+    prepare      Runs on the accepting node, and completes the message with what depends on the course's time
+                 zone. A retry must get the same message. Returns what is added to the response.
     lateness     Whether it calculates late penalties, and so needs the course's UTC offsets.
     since        The version of the rules that added the command. It is refused while a node has older ones.
     new_fields   The same for fields that were added later, as {"NewAnswer.wording": 9}.
@@ -178,6 +184,7 @@ def command(
             audit or (AuditPolicy.NOT if roles is CLUSTER else AuditPolicy.BY_NAME),
             once,
             fingerprint,
+            prepare,
             lateness,
             since,
             new_fields,

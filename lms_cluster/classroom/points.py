@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from lms_cluster.classroom.validation import POINTS_MAX, Fields
+from lms_cluster.classroom.validation import Fields
 from protos import lms_pb2 as lms
+from protos.limits import POINTS_MAX
 from storage.state.models.assignments import Assignment, RubricLine
 
 Scores = Sequence[tuple[int, int]]

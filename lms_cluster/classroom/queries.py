@@ -16,14 +16,14 @@ from lms_cluster.classroom.meaning import WORDS_ALONE, Meaning
 from lms_cluster.classroom.operations import COLLECTIONS, EVENTS, Collection, ItemFiles
 from lms_cluster.classroom.permissions import Principal
 from lms_cluster.classroom.times import timestamp
-from lms_cluster.classroom.validation import QUESTION_MAX, Fields
+from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
+from protos.limits import FILTER_PEOPLE_MAX, PAGE_SIZE_MAX, QUESTION_CHARACTERS_MAX
 from storage.state.events import Audience, Cursor, events_since
 from storage.state.history import applied_index
 from storage.state.models.log import Event
 
-PAGE_SIZE_MAX = 100
 PAGE_SIZE_DEFAULT = 50
 PAGE_BYTES_MAX = 2 * 1024 * 1024
 """Ends a page early, so that it fits into one message."""
@@ -118,9 +118,9 @@ def _check_request(request: lms.GetRequest, collection: Collection) -> None:
     fields = Fields()
     if request.page_size > PAGE_SIZE_MAX:
         fields.wrong("page_size", "OUT_OF_RANGE", min=0, max=PAGE_SIZE_MAX, sent=request.page_size)
-    fields.text("filter.words", request.filter.words, QUESTION_MAX, optional=True)
-    if len(request.filter.people) > PAGE_SIZE_MAX:
-        fields.wrong("filter.people", "TOO_MANY", max=PAGE_SIZE_MAX, sent=len(request.filter.people))
+    fields.text("filter.words", request.filter.words, QUESTION_CHARACTERS_MAX, optional=True)
+    if len(request.filter.people) > FILTER_PEOPLE_MAX:
+        fields.wrong("filter.people", "TOO_MANY", max=FILTER_PEOPLE_MAX, sent=len(request.filter.people))
     if request.HasField("window") and (
         not collection.windows
         or (request.filter.words and request.kind != lms.KIND_USER)

@@ -10,17 +10,8 @@ from google.protobuf.timestamp_pb2 import Timestamp
 from lms_cluster.classroom.times import instant_ms, utc
 from lms_cluster.errors import Value, Violation, invalid, violation
 
-TITLE_MAX = 200
-TEXT_MAX = 20_000
-QUESTION_MAX = 2_000
-FEEDBACK_MAX = 10_000
-DISPLAY_NAME_MAX = 100
-SOURCED_ID_MAX = 100
-ROSTER_ROWS_MAX = 5_000
 ROSTER_ROWS_MAX_BEFORE_8 = 1_000
 """In older versions of the rules."""
-LINK_CODES_MAX = 1_000
-POINTS_MAX = 1_000
 REQUEST_ID_MIN = 8
 REQUEST_ID_MAX = 64
 

@@ -193,7 +193,7 @@ class Reader:
         self._raft_node = raft_node
         self._classroom = classroom
         self._clock = clock
-        self._time_zone = time_zone
+        self.time_zone = time_zone
         self._batching = ReadBatching()
         self._threads = ThreadPoolExecutor(THREADS, thread_name_prefix="reader")
 
@@ -217,7 +217,7 @@ class Reader:
 
     def utc_offset_changes(self) -> Sequence[UtcOffsetChange]:
         """Those of the course's time zone in the last years."""
-        return changes_in(self._time_zone, self.now_ms())
+        return changes_in(self.time_zone, self.now_ms())
 
     async def read(self, view: Callable[[], T]) -> T:
         """Calls `view` in a thread, within one snapshot."""

@@ -112,6 +112,8 @@ FIELD_ERRORS = {
     # Assignments and grades
     "OPENS_AFTER_DUE": "must be before it is due ({due}), you sent {sent}",
     "CUTOFF_BEFORE_DUE": "must not be before it is due ({due}), you sent {sent}",
+    "NOT_WITH_MOVE_WEEKS": "must be left out when the dates are moved by weeks",
+    "BEYOND_YEAR_9999": "must not move a date beyond the year 9999",
     "NEEDED_AFTER_CUTOFF": "must be a later date, because {assignment} closed on {cutoff}",
     "EXTENSION_BEFORE_DUE": ("must not be before everybody's date ({due}), you sent {sent}"),
     "POINTS_GIVEN": (

@@ -15,7 +15,6 @@ from storage.state.models import references_to
 from storage.state.models.files import Chunk, FileChunk, FileOwner, StoredFile
 
 CHUNK_BYTES_MAX = 256 * 1024
-FILE_BYTES_MAX = 20 * 1024 * 1024
 CHUNKS_MAX = 4096
 """For each file, so that nobody uploads a file byte by byte."""
 

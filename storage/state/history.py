@@ -13,14 +13,16 @@ from functools import cache
 from itertools import groupby
 from typing import Any
 
-from peewee import SqliteDatabase
+from peewee import Case, Field, Node, SqliteDatabase
 
 from raft import Index, Membership, Snapshot, Term
 from storage.state.columns import version_of
 from storage.state.connection import FIRST_SCHEMA_VERSION, PARAMETER, BaseModel, CompiledStatement
 from storage.state.models import REPLICATED
+from storage.state.models.course import Audit
 from storage.state.models.files import Chunk
 from storage.state.models.log import Applied, ChainCheckpoint
+from storage.state.released_deeds import RELEASED_DEEDS
 
 
 @dataclass(slots=True)
@@ -162,15 +164,24 @@ def _without_unused(row: tuple[Any, ...], added: Iterable[tuple[Any, ...]]) -> t
 def _select_replicated(model: type[BaseModel]) -> str:
     """Cached, because Peewee needs longer to build the query than SQLite to read a small table."""
     keys = model._meta.get_primary_keys()
+    columns: Iterable[Node]
     if model is Chunk:
         columns = keys
     elif model is Applied:
         # Term and membership come from the log, of which a node that joined late has less.
         columns = (Applied.id, Applied.log_index, Applied.time_ms, Applied.chain)
     else:
-        columns = tuple(sorted(model._meta.sorted_fields, key=version_of))
-    statement, _ = _dialect.get_sql_context().sql(model.select(*columns).order_by(*keys)).query()
+        columns = map(_as_released, sorted(model._meta.sorted_fields, key=version_of))
+    query = model.select(*columns).order_by(*keys)
+    statement, _ = _dialect.get_sql_context(value_literals=True).sql(query).query()
     return str(statement)
+
+
+def _as_released(column: Field) -> Node:
+    """Releases up to 0.2.0 hash the phrase of an audit record."""
+    if column is Audit.command:
+        return Case(column, list(RELEASED_DEEDS.items()), column)
+    return column
 
 
 def _encoded(values: Iterable[object]) -> bytes:

@@ -7,16 +7,17 @@ replaced by another one is detected because the table and its index no longer ma
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from functools import partial
 from typing import Final
 
 from peewee import Database, Field, ForeignKeyField
 
-from storage.sqlite import Schema
+from storage.sqlite import Migration, Schema
 from storage.state.columns import version_of
 from storage.state.connection import FIRST_SCHEMA_VERSION, BaseModel
 from storage.state.models import MODELS
+from storage.state.released_deeds import name_audit_commands
 from storage.state.released_schemas import create_version_6, migrate_to_7
 
 STORED_AS: Final = {
@@ -29,11 +30,16 @@ STORED_AS: Final = {
 }
 """SQLite's storage class for each type of Peewee field."""
 
+_CONVERSIONS: Final[Mapping[int, Migration]] = {8: name_audit_commands}
+"""By version: what a migration does besides adding tables and columns."""
+
 
 def _migrate(version: int, database: Database) -> None:
     for model in MODELS:
         for statement in additions(model, version):
             database.execute_sql(statement)
+    if version in _CONVERSIONS:
+        _CONVERSIONS[version](database)
 
 
 def additions(model: type[BaseModel], version: int) -> Iterator[str]:
@@ -74,7 +80,9 @@ def _literal(value: int | str | bytes) -> str:
     return f"x'{value.hex()}'" if isinstance(value, bytes) else str(int(value))
 
 
-_NEWEST: Final = max(version_of(field) for model in MODELS for field in model._meta.sorted_fields)
+_NEWEST: Final = max(
+    *_CONVERSIONS, *(version_of(field) for model in MODELS for field in model._meta.sorted_fields)
+)
 SCHEMA: Final = Schema(
     first_version=FIRST_SCHEMA_VERSION,
     create=create_version_6,

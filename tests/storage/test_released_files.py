@@ -3,20 +3,24 @@
 from __future__ import annotations
 
 import gzip
+import sqlite3
 from contextlib import closing
 from pathlib import Path
 
 import pytest
 
+from lms_cluster.classroom.operations import COMMANDS
 from lms_cluster.classroom.state_machine import apply_command
 from protos.command_pb2 import Command, Outcome
 from protos.lms_pb2 import ROLE_ADMINISTRATOR
 from raft import Entry, EntryKind, HardState, Membership, Snapshot
 from storage.log.store import SqliteLogStore
 from storage.state.classroom import Classroom
+from storage.state.models.course import OPERATOR, Audit
 from storage.state.models.materials import Material
 from storage.state.models.people import User
 from storage.state.models.questions import Query
+from storage.state.released_deeds import RELEASED_DEEDS
 from storage.state.search import search_passages
 
 FIXTURES = Path(__file__).parent / "fixtures"
@@ -98,3 +102,29 @@ def test_the_second_release_has_the_same_state_as_its_migrated_files_and_its_rep
         with classroom.reading():
             assert {material.extraction for material in Material.select()} == {1}
             assert {query.dismissed for query in Query.select()} == {False}
+
+
+@pytest.mark.parametrize("release", ["rules_5", "rules_8"])
+def test_migrated_audit_records_name_the_commands_of_their_entries(release: str, tmp_path: Path) -> None:
+    _unpack(release, tmp_path)
+    with closing(sqlite3.connect(tmp_path / "classroom.db")) as database, database:
+        for index, author in ((-1, OPERATOR), (-2, "root")):
+            database.execute(
+                "INSERT INTO audit VALUES (?, 1, ?, 'reset passwords', '', '', 0)", (index, author)
+            )
+    with (
+        closing(SqliteLogStore(tmp_path / "raft.db")) as log,
+        closing(Classroom(tmp_path / "classroom.db", apply_command)) as classroom,
+        classroom.reading(),
+    ):
+        named = {row.log_index: row.command for row in Audit.select()}
+        assert (named.pop(-1), named.pop(-2)) == ("reset_administrator", "reset_password")
+        assert len(set(named.values())) > 5
+        for entry in log.entries(1, log.last_index() + 1, 1 << 30):
+            if entry.index in named:
+                command = Command.FromString(entry.data).WhichOneof("data")
+                assert named[entry.index] == ("submit" if command == "answer_quiz" else command)
+
+
+def test_released_clients_still_read_their_phrases_in_the_audit_log() -> None:
+    assert {name: COMMANDS[name].action for name in RELEASED_DEEDS} == RELEASED_DEEDS

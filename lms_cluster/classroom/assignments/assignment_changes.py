@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from datetime import UTC
+from zoneinfo import ZoneInfo
 
 from peewee import ModelSelect, fn
 
@@ -12,6 +14,7 @@ from lms_cluster.classroom.assignments.assignment_versions import (
     changes_of,
     count_changes,
     current_version,
+    earlier_version,
     keep_version,
 )
 from lms_cluster.classroom.assignments.assignments import (
@@ -25,7 +28,7 @@ from lms_cluster.classroom.assignments.assignments import (
     require_changeable,
 )
 from lms_cluster.classroom.context import FAIR_POINTS_VERSION, ApplyContext
-from lms_cluster.classroom.files import FILES_MAX, all_attached
+from lms_cluster.classroom.files import all_attached
 from lms_cluster.classroom.grading.grade_recalculation import recalculate_grades
 from lms_cluster.classroom.grading.grade_versions import is_newest
 from lms_cluster.classroom.operations import command
@@ -35,14 +38,34 @@ from lms_cluster.classroom.points import points_text
 from lms_cluster.classroom.quizzes.quiz_order import move_answers
 from lms_cluster.classroom.quizzes.quiz_questions import check_questions_in_use, put_quiz
 from lms_cluster.classroom.quizzes.quizzes import regrade_quiz
+from lms_cluster.classroom.times import instant_ms
 from lms_cluster.classroom.validation import Fields
-from lms_cluster.errors import lms_error, violation
+from lms_cluster.errors import invalid_field, lms_error, violation
 from protos import lms_pb2 as lms
+from protos.dates import moved_cutoff
+from protos.limits import FILES_MAX
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment, RubricLine
 from storage.state.models.grading import GradeVersion, RubricScore
 from storage.state.models.quizzes import QuizAnswer
 from storage.state.models.submissions import Submission
+
+
+def _move_cutoff(data: lms.NewAssignmentChange, zone: ZoneInfo) -> lms.PostResponse:
+    """Replaces `move_cutoff` by the new cut-off. It follows from the version that the request names, which a
+    retry finds too. Apply refuses an unknown assignment and an invalid due date."""
+    moves, data.move_cutoff, after = data.move_cutoff, False, data.assignment
+    assignment = Assignment.get_or_none(Assignment.number == ids.ASSIGNMENT.number(data.assignment_id))
+    if moves and assignment is not None and instant_ms(after.due) is not None:
+        before = earlier_version(assignment, data.version) or current_version(assignment)
+        after.ClearField("cutoff")
+        if before.HasField("cutoff"):
+            cutoff, due, new_due = (each.ToDatetime(UTC) for each in (before.cutoff, before.due, after.due))
+            try:
+                after.cutoff.FromDatetime(moved_cutoff(cutoff, due, new_due, zone))
+            except OverflowError:
+                raise invalid_field("cutoff", "NOT_A_TIME") from None
+    return lms.PostResponse()
 
 
 @command(
@@ -51,12 +74,17 @@ from storage.state.models.submissions import Submission
     roles=INSTRUCTOR,
     action="change assignments",
     label="{author} changes {assignment_id}",
+    prepare=_move_cutoff,
     lateness=True,
     since=8,
-    new_fields={"QuizQuestion.hundredths": 9, "NewAssignment.hundredths": 9},
+    new_fields={
+        "NewAssignmentChange.move_cutoff": 9,
+        "QuizQuestion.hundredths": 9,
+        "NewAssignment.hundredths": 9,
+    },
 )
 def change_assignment(data: lms.NewAssignmentChange, context: ApplyContext) -> lms.PostResponse:
-    """Lateness and late penalties follow for everybody without an extension of their own."""
+    """Lateness and late penalties are recalculated for everybody without an extension of their own."""
     assignment = existing_assignment(data.assignment_id)
     require_changeable(assignment)
     id_, version = ids.ASSIGNMENT.id(assignment.number), count_changes(assignment)

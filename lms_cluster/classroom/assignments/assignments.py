@@ -7,6 +7,7 @@ assignment changes.
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache, lru_cache
@@ -32,19 +33,25 @@ from lms_cluster.classroom.people.accounts import class_list, is_enrolled
 from lms_cluster.classroom.permissions import INSTRUCTOR, READERS, STUDENT, Principal
 from lms_cluster.classroom.quizzes.quiz_questions import check_quiz, put_quiz, quizzes_of
 from lms_cluster.classroom.times import DAY_MS, days_between_ms, instant_ms, timestamp, utc
-from lms_cluster.classroom.validation import POINTS_MAX, TEXT_MAX, TITLE_MAX, Fields
+from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
+from protos.limits import (
+    ATTEMPTS_MAX,
+    CRITERION_CHARACTERS_MAX,
+    LATE_INTERVAL_SECONDS_MAX,
+    LATE_INTERVAL_SECONDS_MIN,
+    POINTS_MAX,
+    RUBRIC_LINES_MAX,
+    TEXT_CHARACTERS_MAX,
+    TITLE_CHARACTERS_MAX,
+)
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment, AssignmentFile, Extension, ExtraAttempt, RubricLine
 from storage.state.models.people import User
 from storage.state.models.submissions import Submission
 
-ATTEMPTS_MAX = 1_000
-LATE_INTERVAL_SECONDS = (60, 366 * 24 * 3600)
-RUBRIC_LINES_MAX = 20
-CRITERION_MAX = 100
 CHANGES_SHOWN = 10
 """The latest changes, in one item."""
 
@@ -161,6 +168,23 @@ def late_policy(assignment: Assignment) -> LatePolicy:
     return LatePolicy(assignment.late_percent, assignment.late_interval_ms, assignment.late_minimum_percent)
 
 
+def lateness_at(assignment: Assignment, dates: DueDates, time_ms: int) -> lms.Lateness:
+    percent = late_policy(assignment).percent_lost(time_ms, dates.due_ms)
+    return lms.Lateness(late=dates.is_late(time_ms), percent=percent)
+
+
+def _describe_lateness(item: lms.Assignment, assignment: Assignment, dates: DueDates, now_ms: int) -> None:
+    """Adds the lateness of work that the student hands in now."""
+    lateness = lateness_at(assignment, dates, now_ms)
+    item.lateness.CopyFrom(lateness)
+    if lateness.late:
+        times = range(dates.due_ms, now_ms + 1)
+        first = bisect_left(
+            times, True, key=lambda time_ms: lateness_at(assignment, dates, time_ms) == lateness
+        )
+        item.lateness_since.CopyFrom(timestamp(times[first]))
+
+
 def existing_student(username: str, past_term: int = 0) -> User:
     """Raises LmsError NO_SUCH_ITEM."""
     student: User | None = User.get_or_none((User.username == username) & is_enrolled(past_term))
@@ -268,8 +292,8 @@ def add_assignment(
 
 
 def check_task(data: lms.NewAssignment, fields: Fields) -> None:
-    fields.line("title", data.title, TITLE_MAX)
-    fields.text("instructions", data.instructions, TEXT_MAX, optional=True)
+    fields.line("title", data.title, TITLE_CHARACTERS_MAX)
+    fields.text("instructions", data.instructions, TEXT_CHARACTERS_MAX, optional=True)
     fields.points("points", data.points, POINTS_MAX)
     fields.points(
         "hundredths", data.hundredths, 99 if data.HasField("quiz") and data.points < POINTS_MAX else 0
@@ -347,7 +371,7 @@ def existing_assignment(assignment_id: str) -> Assignment:
 
 
 def _check_late(late: lms.LatePolicy, fields: Fields) -> None:
-    least, most = LATE_INTERVAL_SECONDS
+    least, most = LATE_INTERVAL_SECONDS_MIN, LATE_INTERVAL_SECONDS_MAX
     if not 1 <= late.percent <= 100:
         fields.wrong("late.percent", "OUT_OF_RANGE", min=1, max=100, sent=late.percent)
     if not least <= late.interval_seconds <= most:
@@ -366,7 +390,7 @@ def _check_rubric(data: lms.NewAssignment, fields: Fields) -> None:
         fields.wrong("rubric", "TOO_MANY_LINES", max=RUBRIC_LINES_MAX, sent=len(data.rubric))
         return
     for line in data.rubric:
-        fields.line("rubric", line.criterion, CRITERION_MAX)
+        fields.line("rubric", line.criterion, CRITERION_CHARACTERS_MAX)
         if ":" in line.criterion or "," in line.criterion:
             fields.wrong("rubric", "CRITERION_WITH_SEPARATOR")
         if not 1 <= line.points <= POINTS_MAX:
@@ -434,6 +458,8 @@ def find_assignments(search: Search) -> list[lms.Item]:
             changes=changes.get(row.number, [])[-CHANGES_SHOWN:],
             questions=len(quizzes[row.number].questions) if row.number in quizzes else 0,
         )
+        if extensions is not None and search.in_full:
+            _describe_lateness(item.assignment, row, dates, search.now_ms)
         counts = grades.get(row.number, GradeCounts())
         item.assignment.graded, item.assignment.drafts = counts.graded, counts.drafts
         if row.number not in files:

@@ -19,10 +19,11 @@ from lms_cluster.classroom.permissions import CLUSTER, INSTRUCTOR, READERS
 from lms_cluster.classroom.questions.outdated_answers import mark_replaced
 from lms_cluster.classroom.text_versions import ITEM, changed_words, describe_edits, edits_of, replace_text
 from lms_cluster.classroom.times import timestamp
-from lms_cluster.classroom.validation import TEXT_MAX, Fields
+from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import AnnounceOpening, RemindOfDue
+from protos.limits import TEXT_CHARACTERS_MAX
 from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment, Extension, Reminder
@@ -169,7 +170,7 @@ def _students_to_remind(assignment: Assignment, student: str) -> Sequence[str]:
 )
 def announce(data: lms.NewAnnouncement, context: ApplyContext) -> lms.PostResponse:
     fields = Fields()
-    fields.text("text", data.text, TEXT_MAX)
+    fields.text("text", data.text, TEXT_CHARACTERS_MAX)
     fields.done()
     announcement = Announcement.create(
         text=data.text, author=context.author.username, announced_ms=context.now_ms
@@ -195,7 +196,7 @@ def edit_announcement(data: lms.NewAnnouncementEdit, context: ApplyContext) -> l
     if row.past_term:
         raise lms_error("PAST_TERM", item=data.announcement_id)
     fields = Fields()
-    fields.text("text", data.text, TEXT_MAX)
+    fields.text("text", data.text, TEXT_CHARACTERS_MAX)
     fields.done()
     id_ = ids.ANNOUNCEMENT.id(row.number)
     replace_text(id_, ITEM, row.text, data.text, context, data.edits)

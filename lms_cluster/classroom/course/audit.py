@@ -25,14 +25,13 @@ from storage.state.models.grading import GradeVersion
 from storage.state.models.people import User
 from storage.state.models.submissions import Submission
 
-_COMMANDS = {deed: command for command, deed in ACTIONS.items()}
 _insert = CompiledStatement(
     Audit.insert(
         {
             Audit.log_index: PARAMETER,
             Audit.term: PARAMETER,
             Audit.username: PARAMETER,
-            Audit.deed: PARAMETER,
+            Audit.command: PARAMETER,
             Audit.object: PARAMETER,
             Audit.detail: PARAMETER,
             Audit.time_ms: PARAMETER,
@@ -58,7 +57,7 @@ def record_action(context: ApplyContext, command: str, object_id: str) -> None:
         context.index,
         context.term,
         _author(context, COMMANDS[command].audit),
-        COMMANDS[command].action,
+        command,
         context.object or object_id,
         context.detail,
         context.now_ms,
@@ -98,7 +97,7 @@ def find_audit_records(search: Search) -> list[lms.Item]:
     rows = list(query)
     authors = User.select().where(User.username.in_({row.username for row in rows}))
     names = {user.username: shown_name(user) for user in authors}
-    changed = [row.log_index for row in rows if row.deed == ACTIONS["change_assignment"]]
+    changed = [row.log_index for row in rows if row.command == "change_assignment"]
     changes = changes_by_entry(changed, search.principal)
     return [audit_item(row, names.get(row.username, ""), changes.get(row.log_index)) for row in rows]
 
@@ -109,14 +108,14 @@ def audit_item(row: Audit, display_name: str, change: lms.AssignmentChange | Non
     data = lms.Audit(
         username="" if by_operator else row.username,
         display_name=display_name,
-        deed=row.deed,
+        deed=ACTIONS.get(row.command, row.command),
         object=row.object,
         detail=row.detail,
         index=row.log_index,
         term=row.term,
         time=timestamp(row.time_ms),
         operator=by_operator,
-        command=_COMMANDS.get(row.deed, ""),
+        command=row.command,
         detail_text=next((text for text in _detail_texts(row) if text.english == row.detail), None),
         change=change,
     )
@@ -125,7 +124,7 @@ def audit_item(row: Audit, display_name: str, change: lms.AssignmentChange | Non
 
 def _detail_texts(row: Audit) -> Iterator[lms.Text]:
     """What `row.detail` can be, from the rows that the entry has written."""
-    match _COMMANDS.get(row.deed):
+    match row.command:
         case "set_disabled":
             yield translatable("DISABLED")
             yield translatable("ENABLED")

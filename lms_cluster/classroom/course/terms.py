@@ -12,6 +12,7 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignment_versions import current_version
 from lms_cluster.classroom.assignments.assignments import add_assignment, check_rules
 from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.course.term_dates import move_dates
 from lms_cluster.classroom.gradebook.course_total import copy_weights
 from lms_cluster.classroom.grading.grade_versions import is_newest, is_superseded
 from lms_cluster.classroom.operations import collection, command
@@ -21,9 +22,10 @@ from lms_cluster.classroom.questions.questions import awaits_instructors
 from lms_cluster.classroom.questions.tutoring import logistics_faq
 from lms_cluster.classroom.submissions.submissions import awaits_grade
 from lms_cluster.classroom.times import timestamp
-from lms_cluster.classroom.validation import TITLE_MAX, Fields
+from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
+from protos.limits import TITLE_CHARACTERS_MAX
 from storage.state.events import Audience
 from storage.state.models import all_columns
 from storage.state.models.assignments import Assignment
@@ -44,7 +46,9 @@ _NOT_COPIED = frozenset({"number", "author", "created_ms", "announced_ms", "with
     roles=INSTRUCTOR | ADMINISTRATOR,
     action="start a new term",
     label="{author} starts a new term",
+    prepare=move_dates,
     since=8,
+    new_fields={"NewTerm.move_weeks": 9},
 )
 def start_term(data: lms.NewTerm, context: ApplyContext) -> lms.PostResponse:
     current: CourseTerm | None = CourseTerm.get_or_none(CourseTerm.ended_ms.is_null())
@@ -55,8 +59,8 @@ def start_term(data: lms.NewTerm, context: ApplyContext) -> lms.PostResponse:
     if data.ended_term != ended_number or dates.keys() != {row.number for row in assignments}:
         raise lms_error("TERM_CHANGED")
     fields = Fields()
-    fields.line("name", data.name, TITLE_MAX)
-    fields.line("ended_name", data.ended_name, TITLE_MAX, optional=True)
+    fields.line("name", data.name, TITLE_CHARACTERS_MAX)
+    fields.line("ended_name", data.ended_name, TITLE_CHARACTERS_MAX, optional=True)
     starts_ms = fields.moment("starts", data.starts)
     copies = [
         _with_dates(assignment, dates[assignment.number], fields, context) for assignment in assignments

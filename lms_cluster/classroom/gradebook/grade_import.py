@@ -20,16 +20,16 @@ from lms_cluster.classroom.grading.grades import Marks, marks_of
 from lms_cluster.classroom.people.accounts import enrolled_among
 from lms_cluster.classroom.points import hundredths_of, points_text
 from lms_cluster.classroom.submissions.submissions import record_submission
-from lms_cluster.classroom.validation import FEEDBACK_MAX, POINTS_MAX, Fields
+from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import Value, Violation, lms_error, violation
 from protos import lms_pb2 as lms
+from protos.limits import FEEDBACK_CHARACTERS_MAX, POINTS_MAX
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect, CompiledStatement
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading import FeedbackFile, GradeVersion, RubricScore
 from storage.state.models.people import User
 from storage.state.models.submissions import Submission
 
-GRADES_MAX = 2_000
 VIOLATIONS_MAX = 20
 
 Key = tuple[int, str]
@@ -141,7 +141,7 @@ class _Check:
 
     def _row(self, place: int, grade: lms.ImportedGrade) -> NewVersion | None:
         assignment, submission = self._target(place, grade)
-        self._fields.text(f"grades[{place}].feedback", grade.feedback, FEEDBACK_MAX, optional=True)
+        self._fields.text(f"grades[{place}].feedback", grade.feedback, FEEDBACK_CHARACTERS_MAX, optional=True)
         attempt = self._referenced_attempt(grade, submission)
         newest, exported = self._grades.get(submission.number), self._exported_version(grade, attempt)
         if exported is not None and is_windows_1252_copy(exported.feedback, grade.feedback):

@@ -9,9 +9,8 @@ from google.protobuf.message import DecodeError
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
-from lms_cluster.classroom.files import FILES_MAX, check_description
+from lms_cluster.classroom.files import check_description
 from lms_cluster.classroom.gradebook.grade_import import (
-    GRADES_MAX,
     VIOLATIONS_MAX,
     NewVersion,
     import_rows,
@@ -25,10 +24,10 @@ from lms_cluster.classroom.permissions import INSTRUCTOR
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error, violation
 from protos import lms_pb2 as lms
+from protos.limits import FILES_MAX, GRADES_MAX, STAGED_GRADES_MAX
 from storage.state import blobs
 from storage.state.models.submissions import Submission
 
-STAGED_GRADES_MAX = 100_000
 STAGED_FEEDBACK_MAX = 5_000
 
 

@@ -16,7 +16,7 @@ from lms_cluster.classroom.assignments.assignments import (
     late_policy,
 )
 from lms_cluster.classroom.context import ApplyContext, Search
-from lms_cluster.classroom.files import FILES_MAX, all_attached, file_message
+from lms_cluster.classroom.files import all_attached, file_message
 from lms_cluster.classroom.grading.grade_versions import is_newest, is_superseded
 from lms_cluster.classroom.names import shown_name, shown_names
 from lms_cluster.classroom.operations import collection, command
@@ -30,9 +30,10 @@ from lms_cluster.classroom.submissions.submissions import (
     with_same_work,
 )
 from lms_cluster.classroom.times import timestamp
-from lms_cluster.classroom.validation import FEEDBACK_MAX, Fields
+from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import LmsError, invalid_field, lms_error, violation
 from protos import lms_pb2 as lms
+from protos.limits import FEEDBACK_CHARACTERS_MAX, FILES_MAX
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment, RubricLine
 from storage.state.models.files import StoredFile
@@ -291,7 +292,12 @@ def grade(data: lms.NewGrade, context: ApplyContext) -> lms.PostResponse:
     scores = checked_points(data, submission.assignment, fields)
     if data.keep_feedback and not data.feedback_only:
         fields.wrong("keep_feedback", "ONLY_WITH_FEEDBACK_ONLY")
-    fields.text("feedback", data.feedback, FEEDBACK_MAX, optional=not data.feedback_only or bool(data.files))
+    fields.text(
+        "feedback",
+        data.feedback,
+        FEEDBACK_CHARACTERS_MAX,
+        optional=not data.feedback_only or bool(data.files),
+    )
     new = Feedback(data.feedback, all_attached(data.files, context, fields))
     require_newest_attempt(submission)
     newest = newest_version(submission)

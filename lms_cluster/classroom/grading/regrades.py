@@ -12,9 +12,10 @@ from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.permissions import INSTRUCTOR, STUDENT
 from lms_cluster.classroom.submissions.submissions import of_students
 from lms_cluster.classroom.times import timestamp
-from lms_cluster.classroom.validation import QUESTION_MAX, TEXT_MAX, Fields
+from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
+from protos.limits import REGRADE_REASON_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading import GradeVersion, Regrade, RegradeMessage
@@ -61,7 +62,7 @@ def request_regrade(data: lms.NewRegrade, context: ApplyContext) -> lms.PostResp
     if assignment.past_term:
         raise lms_error("PAST_TERM", item=data.assignment_id)
     fields = Fields()
-    fields.text("reason", data.reason, QUESTION_MAX)
+    fields.text("reason", data.reason, REGRADE_REASON_CHARACTERS_MAX)
     fields.done()
     regrade = _open_request(assignment, context.author.username)
     if regrade is None:
@@ -87,7 +88,7 @@ def reply_regrade(data: lms.NewRegradeReply, context: ApplyContext) -> lms.PostR
     if regrade is None:
         raise lms_error("NO_SUCH_ITEM", kind=ids.REGRADE.noun, id=data.regrade_id)
     fields = Fields()
-    fields.text("text", data.text, TEXT_MAX, optional=data.resolve)
+    fields.text("text", data.text, TEXT_CHARACTERS_MAX, optional=data.resolve)
     fields.done()
     id_ = ids.REGRADE.id(regrade.number)
     if regrade.resolved:

@@ -17,10 +17,11 @@ from lms_cluster.classroom.operations import AuditPolicy, ItemFiles, collection,
 from lms_cluster.classroom.permissions import EVERYONE, INSTRUCTOR, READERS
 from lms_cluster.classroom.questions.tutoring import passages_meant, unquotable_materials
 from lms_cluster.classroom.times import timestamp
-from lms_cluster.classroom.validation import TITLE_MAX, Fields
+from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import PublishMaterial, ReextractMaterial
+from protos.limits import TITLE_CHARACTERS_MAX
 from storage.state.events import Audience
 from storage.state.models.files import StoredFile
 from storage.state.models.materials import Material, MaterialText, MaterialVersion, Reading
@@ -68,8 +69,8 @@ def publish_material(data: PublishMaterial, context: ApplyContext) -> lms.PostRe
 def checked_file(data: PublishMaterial, context: ApplyContext) -> lms.File:
     """The file of a valid material. Raises LmsError INVALID_FIELD, TEXT_TOO_LARGE."""
     fields = Fields()
-    fields.line("title", data.material.title, TITLE_MAX)
-    fields.line("topic", data.material.topic, TITLE_MAX, optional=True)
+    fields.line("title", data.material.title, TITLE_CHARACTERS_MAX)
+    fields.line("topic", data.material.topic, TITLE_CHARACTERS_MAX, optional=True)
     file = attached("file", data.material.file, context, fields)
     fields.done()
     if sum(len(section.text.encode()) for section in data.sections) > TEXT_BYTES_MAX:

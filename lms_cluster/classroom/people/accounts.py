@@ -31,14 +31,7 @@ from lms_cluster.classroom.permissions import (
     role_name,
     roles_of,
 )
-from lms_cluster.classroom.validation import (
-    DISPLAY_NAME_MAX,
-    LINK_CODES_MAX,
-    ROSTER_ROWS_MAX,
-    ROSTER_ROWS_MAX_BEFORE_8,
-    SOURCED_ID_MAX,
-    Fields,
-)
+from lms_cluster.classroom.validation import ROSTER_ROWS_MAX_BEFORE_8, Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import (
@@ -50,6 +43,12 @@ from protos.command_pb2 import (
     LinkCodeDigest,
     ResetPassword,
     SetPassword,
+)
+from protos.limits import (
+    DISPLAY_NAME_CHARACTERS_MAX,
+    LINK_CODES_MAX,
+    ROSTER_ROWS_MAX,
+    SOURCED_ID_CHARACTERS_MAX,
 )
 from protos.texts import search_words, without_umlauts
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
@@ -193,7 +192,7 @@ def add_user(data: AddUser, context: ApplyContext) -> lms.PostResponse:
 def _enroll_again(user: User, data: AddUser, context: ApplyContext) -> lms.PostResponse:
     """An empty password keeps the earlier one."""
     fields = Fields()
-    fields.line("display_name", data.display_name, DISPLAY_NAME_MAX)
+    fields.line("display_name", data.display_name, DISPLAY_NAME_CHARACTERS_MAX)
     fields.done()
     user.display_name, user.left_term = data.display_name, 0
     if data.password_hash:
@@ -298,7 +297,7 @@ def _add_user(
 ) -> User:
     fields = Fields()
     check_new_username(fields, "username", username)
-    fields.line("display_name", display_name, DISPLAY_NAME_MAX)
+    fields.line("display_name", display_name, DISPLAY_NAME_CHARACTERS_MAX)
     fields.one_of("role", role, ROLES, "UNKNOWN_ROLE")
     if not password_hash.startswith("$argon2id$") and (password_hash or not has_link):
         fields.wrong("password", "EMPTY")
@@ -382,8 +381,8 @@ def _check_roster(data: lms.NewRoster, known: Mapping[str, User], rows_max: int)
 def _check_roster_row(fields: Fields, at: str, row: lms.RosterRow, user: User | None) -> None:
     if user is None:
         check_new_username(fields, f"{at}.username", row.username)
-    fields.line(f"{at}.display_name", row.display_name, DISPLAY_NAME_MAX)
-    fields.line(f"{at}.sourced_id", row.sourced_id, SOURCED_ID_MAX, optional=True)
+    fields.line(f"{at}.display_name", row.display_name, DISPLAY_NAME_CHARACTERS_MAX)
+    fields.line(f"{at}.sourced_id", row.sourced_id, SOURCED_ID_CHARACTERS_MAX, optional=True)
     if row.role not in ROLES:
         fields.wrong(f"{at}.role", "UNKNOWN_ROLE")
     elif user is not None and row.role not in roles_of(user.role, user.teaching_since):

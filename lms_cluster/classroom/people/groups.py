@@ -6,8 +6,9 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import open_session, user_item
 from lms_cluster.classroom.permissions import INSTRUCTOR
-from lms_cluster.classroom.validation import DISPLAY_NAME_MAX, Fields
+from lms_cluster.classroom.validation import Fields
 from protos import lms_pb2 as lms
+from protos.limits import DISPLAY_NAME_CHARACTERS_MAX
 from storage.state.models.people import CourseGroup, Session, User
 
 TOKEN_DIGEST_BYTES = 32
@@ -23,7 +24,7 @@ TOKEN_DIGEST_BYTES = 32
 )
 def link_group(data: lms.NewGroup, context: ApplyContext) -> lms.PostResponse:
     fields = Fields()
-    fields.line("title", data.title, DISPLAY_NAME_MAX)
+    fields.line("title", data.title, DISPLAY_NAME_CHARACTERS_MAX)
     if len(data.token_sha256) != TOKEN_DIGEST_BYTES:
         fields.wrong("token_sha256", "WRONG_LENGTH", expected=TOKEN_DIGEST_BYTES, sent=len(data.token_sha256))
     fields.done()

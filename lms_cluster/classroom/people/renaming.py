@@ -11,10 +11,10 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import check_new_username, existing_user, import_roster, user_item
 from lms_cluster.classroom.permissions import ADMINISTRATOR
-from lms_cluster.classroom.validation import DISPLAY_NAME_MAX, Fields
+from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import LmsError, invalid_field, lms_error
 from protos import lms_pb2 as lms
-from protos.texts import ACTIONS
+from protos.limits import DISPLAY_NAME_CHARACTERS_MAX, RENAMES_MAX
 from storage.state.columns import UsernameField
 from storage.state.events import Audience
 from storage.state.models import all_columns, references_to
@@ -22,9 +22,7 @@ from storage.state.models.course import Audit
 from storage.state.models.log import Event
 from storage.state.models.people import FormerUsername, User
 
-RENAMES_MAX = 50
-"""In one import."""
-_ABOUT_NODES = (ACTIONS["record_transfer"], ACTIONS["record_backup"])
+_ABOUT_NODES = ("record_transfer", "record_backup")
 """The objects of these audit records are nodes."""
 
 
@@ -41,7 +39,7 @@ def rename_user(data: lms.NewName, context: ApplyContext) -> lms.PostResponse:
     fields = Fields()
     if data.new_username != user.username:
         check_new_username(fields, "new_username", data.new_username, owner=user.username)
-    fields.line("display_name", data.display_name, DISPLAY_NAME_MAX, optional=True)
+    fields.line("display_name", data.display_name, DISPLAY_NAME_CHARACTERS_MAX, optional=True)
     fields.done()
     display_name = data.display_name or user.display_name
     changes = [(user.username, data.new_username), (user.display_name, display_name)]
@@ -113,10 +111,10 @@ def _rename_in_records(before: str, after: str) -> None:
     # The user is the recipient of these events, which have the new username already.
     about_user = (Event.kind == lms.EVENT_KIND_USER_RENAMED) & (Event.username == after)
     Event.update(item_id=after).where(about_user).execute()
-    Audit.update(object=after).where((Audit.object == before) & Audit.deed.not_in(_ABOUT_NODES)).execute()
+    Audit.update(object=after).where((Audit.object == before) & Audit.command.not_in(_ABOUT_NODES)).execute()
     # Other details can be texts that somebody wrote.
     about_team = Audit.object.between(ids.TEAM.id(1), f"{ids.TEAM.letter}:")  # ":" follows the digits
-    has_list = (Audit.object == "") | (about_team & (Audit.deed == ACTIONS["change_team_membership"]))
+    has_list = (Audit.object == "") | (about_team & (Audit.command == "change_team_membership"))
     among = fn.INSTR(fn.PRINTF(", %s, ", Audit.detail), f", {before}, ") > 0
     for record in list(Audit.select().where(has_list & among)):
         names = [after if name == before else name for name in record.detail.split(", ")]

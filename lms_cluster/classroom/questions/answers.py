@@ -28,10 +28,11 @@ from lms_cluster.classroom.questions.questions import (
 )
 from lms_cluster.classroom.questions.tutoring import faq_meant, newest_faq, tutor_policy
 from lms_cluster.classroom.text_versions import ITEM, replace_text
-from lms_cluster.classroom.validation import QUESTION_MAX, TEXT_MAX, Fields
+from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import RecordTutorAnswer, ReportTutorDelay
+from protos.limits import ANSWERS_MAX, QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 from protos.texts import search_words
 from storage.state.events import Audience
 from storage.state.models.people import User
@@ -52,8 +53,6 @@ from storage.state.search import (
     store_known_answer,
 )
 
-ANSWERS_MAX = 20
-"""Per question, so that a thread fits into one message."""
 CITATIONS_MAX = 20
 PARTS_MAX = 10
 QUOTE_MAX = 2_000
@@ -88,7 +87,7 @@ def _answer_gap(query: Query, data: lms.NewAnswer, context: ApplyContext) -> lms
     """The same answer to several questions. Only `query` is added to the FAQ."""
     others = [each for each in named_questions("same_query_ids", data.same_query_ids) if each != query]
     fields = Fields()
-    fields.text("wording", data.wording, QUESTION_MAX, optional=not data.wording)
+    fields.text("wording", data.wording, QUESTION_CHARACTERS_MAX, optional=not data.wording)
     fields.done()
     given = _new_answer(query, data.text, context, correction=False)
     if data.publish:
@@ -158,7 +157,7 @@ def edit_answer(data: lms.NewAnswerEdit, context: ApplyContext) -> lms.PostRespo
     if given is None:
         raise lms_error("NOT_AN_INSTRUCTORS_ANSWER", question=id_)
     fields = Fields()
-    fields.text("text", data.text, TEXT_MAX)
+    fields.text("text", data.text, TEXT_CHARACTERS_MAX)
     fields.done()
     replace_text(id_, given.place, given.text, data.text, context, data.edits)
     outdated = given.outdated if is_outdated(query.number, data.text) else 0
@@ -190,7 +189,7 @@ def reword_question(data: lms.NewWording, context: ApplyContext) -> lms.PostResp
     if query.private and (data.publish or not query.wording):
         raise lms_error("QUESTION_PRIVATE", question=id_)
     fields = Fields()
-    fields.text("text", data.text, QUESTION_MAX)
+    fields.text("text", data.text, QUESTION_CHARACTERS_MAX)
     fields.done()
     _require_public(data.text, [query])
     replace_text(id_, ITEM, query.wording or query.text, data.text, context)
@@ -285,9 +284,9 @@ def record_tutor_answer(data: RecordTutorAnswer, context: ApplyContext) -> lms.P
     Answer.create(
         query=query,
         place=place,
-        text=data.answer.text[:TEXT_MAX],
+        text=data.answer.text[:TEXT_CHARACTERS_MAX],
         author=None,
-        model=data.answer.model[:TEXT_MAX],
+        model=data.answer.model[:TEXT_CHARACTERS_MAX],
         abstained=data.answer.abstained,
         generated=data.answer.generated,
         answered_ms=context.now_ms,
@@ -310,7 +309,7 @@ def record_tutor_answer(data: RecordTutorAnswer, context: ApplyContext) -> lms.P
         AnswerPart.create(
             query=query,
             place=order,
-            question=part.question[:QUESTION_MAX],
+            question=part.question[:QUESTION_CHARACTERS_MAX],
             abstained=part.abstained,
             hint=part.hint,
             short_answer=part.short_answer[:QUOTE_MAX],
@@ -343,7 +342,7 @@ def report_tutor_delay(data: ReportTutorDelay, context: ApplyContext) -> lms.Pos
 
 def _new_answer(query: Query, text: str, context: ApplyContext, *, correction: bool) -> Answer:
     fields = Fields()
-    fields.text("text", text, TEXT_MAX)
+    fields.text("text", text, TEXT_CHARACTERS_MAX)
     fields.done()
     return Answer.create(
         query=query,

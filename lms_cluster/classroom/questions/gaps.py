@@ -14,9 +14,9 @@ from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.operations import collection
 from lms_cluster.classroom.permissions import INSTRUCTOR
 from lms_cluster.classroom.questions.tutoring import LOGISTICS_MODEL
-from lms_cluster.classroom.validation import QUESTION_MAX
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
+from protos.limits import QUESTION_CHARACTERS_MAX
 from protos.tutor_index import QUESTIONS_MAX
 from storage.state.models.questions import Answer, AnswerPart, AnswerRating, Endorsement, Query
 from storage.state.search import Wording
@@ -68,7 +68,7 @@ def _unanswered_parts(queries: Sequence[int]) -> Mapping[int, str]:
     found: dict[int, list[str]] = defaultdict(list)
     for part in parts.order_by(AnswerPart.query, AnswerPart.place):
         found[part.query_id].append(part.question)
-    return {number: " ".join(questions)[:QUESTION_MAX] for number, questions in found.items()}
+    return {number: " ".join(questions)[:QUESTION_CHARACTERS_MAX] for number, questions in found.items()}
 
 
 @collection(

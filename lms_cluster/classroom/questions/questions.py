@@ -21,9 +21,10 @@ from lms_cluster.classroom.questions.logistics_answers import LogisticsAnswers
 from lms_cluster.classroom.questions.tutoring import ahead_of, handed_over, tutor_policy
 from lms_cluster.classroom.text_versions import describe_edits, edits_of
 from lms_cluster.classroom.times import HOUR_MS, timestamp
-from lms_cluster.classroom.validation import QUESTION_MAX, Fields
+from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
+from protos.limits import QUESTION_CHARACTERS_MAX, REVEAL_REASON_CHARACTERS_MAX
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.events import Audience
 from storage.state.models.people import User
@@ -47,7 +48,6 @@ ASKED_MAX = 20
 """Per student and hour: questions to the tutor, and as many to instructors."""
 ASKED_MAX_IN_GROUP = 100
 """Per hour and group chat, which many students share."""
-REASON_MAX = 1_000
 WORDS_SEARCHED_MAX = 1_000
 """The newest questions that a search compares."""
 
@@ -242,7 +242,7 @@ def _answer_item(
 )
 def ask(data: lms.NewQuery, context: ApplyContext) -> lms.PostResponse:
     fields = Fields()
-    fields.text("text", data.text, QUESTION_MAX)
+    fields.text("text", data.text, QUESTION_CHARACTERS_MAX)
     fields.one_of(
         "recipient", data.recipient, (lms.RECIPIENT_TUTOR, lms.RECIPIENT_INSTRUCTOR), "UNKNOWN_RECIPIENT"
     )
@@ -277,7 +277,7 @@ def follow_up(data: lms.NewFollowUp, context: ApplyContext) -> lms.PostResponse:
     """Sends the question to the instructors and reopens it."""
     query = _own_question(data.query_id, context)
     fields = Fields()
-    fields.text("text", data.text, QUESTION_MAX, optional=True)
+    fields.text("text", data.text, QUESTION_CHARACTERS_MAX, optional=True)
     fields.done()
     place = int(FollowUp.select().where(FollowUp.query == query).count())
     with_instructors = query.recipient == lms.RECIPIENT_INSTRUCTOR or place > 0
@@ -379,7 +379,7 @@ def _can_be_rated(query: Query, context: ApplyContext) -> bool:
 def reveal(data: lms.NewReveal, context: ApplyContext) -> lms.PostResponse:
     """Shows an administrator who asked. The audit record has the question and the reason."""
     fields = Fields()
-    fields.text("reason", data.reason, REASON_MAX)
+    fields.text("reason", data.reason, REVEAL_REASON_CHARACTERS_MAX)
     fields.done()
     query = existing_question(data.query_id)
     context.object, context.detail = ids.QUERY.id(query.number), data.reason

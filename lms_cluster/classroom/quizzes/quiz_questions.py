@@ -8,18 +8,22 @@ from decimal import Decimal
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.points import hundredths_of, points_text
-from lms_cluster.classroom.validation import POINTS_MAX, Fields
+from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
+from protos.limits import (
+    POINTS_MAX,
+    QUIZ_CHOICE_CHARACTERS_MAX,
+    QUIZ_CHOICES_MAX,
+    QUIZ_CHOICES_MIN,
+    QUIZ_EXPLANATION_CHARACTERS_MAX,
+    QUIZ_QUESTION_CHARACTERS_MAX,
+    QUIZ_QUESTIONS_MAX,
+)
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
 from storage.state.models.quizzes import Quiz
 
-QUESTIONS_MAX = 50
-QUESTION_TEXT_MAX = 1_000
-CHOICES_MIN, CHOICES_MAX = 2, 12
-CHOICE_TEXT_MAX = 200
-EXPLANATION_MAX = 1_000
 CODE_CHOICES_VERSION = 9
 """From these rules on, a choice can have several lines."""
 
@@ -29,8 +33,10 @@ _NUMBER = re.compile(r"-?\d{1,12}(\.\d{1,9})?", re.ASCII)
 
 def check_quiz(data: lms.NewAssignment, fields: Fields, version: int) -> None:
     questions = data.quiz.questions
-    if not 1 <= len(questions) <= QUESTIONS_MAX:
-        fields.wrong("quiz.questions", "COUNT_OUT_OF_RANGE", min=1, max=QUESTIONS_MAX, sent=len(questions))
+    if not 1 <= len(questions) <= QUIZ_QUESTIONS_MAX:
+        fields.wrong(
+            "quiz.questions", "COUNT_OUT_OF_RANGE", min=1, max=QUIZ_QUESTIONS_MAX, sent=len(questions)
+        )
         return
     for place, question in enumerate(questions):
         _check_question(f"quiz.questions[{place}]", question, fields, version)
@@ -44,8 +50,8 @@ def check_quiz(data: lms.NewAssignment, fields: Fields, version: int) -> None:
 
 
 def _check_question(field: str, question: lms.QuizQuestion, fields: Fields, version: int) -> None:
-    fields.text(f"{field}.text", question.text, QUESTION_TEXT_MAX)
-    fields.text(f"{field}.explanation", question.explanation, EXPLANATION_MAX, optional=True)
+    fields.text(f"{field}.text", question.text, QUIZ_QUESTION_CHARACTERS_MAX)
+    fields.text(f"{field}.explanation", question.explanation, QUIZ_EXPLANATION_CHARACTERS_MAX, optional=True)
     fields.points(f"{field}.points", question.points, POINTS_MAX)
     fields.points(f"{field}.hundredths", question.hundredths, 99)
     if not question.choices:
@@ -56,12 +62,12 @@ def _check_question(field: str, question: lms.QuizQuestion, fields: Fields, vers
         return
     check_choice = fields.text if version >= CODE_CHOICES_VERSION else fields.line
     for choice in question.choices:
-        check_choice(f"{field}.choices", choice, CHOICE_TEXT_MAX)
+        check_choice(f"{field}.choices", choice, QUIZ_CHOICE_CHARACTERS_MAX)
     right = list(question.right)
     different = len(set(question.choices)) == len(question.choices)
     in_order = right == sorted(set(right)) and right and right[-1] < len(question.choices)
-    if not (CHOICES_MIN <= len(question.choices) <= CHOICES_MAX and different and in_order):
-        fields.wrong(f"{field}.choices", "QUIZ_CHOICES", min=CHOICES_MIN, max=CHOICES_MAX)
+    if not (QUIZ_CHOICES_MIN <= len(question.choices) <= QUIZ_CHOICES_MAX and different and in_order):
+        fields.wrong(f"{field}.choices", "QUIZ_CHOICES", min=QUIZ_CHOICES_MIN, max=QUIZ_CHOICES_MAX)
 
 
 def check_questions_in_use(before: lms.NewQuiz, after: lms.NewQuiz, fields: Fields) -> None:

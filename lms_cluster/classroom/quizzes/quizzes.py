@@ -18,6 +18,7 @@ from lms_cluster.classroom.assignments.assignments import (
     due_dates,
     existing_assignment,
     late_policy,
+    lateness_at,
     require_changeable,
 )
 from lms_cluster.classroom.context import FAIR_POINTS_VERSION, ApplyContext, Search, without_index
@@ -51,7 +52,6 @@ from lms_cluster.classroom.submissions.submissions import (
     SubmissionStatus,
     attempt_count,
     create_submission,
-    lateness_at,
     newest_submission,
     require_open,
     submission_item,

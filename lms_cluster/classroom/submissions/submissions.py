@@ -9,6 +9,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
+from datetime import timedelta
 from itertools import islice
 
 from peewee import Expression, Function, ModelSelect, fn
@@ -19,7 +20,7 @@ from lms_cluster.classroom.assignments.assignments import (
     Extensions,
     due_dates,
     existing_assignment,
-    late_policy,
+    lateness_at,
     require_changeable,
     require_not_withdrawn,
 )
@@ -30,10 +31,11 @@ from lms_cluster.classroom.operations import COLLECTIONS, ItemFiles, collection
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.permissions import INSTRUCTOR, STUDENT
 from lms_cluster.classroom.quizzes.quiz_questions import quizzes_of
-from lms_cluster.classroom.times import DAY_MS, instant_ms, timestamp, utc
-from lms_cluster.classroom.validation import TEXT_MAX, Fields
+from lms_cluster.classroom.times import instant_ms, timestamp, utc
+from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import LmsError, lms_error
 from protos import lms_pb2 as lms
+from protos.limits import SENT_AGO_MAX, TEXT_CHARACTERS_MAX
 from storage.state.connection import LIST_PARAMETER, CompiledSelect, bound_database
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment, AssignmentFile
@@ -42,8 +44,6 @@ from storage.state.models.people import User
 from storage.state.models.submissions import Submission, SubmissionFile, SubmissionReceipt
 
 SAME_FILES_MAX = 20
-SENT_AGO_MAX_MS = 7 * DAY_MS
-"""Earlier times of sending are ignored."""
 
 _team_submissions = CompiledSelect(
     Submission.select(Submission.number, Submission.team_submission, User)
@@ -121,7 +121,7 @@ def submit(data: lms.NewSubmission, context: ApplyContext) -> lms.PostResponse:
     elif data.HasField("shown"):
         _require_as_shown(assignment, lateness, data.shown)
     fields = Fields()
-    fields.text("text", data.text, TEXT_MAX, optional=bool(data.files))
+    fields.text("text", data.text, TEXT_CHARACTERS_MAX, optional=bool(data.files))
     files = all_attached(data.files, context, fields)
     submission, receipt = create_submission(
         assignment,
@@ -145,18 +145,15 @@ def submit(data: lms.NewSubmission, context: ApplyContext) -> lms.PostResponse:
 def _sent_ms(data: lms.NewSubmission, assignment: Assignment, now_ms: int) -> int:
     """0 if the time is impossible. The work is not refused then: the client's clock may be wrong."""
     sent_ms = instant_ms(data.sent_at) or 0
-    earliest_ms = max(assignment.created_ms, assignment.opens_ms or 0, now_ms - SENT_AGO_MAX_MS)
+    earliest_ms = max(
+        assignment.created_ms, assignment.opens_ms or 0, now_ms - SENT_AGO_MAX // timedelta(milliseconds=1)
+    )
     return sent_ms if earliest_ms <= sent_ms < now_ms else 0
 
 
 def _next_held(assignment: Assignment, student: str) -> int:
     own = (Submission.assignment == assignment.number) & (Submission.student == student)
     return min(0, int(Submission.select(fn.MIN(Submission.attempt)).where(own).scalar() or 0)) - 1
-
-
-def lateness_at(assignment: Assignment, dates: DueDates, time_ms: int) -> lms.Lateness:
-    percent = late_policy(assignment).percent_lost(time_ms, dates.due_ms)
-    return lms.Lateness(late=dates.is_late(time_ms), percent=percent)
 
 
 def if_accepted(row: Submission, dates: DueDates) -> lms.Lateness | None:

@@ -7,7 +7,12 @@ from collections.abc import Mapping, Sequence
 from peewee import fn
 
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.assignments.assignments import due_dates, due_ms_for, existing_assignment
+from lms_cluster.classroom.assignments.assignments import (
+    due_dates,
+    due_ms_for,
+    existing_assignment,
+    lateness_at,
+)
 from lms_cluster.classroom.context import TEAM_RULES_VERSION, ApplyContext, without_index
 from lms_cluster.classroom.grading.grades import existing_submission, grade
 from lms_cluster.classroom.operations import command
@@ -16,7 +21,6 @@ from lms_cluster.classroom.permissions import INSTRUCTOR, STUDENT
 from lms_cluster.classroom.submissions.submissions import (
     can_submit,
     copy_submission,
-    lateness_at,
     members_of,
     newest_submission,
     submit,

@@ -27,10 +27,11 @@ from lms_cluster.classroom.teams.team_submissions import (
     team_of,
 )
 from lms_cluster.classroom.times import HOUR_MS
-from lms_cluster.classroom.validation import QUESTION_MAX, Fields
+from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
-from protos.texts import ACTIONS, search_words
+from protos.limits import QUESTION_CHARACTERS_MAX, TEAM_SIZE_MAX
+from protos.texts import search_words
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect, CompiledStatement
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment
@@ -38,7 +39,6 @@ from storage.state.models.course import Audit
 from storage.state.models.people import User
 from storage.state.models.teams import Team, TeamMember
 
-TEAM_SIZE_MAX = 50
 CHANGES_PER_HOUR = 30
 """By one student. Each change notifies others."""
 TEAMS_MAX = 500
@@ -75,7 +75,7 @@ def change_membership(data: lms.NewTeamMembership, context: ApplyContext) -> lms
 def _require_few_changes(context: ApplyContext) -> None:
     """Counts the author's audit records. Raises LmsError TOO_MANY_TEAM_CHANGES."""
     earlier = (Audit.username == context.author.username) & (Audit.time_ms > context.now_ms - HOUR_MS)
-    changes = Audit.select().where(earlier & (Audit.deed == ACTIONS["change_team_membership"]))
+    changes = Audit.select().where(earlier & (Audit.command == "change_team_membership"))
     if changes.count() >= CHANGES_PER_HOUR:
         raise lms_error("TOO_MANY_TEAM_CHANGES", max=CHANGES_PER_HOUR)
 
@@ -228,7 +228,7 @@ def _students_called(called: Sequence[str], author: str) -> list[str]:
     students: Mapping[str, str] = dict(names.tuples().iterator())
     usernames: dict[str, None] = {}
     for words in called:
-        fields.line("invited", words, QUESTION_MAX)
+        fields.line("invited", words, QUESTION_CHARACTERS_MAX)
         found = words.lower().split()
         if not all(username in students for username in found):
             found = _with_name(words, students)

@@ -81,7 +81,8 @@ class Audit(BaseModel):
     term = BigIntegerField()
     username = UsernameField()
     """Empty if it would reveal who asked a question. OPERATOR for operators."""
-    deed = TextField()
+    command = TextField()
+    """The field of Command."""
     object = TextField()
     """The id of an item, or a username."""
     detail = TextField()

@@ -94,15 +94,21 @@ def test_an_empty_file_is_refused(course: Course) -> None:
     assert "file" in fields(course.refused("ann", put_file=PutFile(sha256="a" * 64)))
 
 
-def test_only_who_uploaded_a_file_can_post_it(course: Course) -> None:
-    assignment = course.assignment()
+@pytest.mark.parametrize(
+    ("author", "command", "data"),
+    [("bob", "submit", {"assignment_id": "A1"}), ("grace", "grade", {"submission_id": "S1"})],
+)
+def test_work_and_feedback_have_at_most_ten_files_that_their_author_has_uploaded(
+    course: Course, author: str, command: str, data: dict[str, str]
+) -> None:
+    course.submission("ann", course.assignment())
     file = course.upload("ann", b"my essay")
-    submit = NewSubmission(assignment_id=assignment, files=[file])
-    assert fields(course.refused("bob", submit=submit)) == {
-        "files[0]": "must be a file that you have uploaded"
-    }
-    course.upload("bob", b"my essay")
-    course.accepted("bob", submit=submit)
+    anothers = course.refused(author, **{command: {**data, "files": [file]}})
+    assert fields(anothers) == {"files[0]": "must be a file that you have uploaded"}
+    course.upload(author, b"my essay")
+    too_many = course.refused(author, **{command: {**data, "files": [file] * 11}})
+    assert fields(too_many) == {"files": "must be at most 10, you sent 11"}
+    course.accepted(author, **{command: {**data, "files": [file]}})
 
 
 @pytest.mark.parametrize("name", ["", "../../etc/passwd", "a\\b", "..", "a\nb", "x" * 256])
@@ -163,13 +169,6 @@ def test_a_submission_needs_a_text_or_a_file(course: Course) -> None:
     assert "text" in fields(course.refused("ann", submit=NewSubmission(assignment_id=assignment, text="  ")))
     file = course.upload("ann", b"my essay")
     course.accepted("ann", submit=NewSubmission(assignment_id=assignment, files=[file]))
-
-
-def test_a_submission_has_at_most_ten_files(course: Course) -> None:
-    assignment = course.assignment()
-    files = [course.upload("ann", b"my essay")] * 11
-    refusal = course.refused("ann", submit=NewSubmission(assignment_id=assignment, files=files))
-    assert fields(refusal) == {"files": "must be at most 10, you sent 11"}
 
 
 def test_a_text_is_limited_and_free_of_control_characters(course: Course) -> None:

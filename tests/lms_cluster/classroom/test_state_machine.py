@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import pytest
 
-from lms_cluster.classroom.state_machine import apply_command
 from lms_cluster.errors import LmsError
 from protos.command_pb2 import (
     AddFirstAdministrator,
@@ -26,7 +25,6 @@ from protos.lms_pb2 import (
 )
 from raft import Entry, EntryKind
 from storage.state import idempotency
-from storage.state.classroom import Classroom
 from tests.lms_cluster.course import HASH, Course, token
 
 
@@ -172,13 +170,3 @@ def test_a_command_of_a_later_release_is_refused_by_name(course: Course) -> None
 def test_a_response_says_where_in_the_log_the_post_stands(course: Course) -> None:
     response = course.accepted("grace", announce=NewAnnouncement(text="One."))
     assert (response.index, response.term) == (len(course.log), 1)
-
-
-def test_a_node_that_replays_the_log_holds_the_same_state(course: Course) -> None:
-    course.grade(course.submission("ann", course.assignment()))
-    course.material("Raft", "A leader is elected.")
-    replayed = Classroom(course.path.with_name("replayed.db"), apply_command)
-    replayed.apply(course.log)
-    assert replayed.state_hash() == course.classroom.state_hash()
-    assert replayed.applied() == course.classroom.applied()
-    replayed.close()

@@ -36,7 +36,9 @@ def test_an_outcome_is_forgotten_at_the_same_entry_however_batches_were_cut() ->
 
 def test_the_time_up_to_which_requests_are_forgotten() -> None:
     for index in (3, 5, 8):
-        Audit.create(log_index=index, term=1, username="", deed="", object="", detail="", time_ms=index * 10)
+        Audit.create(
+            log_index=index, term=1, username="", command="", object="", detail="", time_ms=index * 10
+        )
     expired = [last_expired_ms(index + OUTCOME_LIFETIME) for index in (0, 2, 3, 4, 5, 7, 8, 9)]
     assert expired == [0, 0, 30, 30, 50, 50, 80, 80]
 

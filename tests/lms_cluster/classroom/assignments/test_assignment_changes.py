@@ -255,13 +255,6 @@ def test_a_change_that_changes_nothing_is_refused(course: Course) -> None:
     assert not seen(course, "ann", EVENT_KIND_ASSIGNMENT_CHANGED)
 
 
-@pytest.mark.parametrize("username", ["ann", "root"])
-def test_only_instructors_can_change_assignments(course: Course, username: str) -> None:
-    new(course)
-    refused = course.refused(username, change_assignment=request(course, title="Mine"))
-    assert refused.reason == "WRONG_ROLE"
-
-
 def test_the_audit_log_shows_who_changed_what_from_which_value_to_which(course: Course) -> None:
     new(course)
     change(course, title="Leaders", points=30)

@@ -154,11 +154,6 @@ def test_who_asked_stands_in_no_record(course: Course) -> None:
     assert records(course, person="ann") == []
 
 
-@pytest.mark.parametrize("username", ["grace", "ann"])
-def test_the_audit_is_for_administrators(audited: Course, username: str) -> None:
-    assert audited.refusal(username, KIND_AUDIT).reason == "WRONG_ROLE"
-
-
 def test_the_details_that_a_node_writes_have_a_reason_and_values(course: Course) -> None:
     a1 = course.assignment()
     submission = course.submission("ann", a1)

@@ -325,11 +325,6 @@ def test_a_term_ends_once_and_with_the_assignments_that_were_shown(course: Cours
     assert course.ids("ann", KIND_TERM) == ["1"]
 
 
-@pytest.mark.parametrize("username", ["ann", "bob"])
-def test_students_cannot_start_a_term(course: Course, username: str) -> None:
-    assert course.refused(username, start_term=next_term(course)).reason == "WRONG_ROLE"
-
-
 @pytest.mark.parametrize(("version", "readable"), [(9, ["M1"]), (8, ["M1", "M2"])])
 def test_students_who_have_left_read_no_later_solution_whichever_release_stored_it(
     course: Course, version: int, readable: list[str]

@@ -5,8 +5,9 @@ from __future__ import annotations
 import pytest
 
 from lms_cluster.api.errors import REQUEST_BYTES_MAX, refuse_unknown_fields
-from lms_cluster.classroom.gradebook.grade_import import GRADES_MAX, VIOLATIONS_MAX
+from lms_cluster.classroom.gradebook.grade_import import VIOLATIONS_MAX
 from lms_cluster.errors import LmsError
+from protos.limits import GRADES_MAX
 from protos.lms_pb2 import (
     KIND_GRADE,
     ImportedGrade,

@@ -5,7 +5,6 @@ from __future__ import annotations
 import statistics
 from fractions import Fraction
 
-import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -72,10 +71,3 @@ def test_work_is_missing_once_it_was_due(course: Course) -> None:
     assert (seen(course).students, seen(course).submitted, seen(course).missing) == (2, 0, 0)
     course.now_ms += HOUR_MS + 1
     assert seen(course).missing == 2
-
-
-@pytest.mark.parametrize("username", ["ann", "root"])
-def test_statistics_are_for_instructors(course: Course, username: str) -> None:
-    course.assignment()
-    assert course.refusal(username, KIND_STATISTICS).reason == "WRONG_ROLE"
-    assert course.refusal(username, KIND_STATISTICS, id="A1").reason == "WRONG_ROLE"

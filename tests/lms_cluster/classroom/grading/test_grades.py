@@ -11,7 +11,6 @@ from lms_cluster.classroom.queries import file_of
 from lms_cluster.errors import LmsError
 from protos.lms_pb2 import (
     KIND_GRADE,
-    File,
     Grade,
     LatePolicy,
     NewAssignment,
@@ -155,13 +154,6 @@ def test_files_of_a_draft_stay_shut_though_an_earlier_version_was_released(cours
             file_of(ann, submission, new.sha256, course.now_ms)
 
 
-def test_only_who_uploaded_a_file_can_give_it_as_feedback(course: Course) -> None:
-    submission = course.submission("ann", assignment(course))
-    file = course.upload("ann", b"my own praise")
-    refusal = course.refused("grace", grade=NewGrade(submission_id=submission, points=9, files=[file]))
-    assert refusal.violations[0].description == "must be a file that you have uploaded"
-
-
 def test_feedback_is_added_to_a_grade_without_touching_its_points(course: Course) -> None:
     submission = course.submission("ann", assignment(course, *RUBRIC))
     grade(course, submission, points=17, rubric=scores(clarity=8, proof=9))
@@ -273,13 +265,6 @@ def test_feedback_needs_a_grade_and_something_to_say(course: Course) -> None:
         new.MergeFrom(wrong)
         refusal = course.refused("grace", grade=new)
         assert field in {each.field for each in refusal.violations}
-
-
-def test_a_grade_has_at_most_ten_files(course: Course) -> None:
-    submission = course.submission("ann", assignment(course))
-    files = [File(sha256="0" * 64, name="a.txt")] * 11
-    refusal = course.refused("grace", grade=NewGrade(submission_id=submission, points=1, files=files))
-    assert refusal.violations[0].description == "must be at most 10, you sent 11"
 
 
 # --- release ---

@@ -115,9 +115,8 @@ def test_students_are_notified_only_if_they_knew_of_it(course: Course) -> None:
     assert (material.title, material.HasField("file"), material.text) == ("Solutions", False, "")
 
 
-def test_only_instructors_can_withdraw_and_only_once(course: Course) -> None:
+def test_a_material_is_withdrawn_only_once(course: Course) -> None:
     new = NewMaterialWithdrawal(material_id=course.material("Solutions", ROOM))
-    assert course.refused("ann", withdraw_material=new).reason == "WRONG_ROLE"
     course.accepted("grace", withdraw_material=new)
     assert course.refused("alan", withdraw_material=new).reason == "MATERIAL_WITHDRAWN"
     unknown = NewMaterialWithdrawal(material_id="M99")

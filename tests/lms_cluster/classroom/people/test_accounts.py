@@ -353,17 +353,6 @@ def test_a_roster_is_neither_empty_nor_endless(course: Course) -> None:
     assert 50 <= len(course.refused("root", import_roster=wrong).violations) <= 52
 
 
-@pytest.mark.parametrize("username", ["grace", "ann"])
-def test_people_are_the_administrators_business(course: Course, username: str) -> None:
-    for data in (
-        {"import_roster": NewRoster(rows=[row("cleo")])},
-        {"create_link_codes": CreateLinkCodes(codes=[code(username)])},
-        {"reset_password": ResetPassword(code=code("bob"))},
-        {"set_disabled": NewDisabling(username="bob", disabled=True)},
-    ):
-        assert course.refused(username, **data).reason == "WRONG_ROLE"
-
-
 # --- finding people ---
 
 

@@ -262,20 +262,15 @@ def test_doubt_said_again_after_an_instructors_word_opens_the_question_again(cou
     assert told(course, "grace") == [EVENT_KIND_ANSWER_DOUBTED] * 3
 
 
-def test_that_the_tutor_had_no_answer_is_not_rated(course: Course) -> None:
-    query = course.question("ann", TUTOR)
-    tutor_answers(course, query, abstained=True)
-    assert (
-        course.refused("ann", rate=NewRating(query_id=query, rating=RATING_WRONG)).reason == "NOTHING_TO_RATE"
-    )
-
-
 def test_only_an_answer_of_the_tutors_is_rated_and_with_a_known_word(course: Course) -> None:
     query = course.question("ann", TUTOR)
     said = NewRating(query_id=query, rating=RATING_WRONG)
     assert course.refused("ann", rate=said).reason == "NOTHING_TO_RATE"
     tutor_answers(course, query)
     assert course.refused("ann", rate=NewRating(query_id=query)).violations[0].field == "rating"
+    said.query_id = course.question("ann", TUTOR)
+    tutor_answers(course, said.query_id, abstained=True)
+    assert course.refused("ann", rate=said).reason == "NOTHING_TO_RATE"
 
 
 # --- whose it is ---
@@ -313,12 +308,12 @@ def test_no_record_of_a_question_says_whose_it_is(course: Course) -> None:
     follow_up(course, query)
     course.accepted("ann", resolve=NewResolution(query_id=query))
     with course.classroom.reading():
-        records = [(row.deed, row.object, row.username) for row in Audit.select() if row.object == query]
-    assert [deed for deed, _, _ in records] == [
-        "ask questions",
-        "rate answers",
-        "follow up on questions",
-        "resolve questions",
+        records = [(row.command, row.object, row.username) for row in Audit.select() if row.object == query]
+    assert [command for command, _, _ in records] == [
+        "ask",
+        "rate",
+        "follow_up",
+        "resolve",
     ]
     assert {username for _, _, username in records} == {""}
 
@@ -330,7 +325,7 @@ def test_an_administrator_learns_who_asked_and_the_record_says_why_and_not_who(c
     assert revealed.item.user.username == "ann"
     with course.classroom.reading():
         record = Audit.get(Audit.log_index == revealed.index)
-    assert (record.username, record.deed) == ("root", "learn who asked a question")
+    assert (record.username, record.command) == ("root", "reveal")
     assert (record.object, record.detail) == (query, "A threat in the question.")
     for username in ("grace", "ann"):
         refused = course.refused(username, reveal=NewReveal(query_id=query, reason="Curious."))

@@ -92,9 +92,7 @@ def test_instructors_and_administrators_set_it_and_everybody_sees_it(course: Cou
     ]
 
 
-def test_a_student_cannot_set_it_and_a_policy_that_there_is_not_is_refused(course: Course) -> None:
-    off = NewTutoring(policy=TUTOR_POLICY_OFF)
-    assert course.refused("ann", set_tutoring=off).reason == "WRONG_ROLE"
+def test_an_unknown_policy_is_refused(course: Course) -> None:
     for policy in (0, 4):
         wrong = NewTutoring()
         wrong.policy = policy  # type: ignore[assignment]

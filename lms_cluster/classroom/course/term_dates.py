@@ -1,0 +1,60 @@
+"""The dates of the assignments in a new term: those of the term that ends, moved by whole weeks."""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime, timedelta
+from zoneinfo import ZoneInfo
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.times import utc
+from lms_cluster.classroom.validation import Fields
+from lms_cluster.errors import invalid_field
+from protos import lms_pb2 as lms
+from protos.dates import moved
+from storage.state.models.assignments import Assignment
+from storage.state.models.course import CourseTerm
+
+
+def move_dates(data: lms.NewTerm, zone: ZoneInfo) -> lms.PostResponse:
+    """Replaces `move_weeks` by the dates of all copies, and returns these. Raises LmsError INVALID_FIELD."""
+    response = lms.PostResponse()
+    weeks, data.move_weeks = data.move_weeks, 0
+    if not weeks:
+        return response
+    fields = Fields()
+    fields.moment("starts", data.starts)
+    if data.assignments:
+        fields.wrong("assignments", "NOT_WITH_MOVE_WEEKS")
+    fields.done()
+    for row in _assignments_of(data.ended_term):
+        try:
+            dates = _moved_dates(row, data.starts.ToDatetime(UTC), timedelta(weeks=weeks), zone)
+        except OverflowError:
+            raise invalid_field("move_weeks", "BEYOND_YEAR_9999") from None
+        data.assignments.append(dates)
+        response.term_effects.copies.add(title=row.title, dates=dates)
+    return response
+
+
+def _assignments_of(term: int) -> list[Assignment]:
+    """Also if the term has ended by now, as it has for a retry. The first term gets its number then."""
+    number = term or 1
+    ended = CourseTerm.select().where((CourseTerm.number == number) & CourseTerm.ended_ms.is_null(False))
+    of_term = Assignment.past_term == (number if ended.exists() else 0)
+    return list(
+        Assignment.select().where(of_term & Assignment.withdrawn_ms.is_null()).order_by(Assignment.number)
+    )
+
+
+def _moved_dates(row: Assignment, starts: datetime, by: timedelta, zone: ZoneInfo) -> lms.CopiedAssignment:
+    """Without an opening date, the copy opens in the same week in which the assignment was created. It opens
+    before the term starts only if it is due before."""
+    due = moved(utc(row.due_ms), by, zone)
+    opened = utc(row.created_ms).replace(minute=0, second=0) if row.opens_ms is None else utc(row.opens_ms)
+    opens = max(starts, moved(opened, by, zone))
+    dates = lms.CopiedAssignment(assignment_id=ids.ASSIGNMENT.id(row.number))
+    dates.due.FromDatetime(due)
+    dates.opens.FromDatetime(opens if opens < due else due - timedelta(weeks=1))
+    if row.cutoff_ms is not None:
+        dates.cutoff.FromDatetime(max(due, moved(utc(row.cutoff_ms), by, zone)))
+    return dates

@@ -1,0 +1,59 @@
+"""The limits of requests that nodes enforce, and that clients check early.
+
+Apply uses most of them. So another value is a change of the rules, and needs a new version of the rules.
+"""
+
+from datetime import timedelta
+from typing import Final
+
+# Texts
+TITLE_CHARACTERS_MAX: Final = 200
+TEXT_CHARACTERS_MAX: Final = 20_000
+QUESTION_CHARACTERS_MAX: Final = 2_000
+FEEDBACK_CHARACTERS_MAX: Final = 10_000
+REGRADE_REASON_CHARACTERS_MAX: Final = 2_000
+REVEAL_REASON_CHARACTERS_MAX: Final = 1_000
+ANSWERS_MAX: Final = 20
+"""For each question, so that a thread fits into one message."""
+
+# Files
+FILE_BYTES_MAX: Final = 20 * 1024 * 1024
+FILES_MAX: Final = 10
+"""In one request."""
+
+# People
+DISPLAY_NAME_CHARACTERS_MAX: Final = 100
+SOURCED_ID_CHARACTERS_MAX: Final = 100
+PASSWORD_CHARACTERS_MIN: Final = 8
+PASSWORD_CHARACTERS_MAX: Final = 256
+ROSTER_ROWS_MAX: Final = 5_000
+RENAMES_MAX: Final = 50
+"""In one import."""
+LINK_CODES_MAX: Final = 1_000
+"""In one request."""
+
+# Assignments and grades
+POINTS_MAX: Final = 1_000
+ATTEMPTS_MAX: Final = 1_000
+RUBRIC_LINES_MAX: Final = 20
+CRITERION_CHARACTERS_MAX: Final = 100
+LATE_INTERVAL_SECONDS_MIN: Final = 60
+LATE_INTERVAL_SECONDS_MAX: Final = 366 * 24 * 3600
+SENT_AGO_MAX: Final = timedelta(days=7)
+"""An earlier time of sending is ignored."""
+TEAM_SIZE_MAX: Final = 50
+GRADES_MAX: Final = 2_000
+"""In one request. A larger import is staged."""
+STAGED_GRADES_MAX: Final = 100_000
+
+# Quizzes
+QUIZ_QUESTIONS_MAX: Final = 50
+QUIZ_QUESTION_CHARACTERS_MAX: Final = 1_000
+QUIZ_CHOICES_MIN: Final = 2
+QUIZ_CHOICES_MAX: Final = 12
+QUIZ_CHOICE_CHARACTERS_MAX: Final = 200
+QUIZ_EXPLANATION_CHARACTERS_MAX: Final = 1_000
+
+# Lists
+PAGE_SIZE_MAX: Final = 100
+FILTER_PEOPLE_MAX: Final = 100

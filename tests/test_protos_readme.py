@@ -1,0 +1,23 @@
+"""protos/README.md describes the whole API."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+from google.protobuf.descriptor import ServiceDescriptor
+
+from protos import lms_pb2, raft_pb2, tutor_pb2
+
+README = Path(__file__).parents[1] / "protos" / "README.md"
+SERVICES = [
+    each for file in (lms_pb2, raft_pb2, tutor_pb2) for each in file.DESCRIPTOR.services_by_name.values()
+]
+
+
+@pytest.mark.parametrize("service", SERVICES, ids=lambda service: service.name)
+def test_the_table_of_a_service_names_every_call(service: ServiceDescriptor) -> None:
+    section = README.read_text("utf-8").split(f"## {service.name}\n")[1].split("\n## ")[0]
+    first_cells = " ".join(line.split("|")[1] for line in section.splitlines() if line.startswith("|"))
+    assert set(re.findall(r"`(\w+)`", first_cells)) == set(service.methods_by_name)
