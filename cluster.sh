@@ -97,8 +97,12 @@ case "$command" in
         [ "${room:-0}" -lt "$TEST_ROOM_KB" ] || export TMPDIR=/dev/shm
         # The tests start hundreds of processes, which share compiled modules.
         unset PYTHONDONTWRITEBYTECODE
-        # More workers than CPUs, because some tests wait for processes. Each worker imports everything once more.
-        [ $# -gt 0 ] || set -- --numprocesses 4 --dist worksteal
+        if [ $# -eq 0 ]; then
+            # In the first run, all workers would compile the same modules at the same time. They report any errors.
+            [ -d tests/system/__pycache__ ] || .venv/bin/python -m pytest --collect-only >/dev/null || true
+            # More workers than CPUs, because many tests wait for processes. Each worker imports everything once more.
+            set -- --numprocesses 6 --dist loadfile --no-loadscope-reorder
+        fi
         exec .venv/bin/python -m pytest "$@"
         ;;
     load) need; exec .venv/bin/python -m bench.load "$@" ;;

@@ -1,12 +1,14 @@
-"""Settings for all tests: quiet libraries, one thread for each model, separate ports for each worker, and
-fewer garbage collections."""
+"""Settings for all tests: quiet libraries, one thread for each model, separate ports for each worker, fewer
+garbage collections, and the order of a parallel run."""
 
 import gc
 import os
 
 import pytest
+from xdist.remote import Producer
 
 from lms_cluster.dev_cluster import process
+from tests.scheduling import Scheduling, position
 
 # gRPC would log an error for every node that a test kills.
 os.environ.setdefault("GRPC_VERBOSITY", "ERROR")
@@ -16,6 +18,11 @@ os.environ.setdefault("OMP_WAIT_POLICY", "PASSIVE")
 
 # Otherwise every tutor that a test starts would download GPT-2 and load it.
 os.environ.setdefault("HOMEROOM_QUOTES_ONLY", "1")
+
+# Each HTTP client would parse a file with all public certificate authorities, which takes longer than most
+# tests. Those in a folder are read only for a connection that needs them.
+os.environ.pop("SSL_CERT_FILE", None)
+os.environ.setdefault("SSL_CERT_DIR", "/etc/ssl/certs")
 
 if worker := os.environ.get("PYTEST_XDIST_WORKER"):
     count = int(os.environ["PYTEST_XDIST_WORKER_COUNT"])
@@ -28,6 +35,15 @@ gc.set_threshold(50_000)
 def pytest_collection_finish() -> None:
     """The modules and tests live until the end, so no collection needs to visit them."""
     gc.freeze()
+
+
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+    if worker:
+        items.sort(key=lambda item: position(item.nodeid))
+
+
+def pytest_xdist_make_scheduler(config: pytest.Config, log: Producer) -> Scheduling | None:
+    return Scheduling(config, log) if config.getvalue("dist") == "loadfile" else None
 
 
 @pytest.fixture

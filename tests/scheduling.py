@@ -1,0 +1,35 @@
+"""Which worker runs which tests, and in which order, with `--dist loadfile`."""
+
+from __future__ import annotations
+
+import zlib
+
+from xdist.scheduler import LoadFileScheduling
+
+WITH_PYTORCH = (
+    "tests/tutor/backends/test_cross_encoder.py",
+    "tests/tutor/backends/test_embedder.py",
+    "tests/tutor/evaluation/test_replies.py",
+    "tests/tutor/evaluation/test_run.py",
+    "tests/tutor/service/test_hub_loader.py",
+    "tests/tutor/service/test_loading.py",
+    "tests/tutor/test_command_line.py",
+    "tests/tutor/test_short_answers.py",
+    "tests/tutor/training/",
+)
+"""One worker runs them all, because importing PyTorch takes longer than most of them."""
+FIRST = (*WITH_PYTORCH, "tests/transcripts/test_over_solo.py", "tests/system/test_transcripts.py")
+"""The longest."""
+LAST = ("tests/bot/commands/", "tests/lms_cluster/classroom/", "tests/raft/core/")
+"""Short files that never wait, so that all workers end together."""
+
+
+class Scheduling(LoadFileScheduling):
+    def _split_scope(self, nodeid: str) -> str:
+        return "PyTorch" if nodeid.startswith(WITH_PYTORCH) else super()._split_scope(nodeid)
+
+
+def position(nodeid: str) -> tuple[bool, bool, int]:
+    """A sort key that mixes the folders, so that some workers compute while others wait for processes."""
+    file = nodeid.partition("::")[0]
+    return not file.startswith(FIRST), file.startswith(LAST), zlib.crc32(file.encode())
