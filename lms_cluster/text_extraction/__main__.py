@@ -85,12 +85,11 @@ def _read(format_: Format, content: bytes, skip: Callable[[str], None]) -> list[
     return found
 
 
-def main() -> None:
-    format_, cpu_seconds, memory_bytes = sys.argv[1:]
-    limit_resources(int(cpu_seconds), int(memory_bytes))
+def answer_for(format_: Format, content: bytes) -> bytes:
+    """The JSON that the process prints."""
     skipped: list[str] = []
     try:
-        sections = extract(Format(format_), sys.stdin.buffer.read(), skipped.append)
+        sections = extract(format_, content, skipped.append)
         answer: dict[str, object] = {
             "sections": [[s.place, s.heading, s.text] for s in sections],
             "skipped_files": skipped[:SKIPPED_FILES_MAX],
@@ -98,7 +97,13 @@ def main() -> None:
         }
     except ExtractionError as error:
         answer = {"unreadable": error.reason, "values": error.values}
-    sys.stdout.buffer.write(json.dumps(answer, ensure_ascii=False).encode())
+    return json.dumps(answer, ensure_ascii=False).encode()
+
+
+def main() -> None:
+    format_, cpu_seconds, memory_bytes = sys.argv[1:]
+    limit_resources(int(cpu_seconds), int(memory_bytes))
+    sys.stdout.buffer.write(answer_for(Format(format_), sys.stdin.buffer.read()))
 
 
 if __name__ == "__main__":

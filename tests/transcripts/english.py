@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from functools import cache
 from string import Formatter
 
 from bot.core.messages import Reply
@@ -18,16 +19,25 @@ class English:
     """The sentences of the code, as they would look in a reply, but for those that `language` says alike."""
 
     def __init__(self, language: str) -> None:
-        self._shapes = [
-            shape
-            for message in catalog(language)
-            for original, translation in zip(forms(message.id), forms(message.string), strict=True)
-            if (shape := _shape(original)) is not None and original != translation
-        ]
+        self._shapes = _shapes(language)
 
     def said_in(self, reply: Reply) -> list[str]:
         """The lines and labels of the reply that are English sentences of the code."""
-        return [part for part in _parts(reply) if any(shape.fullmatch(part) for shape in self._shapes)]
+        return [
+            part
+            for part in _parts(reply)
+            if any(words in part and re.fullmatch(pattern, part) for words, pattern in self._shapes)
+        ]
+
+
+@cache
+def _shapes(language: str) -> list[tuple[str, str]]:
+    return [
+        shape
+        for message in catalog(language)
+        for original, translation in zip(forms(message.id), forms(message.string), strict=True)
+        if (shape := _shape(original)) is not None and original != translation
+    ]
 
 
 def _parts(reply: Reply) -> Iterator[str]:
@@ -41,12 +51,13 @@ def _parts(reply: Reply) -> Iterator[str]:
         yield from (button.label for button in row)
 
 
-def _shape(sentence: str) -> re.Pattern[str] | None:
-    """None for one that has no word of its own."""
+def _shape(sentence: str) -> tuple[str, str] | None:
+    """Its longest fixed part, which is quick to look for, and its pattern. None for a sentence that has no
+    word of its own."""
     literals = [literal for literal, *_ in Formatter().parse(sentence)]
     if not re.search(r"[a-zA-Z]{2}", "".join(literals)):
         return None
     parts = []
     for literal, place, _, _ in Formatter().parse(sentence):
         parts.append(re.escape(literal) + ("" if place is None else ".+?"))
-    return re.compile("".join(parts))
+    return max(literals, key=len), "".join(parts)

@@ -31,6 +31,7 @@ from tests.tutor.chat_server import (
 from tests.tutor.conftest import CLOCKS, ELECTION, LEXICAL, SURE, request, serving, until, weighted
 from tests.tutor.service.test_server import detail
 from tutor.__main__ import main
+from tutor.backends import openai
 from tutor.backends.base import LEXICAL_MODEL_NAME, GenerationFailed, ServerUnavailable
 from tutor.backends.openai import KEY_VARIABLE, Generation, OpenAIBackend, ServerUnusable, Timeouts
 from tutor.cancellation import Stop
@@ -45,6 +46,11 @@ KEY = "sk-secret"
 LAMPORT = "A Lamport clock is a counter that orders events without a physical clock."
 PATIENT = Timeouts()
 SHORT = Timeouts(connect=2.0, reply=3.0)
+
+
+@pytest.fixture(autouse=True)
+def short_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(openai, "PAUSES_SECONDS", [pause / 10 for pause in openai.PAUSES_SECONDS])
 
 
 @pytest.fixture

@@ -1,0 +1,29 @@
+"""Text extraction without starting a process, for tests that only need a material."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+
+from lms_cluster.text_extraction import Format, sandbox
+from lms_cluster.text_extraction.__main__ import answer_for
+
+BYTES_MAX = 20_000
+
+
+@pytest.fixture(scope="module", autouse=True)
+def short_texts_in_process() -> Iterator[None]:
+    """Starting the process takes longer than most tests. Other files may need its limits, and get one."""
+    ask_process = sandbox._ask_process
+
+    async def ask(format_: Format, content: bytes, limits: sandbox.Limits) -> dict[str, Any]:
+        if format_ in (Format.MARKDOWN, Format.TEXT) and len(content) <= BYTES_MAX:
+            return json.loads(answer_for(format_, content))
+        return await ask_process(format_, content, limits)
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(sandbox, "_ask_process", ask)
+        yield
