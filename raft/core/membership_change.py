@@ -86,9 +86,11 @@ class MembershipChanges:
 
     def _is_caught_up(self, learner: NodeId) -> bool:
         """Whether commits would not have to wait for this learner (thesis §4.2.1): it is synced and has
-        everything that was committed one election timeout ago."""
+        everything that was committed one election timeout ago. It also has the latest membership, because
+        an acknowledgement of less may be from before it was added again with an empty disk."""
         progress = self._replication.peers[learner]
-        return progress.resync is None and progress.match_index >= self._settled_index
+        needed = max(self._settled_index, self._core.log.memberships.latest_index)
+        return progress.resync is None and progress.match_index >= needed
 
     def _refusal(self, change: MembershipChange, membership: Membership) -> str:
         """The reason not to start the change that leads to `membership`, or "".

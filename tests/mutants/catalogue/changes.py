@@ -56,14 +56,14 @@ CHANGES = (
     ),
     Mutant(
         "raft/core/membership_change.py",
-        "return progress.resync is None and progress.match_index >= self._settled_index",
-        "return progress.match_index >= self._settled_index",
+        "return progress.resync is None and progress.match_index >= needed",
+        "return progress.match_index >= needed",
         "an unsynced learner is promoted",
         "tests/raft/core/paper/test_section_6.py",
     ),
     Mutant(
         "raft/core/membership_change.py",
-        "return progress.resync is None and progress.match_index >= self._settled_index",
+        "return progress.resync is None and progress.match_index >= needed",
         "return progress.resync is None",
         "a learner is promoted before it has caught up",
         "tests/raft/core/paper/test_section_6.py",

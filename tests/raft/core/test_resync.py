@@ -312,3 +312,15 @@ def test_a_snapshot_does_not_make_it_count() -> None:
     assert lone.node.status().membership == ABC
     assert not lone.node.status().synced
     assert only(RequestVote, lone.tick(100)) == []
+
+
+def test_an_acknowledgement_from_before_a_node_was_added_again_does_not_promote_it() -> None:
+    lone = Lone(voters="a")
+    lone.tick(20)
+    lone.node.change_membership(1, MembershipChange(add_learners=(("b", "b:1"),)))
+    lone.run()
+    for index, refusal in ((1, "not_caught_up"), (2, "")):
+        lone.acknowledge("b", index)
+        lone.node.change_membership(2, MembershipChange(promote=("b",)))
+        lone.run()
+        assert lone.results[-1].refusal == refusal
