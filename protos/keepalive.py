@@ -12,6 +12,10 @@ KEEPALIVE_OPTIONS: Final = (
     ("grpc.keepalive_timeout_ms", _ANSWER_MILLISECONDS),
     # Without this one, gRPC waits a minute for the answer to a ping.
     ("grpc.http2.ping_timeout_ms", _ANSWER_MILLISECONDS),
+    # The timeout would also apply to the pings that measure the bandwidth. They wait behind the data, so a
+    # slow connection would be closed although it works. A fixed window replaces the measurement.
+    ("grpc.http2.bdp_probe", 0),
+    ("grpc.http2.lookahead_bytes", 256 << 10),
     ("grpc.keepalive_permit_without_calls", 1),
     ("grpc.http2.max_pings_without_data", 0),
 )
