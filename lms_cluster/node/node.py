@@ -18,6 +18,7 @@ from grpc_health.v1 import health, health_pb2, health_pb2_grpc
 from grpc_reflection.v1alpha import reflection
 from prometheus_client import CollectorRegistry
 
+from lms_cluster.api.account_writes import AccountWrites
 from lms_cluster.api.admin_service import AdminService, ClusterStatus
 from lms_cluster.api.auth import PasswordCheck, Passwords, Sessions
 from lms_cluster.api.backups import Backups
@@ -27,7 +28,7 @@ from lms_cluster.api.limits import LoginLimiter
 from lms_cluster.api.link_cuts import LinkCuts
 from lms_cluster.api.lms_service import LmsService, Reads
 from lms_cluster.api.spelling import Spelling
-from lms_cluster.api.writes import AccountWrites, Writes
+from lms_cluster.api.writes import Writes
 from lms_cluster.config import DEFAULT_LIMITS, NO_TLS, ClusterConfig, HourlyLimits, Plaintext, read_secret
 from lms_cluster.node.backup_times import BackupRecord
 from lms_cluster.node.clocks import ClockMonitor, StatusClient

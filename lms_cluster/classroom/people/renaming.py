@@ -9,7 +9,8 @@ from peewee import Field, fn
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import command
-from lms_cluster.classroom.people.accounts import check_new_username, existing_user, import_roster, user_item
+from lms_cluster.classroom.people.accounts import check_new_username, existing_user, user_item
+from lms_cluster.classroom.people.roster import import_roster
 from lms_cluster.classroom.permissions import ADMINISTRATOR
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import LmsError, invalid_field, lms_error

@@ -9,7 +9,7 @@ from uuid import uuid4
 import grpc
 import pytest
 
-from lms_cluster.api import writes
+from lms_cluster.api import account_writes
 from protos.lms_pb2 import (
     KIND_ACCOUNT,
     KIND_AUDIT,
@@ -124,7 +124,7 @@ async def test_links_for_newcomers_are_made_for_those_who_lack_a_way_in(
     imported = await root.post(roster=NewRoster(rows=rows))
     assert (imported.added, imported.changed, imported.unchanged) == (3, 0, 0)
     # Those who are too many for one making have their turn with the next.
-    monkeypatch.setattr(writes, "LINK_CODES_MAX", 2)
+    monkeypatch.setattr(account_writes, "LINK_CODES_MAX", 2)
     made = (await root.post("n2", link_codes=NewLinkCodes(newcomers=True))).link_codes
     assert [each.username for each in made] == ["new-0", "new-1"]
     others = (await root.post("n2", link_codes=NewLinkCodes(newcomers=True))).link_codes

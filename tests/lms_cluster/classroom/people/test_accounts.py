@@ -6,7 +6,7 @@ import hashlib
 
 import pytest
 
-from lms_cluster.classroom.people.accounts import users_without_access
+from lms_cluster.classroom.people.sign_in_links import users_without_access
 from protos.command_pb2 import (
     AddUser,
     CreateLinkCodes,

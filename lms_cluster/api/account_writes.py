@@ -1,0 +1,160 @@
+"""Posts about accounts, for which the accepting node hashes a password or creates one-time codes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from functools import partial
+
+from lms_cluster.api.auth import Caller, PasswordCheck, Passwords, digest, new_token, require_permission
+from lms_cluster.api.limits import Deadline
+from lms_cluster.classroom.people.accounts import credentials_of
+from lms_cluster.classroom.people.sign_in_links import links_in_force, users_without_access
+from lms_cluster.errors import invalid_field
+from lms_cluster.node.replication import Proposer, Reader
+from protos import lms_pb2 as lms
+from protos.command_pb2 import (
+    AddUser,
+    Command,
+    CreateLinkCodes,
+    LinkCodeDigest,
+    ResetPassword,
+    SetPassword,
+)
+from protos.limits import LINK_CODES_MAX
+from storage.state.history import applied_index
+from storage.state.idempotency import find_outcome
+
+LINK_DAYS = 7
+LINK_MS = LINK_DAYS * 24 * 3_600 * 1000
+Codes = dict[str, str]
+"""One-time codes by username."""
+
+
+class AccountWrites:
+    def __init__(
+        self,
+        proposer: Proposer,
+        reader: Reader,
+        passwords: Passwords,
+        check: PasswordCheck,
+    ) -> None:
+        self._proposer = proposer
+        self._reader = reader
+        self._passwords = passwords
+        self._check = check
+        self.kinds = {
+            "user": self._add_user,
+            "link_codes": self._create_link_codes,
+            "password": self._set_password,
+            "password_reset": self._reset_password,
+            "password_replacement": self._replace_password,
+        }
+        """By field of PostRequest."""
+
+    async def _add_user(
+        self, request: lms.PostRequest, token_sha256: bytes, deadline: Deadline
+    ) -> lms.PostResponse:
+        await require_permission(self._reader, token_sha256, "add_user", deadline)
+        new = request.user
+        password_hash = await self._passwords.hash(new.password, "password") if new.password else ""
+        command = self._proposer.command_for(request, token_sha256)
+        command.add_user.CopyFrom(
+            AddUser(
+                username=new.username,
+                display_name=new.display_name,
+                role=new.role,
+                password_hash=password_hash,
+            )
+        )
+        return await self._proposer.propose(command, deadline)
+
+    async def _create_link_codes(
+        self, request: lms.PostRequest, token_sha256: bytes, deadline: Deadline
+    ) -> lms.PostResponse:
+        await require_permission(self._reader, token_sha256, "create_link_codes", deadline)
+        command = self._proposer.command_for(request, token_sha256)
+        usernames: Iterable[str] = request.link_codes.usernames
+        if request.link_codes.newcomers:
+            # At most one batch; a further request creates codes for the rest.
+            usernames = (await self._reader.read(partial(users_without_access, self._reader.now_ms())))[
+                :LINK_CODES_MAX
+            ]
+        codes = [(username, new_token()) for username in usernames]
+        command.create_link_codes.CopyFrom(
+            CreateLinkCodes(
+                codes=[_link_code_digest(*code) for code in codes],
+                lifetime_ms=LINK_MS,
+                newcomers=request.link_codes.newcomers,
+            )
+        )
+        return await self._with_codes(command, dict(codes), deadline)
+
+    async def _reset_password(
+        self, request: lms.PostRequest, token_sha256: bytes, deadline: Deadline
+    ) -> lms.PostResponse:
+        await require_permission(self._reader, token_sha256, "reset_password", deadline)
+        command = self._proposer.command_for(request, token_sha256)
+        username = request.password_reset.username
+        return await self._with_new_link(command, command.reset_password, username, deadline)
+
+    async def _replace_password(
+        self, request: lms.PostRequest, token_sha256: bytes, deadline: Deadline
+    ) -> lms.PostResponse:
+        principal = await require_permission(self._reader, token_sha256, "replace_password", deadline)
+        command = self._proposer.command_for(request, token_sha256)
+        return await self._with_new_link(command, command.replace_password, principal.username, deadline)
+
+    async def _with_new_link(
+        self, command: Command, reset: ResetPassword, username: str, deadline: Deadline
+    ) -> lms.PostResponse:
+        """`reset` is the part of `command` that gets the link."""
+        code = new_token()
+        reset.CopyFrom(ResetPassword(code=_link_code_digest(username, code), lifetime_ms=LINK_MS))
+        return await self._with_codes(command, {username: code}, deadline)
+
+    async def _set_password(
+        self, request: lms.PostRequest, token_sha256: bytes, deadline: Deadline
+    ) -> lms.PostResponse:
+        principal = await require_permission(self._reader, token_sha256, "set_password", deadline)
+        new = request.password
+        again = partial(is_known, principal.username, request.request_id)
+        if not self._reader.read_now(again):  # a retry: the old password is no longer valid
+            await self._check_old(principal.username, new.old_password, token_sha256)
+            if new.old_password == new.new_password:
+                raise invalid_field("new_password", "PASSWORD_UNCHANGED")
+        command = self._proposer.command_for(request, token_sha256)
+        password_hash = await self._passwords.hash(new.new_password, "new_password")
+        command.set_password.CopyFrom(SetPassword(password_hash=password_hash))
+        return await self._proposer.propose(command, deadline)
+
+    async def _check_old(self, username: str, password: str, token_sha256: bytes) -> None:
+        """Raises LmsError INVALID_FIELD, and LOCKED after too many wrong ones."""
+        known = self._reader.read_now(lambda: credentials_of(username))
+        if known is not None and not known.password_hash:
+            if password:
+                raise invalid_field("old_password", "PASSWORD_NOT_SET")
+            return
+        password_hash = None if known is None else known.password_hash
+        session = Caller("", token_sha256.hex())
+        if not await self._check.matches(username, password_hash, password, session):
+            raise invalid_field("old_password", "PASSWORD_WRONG")
+
+    async def _with_codes(self, command: Command, codes: Codes, deadline: Deadline) -> lms.PostResponse:
+        """Adds the one-time codes to the response. A retry gets the first outcome, in which its own codes are
+        not valid."""
+        response = await self._proposer.propose(command, deadline)
+        digests = {username: digest(code) for username, code in codes.items()}
+        in_force = self._reader.read_now(lambda: links_in_force(list(digests.values())))
+        for link in response.link_codes:
+            if digests.get(link.username) in in_force:
+                link.code = codes[link.username]
+        return response
+
+
+def is_known(username: str, request_id: str) -> bool:
+    """Whether the request has a stored outcome."""
+    return find_outcome(username, request_id, applied_index()) is not None
+
+
+def _link_code_digest(username: str, code: str) -> LinkCodeDigest:
+    return LinkCodeDigest(username=username, code_sha256=digest(code))
