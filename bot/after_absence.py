@@ -6,7 +6,7 @@ import logging
 from collections.abc import Awaitable, Callable
 from typing import NoReturn
 
-from bot.commands.common.dates import Calendar
+from bot.core.dates import Calendar
 from bot.core.engine import Engine
 from bot.core.lost_presses import may_have_lost_press, was_open
 from bot.core.messages import Absence, Incoming, Role

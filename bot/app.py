@@ -16,8 +16,9 @@ from pathlib import Path
 from bot.adapters.console import ConsoleAdapter, JsonPrinter, Output, PipedLines, PromptLines, TextPrinter
 from bot.after_absence import Absences, after_absence
 from bot.client import LmsClient, LmsError
-from bot.commands import Calendar, build_registry
-from bot.commands.ask import ShownAnswers
+from bot.core.dates import Calendar
+from bot.commands import build_registry
+from bot.commands.questions.ask import ShownAnswers
 from bot.config import Config, TelegramSettings
 from bot.core.chat_state import ChatState, Session, using_locale
 from bot.core.command import Registry, may_hold_secret

@@ -8,8 +8,8 @@ from dataclasses import replace
 from datetime import UTC, datetime
 
 from bot.client import LmsClient, LmsError
-from bot.commands.common.dates import Calendar
-from bot.commands.submission_drafts import (
+from bot.core.dates import Calendar
+from bot.commands.submissions.submission_drafts import (
     assignment_of,
     deadline,
     drafts_to_remind,

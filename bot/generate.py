@@ -18,9 +18,10 @@ from babel.messages.mofile import write_mo
 from babel.messages.pofile import read_po, write_po
 
 from bot.client import LmsClient
-from bot.commands import Calendar, build_registry
-from bot.commands.ask import ShownAnswers
-from bot.commands.help import usage
+from bot.core.dates import Calendar
+from bot.commands import build_registry
+from bot.commands.questions.ask import ShownAnswers
+from bot.commands.chat.help import usage
 from bot.core.command import EVERYONE, GROUP, SIGNED_IN, Command, Registry
 from bot.core.i18n import DOMAIN, LOCALE
 from bot.core.messages import Role

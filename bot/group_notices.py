@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.client import Announcement, Assignment, Event, EventKind, Material, Query
-from bot.commands.answers import answer_text
-from bot.commands.common.dates import Calendar
+from bot.commands.questions.answers import answer_text
+from bot.core.dates import Calendar
 from bot.commands.common.replies import button, menu_button
 from bot.core.i18n import _
 from bot.core.messages import NOTIFICATION_MARK, Button, Opens, Reply, Topic

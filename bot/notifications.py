@@ -25,15 +25,15 @@ from bot.client import (
     TextEdit,
     User,
 )
-from bot.commands import sent_earlier
-from bot.commands.answers import answer_text
-from bot.commands.ask import ASKS_ON, answer_buttons, handover_button, instructors_offer
-from bot.commands.assignment_differences import describe_change
-from bot.commands.common.dates import Calendar
+from bot.commands.submissions import sent_earlier
+from bot.commands.questions.answers import answer_text
+from bot.commands.questions.ask import ASKS_ON, answer_buttons, handover_button, instructors_offer
+from bot.commands.assignments.differences import describe_change
+from bot.core.dates import Calendar
 from bot.commands.common.replies import button, menu_button
-from bot.commands.course_total import exact_percent, group_lines, not_counted
-from bot.commands.submissions import student_names_of
-from bot.commands.teams import member_names, own_members, team_buttons
+from bot.commands.gradebook.course_total import exact_percent, group_lines, not_counted
+from bot.commands.submissions.submissions import student_names_of
+from bot.commands.teams.teams import member_names, own_members, team_buttons
 from bot.core.i18n import _, ngettext
 from bot.core.messages import AMBIGUOUS, NOTIFICATION_MARK, Button, Reply
 from bot.core.phrases import and_more, excerpt, format_points, item_label, open_item

@@ -19,8 +19,8 @@ from random import Random
 from typing import Any
 
 from bot.client import Assignment, Event, EventKind, LmsClient, LmsError, Query, Submission, User
-from bot.commands.ask import ShownAnswers
-from bot.commands.common.dates import Calendar
+from bot.commands.questions.ask import ShownAnswers
+from bot.core.dates import Calendar
 from bot.core.chat_state import Session, Settings, using_locale
 from bot.core.i18n import _
 from bot.core.messages import Adapter, ChatGone, Refused, Reply, Role

@@ -3,51 +3,51 @@
 from __future__ import annotations
 
 from bot.client import LmsClient
-from bot.commands import plain_questions
-from bot.commands.announcements import AnnounceCommand, Announcements
-from bot.commands.answers import Sources
-from bot.commands.ask import AskCommand, ShownAnswers, TutorReplies
-from bot.commands.assignments import Assignments
-from bot.commands.audit import Audit
-from bot.commands.change_assignment import ChangeAssignment
-from bot.commands.cluster import Cluster
-from bot.commands.common.dates import Calendar
-from bot.commands.corrections import Corrections
-from bot.commands.course_total import WeightsCommand
-from bot.commands.download import DownloadCommand
-from bot.commands.exposed_secrets import ExposedSecrets
-from bot.commands.extensions import Extensions
-from bot.commands.feedback_import import FeedbackImport
-from bot.commands.gaps import Gaps
-from bot.commands.grade_import import GradeImport
-from bot.commands.gradebook import GradebookCommand
-from bot.commands.grades import Grades, Regrades
-from bot.commands.grading import FeedbackCommand, Grading
-from bot.commands.group_quiz import GroupQuizCommand
-from bot.commands.groups import Groups
-from bot.commands.help import ESSENTIALS, HelpCommand
-from bot.commands.inbox import Inbox, RevealCommand
-from bot.commands.material_withdrawal import WithdrawMaterialCommand
-from bot.commands.materials import Materials
-from bot.commands.missing_work import MissingWorkCommand
-from bot.commands.new_assignment import NewAssignment
-from bot.commands.new_quiz import NewQuizCommand
-from bot.commands.questions import Faq, Questions, ResolveCommand
-from bot.commands.quiz import QuizCommand
-from bot.commands.quiz_draft import DraftQuizCommand
-from bot.commands.release import ReleaseCommand
-from bot.commands.renaming import RenameCommand
-from bot.commands.roster_import import RosterImport
-from bot.commands.session import FIRST_STEPS, SessionCommands
-from bot.commands.settings import ChatSettings, TutorPolicyCommand
-from bot.commands.sign_in_links import SignInLinks
-from bot.commands.statistics import ProgressCommand, StatisticsCommand
-from bot.commands.submissions import Submissions
-from bot.commands.submit import SubmitCommand
-from bot.commands.teaching import TeachCommand
-from bot.commands.teams import Teams
-from bot.commands.terms import NewTermCommand, TermCommand
-from bot.commands.users import Users
+from bot.commands.questions import plain_questions
+from bot.commands.announcements.announcements import AnnounceCommand, Announcements
+from bot.commands.questions.answers import Sources
+from bot.commands.questions.ask import AskCommand, ShownAnswers, TutorReplies
+from bot.commands.assignments.assignments import Assignments
+from bot.commands.people.audit import Audit
+from bot.commands.assignments.change_assignment import ChangeAssignment
+from bot.commands.chat.cluster import Cluster
+from bot.core.dates import Calendar
+from bot.commands.announcements.corrections import Corrections
+from bot.commands.gradebook.course_total import WeightsCommand
+from bot.commands.submissions.download import DownloadCommand
+from bot.commands.chat.exposed_secrets import ExposedSecrets
+from bot.commands.assignments.extensions import Extensions
+from bot.commands.grading.feedback_import import FeedbackImport
+from bot.commands.materials.gaps import Gaps
+from bot.commands.gradebook.grade_import import GradeImport
+from bot.commands.gradebook.gradebook import GradebookCommand
+from bot.commands.grading.grades import Grades, Regrades
+from bot.commands.grading.grading import FeedbackCommand, Grading
+from bot.commands.quizzes.group_quiz import GroupQuizCommand
+from bot.commands.course.groups import Groups
+from bot.commands.chat.help import ESSENTIALS, HelpCommand
+from bot.commands.questions.inbox import Inbox, RevealCommand
+from bot.commands.materials.withdrawal import WithdrawMaterialCommand
+from bot.commands.materials.materials import Materials
+from bot.commands.submissions.missing_work import MissingWorkCommand
+from bot.commands.assignments.new_assignment import NewAssignment
+from bot.commands.quizzes.new_quiz import NewQuizCommand
+from bot.commands.questions.questions import Faq, Questions, ResolveCommand
+from bot.commands.quizzes.quiz import QuizCommand
+from bot.commands.quizzes.draft import DraftQuizCommand
+from bot.commands.grading.release import ReleaseCommand
+from bot.commands.people.renaming import RenameCommand
+from bot.commands.people.roster_import import RosterImport
+from bot.commands.chat.session import FIRST_STEPS, SessionCommands
+from bot.commands.chat.settings import ChatSettings, TutorPolicyCommand
+from bot.commands.people.sign_in_links import SignInLinks
+from bot.commands.gradebook.statistics import ProgressCommand, StatisticsCommand
+from bot.commands.submissions.submissions import Submissions
+from bot.commands.submissions.submit import SubmitCommand
+from bot.commands.course.teaching import TeachCommand
+from bot.commands.teams.teams import Teams
+from bot.commands.course.terms import NewTermCommand, TermCommand
+from bot.commands.people.users import Users
 from bot.core.command import Registry
 
 

@@ -15,8 +15,9 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from bot.commands import Calendar, build_registry
-from bot.commands.ask import ShownAnswers
+from bot.core.dates import Calendar
+from bot.commands import build_registry
+from bot.commands.questions.ask import ShownAnswers
 from bot.core.engine import Engine
 from bot.core.messages import NOTIFICATION_MARK, Incoming, Reply
 from bot.notifier import Notifier

@@ -31,7 +31,7 @@ from bot.client import (
 )
 from bot.client.course_total import CorrectedTotal, CorrectedTotals
 from bot.client.coursework import NO_RULES
-from bot.commands.common.dates import Calendar
+from bot.core.dates import Calendar
 from bot.core.messages import Opens
 from bot.group_notices import group_notice
 from bot.notifications import notification

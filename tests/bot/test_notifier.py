@@ -24,7 +24,7 @@ from bot.client import (
     Submission,
     User,
 )
-from bot.commands.ask import ShownAnswers
+from bot.commands.questions.ask import ShownAnswers
 from bot.core.chat_state import ChatState, Session
 from bot.core.messages import Refused, Reply, Role
 from bot.notifier import Notifier

@@ -13,8 +13,8 @@ import pytest
 
 from bot import notifier
 from bot.client import Assignment, EventKind, Extension, LmsClient, Query
-from bot.commands.ask import ShownAnswers
-from bot.commands.common.dates import Calendar
+from bot.commands.questions.ask import ShownAnswers
+from bot.core.dates import Calendar
 from bot.core.chat_state import ChatState, Settings
 from bot.core.messages import AMBIGUOUS
 from bot.notifier import Notifier

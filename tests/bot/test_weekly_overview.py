@@ -7,7 +7,7 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from zoneinfo import ZoneInfo
 
-from bot.commands import Calendar
+from bot.core.dates import Calendar
 from bot.core.chat_state import ChatState, Session, Settings
 from bot.core.messages import Role
 from bot.store import BotStore

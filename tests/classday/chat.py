@@ -13,8 +13,9 @@ from zoneinfo import ZoneInfo
 from bot.adapters.local import is_notification
 from bot.app import Classroom, run_adapter
 from bot.client import LmsClient
-from bot.commands import Calendar, build_registry
-from bot.commands.ask import ShownAnswers
+from bot.core.dates import Calendar
+from bot.commands import build_registry
+from bot.commands.questions.ask import ShownAnswers
 from bot.core.messages import (
     Button,
     Capabilities,

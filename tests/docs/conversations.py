@@ -19,8 +19,9 @@ from zoneinfo import ZoneInfo
 
 from bot import transcript
 from bot.adapters.local import is_notification
-from bot.commands import Calendar, build_registry
-from bot.commands.ask import ShownAnswers
+from bot.core.dates import Calendar
+from bot.commands import build_registry
+from bot.commands.questions.ask import ShownAnswers
 from bot.core.engine import Engine
 from bot.core.messages import Handler, OutgoingFile, Reply
 from bot.core.phrases import format_size

@@ -15,8 +15,9 @@ from zoneinfo import ZoneInfo
 import structlog
 
 from bot.client import LmsError
-from bot.commands import Calendar, build_registry
-from bot.commands.ask import ShownAnswers
+from bot.core.dates import Calendar
+from bot.commands import build_registry
+from bot.commands.questions.ask import ShownAnswers
 from bot.core.chat_state import Session
 from bot.core.command import Registry
 from bot.core.conversation import ChatConversation

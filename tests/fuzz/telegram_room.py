@@ -17,8 +17,9 @@ from zoneinfo import ZoneInfo
 from bot.adapters.telegram import TelegramAdapter, api_calls, incoming, replies
 from bot.app import Classroom, menus, run_adapter
 from bot.client import LmsError
-from bot.commands import Calendar, build_registry
-from bot.commands.ask import ShownAnswers
+from bot.core.dates import Calendar
+from bot.commands import build_registry
+from bot.commands.questions.ask import ShownAnswers
 from bot.core.chat_state import Session
 from bot.core.conversation import ChatConversation
 from bot.core.messages import Incoming, Role

@@ -8,7 +8,7 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from bot.client import AssignmentRules, LatePolicy
-from bot.commands.assignment_rules import lateness
+from bot.commands.assignments.assignment_rules import lateness
 from tests.solo.classroom import SoloClassroom
 from tests.world import PEOPLE, sign_in
 

@@ -14,8 +14,9 @@ import pytest
 
 from bot.app import Classroom, run_adapter
 from bot.client import LmsClient
-from bot.commands import Calendar, build_registry
-from bot.commands.ask import ShownAnswers
+from bot.core.dates import Calendar
+from bot.commands import build_registry
+from bot.commands.questions.ask import ShownAnswers
 from bot.core import parser
 from bot.core.command import Command, Conversation, Values
 from bot.core.messages import Handler, Incoming, Reply, StreamedReply

@@ -11,8 +11,9 @@ import pytest
 import pytest_asyncio
 
 from bot.client import LmsClient
-from bot.commands import Calendar, build_registry
-from bot.commands.ask import ShownAnswers
+from bot.core.dates import Calendar
+from bot.commands import build_registry
+from bot.commands.questions.ask import ShownAnswers
 from bot.core.command import Registry
 from tests.bot.commands.chat import Chat, chat_of
 from tests.solo.classroom import SoloClassroom, seated

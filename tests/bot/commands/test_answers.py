@@ -10,8 +10,9 @@ import pytest
 
 from bot.client import Answer, Citation, LmsClient, Material, Recipient
 from bot.client.questions import AnswerPart
-from bot.commands import Calendar, answers
-from bot.commands.answers import answer_text, source, source_buttons
+from bot.core.dates import Calendar
+from bot.commands.questions import answers
+from bot.commands.questions.answers import answer_text, source, source_buttons
 from bot.core.i18n import using_language
 from bot.core.messages import Button, Reply
 from bot.core.richtext import Style

@@ -10,9 +10,10 @@ from datetime import timedelta
 import pytest
 
 from bot.client import Answer, Citation, LmsError, Query, Recipient
-from bot.commands import Calendar, ask
-from bot.commands.answers import answer_text
-from bot.commands.ask import ShownAnswers, TutorReplies
+from bot.core.dates import Calendar
+from bot.commands.questions import ask
+from bot.commands.questions.answers import answer_text
+from bot.commands.questions.ask import ShownAnswers, TutorReplies
 from bot.core.messages import Reply, StreamedReply
 from protos.tutor_pb2 import Passage
 from tests.bot.commands.chat import Chat, labels

@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 
 from bot.client import LatePolicy, LmsClient, LmsError, RubricLine
-from bot.commands import assignment_rules
-from bot.commands.rubric_input import Marks
+from bot.commands.assignments import assignment_rules
+from bot.commands.grading.rubric_input import Marks
 from bot.core.command import BadValue, Card
 from bot.core.messages import FileRef
 from tests.bot.commands.chat import Chat, labels

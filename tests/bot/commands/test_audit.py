@@ -7,7 +7,7 @@ from collections.abc import Awaitable, Callable
 from datetime import timedelta
 
 from bot.client import LmsClient, Recipient
-from bot.commands.rubric_input import Marks
+from bot.commands.grading.rubric_input import Marks
 from bot.core import parser
 from bot.core.i18n import using_language
 from bot.core.messages import Reply, Role

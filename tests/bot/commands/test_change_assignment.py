@@ -13,10 +13,10 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.client import LmsClient
-from bot.commands import assignment_rules
-from bot.commands.assignment_differences import late_words
-from bot.commands.change_assignment import FIELDS, ChangeAssignment
-from bot.commands.common.dates import Calendar
+from bot.commands.assignments import assignment_rules
+from bot.commands.assignments.differences import late_words
+from bot.commands.assignments.change_assignment import FIELDS, ChangeAssignment
+from bot.core.dates import Calendar
 from bot.core.command import BASIS, BadFiles, BadValue, Card, Registry
 from bot.core.messages import Role
 from lms_cluster.node.replication import Proposer

@@ -11,8 +11,8 @@ import pytest_asyncio
 
 from bot.client import Answer, Citation, LmsClient, Recipient
 from bot.client.types import from_message
-from bot.commands import Calendar
-from bot.commands.answers import answer_text
+from bot.core.dates import Calendar
+from bot.commands.questions.answers import answer_text
 from bot.core.i18n import _, using_language
 from bot.core.messages import Reply
 from lms_cluster.classroom.assignments.assignments import DueDates

@@ -9,7 +9,7 @@ import pytest
 
 from bot.client import LmsClient, LmsError
 from bot.commands.common import replies
-from bot.commands.rubric_input import Marks
+from bot.commands.grading.rubric_input import Marks
 from bot.core.command import BadValue
 from bot.core.messages import FileUnavailable
 from tests.bot.commands.chat import Chat, labels

@@ -6,8 +6,8 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from bot.commands import Calendar
-from bot.commands.common.dates import continues_date
+from bot.core.dates import Calendar
+from bot.core.dates import continues_date
 from bot.core import parser
 from bot.core.command import Arg, BadValue
 from bot.core.i18n import LANGUAGES, N_, using_language

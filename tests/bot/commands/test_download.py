@@ -10,10 +10,10 @@ from datetime import timedelta
 
 import pytest
 
-from bot.commands import download
+from bot.commands.submissions import download
 from bot.commands.common import csv_files
 from bot.commands.common.archives import ArchiveWriter
-from bot.commands.rubric_input import Marks
+from bot.commands.grading.rubric_input import Marks
 from bot.core.command import BASIS, BadValue, Card
 from bot.core.messages import OutgoingFile, Reply
 from tests.bot.commands.chat import Chat, labels

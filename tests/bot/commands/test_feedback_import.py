@@ -14,7 +14,7 @@ import pytest
 from bot.client import File, LmsClient, LmsError, team_change
 from bot.commands.common import csv_files
 from bot.commands.common.workbooks import write_workbook
-from bot.commands.rubric_input import Marks
+from bot.commands.grading.rubric_input import Marks
 from bot.core.command import BASIS, BadFiles, BadValue, Card
 from bot.core.messages import Reply
 from tests.bot.commands.chat import Chat, labels

@@ -8,10 +8,11 @@ from datetime import timedelta
 import pytest
 
 from bot.client import Grade, LatePolicy, LmsClient, LmsError
-from bot.commands import grade_import, grade_requests
+from bot.commands.gradebook import grade_import
+from bot.commands.gradebook import grade_requests
 from bot.commands.common import csv_files
 from bot.commands.common.csv_files import BadSheet, row_problems
-from bot.commands.rubric_input import Marks
+from bot.commands.grading.rubric_input import Marks
 from bot.core.command import BASIS, BadValue, Card
 from bot.core.i18n import N_, using_language
 from bot.core.messages import Reply

@@ -16,9 +16,9 @@ from bot.client import Assignment, AssignmentRules, Grade, RubricScore, User
 from bot.commands.common import csv_files
 from bot.commands.common.csv_files import ROWS_MAX, BadSheet
 from bot.commands.common.workbooks import write_workbook
-from bot.commands.grade_columns import guess_columns, parse_grade_columns
-from bot.commands.grade_files import FoundGrade, FoundGrades, read_grades
-from bot.commands.gradebook import Gradebook, canvas_rows, long_rows, without_withdrawn, workbook_rows
+from bot.commands.gradebook.grade_columns import guess_columns, parse_grade_columns
+from bot.commands.gradebook.grade_files import FoundGrade, FoundGrades, read_grades
+from bot.commands.gradebook.gradebook import Gradebook, canvas_rows, long_rows, without_withdrawn, workbook_rows
 from bot.core.command import BadValue
 
 NOW = datetime(2026, 11, 3, 12, 30, tzinfo=UTC)

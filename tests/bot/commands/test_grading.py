@@ -8,7 +8,7 @@ from datetime import timedelta
 import pytest
 
 from bot.client import Grade, LmsClient, LmsError, Page
-from bot.commands.rubric_input import Marks
+from bot.commands.grading.rubric_input import Marks
 from tests.bot.commands.chat import Chat, labels
 from tests.bot.commands.conftest import Clock
 

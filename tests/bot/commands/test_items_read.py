@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 
 from bot.client import ImportedGrade, LmsClient, LmsError, Recipient, RosterRow, connection, team_change
-from bot.commands import teams
-from bot.commands.rubric_input import Marks
+from bot.commands.teams import teams
+from bot.commands.grading.rubric_input import Marks
 from bot.core.command import BASIS, Card
 from tests.bot.commands.chat import Chat
 from tests.bot.commands.conftest import Clock

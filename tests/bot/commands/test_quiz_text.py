@@ -7,8 +7,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.client import QuizQuestion
-from bot.commands.quiz_display import describe
-from bot.commands.quiz_text import parse_choices, parse_number, parse_questions, source
+from bot.commands.quizzes.display import describe
+from bot.commands.quizzes.quiz_text import parse_choices, parse_number, parse_questions, source
 from bot.core.command import BadValue
 from bot.core.i18n import using_language
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 import pypdfium2
 import pytest
 
-from bot.commands import documents
-from bot.commands.documents import pdf
-from bot.commands.reading import PAGE_UNITS, Block, Kind, pages, read_blocks
+from bot.commands.materials import documents
+from bot.commands.materials.documents import pdf
+from bot.commands.materials.reading import PAGE_UNITS, Block, Kind, pages, read_blocks
 from bot.core.richtext import Span, Style, bold, units
 
 MARKDOWN = b"""# Clocks

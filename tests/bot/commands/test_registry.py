@@ -8,7 +8,7 @@ import pytest
 
 from bot import generate
 from bot.app import menus
-from bot.commands.help import TOPICS, usage
+from bot.commands.chat.help import TOPICS, usage
 from bot.core import parser, phrases
 from bot.core.chat_state import ChatState, Session
 from bot.core.command import Registry
@@ -146,7 +146,7 @@ def _listed(reply: Reply) -> list[tuple[str, str]]:
 
 
 def test_every_command_is_in_one_topic_of_the_help(registry: Registry) -> None:
-    """A new command belongs in TOPICS of bot/commands/help.py."""
+    """A new command belongs in TOPICS of bot/commands/chat/help.py."""
     listed = [name for _label, names in TOPICS.values() for name in names]
     assert sorted(listed) == sorted(registry.commands)
 

@@ -7,7 +7,7 @@ import pytest
 from bot.client import RosterRow
 from bot.commands.common.columns import parse_columns
 from bot.commands.common.workbooks import write_workbook
-from bot.commands.roster_files import Roster, find_unknown_column, read_roster
+from bot.commands.people.roster_files import Roster, find_unknown_column, read_roster
 from bot.core.command import BadValue
 from tests.lms_cluster.course_files import zipped
 

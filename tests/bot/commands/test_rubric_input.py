@@ -7,7 +7,7 @@ from datetime import UTC, datetime
 import pytest
 
 from bot.client import Assignment, AssignmentRules, RubricLine, RubricScore
-from bot.commands.rubric_input import (
+from bot.commands.grading.rubric_input import (
     Marks,
     apply_rubric,
     marks_continue,

@@ -10,7 +10,7 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from bot.client import TutorPolicy
-from bot.commands.settings import _LANGUAGE_WORDS as LANGUAGE_WORDS
+from bot.commands.chat.settings import _LANGUAGE_WORDS as LANGUAGE_WORDS
 from bot.core import parser
 from bot.core.chat_state import Settings
 from bot.core.command import BadValue, Command

@@ -12,8 +12,8 @@ import pytest
 import pytest_asyncio
 
 from bot.client import LmsClient
-from bot.commands import Calendar
-from bot.commands.submission_drafts import remind_at
+from bot.core.dates import Calendar
+from bot.commands.submissions.submission_drafts import remind_at
 from bot.core.command import Registry
 from bot.core.engine import Engine
 from bot.core.messages import FileRef, Incoming

@@ -11,7 +11,7 @@ import pytest
 import pytest_asyncio
 
 from bot.client import LmsClient, LmsError
-from bot.commands.teaching import TeachCommand
+from bot.commands.course.teaching import TeachCommand
 from bot.core.command import BadValue, Registry
 from bot.core.engine import Engine
 from bot.core.messages import Incoming, Reply, Role

@@ -9,7 +9,7 @@ import pytest
 
 from bot.client import LmsError
 from bot.commands.common.csv_files import BadSheet
-from bot.commands.team_grades import parse_versions
+from bot.commands.grading.team_grades import parse_versions
 from bot.core.command import BASIS, BadFiles, BadValue, Card
 from lms_cluster.node.replication import Proposer
 from tests.bot.commands.chat import Chat, labels

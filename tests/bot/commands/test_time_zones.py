@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.commands.common.dates import Calendar
+from bot.core.dates import Calendar
 from bot.core.chat_state import ChatState, Settings, using_locale
 from tests.bot.commands.conftest import Clock
 

@@ -11,8 +11,9 @@ from bot.adapters.telegram import Inbox, Receiver, TelegramAdapter
 from bot.adapters.telegram.absences import AbsenceWatch
 from bot.app import Classroom, menus, run_adapter
 from bot.client import LmsClient
-from bot.commands import Calendar, build_registry
-from bot.commands.ask import ShownAnswers
+from bot.core.dates import Calendar
+from bot.commands import build_registry
+from bot.commands.questions.ask import ShownAnswers
 from bot.core.messages import Handler, Incoming
 from bot.store import BotStore
 from tests.bot.telegram.protocol import Json

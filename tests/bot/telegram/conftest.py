@@ -10,7 +10,7 @@ import pytest_asyncio
 
 from bot.adapters.telegram import api_calls
 from bot.client import LmsClient
-from bot.commands import ask
+from bot.commands.questions import ask
 from lms_cluster.dev_cluster.process import free_ports
 from tests.bot.telegram.chatting import Chatting
 from tests.bot.telegram.people import Person

@@ -20,8 +20,9 @@ from bot.adapters.console import ConsoleAdapter, JsonPrinter, Output
 from bot.adapters.console.input import Complete
 from bot.app import Classroom, run_adapter
 from bot.client import LmsClient
-from bot.commands import Calendar, build_registry
-from bot.commands.ask import ShownAnswers
+from bot.core.dates import Calendar
+from bot.commands import build_registry
+from bot.commands.questions.ask import ShownAnswers
 from bot.store import BotStore
 from tests.bot.telegram.apps import APPS, App
 from tests.bot.telegram.chatting import Chatting

@@ -1,0 +1,191 @@
+"""The rules of an assignment: dates, attempts, late policy and rubric. Parses, describes and applies them."""
+
+from __future__ import annotations
+
+import re
+from datetime import UTC, datetime, timedelta
+from zoneinfo import ZoneInfo
+
+from bot.client import Assignment, AssignmentRules, Lateness, LatePolicy, RubricLine
+from bot.commands.common.arguments import POINTS_MAX
+from bot.core.dates import Calendar
+from bot.core import phrases
+from bot.core.command import BadValue
+from bot.core.i18n import N_, _, ngettext, percentage
+
+_LATE_NOT_UNDERSTOOD = N_("Enter the late penalty as 10%/day, 5%/hour, 20%/week or 10%/12h.")
+_RUBRIC_NOT_UNDERSTOOD = N_("Enter the rubric as clarity:8,proof:12, each criterion once with its points.")
+
+HOUR = timedelta(hours=1)
+HOURS_MAX = 366 * 24
+CRITERION_CHARACTERS_MAX = 100
+RUBRIC_LINES_MAX = 20
+
+_INTERVALS = {"hour": HOUR, "day": timedelta(days=1), "week": timedelta(weeks=1)}
+_LATE = re.compile(
+    r"(?P<percent>\d{1,3}) ?%? ?/ ?(?:(?P<name>hour|day|week)|(?P<hours>\d{1,4}) ?h?)", re.ASCII
+)
+
+
+def moved_cutoff(
+    cutoff: datetime | None, due: datetime, new_due: datetime, zone: ZoneInfo
+) -> datetime | None:
+    """The cut-off for `new_due`. It moves with the due date, by the same time on the clock."""
+    if cutoff is None:
+        return None
+    old, new, end = (each.astimezone(zone).replace(tzinfo=None) for each in (due, new_due, cutoff))
+    return max(new_due, (end + (new - old)).replace(tzinfo=zone).astimezone(UTC))
+
+
+def late(words: str) -> LatePolicy:
+    """Reads `10%/day`, `5%/hour`, `20%/week`, `10%/12h`. Raises BadValue."""
+    match = _LATE.fullmatch(words.strip().lower())
+    if match is None:
+        raise BadValue(_LATE_NOT_UNDERSTOOD)
+    interval = _INTERVALS[match["name"]] if match["name"] else int(match["hours"]) * HOUR
+    if not 1 <= int(match["percent"]) <= 100 or not HOUR <= interval <= HOURS_MAX * HOUR:
+        raise BadValue(_LATE_NOT_UNDERSTOOD)
+    return LatePolicy(int(match["percent"]), interval)
+
+
+def percent(word: str) -> int:
+    """Reads `40%`, or `40`. Raises BadValue."""
+    found = word.strip().removesuffix("%").strip()
+    if not re.fullmatch(r"\d{1,3}", found, re.ASCII) or int(found) > 100:
+        raise BadValue(phrases.out_of_range(word, 0, 100))
+    return int(found)
+
+
+def rubric(words: str) -> tuple[RubricLine, ...]:
+    """Reads `clarity:8,proof:12`. Raises BadValue."""
+    lines = []
+    for part in words.split(","):
+        criterion, colon, points = (piece.strip() for piece in part.rpartition(":"))
+        well_formed = colon and re.fullmatch(r"\d{1,4}", points, re.ASCII) and ":" not in criterion
+        if not well_formed or not 0 < len(criterion) <= CRITERION_CHARACTERS_MAX:
+            raise BadValue(_RUBRIC_NOT_UNDERSTOOD)
+        if not 1 <= int(points) <= POINTS_MAX:
+            raise BadValue(_RUBRIC_NOT_UNDERSTOOD)
+        lines.append(RubricLine(" ".join(criterion.split()), int(points)))
+    if len({line.criterion.casefold() for line in lines}) < len(lines) or len(lines) > RUBRIC_LINES_MAX:
+        raise BadValue(_RUBRIC_NOT_UNDERSTOOD)
+    return tuple(lines)
+
+
+def describe_rules(rules: AssignmentRules, due: datetime, calendar: Calendar) -> list[str]:
+    """One line for each rule. The opening date is left out once it has passed."""
+    lines = []
+    opens = opens_later(rules, calendar.now())
+    if opens is not None:
+        lines.append(_("Opens {when}", when=calendar.due(opens)))
+    lines += _late_work(rules, due, calendar)
+    if rules.attempts_max:
+        lines.append(ngettext("{count} attempt", "{count} attempts", rules.attempts_max))
+    if rules.late is not None:
+        lines.append(_late_policy(rules.late))
+    if rules.rubric:
+        criteria = ", ".join(f"{line.criterion} {line.points}" for line in rules.rubric)
+        lines.append(_("Rubric: {rubric}", rubric=criteria))
+    return lines
+
+
+def _late_work(rules: AssignmentRules, due: datetime, calendar: Calendar) -> list[str]:
+    cutoff = rules.cutoff
+    if cutoff is None:
+        return [] if rules.late else [_("Late work is accepted without penalty")]
+    when = calendar.until(cutoff)
+    if cutoff <= due:
+        return [_("Late work is not accepted")]
+    if cutoff < calendar.now():
+        return [_("Late work was accepted until {when}", when=when)]
+    if rules.late is None:
+        return [_("Late work is accepted until {when}, without penalty", when=when)]
+    return [_("Late work is accepted until {when}", when=when)]
+
+
+def _late_policy(policy: LatePolicy) -> str:
+    penalty = _("Late penalty: {percent} of the points", percent=percentage(policy.percent))
+    penalty = f"{penalty} {_for_every(policy.interval)}"
+    if not policy.minimum_percent:
+        return penalty
+    minimum = percentage(policy.minimum_percent)
+    return _("{penalty}, but the score stays at {minimum} or more", penalty=penalty, minimum=minimum)
+
+
+def _for_every(interval: timedelta) -> str:
+    minutes = interval // timedelta(minutes=1)
+    match minutes:
+        case 60:
+            return _("for every hour started")
+        case 1440:
+            return _("for every day started")
+        case 10080:
+            return _("for every week started")
+    if minutes % 60:
+        return _("for every {minutes} minutes started", minutes=minutes)
+    return _("for every {hours} hours started", hours=minutes // 60)
+
+
+def opens_later(rules: AssignmentRules, now: datetime) -> datetime | None:
+    """The opening date, or None once it has passed."""
+    return rules.opens if rules.opens is not None and rules.opens > now else None
+
+
+def is_open(assignment: Assignment, now: datetime) -> bool:
+    """Whether it accepts work from students with attempts left."""
+    if assignment.withdrawn or assignment.past_term:
+        return False
+    return not opens_later(assignment.rules, now) and (assignment.closes is None or now <= assignment.closes)
+
+
+def refusal(assignment: Assignment, calendar: Calendar) -> str:
+    """Why this student cannot hand in work, with dates in their time zone; empty if they can."""
+    now, rules = calendar.now(), assignment.rules
+    opens = opens_later(rules, now)
+    if assignment.past_term:
+        return _("{assignment} belongs to a past term.", assignment=assignment.id)
+    if assignment.withdrawn:
+        return _("{assignment} was withdrawn.", assignment=assignment.id)
+    if opens is not None:
+        return _("{assignment} opens on {when}.", assignment=assignment.id, when=calendar.absolute(opens))
+    if assignment.closes is not None and now > assignment.closes:
+        when = calendar.absolute(assignment.closes)
+        return _("{assignment} closed on {when}.", assignment=assignment.id, when=when)
+    if rules.attempts_max and assignment.submissions >= rules.attempts_max:
+        return ngettext(
+            "You have used your only attempt at {assignment}. An instructor can allow another one.",
+            "You have used all {count} attempts at {assignment}. An instructor can allow another one.",
+            rules.attempts_max,
+            assignment=assignment.id,
+        )
+    return ""
+
+
+def lateness(assignment: Assignment, now: datetime, course_zone: ZoneInfo) -> Lateness:
+    """The lateness of work that is handed in now. When summer time ends, a day has 25 hours."""
+    late_by, policy = now - assignment.due, assignment.rules.late
+    if late_by <= timedelta():
+        return Lateness(False, 0)
+    if policy is None:
+        return Lateness(True, 0)
+    if not policy.interval % timedelta(days=1):
+        offsets = [time.astimezone(course_zone).utcoffset() or timedelta() for time in (assignment.due, now)]
+        late_by = max(timedelta.resolution, late_by + min(timedelta(), offsets[1] - offsets[0]))
+    intervals = -(-late_by // policy.interval)
+    return Lateness(True, min(100 - policy.minimum_percent, policy.percent * intervals))
+
+
+def explain_penalty(policy: LatePolicy, late_by: timedelta) -> str:
+    """ "27 hours late, 10% for every day started"."""
+    return f"{_late_by(late_by)}, {percentage(policy.percent)} {_for_every(policy.interval)}"
+
+
+def _late_by(span: timedelta) -> str:
+    minutes = span // timedelta(minutes=1)
+    if minutes < 1:
+        return _("less than a minute late")
+    if minutes < 120:
+        return ngettext("{count} minute late", "{count} minutes late", minutes)
+    if minutes < 48 * 60:
+        return ngettext("{count} hour late", "{count} hours late", minutes // 60)
+    return ngettext("{count} day late", "{count} days late", minutes // (24 * 60))

@@ -1,0 +1,87 @@
+"""What a change of an assignment changes, as lines for cards, notifications and the audit log."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from bot.client import AssignmentChange, AssignmentContent, LatePolicy
+from bot.commands.assignments.assignment_rules import HOUR
+from bot.core.dates import Calendar
+from bot.core import phrases
+from bot.core.i18n import N_, _
+
+EXCERPT_CHARACTERS_MAX = 80
+
+_LABELS = {
+    "title": N_("Title"),
+    "instructions": N_("Instructions"),
+    "points": N_("Points"),
+    "due": N_("Due"),
+    "opens": N_("Opens"),
+    "cutoff": N_("Late work accepted until"),
+    "attempts_max": N_("Attempts"),
+    "late": N_("Late penalty"),
+    "rubric": N_("Rubric"),
+    "files": N_("Files"),
+    "quiz": N_("Questions"),
+}
+"""By the name of the field in the API."""
+
+
+def describe_change(change: AssignmentChange, calendar: Calendar) -> list[str]:
+    """ "Due: Tue 3 Nov 2026 18:00 CET → Tue 10 Nov 2026 18:00 CET", one line for each field."""
+    before, after = change.before, change.after
+    # The cut-off of a quiz is its due date.
+    same = {"due", "cutoff"} <= set(change.fields) and all(
+        each.rules.cutoff == each.due for each in (before, after)
+    )
+    names = [name for name in change.fields if not (same and name == "cutoff")]
+    return [_line(name, before, after, calendar) for name in names]
+
+
+def _line(name: str, before: AssignmentContent, after: AssignmentContent, calendar: Calendar) -> str:
+    label = str(_LABELS.get(name, name))
+    old, new = _value(name, before, calendar), _value(name, after, calendar)
+    if old == new:
+        # Students do not get the values of some fields.
+        return _("{field}: changed", field=label)
+    return _("{field}: {before} → {after}", field=label, before=old, after=new)
+
+
+def _value(name: str, content: AssignmentContent, calendar: Calendar) -> str:  # noqa: PLR0911 -- one for each field
+    rules = content.rules
+    match name:
+        case "title":
+            return content.title
+        case "instructions":
+            words = " ".join(content.instructions.split())
+            return f"“{phrases.excerpt(words, EXCERPT_CHARACTERS_MAX)}”" if words else _("none")
+        case "points":
+            return phrases.format_points(content.maximum)
+        case "due":
+            return calendar.absolute(content.due)
+        case "opens":
+            return calendar.absolute(rules.opens) if rules.opens else _("immediately")
+        case "cutoff":
+            return calendar.absolute(rules.cutoff) if rules.cutoff else _("no limit")
+        case "attempts_max":
+            return str(rules.attempts_max) if rules.attempts_max else _("no limit")
+        case "late":
+            return late_words(rules.late) if rules.late else _("none")
+        case "rubric":
+            return _listed([f"{line.criterion} {line.points}" for line in rules.rubric])
+        case "files":
+            return _listed([file.name for file in rules.files])
+    return ""
+
+
+def late_words(policy: LatePolicy) -> str:
+    """As it is typed: `10%/day min=40%`."""
+    hours = policy.interval // HOUR
+    interval = {1: "hour", 24: "day", 168: "week"}.get(hours, f"{hours}h")
+    minimum = f" min={policy.minimum_percent}%" if policy.minimum_percent else ""
+    return f"{policy.percent}%/{interval}{minimum}"
+
+
+def _listed(names: Sequence[str]) -> str:
+    return ", ".join(names) if names else _("none")

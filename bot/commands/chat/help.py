@@ -1,0 +1,209 @@
+"""/help: the most important commands first, the others by topic."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+
+from bot.commands.common.replies import button, card, menu_button
+from bot.commands.chat.session import first_steps
+from bot.core import phrases
+from bot.core.command import (
+    ADMINISTRATORS,
+    EVERYONE,
+    GROUP,
+    INSTRUCTORS,
+    NOT_SIGNED_IN,
+    STUDENTS,
+    Arg,
+    BadValue,
+    Choice,
+    Command,
+    Conversation,
+    Registry,
+    Values,
+)
+from bot.core.i18n import N_, LazyText, _
+from bot.core.messages import Button, Reply, Role
+from bot.core.richtext import code, join
+
+ESSENTIALS: Mapping[frozenset[Role], Sequence[str]] = {
+    NOT_SIGNED_IN: ("login",),
+    STUDENTS: ("assignments", "submit", "grades", "materials", "ask", "questions", "settings"),
+    INSTRUCTORS: ("pending", "inbox", "gradebook", "newassignment", "upload", "announce", "settings"),
+    ADMINISTRATORS: ("users", "adduser", "importusers", "status", "teach", "settings"),
+    INSTRUCTORS | ADMINISTRATORS: (
+        *("pending", "inbox", "gradebook", "newassignment", "upload", "announce", "users", "adduser"),
+    ),
+}
+"""The commands that come first in the help, in menus and in completions."""
+
+TOPICS: Mapping[str, tuple[LazyText, Sequence[str]]] = {
+    "materials": (
+        N_("Materials"),
+        (
+            *("materials", "upload", "withdrawmaterial", "announcements", "announce", "edit"),
+            *("gaps", "answergap", "dismissgap"),
+        ),
+    ),
+    "assignments": (
+        N_("Assignments"),
+        (
+            *("assignments", "newassignment", "copyassignment", "changeassignment", "withdrawassignment"),
+            *("extend", "allowattempt", "quiz", "newquiz", "changequiz", "draftquiz"),
+        ),
+    ),
+    "submissions": (
+        N_("Submissions"),
+        ("submit", "submissions", "download", "missing", "team", "teams", "setteams"),
+    ),
+    "grades": (
+        N_("Grades"),
+        (
+            *("grades", "progress", "pending", "grade", "feedback", "release", "regrade", "regrades"),
+            *("gradebook", "importgrades", "importfeedback", "weights", "stats"),
+        ),
+    ),
+    "questions": (
+        N_("Questions"),
+        (
+            *("ask", "questions", "followup", "rate", "inbox", "answer", "resolve", "reveal", "faq"),
+            *("publish", "rephrase", "source", "endorse", "correct", "tutor"),
+        ),
+    ),
+    "people": (
+        N_("People"),
+        (
+            *("users", "adduser", "importusers", "linkcode", "resetpassword", "disable", "enable"),
+            *("rename", "audit", "newterm", "linkgroup", "unlinkgroup", "groupquiz"),
+        ),
+    ),
+    "chat": (
+        N_("Sign-in and settings"),
+        (
+            *("settings", "login", "logout", "password", "whoami", "start", "help", "cancel"),
+            *("term", "teach", "status", "cluster", "backup"),
+        ),
+    ),
+}
+"""Every command is in one of them."""
+
+_BUTTONS_IN_ROW = 2
+
+
+class HelpCommand:
+    def __init__(self, registry: Registry) -> None:
+        self._registry = registry
+
+    def commands(self) -> tuple[Command, ...]:
+        return (
+            Command(
+                "help",
+                N_("list the commands"),
+                "/help submit",
+                self.help,
+                EVERYONE | GROUP,
+                (
+                    Arg(
+                        "command",
+                        N_("Which command?"),
+                        parse=_command_name,
+                        required=False,
+                        choices=self._available_commands,
+                    ),
+                    Arg(
+                        "topic",
+                        N_("Which topic?"),
+                        parse=_topic,
+                        required=False,
+                        named=True,
+                        replaces_message=True,
+                    ),
+                ),
+                aside=True,
+            ),
+        )
+
+    async def help(self, conversation: Conversation, values: Values) -> Reply:
+        available = {command.name: command for command in self._registry.for_roles(conversation.roles)}
+        name = values["command"]
+        if name is None:
+            return _overview(available, conversation.roles, values["topic"])
+        if name not in available:
+            raise BadValue(
+                _(
+                    "You have no command {command}. /help lists your commands.",
+                    command=f"/{phrases.shorten(name)}",
+                )
+            )
+        command = available[name]
+        return card(
+            phrases.capitalize(command.summary),
+            *([str(command.confirms)] if command.confirm is not None else []),
+            join((_("Usage:"), " ", code(usage(command)))),
+            *(join((code(_argument_name(arg)), f"  {arg.prompt}")) for arg in command.args),
+            join((_("Example:"), " ", code(command.example))),
+            buttons=[menu_button("help")],
+        )
+
+    async def _available_commands(self, conversation: Conversation, values: Values) -> list[Choice]:
+        return [Choice(each.name, str(each.summary)) for each in self._registry.for_roles(conversation.roles)]
+
+
+def _overview(available: Mapping[str, Command], roles: frozenset[Role], topic: str | None) -> Reply:
+    """The most important commands, or those of a topic, with buttons for the topics."""
+    topics = {key: names for key, (_label, names) in TOPICS.items() if available.keys() & names}
+    if len(ESSENTIALS.get(roles, ())) < 2:
+        # Who is not signed in, and a group, have few commands.
+        headline, shown, topics = _("Commands"), list(available), {}
+    elif topic in topics:
+        headline, shown = str(TOPICS[topic][0]), [name for name in topics[topic] if name in available]
+    else:
+        headline, shown = _("The most important commands"), list(ESSENTIALS[roles])
+    # Not formatted as code: Telegram makes commands in ordinary text tappable.
+    lines = [f"/{name}  {available[name].summary}" for name in shown]
+    hint = _("For details, type /help and the name of a command.")
+    others = [button(TOPICS[key][0], "help", f"topic={key}") for key in topics if key != topic]
+    if topic in topics:
+        others.append(button(_("◀ Most important"), "help", "topic=-"))
+    return replace(
+        card(headline, *lines, hint),
+        buttons=_in_rows(others or [step for step in first_steps(roles) if step.data != "help"]),
+    )
+
+
+def _in_rows(buttons: Sequence[Button]) -> tuple[tuple[Button, ...], ...]:
+    return tuple(tuple(buttons[at : at + _BUTTONS_IN_ROW]) for at in range(0, len(buttons), _BUTTONS_IN_ROW))
+
+
+def usage(command: Command) -> str:
+    """`/grade <submission> <points> [feedback]`, without passwords, which are never typed on the line."""
+    words = [f"/{command.name}"]
+    for arg in command.args:
+        if arg.inline or not arg.secret:
+            name = f"{arg.name}=" if arg.named else _argument_name(arg)
+            words.append(f"<{name}>" if arg.required else f"[{name}]")
+    return " ".join(words)
+
+
+def _argument_name(arg: Arg) -> str:
+    """The name in the usage line. All file arguments are called "files"."""
+    return _("files") if arg.files else arg.name
+
+
+def _command_name(word: str) -> str:
+    return word.strip().removeprefix("/").lower()
+
+
+def _topic(word: str) -> str:
+    """ "-" is the list of the most important commands."""
+    topic = word.strip().lower()
+    if topic != "-" and topic not in TOPICS:
+        raise BadValue(
+            _(
+                "“{word}” is not a topic. Choose one of {topics}.",
+                word=phrases.shorten(word),
+                topics=", ".join(TOPICS),
+            )
+        )
+    return topic

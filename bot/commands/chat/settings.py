@@ -1,0 +1,439 @@
+"""/settings for one chat, which the bot stores, and /tutor for the course."""
+
+from __future__ import annotations
+
+import difflib
+import re
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from functools import cache
+from zoneinfo import available_timezones
+
+from bot.client import LmsClient, Tutoring, TutorPolicy
+from bot.commands.common import arguments
+from bot.core.dates import Calendar
+from bot.commands.common.replies import button, card, menu_button, saved_card
+from bot.core.chat_state import Settings
+from bot.core.command import EVERYONE, SIGNED_IN, Arg, BadValue, Command, Conversation, Values
+from bot.core.i18n import LANGUAGES, N_, AnyText, _, current_language, words_in_all_languages
+from bot.core.messages import Button, Reply, Role
+from bot.core.phrases import not_a_choice, shorten
+
+_OFFSET = re.compile(r"(?:utc|gmt)?([+-])(\d{1,2})(?::?([0-5]\d))?", re.IGNORECASE)
+_EASTMOST, _WESTMOST = 14, -12
+_BETWEEN_HOURS = {
+    "-9:30": "Pacific/Marquesas",
+    "+4:30": "Asia/Kabul",
+    "+5:30": "Asia/Kolkata",
+    "+5:45": "Asia/Kathmandu",
+    "+6:30": "Asia/Yangon",
+    "+8:45": "Australia/Eucla",
+    "+9:30": "Australia/Darwin",
+}
+_TOPICS = {
+    "materials": N_("new materials"),
+    "assignments": N_("new assignments and extensions"),
+    "grades": N_("grades and regrades"),
+    "answers": N_("answers to my questions"),
+    "announcements": N_("announcements to everyone"),
+    "reminders": N_("due date reminders"),
+    "submissions": N_("submissions and regrade requests"),
+    "questions": N_("questions to instructors"),
+}
+_TOPIC_NAMES = {
+    "materials": N_("materials"),
+    "assignments": N_("assignments"),
+    "grades": N_("grades"),
+    "answers": N_("answers"),
+    "announcements": N_("announcements"),
+    "reminders": N_("reminders"),
+    "submissions": N_("submissions"),
+    "questions": N_("questions"),
+}
+"""The single words that users type."""
+
+_TOPIC_WORDS = {topic: words_in_all_languages(name) for topic, name in _TOPIC_NAMES.items()}
+_ALL_WORDS = words_in_all_languages(N_("all"))
+_NONE_WORDS = words_in_all_languages(N_("none"))
+_OFF_WORDS = words_in_all_languages(N_("off"))
+_COURSE_WORDS = words_in_all_languages(N_("course"))
+_AUTO_WORDS = words_in_all_languages(N_("auto"))
+_LANGUAGE_WORDS = {"en": words_in_all_languages(N_("english")), "de": words_in_all_languages(N_("german"))}
+"""The names of each language in all languages, by tag."""
+
+_TIME = re.compile(r"([01]?\d|2[0-3])(?:[:.]?([0-5]\d))?")
+_TOPIC_OF = {word: topic for topic, words in _TOPIC_WORDS.items() for word in words}
+_LANGUAGE_OF = {word: tag for tag, words in _LANGUAGE_WORDS.items() for word in words}
+
+_TUTOR_POLICIES = {
+    TutorPolicy.QUOTE: N_("The tutor quotes the course materials"),
+    TutorPolicy.HINT: N_("The tutor gives hints only"),
+    TutorPolicy.OFF: N_("The tutor is off"),
+}
+_TUTOR_DETAILS = {
+    TutorPolicy.QUOTE: N_(
+        "It answers with quotes and their sources, or says that the materials have no answer. It quotes "
+        "assignments only after their last deadline, and never solutions."
+    ),
+    TutorPolicy.HINT: N_("It names the section of the materials that has the answer, and quotes nothing."),
+    TutorPolicy.OFF: N_("Students can ask only instructors. Earlier questions to the tutor are kept."),
+}
+_ONLY_WORDS = words_in_all_languages(N_("only"))
+_POLICY_WORDS = {
+    TutorPolicy.QUOTE: words_in_all_languages(N_("quote quotes")),
+    TutorPolicy.HINT: words_in_all_languages(N_("hint hints")),
+    TutorPolicy.OFF: _OFF_WORDS,
+}
+_TUTOR_BUTTONS = {
+    TutorPolicy.QUOTE: N_("Let it quote"),
+    TutorPolicy.HINT: N_("Hints only"),
+    TutorPolicy.OFF: N_("Turn it off"),
+}
+
+
+def is_offset(word: str) -> bool:
+    return _OFFSET.fullmatch(word.strip()) is not None
+
+
+def zone_at(offset: str) -> str:
+    """The name of a time zone with this offset all year; empty if there is none."""
+    match = _OFFSET.fullmatch(offset.strip())
+    if match is None:
+        return ""
+    sign, hours, minutes = match[1], int(match[2]), match[3] or "00"
+    if minutes != "00":
+        return _BETWEEN_HOURS.get(f"{sign}{hours}:{minutes}", "")
+    east = int(f"{sign}{hours}")
+    # The tz database counts these westwards, as POSIX does: Etc/GMT-1 is an hour ahead of UTC.
+    return f"Etc/GMT{-east:+}" if _WESTMOST <= east <= _EASTMOST else ""
+
+
+class ChatSettings:
+    def __init__(self, calendar: Calendar) -> None:
+        self._calendar = calendar
+
+    def commands(self) -> tuple[Command, ...]:
+        return (
+            Command(
+                "settings",
+                N_("notifications, time zone and language of this chat"),
+                "/settings quiet=22:00-07:00 zone=Europe/Berlin",
+                self.settings,
+                EVERYONE,
+                (
+                    Arg(
+                        "mute",
+                        N_(
+                            "Which notifications do you want to mute? all, none, or topics separated by "
+                            "commas."
+                        ),
+                        parse=_topics,
+                        goes_on=_are_topics,
+                        required=False,
+                    ),
+                    Arg(
+                        "quiet",
+                        N_("When are your quiet hours? For example 22:00-07:00, or off."),
+                        parse=_hours,
+                        goes_on=_end_hours,
+                        required=False,
+                    ),
+                    Arg(
+                        "zone",
+                        N_("Which time zone? For example Europe/Berlin, or course."),
+                        parse=_zone,
+                        required=False,
+                    ),
+                    Arg("language", N_("Which language? en, de, or auto."), parse=_language, required=False),
+                    Arg(
+                        "digest",
+                        N_("When do you want a daily digest? For example 18:00, or off."),
+                        parse=_digest,
+                        required=False,
+                    ),
+                    Arg(
+                        "weekly",
+                        N_("Do you want an overview of what is due, every Monday? yes or no."),
+                        parse=arguments.yes_or_no,
+                        required=False,
+                    ),
+                ),
+                aside=True,
+            ),
+        )
+
+    async def settings(self, conversation: Conversation, values: Values) -> Reply:
+        before = conversation.settings
+        changed = _changed(before, values)
+        # Before the texts, which may be in another language then.
+        conversation.change_settings(changed)
+        headline = _("Settings of this chat") if changed == before else _("Changed the settings of this chat")
+        return card(headline, *self._lines(changed), buttons=_next_steps(changed))
+
+    def _lines(self, settings: Settings) -> list[AnyText]:
+        zone = self._calendar.zone
+        now = self._calendar.absolute(self._calendar.now())
+        return [
+            _describe_language(LANGUAGES[current_language()], bool(settings.language)),
+            _describe_zone(zone.key, now, bool(settings.time_zone)),
+            _(
+                "Muted: {topics}.",
+                topics=", ".join(str(_TOPICS[topic]) for topic in settings.muted),
+            )
+            if settings.muted
+            else _("All notifications are on."),
+            _(
+                "Quiet hours: {begin} to {end}. Notifications are sent afterwards.",
+                begin=settings.quiet_from,
+                end=settings.quiet_until,
+            )
+            if settings.quiet_from
+            else _("No quiet hours."),
+            _("Daily digest at {at}.", at=settings.digest_time)
+            if settings.digest_at
+            else _("No daily digest."),
+            *([_("Due date reminders are still sent immediately.")] if settings.digest_at else []),
+            *([_("Overview of the week: Mondays at 8:00.")] if settings.weekly else []),
+        ]
+
+
+def _changed(settings: Settings, values: Values) -> Settings:
+    """The settings with the new values. None keeps the old value."""
+    if values["mute"] is not None:
+        settings = replace(settings, muted=values["mute"])
+    if values["quiet"] is not None:
+        begin, end = values["quiet"]
+        settings = replace(settings, quiet_from=begin, quiet_until=end)
+    if values["zone"] is not None:
+        settings = replace(settings, time_zone=values["zone"])
+    if values["language"] is not None:
+        settings = replace(settings, language=values["language"])
+    if values["digest"] is not None:
+        settings = replace(settings, digest_at=values["digest"])
+    if values["weekly"] is not None:
+        settings = replace(settings, weekly=values["weekly"])
+    return settings
+
+
+def _next_steps(settings: Settings) -> Sequence[Button]:
+    other = next(tag for tag in LANGUAGES if tag != current_language())
+    return (
+        button(LANGUAGES[other], "settings", f"language={other}"),
+        _switch(bool(settings.muted), _("Mute"), "mute=all", _("Unmute"), "mute=none"),
+        _switch(
+            bool(settings.quiet_from),
+            _("Quiet from 22:00 to 7:00"),
+            "quiet=22-7",
+            _("No quiet hours"),
+            "quiet=off",
+        ),
+        _switch(
+            bool(settings.digest_at),
+            _("Daily digest at 18:00"),
+            "digest=18",
+            _("No daily digest"),
+            "digest=off",
+        ),
+        _switch(
+            settings.weekly, _("Overview on Mondays"), "weekly=yes", _("No weekly overview"), "weekly=no"
+        ),
+    )
+
+
+def _switch(is_on: bool, on: AnyText, to_on: str, off: AnyText, to_off: str) -> Button:
+    return button(off, "settings", to_off) if is_on else button(on, "settings", to_on)
+
+
+def _topics(word: str) -> tuple[str, ...]:
+    found = word.lower().replace(",", " ").split()
+    if len(found) == 1 and found[0] in _ALL_WORDS:
+        return tuple(_TOPICS)
+    if len(found) == 1 and found[0] in _NONE_WORDS:
+        return ()
+    for name in found:
+        if name not in _TOPIC_OF:
+            raise BadValue(
+                _(
+                    "“{word}” is not a topic. Choose all, none, or topics from this list: {topics}.",
+                    word=shorten(name),
+                    topics=", ".join(str(name) for name in _TOPIC_NAMES.values()),
+                )
+            )
+    meant = {_TOPIC_OF[name] for name in found}
+    return tuple(topic for topic in _TOPICS if topic in meant)
+
+
+def _are_topics(_: str, word: str) -> bool:
+    """Whether `word` continues `mute=grades, answers`."""
+    return all(name in _TOPIC_OF for name in word.lower().replace(",", " ").split())
+
+
+def _hours(word: str) -> tuple[str, str]:
+    """Reads `22:00-07:00` and `22-7`; off gives two empty strings."""
+    if word.strip().lower() in _OFF_WORDS:
+        return "", ""
+    begin, end = (*word.strip().split("-", 1), "")[:2]
+    found = _time_of_day(begin), _time_of_day(end)
+    if not all(found) or found[0] == found[1]:
+        raise BadValue(_("“{word}” is not a time range. Use 22:00-07:00, or off.", word=shorten(word)))
+    return found
+
+
+def _end_hours(begin: str, word: str) -> bool:
+    """Whether `word` continues `quiet=22:00 - 07:00`."""
+    return word.startswith("-") or (begin.endswith("-") and bool(_time_of_day(word)))
+
+
+def _digest(word: str) -> str:
+    if word.strip().lower() in _OFF_WORDS:
+        return ""
+    at = _time_of_day(word)
+    if not at:
+        raise BadValue(_("“{word}” is not a time of day. Use 18:00, or off.", word=shorten(word)))
+    return at
+
+
+def _time_of_day(word: str) -> str:
+    """As "HH:MM", or empty if invalid."""
+    match = _TIME.fullmatch(word.strip())
+    return f"{int(match[1]):02}:{match[2] or '00'}" if match else ""
+
+
+def _zone(word: str) -> str:
+    """A name of the tz database, or empty for the course's time zone."""
+    wanted = word.strip().replace(" ", "_")
+    if wanted.lower() in _COURSE_WORDS:
+        return ""
+    known = _zones()
+    if wanted.lower() in known:
+        return known[wanted.lower()]
+    if is_offset(word):
+        raise BadValue(_not_an_offset(word, zone_at(word)))
+    ends = [name for name in known if name.rpartition("/")[2] == wanted.lower()]
+    closest = ends or difflib.get_close_matches(wanted.lower(), known, n=3)
+    raise BadValue(_not_a_zone(word, sorted(known[name] for name in closest)))
+
+
+@cache
+def _zones() -> dict[str, str]:
+    """Time zones by lower-case name, without the machine's own "localtime". Cached, because they are hundreds
+    of files."""
+    return {name.lower(): name for name in available_timezones() - {"localtime"}}
+
+
+def _language(word: str) -> str:
+    """A language tag, or empty for automatic."""
+    typed = word.strip().lower()
+    if typed in _AUTO_WORDS:
+        return ""
+    tag = _LANGUAGE_OF.get(typed, typed)
+    if tag not in LANGUAGES:
+        raise BadValue(
+            _(
+                "“{word}” is not an available language. Choose {known}, or auto.",
+                word=shorten(word),
+                known=", ".join(LANGUAGES),
+            )
+        )
+    return tag
+
+
+def _describe_language(name: str, chosen: bool) -> str:
+    return _("Language: {name}", name=name) if chosen else _("Language: {name} (automatic)", name=name)
+
+
+def _describe_zone(name: str, now: str, chosen: bool) -> str:
+    if chosen:
+        return _("Time zone: {name} (now {now})", name=name, now=now)
+    return _("Time zone: {name}, as for the course (now {now})", name=name, now=now)
+
+
+def _not_an_offset(word: str, zone: str) -> str:
+    """`zone` has this offset all year; empty if there is none."""
+    if not zone:
+        return _not_a_zone(word, ())
+    return _(
+        "For “{word}”, use {zone}. A city such as Europe/Berlin also has daylight saving time.",
+        word=shorten(word),
+        zone=zone,
+    )
+
+
+def _not_a_zone(word: str, closest: Iterable[str]) -> str:
+    near = ", ".join(closest)
+    if near:
+        return _("There is no time zone “{word}”. Did you mean {near}?", word=shorten(word), near=near)
+    return _("There is no time zone “{word}”. Use a name such as Europe/Berlin.", word=shorten(word))
+
+
+class TutorPolicyCommand:
+    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
+        self._client = client
+        self._calendar = calendar
+
+    def commands(self) -> tuple[Command, ...]:
+        policy = Arg("policy", N_("Quote, hint or off?"), parse=_tutor_policy, required=False, rest=True)
+        return (
+            Command(
+                "tutor",
+                N_("show or change how the tutor answers"),
+                "/tutor hint",
+                self.tutor,
+                SIGNED_IN,
+                (policy,),
+                aside=True,
+            ),
+        )
+
+    async def tutor(self, conversation: Conversation, values: Values) -> Reply:
+        if values["policy"] is None:
+            current = await self._client.tutoring(conversation.token)
+            ask = menu_button("ask")
+            return card(
+                *self._lines(current),
+                buttons=_other_policies(current) if _may_set_policy(conversation.role) else [ask],
+            )
+        receipt = await self._client.set_tutoring(
+            conversation.token, conversation.request_id, values["policy"]
+        )
+        details = (
+            [_("Students who are waiting for an answer are notified.")]
+            if receipt.item.policy is TutorPolicy.OFF
+            else []
+        )
+        return saved_card(
+            receipt, *self._lines(receipt.item), *details, buttons=_other_policies(receipt.item)
+        )
+
+    def _lines(self, current: Tutoring) -> list[AnyText]:
+        lines: list[AnyText] = [_TUTOR_POLICIES[current.policy], _TUTOR_DETAILS[current.policy]]
+        if current.set_at is not None:
+            lines.append(
+                _(
+                    "Set by {author}, {when}",
+                    author=current.author,
+                    when=self._calendar.relative(current.set_at),
+                )
+            )
+        return lines
+
+
+def _may_set_policy(role: Role) -> bool:
+    return role in (Role.INSTRUCTOR, Role.ADMINISTRATOR)
+
+
+def _other_policies(current: Tutoring) -> Sequence[Button]:
+    return [
+        button(_TUTOR_BUTTONS[policy], "tutor", policy.value)
+        for policy in TutorPolicy
+        if policy is not current.policy
+    ]
+
+
+def _tutor_policy(words: str) -> TutorPolicy:
+    """Reads "hint", "hints" and "hints only", in all languages."""
+    typed = [word for word in words.lower().split() if word not in _ONLY_WORDS]
+    for policy, names in _POLICY_WORDS.items():
+        if len(typed) == 1 and typed[0] in names:
+            return policy
+    raise BadValue(not_a_choice(words))

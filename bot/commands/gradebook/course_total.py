@@ -1,0 +1,268 @@
+"""/weights, and the course total with its formula."""
+
+from __future__ import annotations
+
+import logging
+import re
+import secrets
+from collections.abc import Collection, Iterable, Sequence
+from decimal import Decimal
+
+from bot.client import (
+    CourseTotal,
+    GradeGroup,
+    GradeWeights,
+    GroupTotal,
+    LmsClient,
+    LmsError,
+    Receipt,
+    weights_change,
+)
+from bot.commands.common import arguments
+from bot.core.dates import Calendar
+from bot.commands.common.replies import all_pages, button, card, saved_card
+from bot.commands.common.upgrades import require_upgraded
+from bot.core import phrases
+from bot.core.command import BASIS, INSTRUCTORS, Arg, BadValue, Card, Command, Conversation, Values
+from bot.core.i18n import N_, _, ngettext, percentage, words_in_all_languages
+from bot.core.messages import Reply
+
+log = logging.getLogger(__name__)
+
+EXAMPLE = "/weights Homework 40 drop 1: A1-A4; Exam 60: A5"
+_DROP = "|".join(sorted(words_in_all_languages(N_("drop"))))
+_GROUP = re.compile(
+    rf"(?P<name>.+?)[\s:,]+(?P<weight>\d{{1,3}})(?:[.,](?P<fraction>\d+))?\s*%?"
+    rf"(?:,?\s*(?:{_DROP})\s+(?:(?:the\s+)?lowest\s*)?(?P<drop>\d{{0,2}}))?\s*:?\s*(?P<ids>A\d.*)",
+    re.IGNORECASE | re.DOTALL,
+)
+_IDS = re.compile(r"A(\d{1,9})(?:\s*[-–]\s*A?(\d{1,9}))?", re.IGNORECASE)
+_NONE_WORDS = words_in_all_languages(N_("none")) | {"none"}
+
+
+def parse_groups(words: str, existing: Collection[str]) -> list[GradeGroup]:
+    """Reads "Homework 40 drop 1: A1-A4; Exam 60: A5". `existing`: assignment ids. Raises BadValue."""
+    return [_group(each.strip(), existing) for each in re.split(r"[;\n]", words) if each.strip()]
+
+
+def _group(words: str, existing: Collection[str]) -> GradeGroup:
+    found = _GROUP.fullmatch(words)
+    rest = "" if found is None else _IDS.sub("", found["ids"]).strip(" ,\t")
+    if found is None or rest:
+        raise BadValue(
+            _("“{group}” is not a group. Example: {example}", group=phrases.shorten(words), example=EXAMPLE)
+        )
+    ids: list[str] = []
+    for first, last in _IDS.findall(found["ids"]):
+        if last:
+            ids += sorted(
+                (id_ for id_ in existing if int(first) <= arguments.number_of(id_) <= int(last)),
+                key=arguments.number_of,
+            )
+        else:
+            ids.append(f"A{int(first)}")
+    drop = 0 if found["drop"] is None else int(found["drop"] or 1)
+    exact = Decimal(f"{found['weight']}.{found['fraction'] or 0}")
+    weight, hundredths = divmod(round(100 * exact), 100)
+    return GradeGroup(found["name"], weight, tuple(ids), drop, hundredths)
+
+
+def total_lines(total: CourseTotal) -> list[str]:
+    """The total, its groups, and the formula with the student's numbers."""
+    if total.percent_hundredths is None:
+        return [_("Course total: no grades yet")]
+    counted = [group for group in total.groups if group.maximum]
+    return [
+        _("Course total: {percent}", percent=total_percent(total)),
+        *map(_group_line, total.groups),
+        _("Formula: {formula} = {percent}", formula=_formula(counted), percent=total_percent(total)),
+    ]
+
+
+def total_percent(total: CourseTotal) -> str:
+    """ "83.5%", or a dash."""
+    if total.percent_hundredths is None:
+        return "–"
+    return exact_percent(total.percent_hundredths)
+
+
+def exact_percent(hundredths: int) -> str:
+    return percentage(phrases.format_points(hundredths))
+
+
+def _weight(group: GradeGroup | GroupTotal) -> int:
+    """In hundredths of a percent."""
+    return 100 * group.weight + group.weight_hundredths
+
+
+def _group_line(group: GroupTotal) -> str:
+    values = {"group": group.name, "weight": exact_percent(_weight(group))}
+    if not group.maximum:
+        return _("{group} ({weight}): no grades yet", **values)
+    values |= {
+        "points": phrases.format_points(group.score_hundredths),
+        "points_max": phrases.format_points(group.maximum),
+    }
+    if group.dropped:
+        return _(
+            "{group} ({weight}): {points} of {points_max} points, without the lowest ({dropped})",
+            dropped=", ".join(group.dropped),
+            **values,
+        )
+    return _("{group} ({weight}): {points} of {points_max} points", **values)
+
+
+def _formula(groups: Sequence[GroupTotal]) -> str:
+    """ "(40 × 45/60 + 60 × 18/20) / 100"."""
+    shares = [
+        f"{phrases.format_points(group.score_hundredths)}/{phrases.format_points(group.maximum)}"
+        for group in groups
+    ]
+    if len(groups) == 1:
+        return shares[0]
+    weights = [phrases.format_points(_weight(group)) for group in groups]
+    terms = " + ".join(f"{weight} × {share}" for weight, share in zip(weights, shares, strict=True))
+    return f"({terms}) / {phrases.format_points(sum(map(_weight, groups)))}"
+
+
+def group_lines(groups: Iterable[GradeGroup]) -> list[str]:
+    lines = []
+    for group in groups:
+        values = {
+            "group": group.name,
+            "weight": exact_percent(_weight(group)),
+            "assignments": ", ".join(group.assignment_ids) or "–",
+        }
+        if group.drop_lowest:
+            lines.append(
+                ngettext(
+                    "{group}, {weight}: {assignments}, without the lowest grade",
+                    "{group}, {weight}: {assignments}, without the {count} lowest grades",
+                    group.drop_lowest,
+                    **values,
+                )
+            )
+        else:
+            lines.append(_("{group}, {weight}: {assignments}", **values))
+    return lines
+
+
+async def find_weights(client: LmsClient, conversation: Conversation) -> GradeWeights | None:
+    """None also if the nodes do not know course totals yet."""
+    try:
+        return await client.grade_weights(conversation.token)
+    except LmsError as error:
+        if error.reason != "UNKNOWN_KIND":
+            raise
+        return None
+
+
+async def new_in_no_group(client: LmsClient, conversation: Conversation) -> list[str]:
+    """A hint for the card of a new assignment. Empty if there is no course total, or if it cannot be read,
+    since the assignment is already saved."""
+    try:
+        weights = await find_weights(client, conversation)
+    except LmsError as error:
+        log.info("cannot read the weights: %s %s", error.code, error.reason)
+        return []
+    if weights is None:
+        return []
+    return [_("It does not count in the course total yet. /weights adds it to a group.")]
+
+
+class WeightsCommand:
+    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
+        self._client = client
+        self._calendar = calendar
+
+    def commands(self) -> tuple[Command, ...]:
+        return (
+            Command(
+                "weights",
+                N_("define the course total, or show its definition"),
+                EXAMPLE,
+                self.run,
+                INSTRUCTORS,
+                (
+                    Arg(
+                        "groups",
+                        N_(
+                            "Which groups of assignments, with weights that add up to 100? “none” removes "
+                            "the course total."
+                        ),
+                        parse=arguments.bounded(arguments.QUESTION_CHARACTERS_MAX),
+                        required=False,
+                        rest=True,
+                    ),
+                ),
+                confirm=self.preview,
+                confirms=N_("Asks for confirmation before it changes the definition."),
+            ),
+        )
+
+    async def preview(self, conversation: Conversation, values: Values) -> Card | None:
+        if values["groups"] is None:
+            return None
+        if values["groups"].lower() in _NONE_WORDS:
+            reply = card(_("Remove the course total?"), _("The students are notified."))
+            return Card(reply, weights_change([]))
+        assignments = await all_pages(
+            lambda page: self._client.assignments(conversation.token, counts=False, page=page)
+        )
+        existing = {each.id for each in assignments if not each.withdrawn}
+        change = weights_change(parse_groups(values["groups"], existing))
+        # A new request id each time, so that the dry run is not answered from the first one.
+        weights = (await self._set(conversation, secrets.token_hex(16), change, dry_run=True)).item
+        reply = card(
+            _("Calculate the course total like this?"),
+            *group_lines(weights.groups),
+            *not_counted(weights),
+            _("The students are notified."),
+        )
+        return Card(reply, change)
+
+    async def run(self, conversation: Conversation, values: Values) -> Reply:
+        if values["groups"] is None:
+            return await self._show(conversation)
+        receipt = await self._set(conversation, conversation.request_id, values[BASIS])
+        weights, gradebook = receipt.item, button(_("Gradebook"), "gradebook")
+        headline = _("Saved the course total") if weights.groups else _("Removed the course total")
+        return saved_card(
+            receipt, headline, *group_lines(weights.groups), *not_counted(weights), buttons=[gradebook]
+        )
+
+    async def _show(self, conversation: Conversation) -> Reply:
+        weights = await find_weights(self._client, conversation)
+        if weights is None:
+            return card(_("There is no course total yet."), _("Example: {example}", example=EXAMPLE))
+        return card(
+            _("Course total"),
+            *group_lines(weights.groups),
+            *not_counted(weights),
+            _(
+                "Defined by {author}, {when}",
+                author=weights.author,
+                when=self._calendar.absolute(weights.set_at),
+            ),
+            buttons=[button(_("Gradebook"), "gradebook")],
+        )
+
+    async def _set(
+        self, conversation: Conversation, request_id: str, change: str, *, dry_run: bool = False
+    ) -> Receipt[GradeWeights]:
+        try:
+            return await self._client.set_grade_weights(
+                conversation.token, request_id, change, dry_run=dry_run
+            )
+        except LmsError as error:
+            require_upgraded(error, "weights")
+            if not error.violations:
+                raise
+            why = "\n".join(dict.fromkeys(f"{phrases.capitalize(why)}." for why in error.violations.values()))
+            raise LmsError("INVALID_ARGUMENT", error.reason, why, {"groups": why}) from error
+
+
+def not_counted(weights: GradeWeights) -> list[str]:
+    if not weights.ungrouped or not weights.groups:
+        return []
+    return [_("Not in a group, so does not count: {assignments}", assignments=", ".join(weights.ungrouped))]

@@ -1,0 +1,136 @@
+"""The differences between the grades in a file and the gradebook."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+
+from bot.client import Grade, ImportedGrade, LmsClient
+from bot.commands.common.csv_files import Problem
+from bot.commands.gradebook.grade_files import FoundGrade, students_by_assignment
+from bot.commands.gradebook.gradebook import Gradebook
+from bot.core.i18n import _
+from bot.core.richtext import without_control_characters
+
+_CHOSEN = re.compile(r"(\d+)-(S\d+|)-(\d+)(f?)", re.ASCII)
+
+
+@dataclass(frozen=True, slots=True)
+class SelectedGrade:
+    """The grade at `place` in the file, which replaces `version` of `submission`.
+
+    Stored as the basis of the card, so that confirming imports what the card has shown.
+    """
+
+    place: int
+    submission: str
+    """Empty if the student has handed in nothing."""
+    version: int
+    with_feedback: bool
+
+    def __str__(self) -> str:
+        return f"{self.place}-{self.submission}-{self.version}{'f' if self.with_feedback else ''}"
+
+    def row(self, found: Sequence[FoundGrade]) -> ImportedGrade:
+        grade = found[self.place]
+        return ImportedGrade(
+            grade.assignment_id,
+            grade.student,
+            self.version,
+            grade.earned,
+            grade.score_hundredths,
+            grade.feedback if self.with_feedback else "",
+            self.submission,
+            bonus=grade.bonus,
+            excused=grade.excused,
+            recorded=not self.submission,
+        )
+
+
+def parse_selected(words: str) -> SelectedGrade:
+    """Raises ValueError."""
+    match = _CHOSEN.fullmatch(words)
+    if match is None:
+        raise ValueError(words)
+    return SelectedGrade(int(match[1]), match[2], int(match[3]), bool(match[4]))
+
+
+@dataclass(frozen=True, slots=True)
+class Change:
+    found: FoundGrade
+    chosen: SelectedGrade
+    before: Grade | None
+    """The current grade, which is replaced."""
+    newest: str
+    """The student's newest submission; empty if there is none."""
+    known: Collection[str]
+    """All submissions of the student for the assignment."""
+
+    def skip_reason(self, submission: str) -> Problem | None:
+        """The reason to skip the row: the student has a newer attempt than `submission`."""
+        if submission == self.newest or (self.found.submission and submission not in self.known):
+            return None
+        return Problem(
+            self.found.line,
+            _(
+                "the grade is for {submission}, but {student} has since handed in {newer}: use /grade "
+                "{newer}",
+                submission=submission,
+                newer=self.newest,
+                student=self.found.student,
+            ),
+        )
+
+
+async def find_changes(
+    client: LmsClient, token: str, found: Sequence[FoundGrade], book: Gradebook
+) -> list[Change]:
+    """The grades that differ from the gradebook."""
+    differing = [(place, grade) for place, grade in enumerate(found) if not _is_unchanged(grade, book)]
+    attempts: dict[tuple[str, str], list[str]] = {}
+    for assignment_id, students in students_by_assignment(grade for _place, grade in differing).items():
+        for each in await client.submissions_of(token, assignment_id, students):
+            attempts.setdefault((assignment_id, each.student), []).append(each.id)
+    changes = []
+    for place, grade in differing:
+        current = book.grade_for(grade.student, grade.assignment_id)
+        # Without an attempt, the current grade is for work that was not handed in here.
+        known = [*([current.id] if current else []), *attempts.get((grade.assignment_id, grade.student), ())]
+        submission = known[-1] if known else ""
+        meant = _attempt_for(grade, submission, book)
+        before = book.attempts.get(meant)
+        version = 0 if before is None else before.version
+        if grade.version is not None:
+            version = grade.version
+        with_feedback = bool(grade.feedback) and (
+            before is None or not _is_same_feedback(grade.feedback, before.feedback)
+        )
+        chosen = SelectedGrade(place, meant, version, with_feedback)
+        changes.append(Change(grade, chosen, before, submission, known))
+    return changes
+
+
+def _attempt_for(found: FoundGrade, newest: str, book: Gradebook) -> str:
+    """The attempt that a row is about: the one it names, else the graded one. It is never a newer attempt
+    that nobody has read."""
+    if found.submission:
+        return found.submission
+    current = book.grade_for(found.student, found.assignment_id)
+    return newest if current is None else current.id
+
+
+def _is_same_feedback(imported: str, current: str) -> bool:
+    """An exported file has no control characters, even if the feedback has."""
+    return imported in {current, without_control_characters(current).strip()}
+
+
+def _is_unchanged(found: FoundGrade, book: Gradebook) -> bool:
+    current = book.grade_for(found.student, found.assignment_id, found.submission)
+    if current is None or (found.feedback and not _is_same_feedback(found.feedback, current.feedback)):
+        return False
+    if found.excused or current.excused:
+        return found.excused == current.excused
+    if found.score_hundredths is not None:
+        return found.score_hundredths == current.score_hundredths
+    return found.earned == current.earned

@@ -1,0 +1,369 @@
+"""Reads grades from a table: a column for each assignment, as in Canvas, or a row for each grade."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from decimal import Decimal
+from types import MappingProxyType
+
+from bot.client import Assignment, User
+from bot.commands.common.arguments import EXCUSED_WORDS, FEEDBACK_CHARACTERS_MAX, POINTS_MAX
+from bot.commands.common.csv_files import BadSheet, Problem, Row, Sheet
+from bot.commands.common.student_rows import StudentRows
+from bot.commands.gradebook.grade_columns import find_grade_columns, has_row_per_grade, long_columns
+from bot.commands.gradebook.gradebook import (
+    CANVAS_EXCUSED,
+    GRADE_COLUMNS,
+    LONG_COLUMNS,
+    POINTS_POSSIBLE,
+    SUBMISSION_COLUMNS,
+    Gradebook,
+    grade_cells,
+)
+from bot.core import phrases
+from bot.core.command import BadFiles, BadValue
+from bot.core.i18n import AnyText, _
+from protos.texts import search_words
+
+_IN_THOUSANDS = re.compile(r"([1-9]\d{0,2})[.,](\d{3})", re.ASCII)
+""" "1.000" is a thousand in some countries, and one in others."""
+_NO_GRADE = frozenset({"", "n/a", "na", "-", "–", "—", "(read only)"})
+_NUMBER = re.compile(r"(\d{1,5})(?:[.,](\d{0,2})0*)?", re.ASCII)
+"""Spreadsheets can turn "4" into "4.0"."""
+_EDITABLE = frozenset({"username", "assignment", "submission", "points", "version", "feedback"})
+_SCIENTIFIC = re.compile(r"\d[.,]?\d*E[+-]0\d", re.ASCII)
+"""How spreadsheets write 17.5 in a column that is too narrow: "1.75E+01"."""
+_COMPUTED = frozenset(GRADE_COLUMNS) - _EDITABLE - {"title", "graded_at"}
+"""Computed columns, which cannot be edited. Dates are left out, because spreadsheets reformat them."""
+_ZEROS_AFTER_POINT = re.compile(r"(?<=\d)\.0+$", re.ASCII)
+
+
+@dataclass(frozen=True, slots=True)
+class FoundGrade:
+    """A grade in the file: either `earned`, or `score_hundredths` after the late penalty, or `excused`."""
+
+    line: int
+    student: str
+    """Username."""
+    assignment_id: str
+    earned: int | None = None
+    """In hundredths of a point."""
+    score_hundredths: int | None = None
+    excused: bool = False
+    bonus: bool = False
+    """More than the maximum points."""
+    version: int | None = None
+    """The version of the grade when the file was exported, if the file has it."""
+    submission: str = ""
+    """The attempt that the exported grade belongs to."""
+    feedback: str = ""
+    """Empty if the file has none."""
+
+
+@dataclass(frozen=True, slots=True)
+class FoundGrades:
+    grades: Sequence[FoundGrade]
+    """In the order of the file, without empty cells."""
+    left_out: Sequence[str]
+    """Skipped columns, and disabled students."""
+
+
+def students_by_assignment(grades: Iterable[FoundGrade]) -> dict[str, list[str]]:
+    students: dict[str, list[str]] = {}
+    for grade in grades:
+        students.setdefault(grade.assignment_id, []).append(grade.student)
+    return students
+
+
+class NoGrades(BadFiles):
+    """The file contains no grades."""
+
+
+class GradeReader:
+    """Collects the grades and the errors of one file."""
+
+    def __init__(self, book: Gradebook) -> None:
+        self.book = book
+        self.found: list[FoundGrade] = []
+        self.problems: list[Problem] = []
+        self.disabled: list[str] = []
+        self.assignments: Mapping[str, Assignment] = {each.id: each for each in book.assignments}
+        self._students = {each.username for each in book.students}
+        # The file may be older than the user name.
+        self._current = {name: each.username for each in book.students for name in each.former_usernames}
+        self._lines: dict[tuple[str, str], int] = {}
+
+    def add(self, grade: FoundGrade) -> bool:
+        """Returns False if the grade is skipped."""
+        grade = replace(grade, student=self._current.get(grade.student, grade.student))
+        if grade.student in self.book.disabled:
+            if grade.student not in self.disabled:
+                self.disabled.append(grade.student)
+            return False
+        if grade.student not in self._students:
+            self.wrong(
+                grade.line, "", _("there is no student {student}", student=phrases.shorten(grade.student))
+            )
+            return False
+        place = grade.student, grade.assignment_id
+        earlier = self._lines.get(place)
+        if earlier is not None:
+            self.wrong(
+                grade.line,
+                "",
+                _(
+                    "{student} already has a grade for {assignment} in line {line}",
+                    student=grade.student,
+                    assignment=grade.assignment_id,
+                    line=earlier,
+                ),
+            )
+            return False
+        self._lines[place] = grade.line
+        self.found.append(grade)
+        return True
+
+    def hundredths(self, line: int, field: str, words: str, points_max: int) -> int | None:
+        """The points in hundredths, or None if the number is invalid or ambiguous."""
+        if scientific := _SCIENTIFIC.fullmatch(words):
+            words = f"{Decimal(scientific[0].replace(',', '.')):f}"
+        number = _NUMBER.fullmatch(words)
+        if number is None:
+            self.wrong(line, field, _("“{word}” is not a number", word=phrases.shorten(words)))
+            return None
+        hundredths = 100 * int(number[1]) + int((number[2] or "").ljust(2, "0"))
+        thousands = _IN_THOUSANDS.fullmatch(words)
+        if thousands is not None and int(thousands[1] + thousands[2]) <= points_max:
+            large = thousands[1] + thousands[2]
+            self.wrong(
+                line,
+                field,
+                _(
+                    "“{word}” is ambiguous: write {large} or {small}",
+                    word=words,
+                    large=large,
+                    small=phrases.format_points(hundredths),
+                ),
+            )
+            return None
+        if hundredths > 100 * POINTS_MAX:
+            self.wrong(
+                line,
+                field,
+                _("must be 0 to {points_max}, you sent {sent}", points_max=POINTS_MAX, sent=words),
+            )
+            return None
+        return hundredths
+
+    def wrong(self, line: int, field: str, problem: AnyText) -> None:
+        self.problems.append(Problem(line, (f"{field}: {problem}") if field else problem))
+
+
+def cell(row: Row, columns: Mapping[str, int], name: str) -> str:
+    """Empty if there is no such column."""
+    place = columns.get(name)
+    return "" if place is None else row.cells[place]
+
+
+def read_wide_form(sheet: Sheet, reading: GradeReader, chosen: Mapping[str, str]) -> list[str]:
+    """A column for each assignment, as in the gradebook of Canvas. Returns the names of skipped columns, and
+    "Test Student"."""
+    everyone = [*reading.book.students, *reading.book.disabled.values()]
+    columns = find_grade_columns(sheet, reading.book.assignments, everyone, chosen)
+    places: dict[str, int] = {}
+    for id_, place in columns.assignments:
+        if id_ in places:
+            reading.wrong(
+                1,
+                "",
+                _(
+                    "“{first}” and “{second}” are both columns of {assignment}; remove one of them",
+                    first=phrases.shorten(sheet.columns[places[id_]]),
+                    second=phrases.shorten(sheet.columns[place]),
+                    assignment=id_,
+                ),
+            )
+        elif id_ in reading.assignments:
+            places[id_] = place
+        else:
+            reading.wrong(1, "", _("there is no assignment {assignment}", assignment=phrases.shorten(id_)))
+    left_out = [sheet.columns[place] for place in columns.others]
+    if places and not columns.student:
+        reading.wrong(1, "", _("no column has the students; add a column username"))
+        return left_out
+    students = _GradebookRows(columns.student, everyone)
+    for row in sheet.rows:
+        given = {id_: row.cells[place] for id_, place in places.items()}
+        given = {id_: words for id_, words in given.items() if words.casefold() not in _NO_GRADE}
+        if not given or students.is_no_person(row, given.values()):
+            continue
+        if students.is_test_student(row):
+            left_out.append(students.name(row))
+            continue
+        try:
+            _read_row(row, students.username(row), given, reading)
+        except BadValue as bad:
+            reading.wrong(row.line, "", str(bad))
+    return left_out
+
+
+class _GradebookRows(StudentRows):
+    """Tells the rows of students from the others that systems write."""
+
+    def __init__(self, columns: Mapping[str, int], students: Sequence[User]) -> None:
+        super().__init__(columns, students)
+        self._has_met_somebody = False
+
+    def name(self, row: Row) -> str:
+        """Canvas has it in one column, or in two."""
+        return (
+            self.cell(row, "name")
+            or f"{self.cell(row, 'given_name')} {self.cell(row, 'family_name')}".strip()
+        )
+
+    def is_no_person(self, row: Row, cells: Iterable[str]) -> bool:
+        """Rows of Canvas with the maximum points and with how grades are posted, and the first rows of Google
+        Classroom, with dates and points."""
+        if any(self.cell(row, name) for name in ("sourced_id", "username", "email")):
+            self._has_met_somebody = True
+            return False
+        if search_words(self.name(row)) == search_words(POINTS_POSSIBLE):
+            return True
+        if self.cell(row, "name"):
+            return False
+        if (family_name := self.cell(row, "family_name")) and not self.cell(row, "given_name"):
+            return "email" in self.columns and not self._has_met_somebody and not self.called(family_name)
+        return all(each.endswith("Posting") for each in cells)
+
+    def is_test_student(self, row: Row) -> bool:
+        """Canvas has one in every course. It is no student here."""
+        name = sorted(search_words(self.name(row)))
+        return name == ["student", "test"] and not self.called(self.name(row))
+
+
+def _read_row(row: Row, student: str, given: Mapping[str, str], reading: GradeReader) -> None:
+    for id_, words in given.items():
+        if _is_excused(words):
+            reading.add(FoundGrade(row.line, student, id_, excused=True))
+            continue
+        points_max = reading.assignments[id_].points
+        score = reading.hundredths(row.line, id_, words, points_max)
+        if score is not None:
+            bonus = score > reading.assignments[id_].maximum
+            reading.add(FoundGrade(row.line, student, id_, score_hundredths=score, bonus=bonus))
+
+
+def _is_excused(words: str) -> bool:
+    return words.casefold() in EXCUSED_WORDS or words.upper() == CANVAS_EXCUSED
+
+
+def read_long_form(sheet: Sheet, columns: Mapping[str, int], reading: GradeReader) -> list[str]:
+    """Returns the names of skipped columns: unknown ones, and computed ones that were edited."""
+    known = {*LONG_COLUMNS, *SUBMISSION_COLUMNS}
+    left_out = {sheet.columns[place] for name, place in columns.items() if name not in known}
+    computed = {name for name in sheet.columns if name.casefold() in _COMPUTED}
+    for row in sheet.rows:
+        grade = _grade(row, columns, reading)
+        if grade is not None and reading.add(grade):
+            exported = _computed(grade, reading)
+            left_out |= {
+                name
+                for name in computed
+                if exported is not None
+                and _plain(cell(row, columns, name.casefold())) != exported[name.casefold()]
+            }
+    return [name for name in sheet.columns if name in left_out]
+
+
+def _grade(row: Row, columns: Mapping[str, int], reading: GradeReader) -> FoundGrade | None:
+    """None for an empty or invalid row."""
+    earned = _earned(row, columns, reading)
+    version = cell(row, columns, "version")
+    feedback = cell(row, columns, "feedback").replace("\r\n", "\n")
+    if earned is None:
+        return None
+    whole = _NUMBER.fullmatch(version)
+    if version and (whole is None or (whole[2] or "").strip("0")):
+        reading.wrong(
+            row.line, "version", _("“{word}” is not a whole number.", word=phrases.shorten(version))
+        )
+        return None
+    if len(feedback) > FEEDBACK_CHARACTERS_MAX:
+        reading.wrong(row.line, "feedback", phrases.too_long(len(feedback), FEEDBACK_CHARACTERS_MAX))
+        return None
+    excused, id_ = _is_excused(cell(row, columns, "points")), cell(row, columns, "assignment").upper()
+    return FoundGrade(
+        row.line,
+        cell(row, columns, "username").lower(),
+        id_,
+        earned=earned,
+        excused=excused,
+        bonus=earned > reading.assignments[id_].maximum,
+        version=int(whole[1]) if whole else None,
+        submission=cell(row, columns, "submission").upper(),
+        feedback=feedback,
+    )
+
+
+def _earned(row: Row, columns: Mapping[str, int], reading: GradeReader) -> int | None:
+    """In hundredths of a point; 0 for an excused student."""
+    words = cell(row, columns, "points")
+    if not words:
+        if cell(row, columns, "feedback"):
+            reading.wrong(row.line, "points", _("the points are missing; feedback goes with points"))
+        return None
+    id_ = cell(row, columns, "assignment").upper()
+    if id_ not in reading.assignments:
+        reading.wrong(
+            row.line,
+            "assignment",
+            _("there is no assignment {assignment}", assignment=phrases.shorten(id_)),
+        )
+        return None
+    if _is_excused(words):
+        return 0
+    return reading.hundredths(row.line, "points", words, reading.assignments[id_].points)
+
+
+def _computed(found: FoundGrade, reading: GradeReader) -> dict[str, str] | None:
+    """The exported values of the computed columns. None if the grade has changed since the export."""
+    grade = reading.book.grade_for(found.student, found.assignment_id, found.submission)
+    if grade is None:
+        return dict.fromkeys(_COMPUTED, "")
+    if found.version not in {None, grade.version}:
+        return None
+    cells = zip(GRADE_COLUMNS, grade_cells(grade), strict=True)
+    return {name: _plain(words) for name, words in cells if name in _COMPUTED}
+
+
+def _plain(words: str) -> str:
+    """Normalizes numbers, because spreadsheets reformat them: "17,5" to "17.5", "18.0" to "18"."""
+    return _ZEROS_AFTER_POINT.sub("", words.replace(",", ".").strip())
+
+
+def read_grades(
+    sheet: Sheet, book: Gradebook, chosen: Mapping[str, str] = MappingProxyType({})
+) -> FoundGrades:
+    """`chosen`: as in `find_grade_columns`. Raises BadSheet with all errors, and NoGrades."""
+    columns = long_columns(sheet.columns)
+    reading = GradeReader(book)
+    if has_row_per_grade(columns):
+        left_out = read_long_form(sheet, columns, reading)
+    else:
+        left_out = read_wide_form(sheet, reading, chosen)
+    if reading.problems:
+        raise BadSheet(sorted(reading.problems, key=lambda problem: problem.line))
+    if not reading.found:
+        raise NoGrades(
+            _(
+                "The file contains no grades. It needs the columns of the gradebook, or username, assignment "
+                "and points."
+            )
+        )
+    return FoundGrades(reading.found, [*left_out, *map(_disabled_student, reading.disabled)])
+
+
+def _disabled_student(username: str) -> str:
+    return _("{student} (disabled)", student=username)

@@ -1,0 +1,401 @@
+"""/gradebook: all scores of the class, in the chat or as a CSV file."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from functools import partial
+
+from bot.charts import Cell, table
+from bot.client import Assignment, CourseTotal, Grade, GradeWeights, LmsClient, Progress, User
+from bot.commands.common import csv_files, workbooks
+from bot.commands.common.arguments import EXCUSED
+from bot.commands.common.people import all_users
+from bot.commands.common.replies import PAGE, ListPage, all_pages, button, card, menu_button, read_page
+from bot.commands.gradebook.course_total import not_counted, total_percent
+from bot.core import phrases
+from bot.core.command import INSTRUCTORS, Arg, BadValue, Command, Conversation, Values
+from bot.core.i18n import N_, _, ngettext
+from bot.core.messages import OutgoingFile, Reply
+
+Place = tuple[str, str]
+"""A student's username and an assignment's id."""
+CANVAS_COLUMNS = ("Student", "ID", "SIS User ID", "SIS Login ID", "Section")
+POINTS_POSSIBLE = "Points Possible"
+CANVAS_EXCUSED = "EX"
+"""Canvas uses these names in every language. "Points Possible" marks the row with the maximum points."""
+CANVAS_TOTAL = "Current Score"
+"""In percent. Canvas calculates this column itself and ignores it in imports."""
+TOTAL_COLUMN = "course_total"
+
+_STUDENT_COLUMNS = ("username", "name", "sis_id")
+GRADE_COLUMNS = (
+    "assignment",
+    "title",
+    "submission",
+    "points",
+    "points_max",
+    "late_percent",
+    "deducted",
+    "score",
+    "state",
+    "version",
+    "grader",
+    "graded_at",
+    "rubric",
+    "feedback",
+    "files",
+)
+SUBMISSION_COLUMNS = ("folder", "attempt", "submitted_at", "late")
+"""Only in the files of /download."""
+LONG_COLUMNS = (*_STUDENT_COLUMNS, *GRADE_COLUMNS)
+_NONE = "–"
+"""Shown if there is no grade."""
+
+STUDENTS_SHOWN = 16
+COLUMNS_SHOWN = 8
+"""The newest assignments are in the chart; the text lists all."""
+CSV, LONG, XLSX = "csv", "long", "xlsx"
+
+
+@dataclass(frozen=True, slots=True)
+class Gradebook:
+    students: Sequence[User]
+    """Sorted by user name, without disabled ones."""
+    assignments: Sequence[Assignment]
+    grades: Mapping[Place, Grade]
+    """The grade of the newest graded attempt, drafts included."""
+    attempts: Mapping[str, Grade] = field(default_factory=dict)
+    """All grades, by submission id."""
+    disabled: Mapping[str, User] = field(default_factory=dict)
+    """Disabled students by user name. They can still be in exported files."""
+    totals: Mapping[str, CourseTotal] = field(default_factory=dict)
+    """By user name, with drafts. Empty if the course total is not defined."""
+
+    def grade_for(self, student: str, assignment_id: str, submission: str = "") -> Grade | None:
+        """The student's grade for `submission`, or by default the one that counts."""
+        if not submission:
+            return self.grades.get((student, assignment_id))
+        named = self.attempts.get(submission)
+        theirs = named is not None and (named.student, named.assignment_id) == (student, assignment_id)
+        return named if theirs else None
+
+    def total_hundredths(self, student: str) -> tuple[int, int]:
+        """Score and maximum over all graded assignments, in hundredths of a point."""
+        own = [grade for (whose, _), grade in self.grades.items() if whose == student]
+        return sum(grade.score_hundredths for grade in own), sum(grade.maximum for grade in own)
+
+
+async def load_gradebook(client: LmsClient, token: str) -> Gradebook:
+    assignments = await all_pages(lambda page: client.assignments(token, page=page))
+    book = empty_gradebook(await all_users(client, token), assignments)
+    return with_grades(book, await all_pages(lambda page: client.grades(token, page=page)))
+
+
+def empty_gradebook(users: Iterable[User], assignments: Sequence[Assignment]) -> Gradebook:
+    students = sorted((user for user in users if user.role == "student"), key=lambda user: user.username)
+    return Gradebook(
+        [user for user in students if not user.disabled],
+        assignments,
+        {},
+        {},
+        {user.username: user for user in students if user.disabled},
+    )
+
+
+def with_grades(book: Gradebook, found: Sequence[Grade]) -> Gradebook:
+    """`found` is sorted by submission: a later attempt overwrites an earlier one."""
+    grades = {(grade.student, grade.assignment_id): grade for grade in found}
+    return replace(book, grades=grades, attempts={grade.id: grade for grade in found})
+
+
+def without_withdrawn(book: Gradebook) -> Gradebook:
+    """Without withdrawn assignments, which count in no total. Imports accept them in older files."""
+    return replace(
+        book,
+        assignments=[each for each in book.assignments if not each.withdrawn],
+        grades={place: grade for place, grade in book.grades.items() if not grade.withdrawn},
+    )
+
+
+def canvas_rows(book: Gradebook) -> list[list[str]]:
+    titles = [f"{each.title} ({each.id})" for each in book.assignments]
+    possible = [phrases.plain_points(each.maximum) for each in book.assignments]
+    last = [CANVAS_TOTAL] if book.totals else []
+    rows = [
+        [*CANVAS_COLUMNS, *titles, *last],
+        [f"    {POINTS_POSSIBLE}", "", "", "", "", *possible, *("" for _name in last)],
+    ]
+    for student in book.students:
+        scores = [
+            _canvas_score(book.grades.get((student.username, assignment.id)))
+            for assignment in book.assignments
+        ]
+        totals = [_plain_total(book, student.username)] if book.totals else []
+        rows.append([student.display_name, "", student.sourced_id, student.username, "", *scores, *totals])
+    return rows
+
+
+def workbook_rows(book: Gradebook) -> list[list[str | float]]:
+    """As `canvas_rows`, with numbers that spreadsheets can calculate with."""
+    head, *rows = canvas_rows(book)
+    about_student = len(CANVAS_COLUMNS)
+    return [
+        [*head],
+        *([*row[:about_student], *map(_number_or_text, row[about_student:])] for row in rows),
+    ]
+
+
+def _number_or_text(cell: str) -> str | float:
+    return cell if not cell or cell == CANVAS_EXCUSED else float(cell)
+
+
+def long_rows(book: Gradebook) -> list[list[str]]:
+    rows = [[*LONG_COLUMNS, TOTAL_COLUMN] if book.totals else list(LONG_COLUMNS)]
+    for student in book.students:
+        for assignment in book.assignments:
+            grade = book.grades.get((student.username, assignment.id))
+            if grade is not None:
+                totals = [_plain_total(book, student.username)] if book.totals else []
+                person = (student.username, student.display_name, student.sourced_id)
+                rows.append([*person, *grade_cells(grade), *totals])
+    return rows
+
+
+def _plain_total(book: Gradebook, student: str) -> str:
+    """In percent; empty if no grade counts yet."""
+    total = book.totals.get(student)
+    if total is None or total.percent_hundredths is None:
+        return ""
+    return phrases.plain_points(total.percent_hundredths)
+
+
+def _canvas_score(grade: Grade | None) -> str:
+    if grade is None:
+        return ""
+    return CANVAS_EXCUSED if grade.excused else phrases.plain_points(grade.score_hundredths)
+
+
+def grade_cells(grade: Grade) -> list[str]:
+    """One for each of GRADE_COLUMNS."""
+    return [
+        grade.assignment_id,
+        grade.assignment_title,
+        grade.id,
+        "excused" if grade.excused else phrases.plain_points(grade.earned),
+        phrases.plain_points(grade.maximum),
+        str(grade.late_percent),
+        phrases.plain_points(grade.deducted_hundredths),
+        "" if grade.excused else phrases.plain_points(grade.score_hundredths),
+        "released" if grade.released else "draft",
+        str(grade.version),
+        grade.grader,
+        grade.graded_at.strftime("%Y-%m-%dT%H:%M:%SZ"),
+        ", ".join(f"{score.criterion}:{phrases.plain_points(score.earned)}" for score in grade.rubric),
+        grade.feedback,
+        ", ".join(file.name for file in grade.files),
+    ]
+
+
+class GradebookCommand:
+    def __init__(self, client: LmsClient) -> None:
+        self._client = client
+
+    def commands(self) -> tuple[Command, ...]:
+        return (
+            Command(
+                "gradebook",
+                N_("show all grades, or export them as a spreadsheet"),
+                "/gradebook csv",
+                self.show,
+                INSTRUCTORS,
+                (
+                    Arg(
+                        "form",
+                        N_("Type xlsx for Excel, csv for Canvas, or long for one row per grade."),
+                        parse=_form,
+                        required=False,
+                    ),
+                    PAGE,
+                ),
+                aside=True,
+            ),
+        )
+
+    async def show(self, conversation: Conversation, values: Values) -> Reply:
+        if values["form"] is None:
+            return await self._in_the_chat(conversation, values["page"])
+        book = without_withdrawn(await load_gradebook(self._client, conversation.token))
+        progress = await all_pages(lambda page: self._client.progress(conversation.token, page=page))
+        totals = {each.student: each.draft_total for each in progress if each.draft_total is not None}
+        book = replace(book, totals=totals)
+        if not book.students:
+            step = menu_button("assignments")
+            return card(_("There are no students yet."), buttons=[step])
+        return _as_file(book, values["form"])
+
+    async def _in_the_chat(self, conversation: Conversation, page: int | None) -> Reply:
+        """Reads only the grades of the students on the page."""
+        token = conversation.token
+        shown = await read_page(
+            partial(self._client.progress_part, token), page, "gradebook", size=STUDENTS_SHOWN
+        )
+        if not shown.total:
+            return card(_("There are no students yet."), buttons=[menu_button("assignments")])
+        found = await all_pages(lambda page: self._client.assignments(token, page=page))
+        assignments = [each for each in found if not each.withdrawn]
+        if not assignments:
+            return card(_("There are no assignments yet."), buttons=[menu_button("newassignment")])
+        grades = await asyncio.gather(*(self._grades_of(token, each.student) for each in shown.items))
+        totals = {each.student: each.draft_total for each in shown.items if each.draft_total is not None}
+        # Sorted by submission: a later attempt overwrites an earlier one.
+        places = {(each.student, each.assignment_id): each for own in grades for each in own}
+        weights = await self._client.grade_weights(token) if totals else None
+        book = without_withdrawn(Gradebook((), assignments, places, totals=totals))
+        return await _chat_card(book, shown, weights)
+
+    async def _grades_of(self, token: str, student: str) -> list[Grade]:
+        return await all_pages(lambda page: self._client.grades(token, student=student, page=page))
+
+
+async def _chat_card(book: Gradebook, shown: ListPage[Progress], weights: GradeWeights | None) -> Reply:
+    """`book` has the grades of the students shown."""
+    drafts = sum(each.drafts for each in book.assignments)
+    lines = []
+    for student in shown.items:
+        scores = [
+            f"{each.id} {_marked(book.grades.get((student.student, each.id)))}" for each in book.assignments
+        ]
+        who = phrases.name_and_username(student.student_name, student.student)
+        lines.append(
+            _(
+                "{student}: {scores}; total {total}",
+                student=who,
+                scores=", ".join(scores),
+                total=_total(book, student.student),
+            )
+        )
+    headline = _(
+        "Gradebook: {students}, {assignments}",
+        students=ngettext("{count} student", "{count} students", shown.total),
+        assignments=ngettext("{count} assignment", "{count} assignments", len(book.assignments)),
+    )
+    newest = book.assignments[-COLUMNS_SHOWN:]
+    columns = [_("Student"), *(each.id for each in newest), _("Total")]
+    rows = [
+        [
+            Cell(student.student_name),
+            *(_cell(book.grades.get((student.student, each.id))) for each in newest),
+            Cell(_total(book, student.student)),
+        ]
+        for student in shown.items
+    ]
+    return card(
+        headline,
+        *map(_assignment_line, book.assignments),
+        *lines,
+        *shown.place,
+        *_drafts_included(drafts),
+        *(not_counted(weights) if weights is not None else []),
+        buttons=[
+            button(_("Excel workbook"), "gradebook", XLSX),
+            button(_("CSV file for Canvas"), "gradebook", CSV),
+            button(_("CSV file, one row per grade"), "gradebook", LONG),
+        ],
+        pager=shown.pager,
+        files=await table("gradebook.png", headline, columns, rows),
+    )
+
+
+def _as_file(book: Gradebook, form: str) -> Reply:
+    rows = long_rows(book) if form == LONG else canvas_rows(book)
+    name = "gradebook-long" if form == LONG else "gradebook"
+    suffix, media_type = ("xlsx", workbooks.MEDIA_TYPE) if form == XLSX else ("csv", "text/csv")
+    if form == XLSX:
+        parts = [workbooks.write_workbook(_("Gradebook"), workbook_rows(book))]
+    else:
+        parts = csv_files.write_in_parts(rows)
+    names = (
+        [f"{name}.{suffix}"]
+        if len(parts) == 1
+        else [f"{name}-{each}.{suffix}" for each in range(1, len(parts) + 1)]
+    )
+    return card(
+        ngettext("{name}: {count} row", "{name}: {count} rows", (len(rows) - 1), name=f"{name}.{suffix}"),
+        *_in_parts(len(parts)),
+        _("Scores include the late penalty. Drafts are included.")
+        if form != LONG
+        else _("The column score includes the late penalty, points does not. Drafts are marked."),
+        _("To change grades, edit the scores and send the file with /importgrades. Changes become drafts.")
+        if form != LONG
+        else _(
+            "To change grades, edit points or feedback and send the file with /importgrades. Changes "
+            "become drafts."
+        ),
+        buttons=[button(_("Gradebook"), "gradebook")],
+        files=[OutgoingFile(name, media_type, content) for name, content in zip(names, parts, strict=True)],
+    )
+
+
+def _assignment_line(assignment: Assignment) -> str:
+    values = {
+        "label": phrases.item_label(assignment.id, assignment.title),
+        "graded": assignment.graded,
+        "points_max": phrases.format_points(assignment.maximum),
+    }
+    if assignment.drafts:
+        return _(
+            "{label}: {graded} graded (drafts: {drafts}), of {points_max}",
+            drafts=assignment.drafts,
+            **values,
+        )
+    return _("{label}: {graded} graded, of {points_max}", **values)
+
+
+def _score(grade: Grade | None) -> str:
+    if grade is None:
+        return _NONE
+    return str(EXCUSED) if grade.excused else phrases.format_points(grade.score_hundredths)
+
+
+def _marked(grade: Grade | None) -> str:
+    return _score(grade) if grade is None or grade.released else (f"{_score(grade)}*")
+
+
+def _cell(grade: Grade | None) -> Cell:
+    return Cell(_score(grade), faint=grade is not None and not grade.released)
+
+
+def _total(book: Gradebook, student: str) -> str:
+    if book.totals:
+        return total_percent(book.totals[student]) if student in book.totals else _NONE
+    earned, most = book.total_hundredths(student)
+    if not earned and not most:
+        return _NONE
+    return f"{phrases.format_points(earned)} / {phrases.format_points(most)}"
+
+
+def _form(word: str) -> str:
+    found = word.strip().lower()
+    if found not in {CSV, LONG, XLSX}:
+        raise BadValue(_("“{word}” is not a format. Choose xlsx, csv or long.", word=phrases.shorten(word)))
+    return found
+
+
+def _drafts_included(count: int) -> list[str]:
+    if not count:
+        return []
+    return [
+        ngettext(
+            "{count} is a draft, marked with *: the student does not see it yet.",
+            "{count} are drafts, marked with *: students do not see them yet.",
+            count,
+        )
+    ]
+
+
+def _in_parts(count: int) -> list[str]:
+    if count == 1:
+        return []
+    return [_("Split into {count} files. To import them again, send each one separately.", count=count)]

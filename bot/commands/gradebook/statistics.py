@@ -1,0 +1,257 @@
+"""/progress and /stats: how far students are, and how an assignment was graded."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from functools import partial
+
+from bot.charts import Bar, as_lines, bars, histogram, ranges
+from bot.client import LmsClient, Progress
+from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment
+from bot.core.dates import Calendar
+from bot.commands.common.people import (
+    STUDENT,
+    all_users,
+    find_student,
+    names_of_students,
+    require_instructor,
+    unknown_student,
+)
+from bot.commands.common.replies import PAGE, button, card, menu_button, read_page
+from bot.commands.gradebook.course_total import total_lines, total_percent
+from bot.core import phrases
+from bot.core.command import INSTRUCTORS, STUDENTS, Command, Conversation, Values
+from bot.core.i18n import N_, _, ngettext
+from bot.core.messages import OutgoingFile, Reply, Role
+from bot.core.richtext import code
+
+EXAMPLE = "/progress"
+CHART_NAME = "progress.png"
+
+
+class StatisticsCommand:
+    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
+        self._client = client
+        self._calendar = calendar
+
+    def commands(self) -> tuple[Command, ...]:
+        return (
+            Command(
+                "stats",
+                N_("show the statistics of an assignment"),
+                "/stats A1",
+                self.show,
+                INSTRUCTORS,
+                (replace(ASSIGNMENT, choices=assignment_choices(self._client)),),
+            ),
+        )
+
+    async def show(self, conversation: Conversation, values: Values) -> Reply:
+        assignment = await find_assignment(self._client, self._calendar, conversation, values["assignment"])
+        found = await self._client.statistics(conversation.token, assignment.id)
+        headline = _(
+            "Statistics of {assignment}", assignment=phrases.item_label(assignment.id, assignment.title)
+        )
+        details = [
+            _(
+                "Handed in {submitted} of {students}: {late} late, {overdue} overdue",
+                submitted=found.submitted,
+                students=found.students,
+                late=found.late,
+                overdue=found.missing,
+            ),
+            _("Graded {graded}, released {released}", graded=found.graded, released=found.released),
+            *([_("Excused {excused}", excused=found.excused)] if found.excused else []),
+        ]
+        missing = [button(_("Missing work"), "missing", assignment.id)] if found.missing else []
+        buttons = [
+            menu_button("pending", assignment.id),
+            *missing,
+            button(_("Gradebook"), "gradebook"),
+        ]
+        scores = found.scores_hundredths
+        if not scores:
+            return card(headline, *details, _("Nothing is graded yet."), buttons=buttons)
+        # A bonus can exceed the maximum.
+        counted = ranges(scores, -(-max(found.maximum, scores[-1]) // 100))
+        return card(
+            headline,
+            *details,
+            _(
+                "Mean {mean}, median {median}, of {points_max}",
+                mean=phrases.format_points(found.mean_hundredths),
+                median=phrases.format_points(found.median_hundredths),
+                points_max=phrases.format_points(found.maximum),
+            ),
+            _(
+                "Quartiles {lower} and {upper}, lowest {least}, highest {most}",
+                lower=phrases.format_points(found.lower_quartile_hundredths),
+                upper=phrases.format_points(found.upper_quartile_hundredths),
+                least=phrases.format_points(scores[0]),
+                most=phrases.format_points(scores[-1]),
+            ),
+            *(code(line) for line in as_lines(counted)),
+            buttons=buttons,
+            files=await histogram(
+                f"{assignment.id}-scores.png", headline, counted, _("Score after late penalty"), _("Students")
+            ),
+        )
+
+
+class ProgressCommand:
+    def __init__(self, client: LmsClient) -> None:
+        self._client = client
+
+    def commands(self) -> tuple[Command, ...]:
+        return (
+            Command(
+                "progress",
+                N_("show what was read, handed in and graded"),
+                EXAMPLE,
+                self.read,
+                STUDENTS | INSTRUCTORS,
+                (PAGE, STUDENT),
+                aside=True,
+            ),
+        )
+
+    async def read(self, conversation: Conversation, values: Values) -> Reply:
+        if values["student"]:
+            require_instructor(conversation, values["student"], EXAMPLE)
+            return await _student_card(await self._progress_of(conversation.token, values["student"]))
+        fetch = partial(self._client.progress_part, conversation.token)
+        shown = await read_page(fetch, values["page"], "progress")
+        if conversation.role is Role.STUDENT and shown.total:
+            (own,) = shown.items
+            return card(
+                _("Your progress"),
+                *_lines(own),
+                buttons=[menu_button("grades")],
+                files=await _student_chart(_("Your progress"), own),
+            )
+        headline = ngettext("{count} student", "{count} students", shown.total)
+        return card(
+            headline,
+            *(_student_line(each) for each in shown.items),
+            *shown.place,
+            buttons=[menu_button("pending")],
+            pager=shown.pager,
+            files=await _chart(headline, shown.items),
+        )
+
+    async def _progress_of(self, token: str, words: str) -> Progress:
+        """`words`: a user name, or a name. Raises BadValue."""
+        if found := (await self._client.progress(token, words)).items:
+            return found[0]
+        names = names_of_students(
+            [user for user in await all_users(self._client, token) if not user.disabled]
+        )
+        if found := (await self._client.progress(token, find_student(names, words))).items:
+            return found[0]
+        raise unknown_student({}, words)  # disabled just now
+
+
+async def _student_card(progress: Progress) -> Reply:
+    return card(
+        phrases.name_and_username(progress.student_name, progress.student),
+        *_lines(progress),
+        buttons=[menu_button("submissions", f"student={progress.student}")],
+        files=await _student_chart(progress.student_name, progress),
+    )
+
+
+def _lines(progress: Progress) -> list[str]:
+    score = phrases.format_points(progress.score_hundredths)
+    return [
+        ngettext(
+            "Read {read} of {count} material",
+            "Read {read} of {count} materials",
+            progress.materials,
+            read=progress.materials_read,
+        ),
+        ngettext(
+            "Handed in {done} of {count} assignment",
+            "Handed in {done} of {count} assignments",
+            progress.assignments,
+            done=progress.assignments_submitted,
+        ),
+        ngettext(
+            "Graded {graded}: {points} of {count} point",
+            "Graded {graded}: {points} of {count} points",
+            progress.maximum / 100,
+            graded=progress.assignments_graded,
+            points=score,
+        )
+        if progress.assignments_graded
+        else _("Nothing is graded yet."),
+        *([] if progress.total is None else total_lines(progress.total)),
+    ]
+
+
+def _student_line(progress: Progress) -> str:
+    read, handed_in, points = (label for label, _fraction in _shares(progress))
+    if not progress.assignments_graded:
+        return _(
+            "{student}: read {read}, handed in {handed_in}, no grades yet",
+            student=phrases.name_and_username(progress.student_name, progress.student),
+            read=read,
+            handed_in=handed_in,
+        )
+    if progress.total is not None:
+        return _(
+            "{student}: read {read}, handed in {handed_in}, {points} points, course total {percent}",
+            student=phrases.name_and_username(progress.student_name, progress.student),
+            read=read,
+            handed_in=handed_in,
+            points=points,
+            percent=total_percent(progress.total),
+        )
+    return _(
+        "{student}: read {read}, handed in {handed_in}, {points} points",
+        student=phrases.name_and_username(progress.student_name, progress.student),
+        read=read,
+        handed_in=handed_in,
+        points=points,
+    )
+
+
+def _shares(progress: Progress) -> list[tuple[str, float]]:
+    """Materials read, assignments handed in, and points, each as "2/3" and as a fraction."""
+    score = phrases.format_points(progress.score_hundredths)
+    points = f"{score}/{phrases.format_points(progress.maximum)}" if progress.assignments_graded else "–"
+    return [
+        (
+            f"{progress.materials_read}/{progress.materials}",
+            _share(progress.materials_read, progress.materials),
+        ),
+        (
+            f"{progress.assignments_submitted}/{progress.assignments}",
+            _share(progress.assignments_submitted, progress.assignments),
+        ),
+        (points, _share(progress.score_hundredths, progress.maximum)),
+    ]
+
+
+async def _student_chart(title: str, progress: Progress) -> tuple[OutgoingFile, ...]:
+    read, handed_in, score = _shares(progress)
+    graded = (
+        f"{progress.assignments_graded}/{progress.assignments}",
+        _share(progress.assignments_graded, progress.assignments),
+    )
+    labels = (_("Read"), _("Handed in"), _("Graded"), _("Points"))
+    rows = [
+        Bar(str(label), [part]) for label, part in zip(labels, (read, handed_in, graded, score), strict=True)
+    ]
+    return await bars(CHART_NAME, title, rows)
+
+
+async def _chart(title: str, students: Sequence[Progress]) -> tuple[OutgoingFile, ...]:
+    if not students:
+        return ()
+    rows = [Bar(student.student_name, _shares(student)) for student in students]
+    return await bars(CHART_NAME, title, rows, [_("Read"), _("Handed in"), _("Points")])
+
+
+def _share(part: int, whole: int) -> float:
+    return part / whole if whole else 0.0

@@ -1,0 +1,267 @@
+"""/importfeedback: attaches the files in a zip archive to the grades of many students, and imports the points
+in its CSV file: all of it or nothing."""
+
+from __future__ import annotations
+
+import json
+import mimetypes
+import secrets
+from collections.abc import Collection, Mapping, Sequence
+from functools import partial
+from typing import NamedTuple
+
+from bot.client import File, GradeImportOutcome, ImportedGrade, LmsClient, LmsError, Receipt
+from bot.commands.common.archives import UNPACKED_BYTES_MAX
+from bot.commands.common.arguments import number_of
+from bot.core.dates import Calendar
+from bot.commands.common.replies import card, saved_card
+from bot.commands.common.upgrades import require_upgraded
+from bot.commands.gradebook.grade_import import CheckedSheet, GradeImport
+from bot.commands.gradebook.grade_requests import stage
+from bot.commands.grading.grading import count_drafts, release_button
+from bot.commands.grading.returned_feedback import Contents, FeedbackFile, Matched, ReturnedArchives, match
+from bot.commands.submissions.submission_folders import Work
+from bot.core import phrases
+from bot.core.command import BASIS, INSTRUCTORS, Arg, BadFiles, BadValue, Card, Command, Conversation, Values
+from bot.core.i18n import N_, _, duration, ngettext
+from bot.core.messages import Button, Reply
+
+LINES_SHOWN = 10
+ANNOUNCED_BYTES_MIN = 16 * 1024 * 1024
+
+Feedback = Mapping[str, tuple[Work, Sequence[FeedbackFile]]]
+"""By submission id."""
+
+
+class _Chosen(NamedTuple):
+    """The feedback for one submission, as the card has shown it."""
+
+    submission_id: str
+    name: str
+    """Of the student."""
+    folder: str
+    """A key of Contents.folders."""
+    places: Sequence[int]
+    """Of the files in that folder."""
+
+
+class FeedbackImport:
+    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
+        self._client = client
+        self._grades = GradeImport(client, calendar)
+
+    def commands(self) -> tuple[Command, ...]:
+        return (
+            Command(
+                "importfeedback",
+                N_("return feedback files to many students in a zip archive"),
+                "/importfeedback",
+                self.take,
+                INSTRUCTORS,
+                (
+                    Arg(
+                        "files",
+                        N_(
+                            "Please send your feedback as a zip archive, in the folders that you got from "
+                            "/download. You can leave out the submissions. If it is larger than 20 MB, send "
+                            "several archives in one message."
+                        ),
+                        files=True,
+                        file_bytes_max=UNPACKED_BYTES_MAX,
+                        sent_together=True,
+                    ),
+                ),
+                confirm=self.preview,
+                confirm_label=N_("Import"),
+            ),
+        )
+
+    async def preview(self, conversation: Conversation, values: Values) -> Card:
+        """The basis has a digest of the archive, the place and the basis of the sheet with new grades, the
+        feedback, and its assignments."""
+        archives = ReturnedArchives(conversation, values["files"])
+        contents = await archives.contents()
+        place, sheet = await self._check_sheets(conversation, contents)
+        matched = await match(self._client, conversation.token, contents, sheet.graded)
+        lines = [*_feedback_lines(matched.feedback), *_left_out(matched)]
+        if sheet.details:
+            lines += [_("Grades:"), *sheet.details]
+        if matched.feedback:
+            headline = _("Attach {files}?", files=_files_of_students(matched.feedback))
+        elif sheet.basis:
+            headline = ngettext("Import {count} grade?", "Import {count} grades?", len(sheet.graded))
+        else:
+            raise BadFiles("\n".join([_("This archive contains no new feedback."), *lines]))
+        assignments = sorted({work.newest.assignment_id for work, _files in matched.feedback.values()})
+        basis = json.dumps(
+            [archives.digest, place, sheet.basis, _chosen(matched.feedback, contents), assignments]
+        )
+        return Card(card(headline, *lines), basis)
+
+    async def _check_sheets(self, conversation: Conversation, contents: Contents) -> tuple[int, CheckedSheet]:
+        """The sheet with new grades, and its place. Somebody may have saved the CSV file as a workbook beside
+        it."""
+        found = [await self._grades.check(conversation, sheet) for sheet in contents.sheets]
+        changed = [place for place, sheet in enumerate(found) if sheet.basis]
+        if len(changed) > 1:
+            return 0, CheckedSheet(
+                details=[_("Several files have new grades. Please send them one by one with /importgrades.")]
+            )
+        place = changed[0] if changed else 0
+        return place, found[place] if found else CheckedSheet()
+
+    async def take(self, conversation: Conversation, values: Values) -> Reply:
+        """Imports what the card has shown, so that a retry sends the same request."""
+        archives = ReturnedArchives(conversation, values["files"])
+        contents = await archives.contents()
+        digest, place, sheet_basis, shown, *rest = json.loads(values[BASIS])
+        # A card of an earlier release has no `rest`.
+        if archives.digest != digest or not rest:
+            raise BadValue(
+                _("The file has changed since I checked it. Please start again with /importfeedback.")
+            )
+        feedback = {
+            chosen.submission_id: (chosen.name, [contents.folders[chosen.folder][at] for at in chosen.places])
+            for chosen in map(_Chosen._make, shown)
+        }
+        send = partial(self._import, conversation, archives, feedback) if feedback else None
+        done = [_("Attached {files}", files=_files_of_students(feedback))] if feedback else []
+        assignments = set(rest[0])
+        if sheet_basis:
+            receipt, graded = await self._grades.run_import(
+                conversation, contents.sheets[place], sheet_basis, send=send
+            )
+            counts = receipt.item.counts
+            done.append(
+                ngettext("Imported {count} grade", "Imported {count} grades", counts.added + counts.changed)
+            )
+            assignments.update(graded)
+        else:
+            receipt = await self._import(conversation, archives, feedback, ())
+        return saved_card(
+            receipt,
+            *done,
+            _("Students see grades and feedback after you release them."),
+            buttons=await self._releases(conversation, assignments),
+        )
+
+    async def _import(
+        self,
+        conversation: Conversation,
+        archives: ReturnedArchives,
+        feedback: Mapping[str, tuple[str, Sequence[FeedbackFile]]],
+        grades: Sequence[ImportedGrade],
+    ) -> Receipt[GradeImportOutcome]:
+        """Uploads the files that the classroom does not have yet. Then one request imports everything."""
+        described = {id_: [_described(file) for file in files] for id_, (_name, files) in feedback.items()}
+        staged = await stage(self._client, conversation, grades, described)
+        try:
+            # A new request id each time, so that the dry run is not answered from the first one.
+            tried = await self._client.import_staged(
+                conversation.token, secrets.token_hex(16), staged, dry_run=True
+            )
+        except LmsError as error:
+            require_upgraded(error, "importfeedback")
+            raise
+        wanted = set(tried.item.missing_files)
+        missing = {
+            file.sha256: (name, file)
+            for name, files in feedback.values()
+            for file in files
+            if file.sha256 in wanted
+        }
+        if sum(file.packed.size for _name, file in missing.values()) >= ANNOUNCED_BYTES_MIN:
+            attaching = _("Attaching {files}. This can take a minute.", files=_files_of_students(feedback))
+            await conversation.send(card(attaching))
+        for name, file in missing.values():
+            try:
+                content = await archives.read(file)
+                await self._client.upload(conversation.token, file.name, _described(file).media_type, content)
+            except LmsError as error:
+                raise _interrupted(error, name) from error
+        return await self._client.import_staged(conversation.token, conversation.request_id, staged)
+
+    async def _releases(self, conversation: Conversation, assignments: Collection[str]) -> list[Button]:
+        buttons = []
+        for each in sorted(assignments, key=number_of):
+            drafts = await count_drafts(self._client, conversation, each)
+            buttons += [release_button(each, count) for count in drafts.values()]
+        return buttons
+
+
+def _described(file: FeedbackFile) -> File:
+    media_type = mimetypes.guess_type(file.name)[0] or "application/octet-stream"
+    return File(file.sha256, file.name, media_type, file.packed.size)
+
+
+def _chosen(feedback: Feedback, contents: Contents) -> list[_Chosen]:
+    places = {
+        file: (folder, place)
+        for folder, files in contents.folders.items()
+        for place, file in enumerate(files)
+    }
+    return [
+        _Chosen(id_, work.name, places[files[0]][0], [places[file][1] for file in files])
+        for id_, (work, files) in feedback.items()
+    ]
+
+
+def _interrupted(error: LmsError, name: str) -> LmsError:
+    """An error with a button that repeats the command. `name`: of the student whose file was not uploaded."""
+    if error.code == "UNAUTHENTICATED":
+        return error
+    wait = [_("Try again in {span}.", span=duration(error.retry_after))] if error.retry_after else []
+    message = [
+        _("I stopped before the feedback for {student}: {reason}", student=name, reason=error.message),
+        *wait,
+        _("Nothing is imported until all files are uploaded. “Try again” continues with this one."),
+    ]
+    return LmsError("UNAVAILABLE", "INTERRUPTED", "\n".join(message))
+
+
+def _files_of_students(feedback: Mapping[str, tuple[object, Sequence[FeedbackFile]]]) -> str:
+    """ "3 files for 2 students"."""
+    # The members of a team get the same files.
+    files = {file for _work, files in feedback.values() for file in files}
+    return _(
+        "{files} for {students}",
+        files=ngettext("{count} feedback file", "{count} feedback files", len(files)),
+        students=ngettext("{count} student", "{count} students", len(feedback)),
+    )
+
+
+def _feedback_lines(feedback: Feedback) -> list[str]:
+    lines = [
+        f"{phrases.name_and_username(work.name, work.student)}: {', '.join(file.name for file in files)}"
+        for work, files in feedback.values()
+    ]
+    return [*lines[:LINES_SHOWN], *phrases.and_more(len(lines) - LINES_SHOWN)]
+
+
+def _left_out(matched: Matched) -> list[str]:
+    """The files that are not attached, and why."""
+    lines = _listed(_("No grade yet, so the feedback has to wait:"), matched.ungraded)
+    if matched.ungraded:
+        lines.append(_("Enter the points in the CSV file, or use /grade. Then send the archive again."))
+    lines += _listed(_("Skipped:"), matched.skipped)
+    if matched.attached:
+        lines.append(
+            ngettext(
+                "{count} file is attached already.", "{count} files are attached already.", matched.attached
+            )
+        )
+    if matched.submitted:
+        lines.append(
+            ngettext(
+                "{count} unchanged file of a student is ignored.",
+                "{count} unchanged files of students are ignored.",
+                matched.submitted,
+            )
+        )
+    return lines
+
+
+def _listed(heading: str, lines: Sequence[str]) -> list[str]:
+    if not lines:
+        return []
+    return [heading, *lines[:LINES_SHOWN], *phrases.and_more(len(lines) - LINES_SHOWN)]

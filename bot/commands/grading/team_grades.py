@@ -1,0 +1,143 @@
+"""The grade of a team: the same for all members, unless an instructor gives one of them a different one."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+
+from bot.client import Grade, LmsClient, LmsError, TeamMember
+from bot.commands.grading.grades import FEEDBACK_SHOWN, grade_points
+from bot.commands.submissions.submissions import grade_of, newest_attempts
+from bot.commands.teams.teams import member_names
+from bot.core import phrases
+from bot.core.command import BadValue, Choice, Conversation
+from bot.core.i18n import _
+
+KEPT = "-"
+CHOICES_MAX = 8
+"""More are not shown as buttons."""
+
+Versions = int | tuple[int | None, ...]
+"""The version of the grade that is replaced. For a team, one for each member in the order of Submission.team:
+0 if there is none yet, and None if this member keeps the grade."""
+
+
+@dataclass(frozen=True, slots=True)
+class MemberGrade:
+    member: TeamMember
+    grade: Grade | None
+    is_newest: bool
+    """False if the member has handed in again without the team."""
+
+    @property
+    def version(self) -> int:
+        return 0 if self.grade is None else self.grade.version
+
+    @property
+    def points(self) -> str:
+        return _("no grade") if self.grade is None else grade_points(self.grade)
+
+
+async def team_grades(client: LmsClient, conversation: Conversation, submission_id: str) -> list[MemberGrade]:
+    """Of all members; empty if the submission was not handed in for a team."""
+    submission = await client.submission(conversation.token, submission_id)
+    if not submission.team:
+        return []
+    members = [member.username for member in submission.team]
+    # Without disabled users.
+    newest = await newest_attempts(client, conversation.token, submission.assignment_id, members)
+    return [
+        MemberGrade(
+            member,
+            await grade_of(client, conversation, member.submission_id),
+            is_newest=member.username not in newest or newest[member.username].id == member.submission_id,
+        )
+        for member in submission.team
+    ]
+
+
+async def replaced_grades(
+    client: LmsClient, conversation: Conversation, work: str, versions: Versions | None
+) -> tuple[int, Mapping[str, int] | None]:
+    """The `version` and the `replaced` grades as LmsClient.put_grade takes them. For a team, a single version
+    stands for those of all members."""
+    team = (await client.submission(conversation.token, work)).team if work.startswith("S") else ()
+    if isinstance(versions, tuple) and team:
+        given = zip(team, versions, strict=False)
+        return 0, {member.submission_id: version for member, version in given if version is not None}
+    version = versions if isinstance(versions, int) else 0
+    if not team:
+        return version, None
+    return 0, {member.submission_id: version for member in team} if version else {}
+
+
+def parse_versions(word: str) -> Versions:
+    """Reads "v2" and "v1.0.-". Raises BadValue."""
+    found = word.strip().lower()
+    if re.fullmatch(r"v[1-9]\d{0,5}", found, re.ASCII):
+        return int(found[1:])
+    if not re.fullmatch(r"v(\d{1,6}|-)(\.(\d{1,6}|-)){1,99}", found, re.ASCII):
+        raise BadValue(_("Versions look like v1."))
+    return tuple(None if each == KEPT else int(each) for each in found[1:].split("."))
+
+
+def whose_grades(team: Sequence[MemberGrade]) -> list[Choice]:
+    """Whose grade to replace: everybody's, or those of members with the same current grade."""
+    current = [each for each in team if each.is_newest]
+    found = [Choice(_versions(team, current), phrases.shorten(_("For {names}", names=_names(current))))]
+    alike: dict[str, list[MemberGrade]] = {}
+    for each in current:
+        alike.setdefault(each.points, []).append(each)
+    parts = list(alike.values()) if len(alike) > 1 else [[each] for each in current]
+    for members in parts:
+        label = _("Only for {names} ({points})", names=_names(members), points=members[0].points)
+        found.append(Choice(_versions(team, members), phrases.shorten(label)))
+    return found[:CHOICES_MAX]
+
+
+def describe_grades(team: Sequence[MemberGrade]) -> str:
+    """The current grades, with their feedback."""
+    lines = []
+    for each in team:
+        line = f"{each.member.display_name}: {each.points}"
+        if each.grade is not None and each.grade.feedback:
+            line += f", “{phrases.excerpt(each.grade.feedback, FEEDBACK_SHOWN)}”"
+        lines.append(line)
+    return "\n".join([_("The team already has grades:"), *lines])
+
+
+@dataclass(frozen=True, slots=True)
+class Recipients:
+    """Who has a grade. For work of one student, that is the student."""
+
+    names: str
+    everybody: str
+    """The whole team."""
+    others: Sequence[str] = ()
+    """A line for each member with another grade."""
+
+
+async def recipients(client: LmsClient, conversation: Conversation, grade: Grade) -> Recipients:
+    """Of a grade that was just given. If the other members cannot be read now, only one student."""
+    try:
+        return recipients_in(await team_grades(client, conversation, grade.id), grade)
+    except LmsError:
+        return Recipients(grade.student_name, grade.student_name)
+
+
+def recipients_in(team: Sequence[MemberGrade], grade: Grade) -> Recipients:
+    if not team:
+        return Recipients(grade.student_name, grade.student_name)
+    given = grade_points(grade), grade.feedback
+    alike = [each for each in team if each.grade and (each.points, each.grade.feedback) == given]
+    others = [f"{each.member.display_name}: {each.points}" for each in team if each not in alike]
+    return Recipients(_names(alike), _names(team), others)
+
+
+def _names(team: Sequence[MemberGrade]) -> str:
+    return member_names([each.member for each in team])
+
+
+def _versions(team: Sequence[MemberGrade], replaced: Sequence[MemberGrade]) -> str:
+    return "v" + ".".join(str(each.version) if each in replaced else KEPT for each in team)

@@ -1,0 +1,221 @@
+"""/importusers: adds and renames users from a table, all of them or none."""
+
+from __future__ import annotations
+
+import json
+import secrets
+from collections.abc import Sequence
+from dataclasses import replace
+
+from bot.client import ImportCounts, LmsClient, LmsError, Receipt
+from bot.commands.common.columns import parse_columns, unknown_column
+from bot.commands.common.csv_files import BadSheet, row_problems
+from bot.commands.common.replies import button, card, menu_button, saved_card
+from bot.commands.common.upgrades import require_upgraded
+from bot.commands.people.roster_files import Roster, UnknownColumn, find_unknown_column, read_roster
+from bot.commands.people.roster_renames import Rename, find_renames
+from bot.core import phrases
+from bot.core.command import (
+    ADMINISTRATORS,
+    BASIS,
+    Arg,
+    BadValue,
+    Card,
+    Choice,
+    Command,
+    Conversation,
+    Part,
+    Values,
+)
+from bot.core.i18n import N_, AnyText, _, ngettext
+from bot.core.messages import Reply, Role
+
+CHOICES_MAX = 5
+
+Renames = Sequence[Sequence[str]]
+"""Pairs of an old and a new user name."""
+
+_COLUMNS_EXAMPLE = N_("Type the columns like this: username: Login, name: Person")
+
+
+class RosterImport:
+    def __init__(self, client: LmsClient) -> None:
+        self._client = client
+
+    def commands(self) -> tuple[Command, ...]:
+        return (
+            Command(
+                "importusers",
+                N_("import users from a CSV file or workbook"),
+                "/importusers",
+                self.run,
+                ADMINISTRATORS,
+                (
+                    Arg(
+                        "file",
+                        N_(
+                            "Please send the list of people, as a CSV file or Excel workbook. It needs "
+                            "names, and user names or e-mail addresses. Roles and student numbers are "
+                            "optional."
+                        ),
+                        files=True,
+                        files_max=1,
+                    ),
+                    Arg(
+                        "columns",
+                        N_("Which columns? For example username: Login, name: Person"),
+                        parse=lambda words: parse_columns(words, ("username", "name"), _COLUMNS_EXAMPLE),
+                        required=False,
+                        named=True,
+                        after_files=True,
+                        parts=self._next_column,
+                        choices=self._column_choices,
+                    ),
+                ),
+                confirm=self._card,
+            ),
+        )
+
+    async def _next_column(self, conversation: Conversation, values: Values) -> Part | None:
+        unknown = await self._unknown_column(conversation, values)
+        if unknown is None:
+            return None
+        chosen = "".join(f"{meaning}: {name}, " for meaning, name in (values["columns"] or {}).items())
+
+        def keep(answer: str) -> str:
+            typed = answer.strip().casefold()
+            name = next((name for name in unknown.candidates if name.casefold() == typed), None)
+            if name is None:
+                raise BadValue(unknown_column(answer, unknown.candidates))
+            return f"{chosen}{unknown.meaning}: {name}"
+
+        return Part(unknown.question, keep)
+
+    async def _column_choices(self, conversation: Conversation, values: Values) -> list[Choice]:
+        unknown = await self._unknown_column(conversation, values)
+        if unknown is None:
+            return []
+        candidates = [*unknown.candidates.items()][:CHOICES_MAX]
+        return [Choice(name, f"{name} ({cell})" if cell else name) for name, cell in candidates]
+
+    async def _unknown_column(self, conversation: Conversation, values: Values) -> UnknownColumn | None:
+        if not values["file"]:
+            return None
+        return find_unknown_column(await conversation.fetch(values["file"][0]), values["columns"] or {})
+
+    async def _card(self, conversation: Conversation, values: Values) -> Card:
+        """The basis has the old and the new user names of those who are renamed."""
+        roster = await self._roster(conversation, values)
+        people = [each for row in roster.rows if row.sourced_id for each in (row.username, row.sourced_id)]
+        renames = find_renames(roster, await self._client.users_among(conversation.token, people))
+        names = [(each.user.username, each.row.username) for each in renames]
+        roster = await self._with_roles(conversation, roster, names)
+        # A new request id each time, so that the dry run is not answered from the first one.
+        counts = (await self._import(conversation, secrets.token_hex(16), roster, names, dry_run=True)).item
+        if not counts.added and not counts.changed:
+            raise BadValue(
+                ngettext(
+                    "Nothing to import: the user is up to date.",
+                    "Nothing to import: all {count} users are up to date.",
+                    counts.unchanged,
+                )
+            )
+        first = roster.rows[0]
+        details: list[AnyText] = [
+            _(
+                "First in the file: {user}, {role}",
+                user=phrases.name_and_username(first.display_name, first.username),
+                role=phrases.ROLES[first.role],
+            ),
+            *_renames_listed(renames, roster),
+            *_remarks(counts, roster),
+            _("Either all rows are imported or none. New users have no password: send them sign-in links."),
+        ]
+        return Card(card(_import_question(counts.added, counts.changed), *details), json.dumps(names))
+
+    async def run(self, conversation: Conversation, values: Values) -> Reply:
+        renames = json.loads(values.get(BASIS) or "[]")
+        roster = await self._with_roles(conversation, await self._roster(conversation, values), renames)
+        receipt = await self._import(conversation, conversation.request_id, roster, renames, dry_run=False)
+        links = [button(_("Create sign-in links"), "linkcode", "newcomers")] if receipt.item.added else []
+        return saved_card(
+            receipt,
+            _imported(receipt.item.added, receipt.item.changed),
+            *_remarks(receipt.item, roster),
+            buttons=[*links, menu_button("users")],
+        )
+
+    async def _roster(self, conversation: Conversation, values: Values) -> Roster:
+        return read_roster(await conversation.fetch(values["file"][0]), values["columns"] or {})
+
+    async def _with_roles(self, conversation: Conversation, roster: Roster, renames: Renames) -> Roster:
+        if roster.with_roles:
+            return roster
+        # Existing users keep their role. A retry must send the same request, also if an administrator has
+        # become an instructor meanwhile.
+        usernames = [*(row.username for row in roster.rows), *(old for old, _new in renames)]
+        users = await self._client.users_among(conversation.token, usernames)
+        roles = {user.username: Role.ADMINISTRATOR.value if user.administers else user.role for user in users}
+        roles |= {new: roles[old] for old, new in renames if old in roles}
+        rows = tuple(replace(row, role=roles.get(row.username, row.role)) for row in roster.rows)
+        return replace(roster, rows=rows)
+
+    async def _import(
+        self, conversation: Conversation, request_id: str, roster: Roster, renames: Renames, *, dry_run: bool
+    ) -> Receipt[ImportCounts]:
+        """Raises BadSheet for errors in single rows, else LmsError."""
+        try:
+            return await self._client.import_roster(
+                conversation.token, request_id, roster.rows, dry_run, renames
+            )
+        except LmsError as error:
+            require_upgraded(error, "importusers")
+            problems = row_problems(error, roster.lines, roster.id_column)
+            if not problems:
+                raise
+            raise BadSheet(problems) from error
+
+
+def _renames_listed(renames: Sequence[Rename], roster: Roster) -> list[str]:
+    if not renames:
+        return []
+    heading = ngettext(
+        "{count} user has another user name in the file, but the same {column}, and is renamed:",
+        "{count} users have other user names in the file, but the same {column}, and are renamed:",
+        len(renames),
+        column=f"“{roster.id_column}”",
+    )
+    return [heading, *map(str, renames), _("They keep their work and their password, and are notified.")]
+
+
+def _import_question(added: int, changed: int) -> str:
+    if not changed:
+        return ngettext("Import {count} new user?", "Import {count} new users?", added)
+    if not added:
+        return ngettext("Change {count} user?", "Change {count} users?", changed)
+    return _("Import the roster: {added} new, {changed} changed?", added=added, changed=changed)
+
+
+def _imported(added: int, changed: int) -> str:
+    if not changed:
+        return ngettext("Imported {count} new user", "Imported {count} new users", added)
+    if not added:
+        return ngettext("Changed {count} user", "Changed {count} users", changed)
+    return _("Imported the roster: {added} new, {changed} changed", added=added, changed=changed)
+
+
+def _remarks(counts: ImportCounts, roster: Roster) -> list[AnyText]:
+    remarks: list[AnyText] = []
+    if counts.unchanged:
+        remarks.append(
+            ngettext("{count} user is unchanged.", "{count} users are unchanged.", counts.unchanged)
+        )
+    if roster.left_out:
+        remarks.append(
+            ngettext(
+                "Skipped {count} row that is not enabled.",
+                "Skipped {count} rows that are not enabled.",
+                roster.left_out,
+            )
+        )
+    return [*remarks, *roster.remarks]

@@ -1,0 +1,441 @@
+"""How answers and their sources are shown, and /source, which opens a cited place."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from itertools import groupby, islice, pairwise
+
+from bot.client import Answer, Citation, LmsClient, LmsError, Outdated, Query
+from bot.commands.announcements.announcements import Announcements
+from bot.commands.assignments.assignments import Assignments
+from bot.commands.common import arguments
+from bot.core.dates import Calendar
+from bot.commands.common.replies import button, card
+from bot.commands.common.text_edits import describe_edits
+from bot.core import phrases
+from bot.core.command import GROUP, SIGNED_IN, Arg, BadValue, Command, Conversation, Values
+from bot.core.i18n import N_, _, ngettext
+from bot.core.messages import Button, Reply, Role
+from bot.core.richtext import Text, bold, italic, join, lines, plain, quote
+
+_WHICH_ANSWER = N_("Which question? For example /source Q1.")
+FROM_CLASSROOM = "classroom"
+"""The model of answers from assignments and announcements."""
+SOURCES_MAX = 20
+SAYS_OTHERWISE = "The course says otherwise:"
+"""The tutor's line above quotes that contradict the question."""
+AROUND_CHARACTERS = 1_000
+"""The maximum shown before and after the cited place."""
+PARAGRAPH_BORDER = "\n\n"
+ADJACENT_CHARACTERS_MAX = 8
+"""Between quotes that follow each other in the material: white space, and the marks of a list."""
+QUESTION_CHARACTERS_MAX = 200
+"""Above the answer to one of several questions."""
+
+
+class Sources:
+    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
+        self._client = client
+        self._assignments = Assignments(client, calendar)
+        self._announcements = Announcements(client, calendar)
+
+    def commands(self) -> tuple[Command, ...]:
+        return (
+            Command(
+                "source",
+                N_("open a source that an answer cites"),
+                "/source Q1",
+                self.open,
+                SIGNED_IN | GROUP,
+                (
+                    Arg("question", _WHICH_ANSWER, parse=arguments.item_id("Q"), required=False),
+                    Arg(
+                        "number",
+                        N_("Which source? Its number."),
+                        parse=arguments.whole_number(1, SOURCES_MAX),
+                        required=False,
+                    ),
+                ),
+                aside=True,
+            ),
+        )
+
+    async def open(self, conversation: Conversation, values: Values) -> Reply:
+        query_id, number = values["question"], values["number"] or 1
+        if query_id is None:
+            raise BadValue(_WHICH_ANSWER)
+        sources = cited_places(await self._answers(conversation, query_id))
+        if not sources:
+            raise BadValue(_("That answer has no sources."))
+        if number > len(sources):
+            raise BadValue(
+                ngettext(
+                    "The answer to {query} has one source.",
+                    "The answer to {query} has sources 1 to {count}.",
+                    len(sources),
+                    query=query_id,
+                )
+            )
+        cited = sources[number - 1]
+        cited_id = cited[0].material_id
+        if arguments.is_item_id(cited_id, "A"):
+            # Without the options of /assignments.
+            opened: Values = defaultdict(lambda: None, assignment=cited_id)
+            return await self._assignments.read(conversation, opened)
+        if arguments.is_item_id(cited_id, "N"):
+            return await self._announcements.read(conversation, {"announcement": cited_id})
+        material = await self._client.material(conversation.token, cited_id)
+        heading = ", ".join(part for part in (cited[0].heading, _place(cited[0])) if part)
+        return card(
+            phrases.item_label(material.id, material.title),
+            *([italic(heading)] if heading else []),
+            _highlight(material.text, cited),
+            buttons=[button(_("All of {material}", material=material.id), "materials", material.id)],
+        )
+
+    async def _answers(self, conversation: Conversation, query_id: str) -> Sequence[Answer]:
+        """The answers of the question, or of its FAQ entry."""
+        if conversation.role is not Role.ADMINISTRATOR:
+            try:
+                return (await self._client.query(conversation.token, query_id)).answers
+            except LmsError as error:
+                if error.code != "NOT_FOUND":
+                    raise
+        return ((await self._client.known_answer(conversation.token, query_id)).answer,)
+
+
+def source(citation: Citation) -> str:
+    """ "M3, page 2", or "Q7: When is the exam?" for an earlier answer."""
+    if arguments.is_item_id(citation.material_id, "Q") and citation.heading:
+        return phrases.item_label(citation.material_id, citation.heading)
+    return f"{citation.material_id}, {_place(citation)}" if citation.place else citation.material_id
+
+
+def _place(citation: Citation) -> str:
+    """ "page 2". The time of an announcement is not translated."""
+    unit, _space, number = citation.place.partition(" ")
+    match unit:
+        case "section":
+            return _("section {number}", number=number)
+        case "page":
+            return _("page {number}", number=number)
+        case "slide":
+            return _("slide {number}", number=number)
+        case "minute":
+            return _("minute {number}", number=number)
+        case "lines":
+            return _("lines {numbers}", numbers=number)
+    return citation.place
+
+
+def cited_places(answers: Iterable[Answer]) -> list[list[Citation]]:
+    """The citations grouped by place and heading, in their order. Those without a valid id, which the tutor
+    may have made up, are skipped."""
+    found: dict[tuple[str, str, str], list[Citation]] = {}
+    for answer in answers:
+        for citation in answer.citations:
+            if arguments.is_item_id(citation.material_id, "M", "A", "N"):
+                found.setdefault((citation.material_id, citation.place, citation.heading), []).append(
+                    citation
+                )
+    return list(found.values())
+
+
+async def withdrawn_sources(client: LmsClient, token: str, answers: Sequence[Answer]) -> set[str]:
+    """The ids of the cited materials that were withdrawn. An answer only says that one of them was."""
+    outdated = [answer for answer in answers if answer.outdated is Outdated.WITHDRAWN]
+    withdrawn = set()
+    for id_ in dict.fromkeys(cited[0].material_id for cited in cited_places(outdated)):
+        try:
+            if arguments.is_item_id(id_, "M") and (await client.material(token, id_)).withdrawn:
+                withdrawn.add(id_)
+        except LmsError as error:
+            if error.code != "NOT_FOUND":
+                raise
+            withdrawn.add(id_)
+    return withdrawn
+
+
+def source_buttons(
+    query_id: str, answers: Sequence[Answer], withdrawn: Collection[str] | None = None
+) -> list[Button]:
+    """One button for each cited place, and for each earlier answer. None for `withdrawn` materials.
+    If they are not known, all sources of an answer count as withdrawn if one was."""
+    buttons = []
+    places = cited_places(answers)
+    names = Counter(source(cited[0]) for cited in places)
+    for number, cited in enumerate(places, start=1):
+        outdated = {answer.outdated for answer in answers if cited[0] in answer.citations}
+        id_ = cited[0].material_id
+        if (Outdated.WITHDRAWN in outdated) if withdrawn is None else (id_ in withdrawn):
+            continue
+        of_material = arguments.is_item_id(id_, "M")
+        named = source(cited[0]) if of_material else id_
+        if names[named] > 1 and cited[0].heading:
+            named = phrases.item_label(named, cited[0].heading)
+        label = phrases.shorten(phrases.open_item(named))
+        if arguments.is_item_id(id_, "A"):
+            buttons.append(button(label, "assignments", id_))
+        elif of_material and (Outdated.REPLACED in outdated or not any(citation.end for citation in cited)):
+            buttons.append(button(label, "materials", id_))
+        else:
+            buttons.append(button(label, "source", query_id, str(number)))
+    current = [answer for answer in answers if not answer.outdated]
+    known = dict.fromkeys(citation.material_id for answer in current for citation in answer.citations)
+    buttons += [button(phrases.open_item(id_), "faq", id_) for id_ in known if arguments.is_item_id(id_, "Q")]
+    return buttons
+
+
+def _highlight(words: str, cited: Sequence[Citation]) -> Text:
+    """The paragraphs with the cited text in bold. Nothing is bold if the material does not contain the text
+    there."""
+    spans = sorted({(each.start, each.end) for each in cited if each.start < each.end <= len(words)})
+    if not spans:
+        return join([phrases.excerpt(words, AROUND_CHARACTERS)])
+    quoted = {
+        (each.start, each.end) for each in cited if _has_words(each.quote, words[each.start : each.end])
+    }
+    parts: list[Text | str] = [_before(words, spans[0][0])]
+    at = spans[0][0]
+    for start, end in spans:
+        parts.append(words[at : max(at, start)])
+        passage = words[max(at, start) : end]
+        parts.append(bold(passage) if (start, end) in quoted else passage)
+        at = max(at, end)
+    return join([part for part in (*parts, _after(words, at)) if part])
+
+
+def _has_words(quoted: str, found: str) -> bool:
+    """If the file was read again since the quote, white space and punctuation can differ."""
+    return "".join(filter(str.isalnum, found)) in "".join(filter(str.isalnum, quoted)) and bool(quoted)
+
+
+def _before(words: str, start: int) -> str:
+    """The paragraph up to `start`."""
+    border = words.rfind(PARAGRAPH_BORDER, 0, start)
+    begin = 0 if border < 0 else border + len(PARAGRAPH_BORDER)
+    if start - begin <= AROUND_CHARACTERS:
+        return words[begin:start]
+    return "… " + words[start - AROUND_CHARACTERS : start].partition(" ")[2]
+
+
+def _after(words: str, end: int) -> str:
+    border = words.find(PARAGRAPH_BORDER, end)
+    stop = len(words) if border < 0 else border
+    if stop - end <= AROUND_CHARACTERS:
+        return words[end:stop].rstrip()
+    return words[end : end + AROUND_CHARACTERS].rpartition(" ")[0] + " …"
+
+
+def tutor_draft(query: Query) -> Answer | None:
+    """The tutor's answer, if an instructor can still endorse it: it is complete, and was not corrected."""
+    answer = query.tutor_answer
+    if answer is None or not answer.is_complete:
+        return None
+    return None if any(each.correction for each in query.answers) else answer
+
+
+def _abstention(answer: Answer) -> str:
+    """Why the tutor cites nothing."""
+    if answer.generated:
+        return answer.text
+    if answer.model == FROM_CLASSROOM:
+        return str(answer.no_assignment or answer.text)
+    if not answer.model:
+        return _("The tutor cannot answer this question. An instructor can: hand it to them.")
+    return _nothing_related()
+
+
+def _nothing_related() -> str:
+    return _("I found nothing about this in the materials.")
+
+
+def _hint(citations: Sequence[Citation]) -> str:
+    if not citations:
+        return _("This is answered in the materials.")
+    return _("This is answered in {sections}.", sections=_sections(citations))
+
+
+def _sections(citations: Sequence[Citation]) -> str:
+    """ "“Clocks” (M3, page 2); “Quorums” (M5)"."""
+    sections = []
+    for citation in citations:
+        where = _where(citation)
+        heading = citation.heading or citation.material_title
+        sections.append(f"{_('“{heading}”', heading=heading)} ({where})" if heading else where)
+    return "; ".join(dict.fromkeys(sections))
+
+
+def answer_text(answer: Answer, calendar: Calendar) -> Text:
+    if answer.by_tutor:
+        shown = _of_tutor(answer, calendar)
+    else:
+        from_whom = _correction_from if answer.correction else _answer_from
+        shown = lines(italic(from_whom(answer.author)), quote(answer.text))
+    notes = [_("Endorsed by {author}.", author=answer.endorsed_by)] if answer.endorsed_by else []
+    notes += [_outdated(answer)] if answer.outdated else []
+    edits = describe_edits(answer.edits, calendar)
+    return lines(shown, *map(italic, notes), *edits) if notes or edits else shown
+
+
+def _outdated(answer: Answer) -> str:
+    if answer.outdated is Outdated.REPLACED:
+        return _("Outdated: the text that this answer quotes was changed.")
+    if (answer.abstained or answer.hint) and not any(citation.quote for citation in answer.citations):
+        return _("Outdated: the material that this answer names was withdrawn.")
+    return _("Outdated: the material that this answer quotes was withdrawn.")
+
+
+def _of_tutor(answer: Answer, calendar: Calendar) -> Text:
+    headline = italic(_headline(answer))
+    if answer.parts and not answer.generated:
+        return join((headline, *_parts(answer, calendar)), PARAGRAPH_BORDER)
+    if answer.abstained and (answer.generated or not answer.citations):
+        return lines(headline, bold(calendar.reread(_abstention(answer), calendar.absolute)))
+    if answer.abstained:
+        return lines(headline, bold(_not_sure(answer.citations)), *_passages(answer.citations, calendar))
+    if answer.hint:
+        return lines(headline, calendar.reread(_hint(answer.citations), calendar.absolute))
+    short = None if answer.generated else _short_answer(answer)
+    if short is None:
+        return lines(headline, answer.text, *_sources(answer))
+    above = [bold(_in_short(short))] if short else []
+    first = [headline, *above] if short == SAYS_OTHERWISE else [*above, headline]
+    return lines(*first, *_passages(answer.citations, calendar))
+
+
+def _headline(answer: Answer) -> str:
+    if answer.abstained:
+        return _("From the tutor, a program that only quotes the course materials:")
+    if answer.hint:
+        return _("From the tutor, a program that only names the section with the answer here:")
+    if answer.generated:
+        return _("From the tutor, a program that wrote this itself; it may be wrong:")
+    if _is_from_classroom(answer):
+        return _("From the tutor, a program that looked in the assignments and announcements:")
+    return _("From the tutor, a program that quotes the course materials:")
+
+
+def _in_short(short: str) -> str:
+    return (
+        _("The course says otherwise:") if short == SAYS_OTHERWISE else _("In short: {answer}", answer=short)
+    )
+
+
+def _not_sure(citations: Sequence[Citation]) -> str:
+    count = len(_by_passage(citations))
+    if any(citation.quote for citation in citations):
+        return ngettext(
+            "I am not sure. This passage may help:", "I am not sure. These passages may help:", count
+        )
+    return ngettext("I am not sure. This section may help:", "I am not sure. These sections may help:", count)
+
+
+def _parts(answer: Answer, calendar: Calendar) -> Iterator[Text]:
+    """A block for each question of the message."""
+    citations = iter(answer.citations)
+    for number, part in enumerate(answer.parts, start=1):
+        cited = list(islice(citations, part.citation_count))
+        shown: list[Text | str]
+        if part.hint:
+            shown = [calendar.reread(_hint(cited), calendar.absolute)]
+        elif part.abstained:
+            shown = [_not_sure(cited) if cited else _nothing_related(), *_passages(cited, calendar)]
+        else:
+            shown = [
+                *([_in_short(part.short_answer)] if part.short_answer else []),
+                *_passages(cited, calendar),
+            ]
+        yield lines(bold(f"{number}. {phrases.shorten(part.question, QUESTION_CHARACTERS_MAX)}"), *shown)
+
+
+def _by_passage(citations: Sequence[Citation]) -> list[list[Citation]]:
+    """Consecutive citations of the same material and heading are one passage. Without a heading, those of the
+    same place are."""
+    passages = groupby(citations, key=lambda each: (each.material_id, each.heading or each.place))
+    return [list(passage) for _key, passage in passages]
+
+
+def _passages(citations: Sequence[Citation], calendar: Calendar) -> list[Text]:
+    """The quotes of materials and the FAQ below their title and heading, since they can have many lines."""
+    shown: list[Text] = []
+    for passage in _by_passage(citations):
+        first = passage[0]
+        if arguments.is_item_id(first.material_id, "A", "N") or not first.material_title:
+            shown += [_quoted(citation, calendar) for citation in passage]
+            continue
+        shown += [Text()] if shown and first.quote else []
+        shown.append(italic(_title(first)))
+        shown += [quote(_joined_quotes(passage))] if first.quote else []
+    return shown
+
+
+def _title(citation: Citation) -> str:
+    """ "Syllabus, “Grading” (M3, page 2)"."""
+    names = [citation.material_title]
+    if citation.heading not in {"", citation.material_title}:
+        names.append(_("“{heading}”", heading=phrases.shorten(citation.heading, QUESTION_CHARACTERS_MAX)))
+    return f"{', '.join(names)} ({_where(citation)})"
+
+
+def _where(citation: Citation) -> str:
+    return ", ".join(part for part in (citation.material_id, _place(citation)) if part)
+
+
+def _joined_quotes(passage: Sequence[Citation]) -> str:
+    """One quote a line, with a mark where text is left out."""
+    quoted = [passage[0].quote]
+    for before, citation in pairwise(passage):
+        is_adjacent = 0 <= citation.start - before.end <= ADJACENT_CHARACTERS_MAX
+        quoted += [citation.quote] if is_adjacent else ["…", citation.quote]
+    return "\n".join(quoted)
+
+
+def _is_from_classroom(answer: Answer) -> bool:
+    """Whether the answer cites only assignments and announcements."""
+    cited = [citation.material_id for citation in answer.citations]
+    of_material = any(arguments.is_item_id(id_, "M") for id_ in cited)
+    return not of_material and any(arguments.is_item_id(id_, "A", "N") for id_ in cited)
+
+
+def _short_answer(answer: Answer) -> str | None:
+    """The short answer before the quotes, empty if there is none. None if the answer does not consist of its
+    quotes."""
+    quoted = "".join("".join(citation.quote for citation in answer.citations).split())
+    if not quoted:
+        return None
+    short, _, rest = answer.text.partition("\n\n")
+    for above, below in (("", answer.text), (short, rest)):
+        if "".join(below.split()) == quoted:
+            return above
+    return None
+
+
+def _quoted(citation: Citation, calendar: Calendar) -> Text:
+    """The quote; facts about an assignment are shown in the language and time zone of the chat."""
+    text = citation.quote
+    if citation.facts:
+        facts = "\n".join(fact.with_times(calendar.until) for fact in citation.facts)
+        text = _("“{heading}”", heading=citation.heading) + facts.removeprefix(_("It"))
+    where = calendar.reread(source(citation), calendar.absolute)
+    return join((quote(text), plain(f" ({where})"))) if text else plain(where)
+
+
+def _sources(answer: Answer) -> list[str]:
+    if not answer.citations:
+        return []
+    return [
+        _(
+            "Sources: {sources}",
+            sources="; ".join(dict.fromkeys(source(citation) for citation in answer.citations)),
+        )
+    ]
+
+
+def _answer_from(author: str) -> str:
+    return _("From {author}:", author=author)
+
+
+def _correction_from(author: str) -> str:
+    return _("Correction by {author}:", author=author)

@@ -1,0 +1,512 @@
+"""/questions, /followup, /rate, /resolve and /faq."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import replace
+from functools import partial
+
+from bot.client import KnownAnswer, LmsClient, LmsError, Query, QueryState, Rating, Recipient
+from bot.commands.questions.answers import answer_text, source_buttons, tutor_draft, withdrawn_sources
+from bot.commands.questions.ask import ANONYMOUS, PRIVATE, answer_buttons, handover_button
+from bot.commands.common import arguments, spelling
+from bot.core.dates import Calendar
+from bot.commands.common.replies import (
+    PAGE,
+    ListPage,
+    all_pages,
+    button,
+    card,
+    menu_button,
+    paginate,
+    read_page,
+    saved_card,
+)
+from bot.commands.grading.grades import reply_to_regrade
+from bot.core import phrases
+from bot.core.command import (
+    GROUP,
+    INSTRUCTORS,
+    SIGNED_IN,
+    STUDENTS,
+    Arg,
+    BadValue,
+    Choice,
+    Command,
+    Conversation,
+    Values,
+)
+from bot.core.i18n import N_, AnyText, _, ngettext, words_in_all_languages
+from bot.core.messages import Button, Reply, Role
+from bot.core.richtext import Text, italic, lines, quote
+
+_STATES = {
+    "pending": N_("waiting"),
+    "answered": N_("answered"),
+    "unfound": N_("the tutor found no answer"),
+    "unsure": N_("the tutor is not sure"),
+    "resolved": N_("resolved"),
+}
+
+_RATINGS = {
+    "helpful": N_("The student rated the tutor's answer as helpful."),
+    "wrong": N_("The student rated the tutor's answer as wrong."),
+    "unhelpful": N_("The student rated the tutor's passages as not helpful."),
+}
+_OWN_RATINGS = {
+    "helpful": N_("You rated the tutor's answer as helpful."),
+    "wrong": N_("You rated the tutor's answer as wrong."),
+    "unhelpful": N_("You rated the tutor's passages as not helpful."),
+}
+
+WHICH_QUESTION = N_("Which question?")
+_HELPFUL_WORDS = words_in_all_languages(N_("Helpful"))
+_WRONG_WORDS = words_in_all_languages(N_("Wrong"))
+
+QUESTION_ID = arguments.item_id("Q")
+DRAFT = "draft"
+"""Typed as the text of an answer, it means the tutor's answer."""
+
+
+class Questions:
+    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
+        self._client = client
+        self._calendar = calendar
+
+    def commands(self) -> tuple[Command, ...]:
+        return (
+            Command(
+                "questions",
+                N_("list questions and answers"),
+                "/questions Q1",
+                self.read,
+                STUDENTS | INSTRUCTORS,
+                (Arg("question", WHICH_QUESTION, parse=QUESTION_ID, required=False), PAGE),
+                aside=True,
+                lists=("questions", "faq"),
+            ),
+            Command(
+                "followup",
+                N_("ask the instructors a follow-up question"),
+                "/followup Q1 And if two of them campaign at once?",
+                self.follow_up,
+                STUDENTS,
+                (
+                    Arg("question", WHICH_QUESTION, parse=QUESTION_ID, choices=self._own_choices),
+                    Arg("text", N_("What do you want to add?"), parse=_follow_up_text, rest=True),
+                ),
+                lists=("questions", "faq"),
+            ),
+            Command(
+                "rate",
+                N_("rate an answer of the tutor"),
+                "/rate Q1 helpful",
+                self.rate,
+                STUDENTS,
+                (
+                    Arg("question", WHICH_QUESTION, parse=QUESTION_ID, choices=self._rateable_choices),
+                    Arg(
+                        "rating",
+                        N_("Was the tutor's answer helpful or wrong?"),
+                        parse=_rating,
+                        choices=_ratings,
+                    ),
+                ),
+                lists=("questions",),
+            ),
+        )
+
+    async def read(self, conversation: Conversation, values: Values) -> Reply:
+        if values["question"]:
+            query = await self._client.query(conversation.token, values["question"])
+            withdrawn = await withdrawn_sources(self._client, conversation.token, query.answers)
+            return self._thread(conversation.role, query, withdrawn)
+        page = await read_page(
+            partial(self._client.queries_part, conversation.token),
+            values["page"],
+            "questions",
+            newest_first=True,
+        )
+        if not page.total:
+            return card(_("No questions yet."), buttons=[_empty_list_button(conversation.role)])
+        return card(
+            ngettext("{count} question", "{count} questions", page.total),
+            *(self._line(query) for query in page.items),
+            *page.place,
+            buttons=[button(phrases.open_item(query.id), "questions", query.id) for query in page.items],
+            pager=page.pager,
+        )
+
+    def _line(self, query: Query) -> str:
+        asked = self._calendar.relative(query.asked_at)
+        return f"{phrases.item_label(query.id, query.text)} ({asked}, {_state(query)})"
+
+    async def follow_up(self, conversation: Conversation, values: Values) -> Reply:
+        try:
+            receipt = await self._client.follow_up(
+                conversation.token, conversation.request_id, values["question"], values["text"]
+            )
+        except LmsError as error:
+            raise await _explain_not_own(self._client, conversation, values["question"], error) from error
+        sent = saved_card(
+            receipt,
+            _("Sent to the instructors: {query}", query=receipt.item.id),
+            *((quote(values["text"]),) if values["text"] else ()),
+            ANONYMOUS,
+            buttons=[button(phrases.open_item(receipt.item.id), "questions", receipt.item.id)],
+        )
+        return replace(sent, on_reply=f"followup:{receipt.item.id}")
+
+    async def rate(self, conversation: Conversation, values: Values) -> Reply:
+        try:
+            receipt = await self._client.rate(
+                conversation.token, conversation.request_id, values["question"], values["rating"]
+            )
+        except LmsError as error:
+            raise await _explain_not_own(self._client, conversation, values["question"], error) from error
+        wrong = values["rating"] is Rating.WRONG
+        return saved_card(
+            receipt,
+            _("Saved your rating of {query}", query=receipt.item.id),
+            _("The instructors are notified and will check it.")
+            if wrong
+            else _("Thank you for your feedback."),
+            buttons=[
+                *([handover_button(receipt.item)] if wrong and not receipt.item.with_instructors else []),
+                button(phrases.open_item(receipt.item.id), "questions", receipt.item.id),
+            ],
+        )
+
+    def _thread(self, role: Role, query: Query, withdrawn: set[str]) -> Reply:
+        when = self._calendar.absolute(query.asked_at)
+        to_whom = query.recipient.value
+        headline = (
+            _own_headline(query.id, to_whom, when)
+            if query.own
+            else _question_headline(query.id, query.pseudonym, to_whom, when)
+        )
+        shown = card(
+            headline,
+            quote(query.text),
+            *self._messages(query),
+            *([] if query.answers else [_("Not answered yet.")]),
+            *_remarks(query),
+        )
+        instructor = role is Role.INSTRUCTOR
+        buttons = _instructor_buttons(query, withdrawn) if instructor else _student_buttons(query, withdrawn)
+        begun = "answer" if instructor else "followup"
+        return replace(shown, buttons=buttons, on_reply=f"{begun}:{query.id}")
+
+    def _messages(self, query: Query) -> list[Text]:
+        """Answers and follow-ups in their order."""
+        found: list[Text] = []
+        for place, answer in enumerate((*query.answers, None)):
+            found += [self._followed_up(query, number) for number in _follow_ups_before(query, place)]
+            if answer is not None:
+                found.append(answer_text(answer, self._calendar))
+        return found
+
+    def _followed_up(self, query: Query, number: int) -> Text:
+        follow_up = query.follow_ups[number]
+        if not follow_up.text:
+            return italic(_("Forwarded to the instructors."))
+        return lines(
+            italic(_("Follow-up, {when}:", when=self._calendar.absolute(follow_up.asked_at))),
+            quote(follow_up.text),
+        )
+
+    async def _own_choices(self, conversation: Conversation, values: Values) -> list[Choice]:
+        queries = await all_pages(lambda page: self._client.queries(conversation.token, page=page))
+        if not queries:
+            raise BadValue(_("You have no questions yet. Ask one with /ask."))
+        return _choices(queries[::-1])
+
+    async def _rateable_choices(self, conversation: Conversation, values: Values) -> list[Choice]:
+        queries = await all_pages(lambda page: self._client.queries(conversation.token, page=page))
+        answered = [
+            query for query in reversed(queries) if query.tutor_answer and query.tutor_answer.can_be_rated
+        ]
+        if not answered:
+            raise BadValue(_("The tutor has not answered any of your questions yet."))
+        return _choices([query for query in answered if not query.rating] or answered)
+
+
+async def _explain_not_own(
+    client: LmsClient, conversation: Conversation, query_id: str, error: LmsError
+) -> LmsError:
+    """The error to report instead of `error`, if a student can see the question in the FAQ."""
+    if error.code != "NOT_FOUND" or conversation.role is not Role.STUDENT:
+        return error
+    try:
+        await client.known_answer(conversation.token, query_id)
+    except LmsError:
+        return error
+    message = _(
+        "{query} is another student's question. You can only follow up on, rate and close your own.",
+        query=query_id,
+    )
+    return LmsError(error.code, error.reason, message)
+
+
+def _state(query: Query) -> AnyText:
+    if query.state is QueryState.ANSWERED and all(answer.is_unsure for answer in query.answers):
+        return _STATES["unsure" if any(answer.citations for answer in query.answers) else "unfound"]
+    return _STATES[query.state.value]
+
+
+def _follow_ups_before(query: Query, place: int) -> list[int]:
+    """The follow-ups between the previous answer and the one at `place`."""
+    return [number for number, each in enumerate(query.follow_ups) if each.after_answers == place]
+
+
+def _remarks(query: Query) -> list[Text]:
+    applying = [
+        (query.private, PRIVATE),
+        (query.published and not query.wording, _("In the FAQ.")),
+        (query.published and bool(query.wording), _("In the FAQ as: “{question}”", question=query.wording)),
+        (query.state is QueryState.RESOLVED, _("Resolved")),
+    ]
+    remarks = [italic(str(words)) for applies, words in applying if applies]
+    if query.rating is not None:
+        remarks.append(italic(rating_remark(query, query.rating)))
+    return remarks
+
+
+def rating_remark(query: Query, rating: Rating) -> AnyText:
+    unhelpful = rating is Rating.WRONG and query.tutor_answer is not None and query.tutor_answer.abstained
+    return (_OWN_RATINGS if query.own else _RATINGS)["unhelpful" if unhelpful else rating.value]
+
+
+def _student_buttons(query: Query, withdrawn: set[str]) -> tuple[tuple[Button, ...], ...]:
+    rows = list(answer_buttons(query, withdrawn)) if query.recipient is Recipient.TUTOR else []
+    last = [button(_("Follow up"), "followup", query.id)]
+    if query.state is not QueryState.RESOLVED:
+        last.append(button(_("Resolved"), "resolve", query.id))
+    return (*rows, tuple(last), (menu_button("questions"),))
+
+
+def _instructor_buttons(query: Query, withdrawn: set[str]) -> tuple[tuple[Button, ...], ...]:
+    by_instructor = any(not answer.by_tutor for answer in query.answers)
+    rows = [button(_("Answer {query}", query=query.id), "answer", query.id)]
+    if (draft := tutor_draft(query)) is not None:
+        if not by_instructor:
+            rows.append(button(_("Send the tutor's answer"), "answer", query.id, DRAFT))
+        if not draft.endorsed_by:
+            rows.append(button(_("Endorse the tutor's answer"), "endorse", query.id))
+        rows.append(button(_("Correct it"), "correct", query.id))
+    if by_instructor and not (query.private or query.published):
+        rows.append(button(_("Add to the FAQ"), "publish", query.id))
+    if query.published:
+        rows.append(withdraw_button(query.id))
+    if by_instructor:
+        rows.append(button(_("Edit the answer"), "edit", query.id))
+    if query.answers and query.state is not QueryState.RESOLVED:
+        rows.append(button(_("Resolve"), "resolve", query.id))
+    rows += source_buttons(query.id, query.answers, withdrawn)
+    return (*((each,) for each in rows), (menu_button("inbox"),))
+
+
+def withdraw_button(query_id: str) -> Button:
+    return button(_("Remove from the FAQ"), "publish", query_id, "faq=no")
+
+
+def _choices(queries: list[Query]) -> list[Choice]:
+    return [Choice(query.id, phrases.item_label(query.id, query.text)) for query in queries]
+
+
+def _empty_list_button(role: Role) -> Button:
+    return menu_button("pending" if role is Role.INSTRUCTOR else "ask")
+
+
+def _follow_up_text(words: str) -> str:
+    """An empty text (`""`) hands the question to the instructors."""
+    return words and arguments.bounded(arguments.QUESTION_CHARACTERS_MAX)(words)
+
+
+def _rating(word: str) -> Rating:
+    answer = word.strip().lower()
+    if answer in _HELPFUL_WORDS:
+        return Rating.HELPFUL
+    if answer in _WRONG_WORDS:
+        return Rating.WRONG
+    raise BadValue(phrases.not_a_choice(word))
+
+
+async def _ratings(conversation: Conversation, values: Values) -> list[Choice]:
+    labels = {Rating.HELPFUL: _("Helpful"), Rating.WRONG: _("Wrong")}
+    return [Choice(rating.value, str(label)) for rating, label in labels.items()]
+
+
+def _question_headline(query_id: str, pseudonym: str, recipient: str, when: str) -> str:
+    """`recipient` is "tutor" or "instructor"."""
+    values = {"query": query_id, "pseudonym": pseudonym, "when": when}
+    if recipient == "tutor":
+        return _("{query}: {pseudonym} to the tutor, {when}", **values)
+    return _("{query}: {pseudonym} to the instructors, {when}", **values)
+
+
+def _own_headline(query_id: str, recipient: str, when: str) -> str:
+    """`recipient` is "tutor" or "instructor"."""
+    if recipient == "tutor":
+        return _("{query}: you asked the tutor, {when}", query=query_id, when=when)
+    return _("{query}: you asked the instructors, {when}", query=query_id, when=when)
+
+
+class ResolveCommand:
+    def __init__(self, client: LmsClient) -> None:
+        self._client = client
+
+    def commands(self) -> tuple[Command, ...]:
+        return (
+            Command(
+                "resolve",
+                N_("close a question or a regrade request"),
+                "/resolve Q1",
+                self.resolve,
+                STUDENTS | INSTRUCTORS,
+                (
+                    Arg(
+                        "item",
+                        N_("Which question or regrade request?"),
+                        parse=arguments.item_id("Q", "R"),
+                    ),
+                    Arg(
+                        "close",
+                        N_("Close the request as well: yes or no?"),
+                        parse=arguments.yes_or_no,
+                        required=False,
+                        named=True,
+                    ),
+                    Arg(
+                        "text",
+                        N_("What is your reply?"),
+                        parse=arguments.bounded(arguments.TEXT_CHARACTERS_MAX),
+                        required=False,
+                        rest=True,
+                    ),
+                ),
+                lists=("questions", "regrades"),
+            ),
+        )
+
+    async def resolve(self, conversation: Conversation, values: Values) -> Reply:
+        if values["item"].startswith("R"):
+            if conversation.role is not Role.INSTRUCTOR:
+                raise BadValue(_("Only instructors can close regrade requests."))
+            return await reply_to_regrade(self._client, conversation, values)
+        instructor = conversation.role is Role.INSTRUCTOR
+        if values["text"] or values["close"] is not None:
+            instead = _answer_instead if instructor else _follow_up_instead
+            raise BadValue(instead(values["item"]))
+        try:
+            receipt = await self._client.resolve(conversation.token, conversation.request_id, values["item"])
+        except LmsError as error:
+            raise await _explain_not_own(self._client, conversation, values["item"], error) from error
+        where = "inbox" if instructor else "questions"
+        return saved_card(
+            receipt,
+            _("Resolved {query}", query=receipt.item.id),
+            *(() if instructor else (_("A follow-up reopens it."),)),
+            buttons=[menu_button(where)],
+        )
+
+
+def _answer_instead(query_id: str) -> str:
+    return _(
+        "{command} only closes {query}. To answer it, use {answer}.",
+        command="/resolve",
+        query=query_id,
+        answer=f"/answer {query_id}",
+    )
+
+
+def _follow_up_instead(query_id: str) -> str:
+    return _(
+        "{command} only closes {query}. To ask more, use {followup}.",
+        command="/resolve",
+        query=query_id,
+        followup=f"/followup {query_id}",
+    )
+
+
+class Faq:
+    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
+        self._client = client
+        self._calendar = calendar
+
+    def commands(self) -> tuple[Command, ...]:
+        return (
+            Command(
+                "faq",
+                N_("search the FAQ"),
+                "/faq leader election",
+                self.read,
+                SIGNED_IN | GROUP,
+                (
+                    PAGE,
+                    Arg(
+                        "which",
+                        N_("What are you looking for?"),
+                        parse=arguments.bounded(arguments.TITLE_CHARACTERS_MAX),
+                        required=False,
+                        rest=True,
+                    ),
+                ),
+                aside=True,
+                lists=("faq",),
+            ),
+        )
+
+    async def read(self, conversation: Conversation, values: Values) -> Reply:
+        which = values["which"] or ""
+        if arguments.is_item_id(question_id := arguments.plain_id(which), "Q"):
+            answered = await self._client.known_answer(conversation.token, question_id)
+            return _faq_entry(answered, self._calendar)
+
+        if not which:
+            return await self._all(conversation, values["page"])
+
+        async def find(words: str) -> list[KnownAnswer]:
+            return await all_pages(lambda page: self._client.faq(conversation.token, words, page=page))
+
+        known = await spelling.search(self._client, conversation, values, which, find)
+        if not known.items:
+            message = _("No FAQ entry matches “{words}”.", words=phrases.shorten(which))
+            return card(message, buttons=_empty_faq_buttons(conversation.role, which))
+        page = paginate(known.items, values["page"], "faq", known.words)
+        return _faq_page(page, known.read_as, known.as_typed)
+
+    async def _all(self, conversation: Conversation, number: int | None) -> Reply:
+        page = await read_page(partial(self._client.faq_part, conversation.token), number, "faq")
+        if not page.total:
+            return card(_("The FAQ is empty."), buttons=_empty_faq_buttons(conversation.role, ""))
+        return _faq_page(page)
+
+
+def _faq_page(
+    page: ListPage[KnownAnswer], remarks: Iterable[Text] = (), buttons: Iterable[Button] = ()
+) -> Reply:
+    return card(
+        ngettext("{count} answered question", "{count} answered questions", page.total),
+        *remarks,
+        *(phrases.item_label(each.id, each.question) for each in page.items),
+        *page.place,
+        buttons=[*(button(phrases.open_item(each.id), "faq", each.id) for each in page.items), *buttons],
+        pager=page.pager,
+    )
+
+
+def _empty_faq_buttons(role: Role, words: str) -> list[Button]:
+    steps = {Role.STUDENT: "ask", Role.INSTRUCTOR: "inbox"}
+    commands = ["faq"] if words else []
+    commands.append(steps.get(role, "materials"))
+    return [menu_button(command) for command in commands]
+
+
+def _faq_entry(known: KnownAnswer, calendar: Calendar) -> Reply:
+    return card(
+        _("{query} in the FAQ", query=known.id),
+        quote(known.question),
+        answer_text(known.answer, calendar),
+        buttons=[*source_buttons(known.id, [known.answer]), menu_button("faq")],
+    )

@@ -1,0 +1,152 @@
+"""/draftquiz: a draft of questions from the sentences of a material, which the instructor edits.
+
+Each question is a sentence with a gap for one of the material's frequent nouns; the other choices are nouns
+that are not in the sentence. The explanation quotes the sentence.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from bot.client import LmsClient, QuizQuestion
+from bot.commands.common import arguments
+from bot.commands.common.replies import all_pages, card, menu_button
+from bot.commands.quizzes.quiz_text import source
+from bot.core import phrases
+from bot.core.command import INSTRUCTORS, Arg, BadValue, Choice, Command, Conversation, Values
+from bot.core.i18n import N_, _, ngettext
+from bot.core.messages import OutgoingFile, Reply
+
+GAP = "____"
+QUESTIONS_MAX = 8
+NOUNS_MAX = 24
+CHOICES_MIN, CHOICES_MAX = 3, 4
+SENTENCE_WORDS = range(6, 31)
+
+_ENGLISH_NOUN = re.compile(
+    r"\b(?i:an?|the|every|each|no|its|their) ([a-z][a-z-]{2,})(?=[.,;:?!)]|$| (?:is|are|was|has|have|can|"
+    r"must|may|does|do|will|of|to|in|and|or|that|which|from|by|for|with|at|on|when|if|as|before|after|until|"
+    r"than)\b)"
+)
+_GERMAN_NOUN = re.compile(
+    r"\b(?i:der|die|das|de[nms]|eine?[nmrs]?|jede[nmrs]?|keine?[nmrs]?) ([A-ZÄÖÜ][a-zäöüß-]{3,})\b"
+)
+_SENTENCE_END = re.compile(r"(?<=[.!?])\s+(?=[A-ZÄÖÜ])")
+_REFERS_BACK = re.compile(
+    r"(?:It|This|That|They|These|Those|But|And|Then|Here|There|Es|Dies\w*|Sie|Er|Aber|Und|Dann|Hier|Dort)\b"
+)
+_TOO_GENERAL = frozenset(
+    {
+        *("case", "course", "end", "example", "first", "kind", "last", "number", "one", "other", "part"),
+        *("rest", "same", "second", "share", "thing", "time", "way"),
+        *("Art", "Beispiel", "Fall", "Teil", "Weise", "Zahl", "Zeit"),
+    }
+)
+
+
+class DraftQuizCommand:
+    def __init__(self, client: LmsClient) -> None:
+        self._client = client
+
+    def commands(self) -> tuple[Command, ...]:
+        return (
+            Command(
+                "draftquiz",
+                N_("draft the questions of a quiz from a material"),
+                "/draftquiz M1",
+                self.draft,
+                INSTRUCTORS,
+                (
+                    Arg(
+                        "material",
+                        N_("Which material?"),
+                        parse=arguments.never_text(arguments.item_id("M")),
+                        choices=self._choices,
+                    ),
+                ),
+                lists=("materials",),
+            ),
+        )
+
+    async def draft(self, conversation: Conversation, values: Values) -> Reply:
+        material = await self._client.material(conversation.token, values["material"])
+        questions = draft_questions(material.id, material.text)
+        if not questions:
+            raise BadValue(
+                _("I found no sentences in {material} that make a question.", material=material.id)
+            )
+        text = source(questions)
+        return card(
+            ngettext(
+                "Draft: {count} question from {material}",
+                "Draft: {count} questions from {material}",
+                len(questions),
+                material=phrases.item_label(material.id, material.title),
+            ),
+            _("Nothing is published yet. Correct the questions, then send them with /newquiz."),
+            "",
+            text,
+            buttons=[menu_button("newquiz")],
+            files=[OutgoingFile(f"{material.id}-quiz.txt", "text/plain", text.encode())],
+        )
+
+    async def _choices(self, conversation: Conversation, values: Values) -> list[Choice]:
+        found = await all_pages(lambda page: self._client.materials(conversation.token, page=page))
+        if not found:
+            raise BadValue(_("There are no materials yet."))
+        return [Choice(each.id, phrases.item_label(each.id, each.title)) for each in found]
+
+
+def draft_questions(material_id: str, text: str) -> list[QuizQuestion]:
+    """In the order of the text, each about another noun."""
+    sentences = list(_sentences(text))
+    found = (noun for sentence in sentences for noun in _nouns(sentence))
+    nouns = [noun for noun, _count in Counter(found).most_common(NOUNS_MAX)]
+    questions: dict[str, QuizQuestion] = {}
+    for sentence in sentences:
+        for noun in _nouns(sentence):
+            question = _with_gap(sentence, noun, nouns) if noun in nouns and noun not in questions else None
+            if question is not None and len(questions) < QUESTIONS_MAX:
+                questions[noun] = replace(question, explanation=f"{material_id}: “{sentence}”")
+                break
+    return list(questions.values())
+
+
+def _sentences(text: str) -> Iterator[str]:
+    """Those that can be understood alone."""
+    for paragraph in text.splitlines():
+        for sentence in _SENTENCE_END.split(paragraph.strip()):
+            alone = len(sentence.split()) in SENTENCE_WORDS and not _REFERS_BACK.match(sentence)
+            if alone and sentence.endswith((".", "!")):
+                yield " ".join(sentence.split())
+
+
+def _nouns(sentence: str) -> list[str]:
+    found = [*_ENGLISH_NOUN.findall(sentence), *_GERMAN_NOUN.findall(sentence)]
+    return [noun for noun in found if noun not in _TOO_GENERAL and not noun.endswith(("ing", "ed"))]
+
+
+def _with_gap(sentence: str, noun: str, nouns: Sequence[str]) -> QuizQuestion | None:
+    """None if there are too few other choices, or if the sentence contains the noun twice."""
+    start = sentence.index(noun)
+    article = sentence[:start].lower().split()[-1]
+    stem = noun.rstrip("es")
+    rest = sentence[:start] + sentence[start + len(noun) :]
+    if stem.lower() in rest.lower():
+        return None
+    others = [
+        other
+        for other in nouns
+        if other.rstrip("es").lower() not in sentence.lower()
+        and other.endswith("s") == noun.endswith("s")
+        and other[0].isupper() == noun[0].isupper()
+        and (article not in {"a", "an"} or (other[0] in "aeiou") == (noun[0] in "aeiou"))
+    ]
+    if len(others) + 1 < CHOICES_MIN:
+        return None
+    choices = tuple(sorted([noun, *others[: CHOICES_MAX - 1]]))
+    text = f"{sentence[:start]}{GAP}{sentence[start + len(noun) :]}"
+    return QuizQuestion(text, 1, choices, (choices.index(noun),))

@@ -1,0 +1,370 @@
+"""/quiz: students answer question by question; instructors see how many chose what."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import replace
+from string import ascii_lowercase
+
+from bot.client import Assignment, LmsClient, LmsError, QuestionResults, Quiz, QuizAnswer, QuizQuestion
+from bot.commands.assignments import assignment_rules
+from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
+from bot.commands.common import arguments
+from bot.core.dates import Calendar
+from bot.commands.common.replies import all_pages, button, card, menu_button
+from bot.commands.grading.grades import grade_points
+from bot.commands.quizzes.display import (
+    chosen,
+    explained,
+    filled,
+    has_code,
+    heading,
+    in_a_row,
+    lettered,
+    marked,
+    right_answer,
+    short,
+)
+from bot.commands.quizzes.quiz_text import parse_choices, parse_number
+from bot.commands.submissions.submissions import receipt_line
+from bot.core import phrases
+from bot.core.command import INSTRUCTORS, STUDENTS, Arg, BadValue, Choice, Command, Conversation, Values
+from bot.core.i18n import N_, AnyText, _, decimal, ngettext, percentage
+from bot.core.messages import Button, Poll, Reply, Role
+from bot.core.richtext import Text, bold, join, lines, plain, units
+from protos.errors import ERRORS
+
+QUESTION_UNITS_MAX = 300
+OPTION_UNITS_MAX = 100
+EXPLANATION_UNITS_MAX = 200
+"""Of a poll. Longer questions are shown as text with buttons."""
+
+_QUESTION = re.compile(r"([1-9]\d?)/([1-9]\d{0,3})(?:/(\d{1,6}))?", re.ASCII)
+_ANSWERED = frozenset({"QUESTION_ANSWERED", "ATTEMPT_FINISHED", "QUESTION_CHANGED"})
+_CLOSED = frozenset({"NOT_OPEN", "CLOSED", "ATTEMPTS_USED", "WITHDRAWN"})
+
+
+def _question_and_attempt(word: str) -> tuple[int, ...]:
+    """Reads "2/1" as the index 1 and the attempt 1. Buttons add the version of the assignment."""
+    match = _QUESTION.fullmatch(word.strip())
+    if match is None:
+        raise BadValue(_("Enter question and attempt as 2/1."))
+    return int(match[1]) - 1, *(int(each) for each in match.groups()[1:] if each)
+
+
+class QuizCommand:
+    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
+        self._client = client
+        self._calendar = calendar
+
+    def commands(self) -> tuple[Command, ...]:
+        return (
+            Command(
+                "quiz",
+                N_("answer a quiz, or see its results"),
+                "/quiz A1",
+                self.run,
+                STUDENTS | INSTRUCTORS,
+                (
+                    replace(
+                        ASSIGNMENT,
+                        prompt=N_("Which quiz?"),
+                        parse=arguments.never_text(ASSIGNMENT.parse),
+                        choices=self._choices,
+                        known=self._only_one,
+                    ),
+                    Arg(
+                        "question",
+                        N_("Which question, and in which attempt? For example 2/1."),
+                        parse=_question_and_attempt,
+                        required=False,
+                        named=True,
+                    ),
+                    Arg(
+                        "answer",
+                        N_("What is your answer to that question?"),
+                        parse=arguments.bounded(arguments.QUESTION_CHARACTERS_MAX),
+                        required=False,
+                        rest=True,
+                    ),
+                ),
+                lists=("assignments",),
+            ),
+        )
+
+    async def run(self, conversation: Conversation, values: Values) -> Reply:
+        assignment = await find_assignment(self._client, self._calendar, conversation, values["assignment"])
+        if not assignment.questions:
+            raise BadValue(_("{assignment} is not a quiz.", assignment=assignment.id))
+        quiz = await self._client.quiz(conversation.token, assignment.id)
+        if conversation.role is Role.INSTRUCTOR:
+            return _results(assignment, quiz)
+        if values["question"] is None:
+            return await self._continue(conversation, assignment, quiz)
+        asked = values["question"]
+        if values["answer"] is None:
+            # Begins another attempt.
+            return await self._continue(conversation, assignment, quiz, again=asked[1] == quiz.attempt)
+        return await self._answer(conversation, assignment, quiz, asked, values["answer"])
+
+    # --- students ---
+
+    async def _answer(
+        self,
+        conversation: Conversation,
+        assignment: Assignment,
+        quiz: Quiz,
+        asked: Sequence[int],
+        words: str,
+    ) -> Reply:
+        place, attempt, *shown = asked
+        version = shown[0] if shown else None
+        if place >= len(quiz.questions):
+            why = assignment_rules.refusal(assignment, self._calendar)
+            raise BadValue(why or _("{assignment} has no such question.", assignment=assignment.id))
+        question = quiz.questions[place]
+        try:
+            choices = parse_choices(question, words) if question.choices else ()
+            number = "" if question.choices else parse_number(words)
+        except BadValue:
+            if version in {None, assignment.version}:
+                raise
+            # The words may answer the question that had this place.
+            changed = _(ERRORS["QUESTION_CHANGED"][1], assignment=assignment.id)
+            return replace(
+                await self._continue(conversation, assignment, quiz, [changed], again=True), refused=True
+            )
+        try:
+            receipt = await self._client.answer_quiz(
+                conversation.token,
+                conversation.request_id,
+                assignment.id,
+                attempt,
+                place,
+                choices,
+                number,
+                version,
+            )
+        except LmsError as error:
+            if error.reason not in _ANSWERED | _CLOSED:
+                raise
+            closed = assignment_rules.refusal(assignment, self._calendar)
+            remarks = [error.message] if error.reason in _ANSWERED or not closed else []
+            again = error.reason == "QUESTION_CHANGED"
+            reply = await self._continue(conversation, assignment, quiz, remarks, again=again)
+            return replace(reply, refused=True)
+        quiz = await self._client.quiz(conversation.token, assignment.id)
+        answer = next((each for each in quiz.answers if each.question == place), None)
+        stored = [] if answer is None else [_remark(quiz, answer)]
+        if receipt.item is None:
+            return replace(await self._continue(conversation, assignment, quiz, stored), saved=True)
+        assignment = await self._client.assignment(conversation.token, assignment.id)
+        proof = [receipt_line(receipt.item)]
+        return replace(await self._result(conversation, assignment, quiz, [], proof), saved=True)
+
+    async def _continue(
+        self,
+        conversation: Conversation,
+        assignment: Assignment,
+        quiz: Quiz,
+        remarks: Sequence[Text | AnyText] = (),
+        *,
+        again: bool = False,
+    ) -> Reply:
+        """The next question, or the result. `again`: begin the next attempt."""
+        why_not = assignment_rules.refusal(assignment, self._calendar)
+        if again and quiz.finished and not why_not:
+            quiz = replace(quiz, answers=(), finished=False)
+        place = quiz.next_question
+        if place is None or why_not:
+            remarks = [*remarks, *([] if quiz.finished else [why_not])]
+            return await self._result(conversation, assignment, quiz, remarks)
+        if not quiz.answers:
+            remarks = [*remarks, *self._introduction(assignment, quiz)]
+        return _ask(assignment, quiz, place, remarks)
+
+    def _introduction(self, assignment: Assignment, quiz: Quiz) -> list[str]:
+        closes = self._calendar.until(assignment.closes or assignment.due)
+        return [
+            _("{quiz} closes {when}", quiz=phrases.item_label(assignment.id, assignment.title), when=closes),
+            _("Every answer counts as soon as you send it. You can stop, and continue later with /quiz."),
+            *(
+                [_("If you do not finish, your earlier grade stays unless this attempt is better.")]
+                if quiz.attempt > 1
+                else []
+            ),
+        ]
+
+    async def _result(
+        self,
+        conversation: Conversation,
+        assignment: Assignment,
+        quiz: Quiz,
+        remarks: Sequence[Text | AnyText],
+        receipts: Sequence[AnyText] = (),
+    ) -> Reply:
+        answers = {answer.question: answer for answer in quiz.answers}
+        headline = phrases.item_label(assignment.id, assignment.title)
+        if quiz.finished:
+            # An instructor may have changed it.
+            grade = await self._client.grade(conversation.token, quiz.submission_id)
+            headline = f"{headline}, {grade_points(grade)}"
+        shown = quiz.finished or quiz.right_answers
+        reviewed = [
+            _review(place, question, answers.get(place))
+            for place, question in enumerate(quiz.questions)
+            if shown
+        ]
+        hidden = (
+            []
+            if quiz.right_answers or not quiz.finished
+            else [_("The right answers follow when the quiz has closed for everybody.")]
+        )
+        buttons = [menu_button("grades"), menu_button("assignments")]
+        if quiz.finished and not assignment_rules.refusal(assignment, self._calendar):
+            buttons.insert(0, button(_("Try again"), "quiz", assignment.id, f"question=1/{quiz.attempt}"))
+        reply = card(headline, *remarks, *reviewed, *hidden, *receipts, buttons=buttons)
+        return replace(reply, next_message="")
+
+    # --- which quiz ---
+
+    async def _quizzes(self, conversation: Conversation) -> list[Assignment]:
+        """Those that a student can answer now, if there are any, and otherwise all."""
+        found = await find_quizzes(self._client, conversation)
+        if conversation.role is Role.STUDENT:
+            open_ = [each for each in found if not assignment_rules.refusal(each, self._calendar)]
+            return open_ or found
+        return found
+
+    async def _choices(self, conversation: Conversation, values: Values) -> list[Choice]:
+        return quiz_choices(await self._quizzes(conversation))
+
+    async def _only_one(self, conversation: Conversation) -> str | None:
+        quizzes = await self._quizzes(conversation)
+        return quizzes[0].id if len(quizzes) == 1 else None
+
+
+async def find_quizzes(client: LmsClient, conversation: Conversation) -> list[Assignment]:
+    """By due date, without withdrawn ones."""
+    found = await all_pages(lambda page: client.assignments(conversation.token, counts=False, page=page))
+    return sorted(
+        (each for each in found if each.questions and not each.withdrawn), key=lambda each: each.due
+    )
+
+
+def quiz_choices(quizzes: Sequence[Assignment]) -> list[Choice]:
+    """Raises BadValue if there are none."""
+    if not quizzes:
+        raise BadValue(_("There are no quizzes yet."))
+    return [Choice(each.id, phrases.item_label(each.id, each.title)) for each in quizzes]
+
+
+def _ask(assignment: Assignment, quiz: Quiz, place: int, remarks: Sequence[Text | AnyText]) -> Reply:
+    question = quiz.questions[place]
+    answer = f"quiz:{assignment.id}:question={place + 1}/{quiz.attempt}/{assignment.version}"
+    number = _("Question {number} of {count}", number=place + 1, count=len(quiz.questions))
+    if not question.choices:
+        how = _("Type a number.")
+    elif question.choose_all:
+        how = _("Choose all right answers: type their letters, for example: a b")
+    else:
+        how = ""
+    introduction = lines(*remarks, *([""] if remarks else []), bold(number))
+    text = lines(introduction, heading(question), *lettered(question), *([how] if how else []))
+    letters = [] if question.choose_all else ascii_lowercase[: len(question.choices)]
+    buttons = tuple(Button(letter, f"{answer}:{letter}") for letter in letters)
+    return Reply(
+        text,
+        (buttons,) if buttons else (),
+        on_reply=answer,
+        next_message=answer,
+        poll=poll_of(introduction, question),
+    )
+
+
+def poll_of(introduction: Text, question: QuizQuestion) -> Poll | None:
+    """None if the question does not fit a poll, or has code: polls have no fixed-width font."""
+    if has_code(join([heading(question), *lettered(question), *explained(question)])):
+        return None
+    title = heading(question).plain
+    longest = max(map(units, question.choices), default=0)
+    if not question.choices or "\n" in "".join([title, *question.choices]):
+        return None
+    if units(title) > QUESTION_UNITS_MAX or longest > OPTION_UNITS_MAX:
+        return None
+    # A poll shows its right options, so there must not be others that were right as well.
+    shows_right = question.choose_all or len(question.right) == 1
+    right = question.right if shows_right else ()
+    explanation = " ".join(question.explanation.split()) if right else ""
+    return Poll(
+        introduction,
+        title,
+        question.choices,
+        several=question.choose_all,
+        right=right,
+        explanation=explanation if units(explanation) <= EXPLANATION_UNITS_MAX else "",
+    )
+
+
+def _remark(quiz: Quiz, answer: QuizAnswer) -> Text:
+    """What was stored and, in a practice quiz, whether it is right."""
+    question = quiz.questions[answer.question]
+    given = _given(question, answer)
+    if not quiz.right_answers:
+        return filled(_("Saved: {answer}", answer="{answer}"), answer=given)
+    if answer.right:
+        remark = filled(_("Right: {answer}", answer="{answer}"), answer=given)
+    else:
+        sentence = _("Wrong: {answer}. Right: {right}", answer="{answer}", right="{right}")
+        remark = filled(sentence, answer=given, right=right_answer(question))
+    return lines(remark, *explained(question))
+
+
+def _review(place: int, question: QuizQuestion, answer: QuizAnswer | None) -> Text:
+    """One question with the student's answer and, if it is shown, the right one."""
+    given = plain(_("no answer")) if answer is None else _given(question, answer)
+    is_right = answer is not None and answer.right
+    line = in_a_row(f"{'✓' if is_right else '✗'} {place + 1}.", short(question), "–", given)
+    right = right_answer(question)
+    if right.plain and not is_right:
+        line = filled(_("{line} (right: {right})", line="{line}", right="{right}"), line=line, right=right)
+    return lines(line, *explained(question))
+
+
+def _given(question: QuizQuestion, answer: QuizAnswer) -> Text:
+    return chosen(question, answer.choices) if question.choices else plain(decimal(answer.number))
+
+
+# --- instructors ---
+
+
+def _results(assignment: Assignment, quiz: Quiz) -> Reply:
+    headline = _("Results of {quiz}", quiz=phrases.item_label(assignment.id, assignment.title))
+    details: list[Text | AnyText] = [
+        ngettext("Finished by {count} student", "Finished by {count} students", assignment.submissions)
+    ]
+    for place, (question, results) in enumerate(zip(quiz.questions, quiz.results, strict=True), start=1):
+        details += ["", in_a_row(f"{place}.", short(question)), *_question_results(question, results)]
+    return card(
+        headline,
+        *details,
+        buttons=[
+            button(_("Statistics"), "stats", assignment.id),
+            button(_("Correct the questions"), "changequiz", assignment.id),
+        ],
+    )
+
+
+def _question_results(question: QuizQuestion, results: QuestionResults) -> list[Text | str]:
+    if not results.answers:
+        return [_("No answers yet.")]
+    share = percentage(round(100 * results.right / results.answers))
+    summary = _(
+        "{share} right: {right} of {answers}", share=share, right=results.right, answers=results.answers
+    )
+    if question.choices:
+        counted = zip(marked(question), results.chosen, strict=True)
+        return [summary, *(filled(f"{{choice}}: {count}", choice=choice) for choice, count in counted)]
+    numbers = ", ".join(f"{decimal(each.number)} ({each.answers})" for each in results.numbers)
+    return [summary, in_a_row("✓", right_answer(question)), _("Most frequent: {numbers}", numbers=numbers)]

@@ -1,0 +1,237 @@
+"""/download: the submissions of an assignment as zip archives, with a folder for each student."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import replace
+
+from bot.client import LmsClient, User
+from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment
+from bot.commands.common import csv_files, people
+from bot.commands.common.archives import ArchiveWriter, packed_size
+from bot.core.dates import Calendar
+from bot.commands.common.replies import all_pages, button, card
+from bot.commands.submissions.submission_folders import Folder, SubmittedFile, folders_of, sheet_rows, works_of
+from bot.core import phrases
+from bot.core.command import INSTRUCTORS, Arg, BadValue, Command, Conversation, Values
+from bot.core.i18n import N_, _, megabytes, ngettext
+from bot.core.messages import Button, OutgoingFile, Reply
+
+ARCHIVE_BYTES_MAX = 48 * 1024 * 1024
+"""Telegram accepts files of 50 MB from bots."""
+DOWNLOAD_BYTES_MAX = 1024 * 1024 * 1024
+"""For one command. A button continues."""
+ANNOUNCED_BYTES_MIN = 16 * 1024 * 1024
+"""Larger downloads take a while, so the bot first says what will come."""
+ALL = "all"
+
+
+class DownloadCommand:
+    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
+        self._client = client
+        self._calendar = calendar
+
+    def commands(self) -> tuple[Command, ...]:
+        return (
+            Command(
+                "download",
+                N_("download all submissions of an assignment as a zip archive"),
+                "/download A1",
+                self.download,
+                INSTRUCTORS,
+                (
+                    replace(ASSIGNMENT, choices=assignment_choices(self._client)),
+                    Arg(
+                        "attempts",
+                        N_("Which attempts? Type all for earlier ones too; the default is the newest."),
+                        parse=_all,
+                        required=False,
+                    ),
+                    Arg(
+                        "after",
+                        N_("After which student? This continues a large download."),
+                        parse=people.person_name,
+                        required=False,
+                        named=True,
+                    ),
+                ),
+                lists=("assignments",),
+            ),
+        )
+
+    async def download(self, conversation: Conversation, values: Values) -> Reply:
+        """Sends several messages if there are several archives."""
+        assignment = await find_assignment(self._client, self._calendar, conversation, values["assignment"])
+        token = conversation.token
+        work = works_of(
+            await all_pages(lambda page: self._client.submissions(token, assignment.id, page=page))
+        )
+        if not work:
+            raise BadValue(_("Nobody has handed in {assignment} yet.", assignment=assignment.id))
+        folders = _after(folders_of(work), values["after"])
+        files = [list(folder.files(all_attempts=bool(values["attempts"]))) for folder in folders]
+        chosen = _count_within_limit(files)
+        students, left = _count_students(folders[:chosen]), _count_students(folders[chosen:])
+        missing = []
+        if not left and not assignment.past_term:
+            missing = await self._missing(conversation, {each.student for each in work})
+        sheets = await self._sheets(conversation, assignment.id, folders[:chosen], missing)
+        room = ARCHIVE_BYTES_MAX - sum(packed_size(name, len(sheet)) for name, sheet in sheets.items())
+        archives = _divided([file for each in files[:chosen] for file in each], room)
+        size = sum(file.size for part in archives for file in part)
+        headline = phrases.item_label(assignment.id, assignment.title)
+        summary = ngettext(
+            "{count} student, {size}",
+            "{count} students, {size}",
+            students,
+            size=phrases.format_size(size),
+        )
+        if size >= ANNOUNCED_BYTES_MIN:
+            await conversation.send(card(headline, summary, _coming(len(archives))))
+        last = await self._send_all_but_last(conversation, assignment.id, archives, sheets)
+        return card(
+            headline,
+            summary,
+            *([_limit_reached(left)] if left else []),
+            _(
+                "To return feedback, put your files into the students' folders, or enter points in {sheet}. "
+                "Then zip the folders, and send the archive with /importfeedback.",
+                sheet=next(iter(sheets)),
+            ),
+            buttons=[_continue(assignment.id, folders[chosen - 1], values)] if left else [],
+            files=[last],
+        )
+
+    async def _send_all_but_last(
+        self,
+        conversation: Conversation,
+        assignment_id: str,
+        archives: Sequence[Sequence[SubmittedFile]],
+        sheets: Mapping[str, bytes],
+    ) -> OutgoingFile:
+        """Returns the last archive, for the reply. Only one is in memory at a time."""
+        for number, files in enumerate(archives, start=1):
+            name = _numbered(f"{assignment_id}-submissions", ".zip", number, len(archives))
+            content = await self._archive(conversation, files, sheets if number == 1 else {})
+            archive = OutgoingFile(name, "application/zip", content)
+            if number < len(archives):
+                await conversation.send(card(name, files=[archive]))
+        return archive
+
+    async def _missing(self, conversation: Conversation, handed_in: Collection[str]) -> list[User]:
+        """The other students of the class."""
+        return [
+            user
+            for user in await people.all_users(self._client, conversation.token)
+            if user.role == "student" and not user.disabled and user.username not in handed_in
+        ]
+
+    async def _sheets(
+        self,
+        conversation: Conversation,
+        assignment_id: str,
+        folders: Sequence[Folder],
+        missing: Sequence[User],
+    ) -> Mapping[str, bytes]:
+        """The CSV files by name."""
+        token = conversation.token
+        grades = await all_pages(lambda page: self._client.grades(token, assignment_id, page=page))
+        by_submission = {grade.id: grade for grade in grades}
+        rows = sheet_rows(assignment_id, folders, missing, by_submission, self._calendar)
+        sheets = csv_files.write_in_parts(rows)
+        return {
+            _numbered(f"{assignment_id}-grades", ".csv", number, len(sheets)): sheet
+            for number, sheet in enumerate(sheets, start=1)
+        }
+
+    async def _archive(
+        self, conversation: Conversation, files: Sequence[SubmittedFile], sheets: Mapping[str, bytes]
+    ) -> bytes:
+        zone = self._calendar.zone
+        writer = ArchiveWriter()
+        for name, sheet in sheets.items():
+            writer.add(name, sheet, self._calendar.now().astimezone(zone))
+        for each in files:
+            submission = each.submission
+            content = submission.text.encode()
+            if each.file is not None:
+                _file, content = await self._client.download(
+                    conversation.token, submission.id, each.file.sha256
+                )
+            writer.add(each.path, content, submission.submitted_at.astimezone(zone))
+        return writer.finish()
+
+
+def _all(word: str) -> bool:
+    if word.strip().lower() != ALL:
+        raise BadValue(phrases.not_a_choice(word))
+    return True
+
+
+def _after(folders: Sequence[Folder], student: str | None) -> Sequence[Folder]:
+    """The folders after that of this student. Raises BadValue if there are none."""
+    if student is None:
+        return folders
+    places = [
+        place
+        for place, folder in enumerate(folders, start=1)
+        if any(work.student == student for work in folder.works)
+    ]
+    if not places or places[0] == len(folders):
+        raise BadValue(_("There are no submissions after {student}.", student=phrases.shorten(student)))
+    return folders[places[0] :]
+
+
+def _count_students(folders: Sequence[Folder]) -> int:
+    return sum(len(folder.works) for folder in folders)
+
+
+def _count_within_limit(files: Sequence[Sequence[SubmittedFile]]) -> int:
+    """How many folders are not larger than DOWNLOAD_BYTES_MAX together; at least one. `files` are those of
+    each folder."""
+    size = 0
+    for count, each in enumerate(files):
+        size += sum(file.size for file in each)
+        if size > DOWNLOAD_BYTES_MAX and count:
+            return count
+    return len(files)
+
+
+def _divided(files: Sequence[SubmittedFile], room: int) -> list[list[SubmittedFile]]:
+    """The files of each archive. `room`: in the first one, beside the CSV files."""
+    archives: list[list[SubmittedFile]] = [[]]
+    for file in files:
+        size = packed_size(file.path, file.size)
+        if size > room and room < ARCHIVE_BYTES_MAX:
+            archives.append([])
+            room = ARCHIVE_BYTES_MAX
+        archives[-1].append(file)
+        room -= size
+    return archives
+
+
+def _numbered(name: str, suffix: str, number: int, count: int) -> str:
+    """ "A1-submissions.zip", or "A1-submissions-2-of-3.zip"."""
+    return f"{name}{suffix}" if count == 1 else f"{name}-{number}-of-{count}{suffix}"
+
+
+def _coming(archives: int) -> str:
+    return ngettext(
+        "The zip archive comes in a moment.",
+        "{count} zip archives come in a moment, one after the other.",
+        archives,
+    )
+
+
+def _limit_reached(students: int) -> str:
+    return ngettext(
+        "One download has at most {size}. {count} student is left: choose Continue.",
+        "One download has at most {size}. {count} students are left: choose Continue.",
+        students,
+        size=megabytes(DOWNLOAD_BYTES_MAX),
+    )
+
+
+def _continue(assignment_id: str, last: Folder, values: Values) -> Button:
+    attempts = [ALL] if values["attempts"] else []
+    return button(_("Continue"), "download", assignment_id, *attempts, f"after={last.works[0].student}")

@@ -1,0 +1,123 @@
+"""Work that was sent before it arrived, for example while the bot was down. The time of sending is only the
+bot's word, so it counts when an instructor accepts it."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import UTC, datetime, timedelta
+
+from bot.client import Assignment, LmsClient, LmsError, Part, Submission, has_unknown_field
+from bot.commands.assignments import assignment_rules
+from bot.core.dates import Calendar
+from bot.commands.common.replies import button
+from bot.core.command import Conversation
+from bot.core.i18n import _, ngettext, percentage
+from bot.core.messages import Button, Role
+
+AGE_MAX = timedelta(days=7)
+"""The classroom ignores an earlier time of sending."""
+
+
+def sent_time(seconds: float | None, calendar: Calendar) -> datetime | None:
+    """`seconds` since the epoch. None if the time is unknown or of no use."""
+    if not seconds:
+        return None
+    sent, now = datetime.fromtimestamp(seconds, UTC), calendar.now()
+    return sent if now - AGE_MAX <= sent <= now else None
+
+
+def refusal(assignment: Assignment, calendar: Calendar, sent: datetime | None) -> str:
+    """As `assignment_rules.refusal`. Work that was sent before the cut-off is taken after it."""
+    closes = assignment.closes
+    if sent is not None and closes is not None and sent <= closes < calendar.now():
+        calendar = replace(calendar, now=lambda: closes)
+    return assignment_rules.refusal(assignment, calendar)
+
+
+def advice(assignment: Assignment, calendar: Calendar, first: datetime | None, last: datetime | None) -> str:
+    """For the card of a draft whose parts were sent from `first` to `last`. Empty if that makes no
+    difference."""
+    if first is None or last is None:
+        return ""
+    now, zone, closes = calendar.now(), calendar.course_zone, assignment.closes
+    is_closed = closes is not None and now > closes
+    limit = closes if closes is not None and is_closed else assignment.due
+    if first <= limit < last:
+        return _(
+            "You sent a part of this after {when}. If you remove that part, an instructor can accept the "
+            "time at which you sent the rest.",
+            when=calendar.absolute(limit),
+        )
+    when = calendar.absolute(last)
+    if is_closed:
+        return _(
+            "{assignment} has closed, but you sent this before, on {when}. Hand it in: it counts if an "
+            "instructor accepts it.",
+            assignment=assignment.id,
+            when=when,
+        )
+    if assignment_rules.lateness(assignment, last, zone) != assignment_rules.lateness(assignment, now, zone):
+        return _("You sent this on {when}. Hand it in: an instructor can accept that time.", when=when)
+    return ""
+
+
+def mark(submission: Submission) -> list[str]:
+    """For lists and notifications."""
+    if submission.if_accepted is None:
+        return []
+    return [_("sent earlier") if submission.if_accepted.late else _("sent in time")]
+
+
+def details(submission: Submission, calendar: Calendar) -> list[str]:
+    if submission.sent_at is None:
+        return []
+    when, then = calendar.absolute(submission.sent_at), submission.if_accepted
+    if submission.sent_accepted:
+        return [_("An instructor has accepted the time at which it was sent.")]
+    if then is None:
+        return []
+    if not then.late:
+        sent = _("Sent in time, on {when}.", when=when)
+    elif then.percent:
+        sent = _("Sent on {when}: late penalty up to {percent}.", when=when, percent=percentage(then.percent))
+    else:
+        sent = _("Sent on {when}: after the due date.", when=when)
+    if submission.held:
+        return [sent, _("It arrived after the cut-off, and counts only if an instructor accepts it.")]
+    return [sent, _("That time counts if an instructor accepts it.")]
+
+
+def accept_buttons(submission: Submission) -> list[Button]:
+    if submission.if_accepted is None:
+        return []
+    if submission.if_accepted.late:
+        label = _("Accept the time of {submission}", submission=submission.id)
+    else:
+        label = _("Accept {submission} as in time", submission=submission.id)
+    return [button(label, "submissions", f"accept={submission.id}")]
+
+
+def list_button() -> Button:
+    return button(_("Sent earlier"), "submissions", "waiting=yes")
+
+
+async def waiting(
+    client: LmsClient, conversation: Conversation, assignment_id: str = ""
+) -> tuple[list[str], list[Button]]:
+    """A line and a button for other lists, which do not contain work that arrived after the cut-off."""
+    part = Part(0, 1, one_per_team=conversation.role is Role.INSTRUCTOR)
+    try:
+        found = await client.submissions_part(conversation.token, part, assignment_id, sent_earlier=True)
+    except LmsError as error:
+        if not has_unknown_field(error):
+            raise
+        return [], []
+    return ([headline(found.total)], [list_button()]) if found.total else ([], [])
+
+
+def headline(count: int) -> str:
+    return ngettext(
+        "{count} submission was sent earlier than it arrived, and waits for an instructor to accept that.",
+        "{count} submissions were sent earlier than they arrived, and wait for an instructor to accept that.",
+        count,
+    )

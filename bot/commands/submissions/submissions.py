@@ -1,0 +1,379 @@
+"""/submissions."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+
+from bot.client import Assignment, Grade, LmsClient, LmsError, Submission
+from bot.commands.assignments import assignment_rules
+from bot.commands.submissions import sent_earlier
+from bot.commands.assignments.assignments import ASSIGNMENT, active_extensions, find_assignment
+from bot.commands.common import arguments
+from bot.core.dates import Calendar
+from bot.commands.common.people import STUDENT, find_student, require_instructor, student_names
+from bot.commands.common.replies import (
+    PAGE,
+    attached_files,
+    button,
+    card,
+    file_buttons,
+    file_card,
+    menu_button,
+    read_page,
+    saved_card,
+)
+from bot.commands.common.upgrades import require_upgraded
+from bot.commands.grading.grades import grade_details, grade_points
+from bot.commands.submissions.submission_drafts import describe_drafts
+from bot.commands.teams.teams import member_names
+from bot.core import phrases
+from bot.core.command import (
+    INSTRUCTORS,
+    STUDENTS,
+    Arg,
+    BadValue,
+    Command,
+    Conversation,
+    NotThisArgument,
+    Values,
+    too_many_words,
+)
+from bot.core.i18n import N_, _, ngettext, percentage
+from bot.core.messages import Button, OutgoingFile, Reply, Role
+from bot.core.richtext import quote
+from protos.receipts import short_receipt
+
+EXAMPLE = "/submissions S1"
+SHOWN_CHARACTERS = 2_000
+
+SUBMISSION_ID = arguments.never_text(arguments.item_id("S"))
+"""Rejects anything but an id: feedback typed after a name must never reach another student."""
+
+
+class Submissions:
+    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
+        self._client = client
+        self._calendar = calendar
+
+    def commands(self) -> tuple[Command, ...]:
+        return (
+            Command(
+                "submissions",
+                N_("list submissions"),
+                EXAMPLE,
+                self.read,
+                STUDENTS | INSTRUCTORS,
+                (
+                    PAGE,
+                    Arg("submission", N_("Which submission?"), parse=_submission_id, required=False),
+                    Arg(
+                        "file",
+                        N_("Which file? Its number."),
+                        parse=arguments.whole_number(1, arguments.FILES_MAX),
+                        required=False,
+                    ),
+                    replace(ASSIGNMENT, required=False),
+                    Arg(
+                        "waiting",
+                        N_("Only work that was sent earlier than it arrived: yes or no?"),
+                        parse=arguments.yes_or_no,
+                        required=False,
+                        named=True,
+                    ),
+                    Arg(
+                        "accept",
+                        N_("For instructors: the submission that counts as handed in when it was sent."),
+                        parse=SUBMISSION_ID,
+                        required=False,
+                        named=True,
+                    ),
+                    STUDENT,
+                ),
+                aside=True,
+                lists=("submissions",),
+            ),
+        )
+
+    async def read(self, conversation: Conversation, values: Values) -> Reply:
+        wanted, student = values["assignment"] or "", values["student"] or ""
+        if values["accept"]:
+            return await self._accept(conversation, values["accept"])
+        if values["submission"] and (wanted or student):
+            raise BadValue(too_many_words(wanted or student, EXAMPLE))
+        if values["submission"] and values["file"]:
+            return await self._one_file(conversation, values["submission"], values["file"])
+        if values["submission"]:
+            return await self._open(conversation, values["submission"])
+        if wanted:
+            await find_assignment(self._client, self._calendar, conversation, wanted)
+        if values["waiting"]:
+            if student:
+                raise BadValue(too_many_words(student, "/submissions waiting=yes"))
+            return await self._waiting(conversation, values["page"], wanted)
+        if student:
+            require_instructor(conversation, student, EXAMPLE)
+            student = find_student(await student_names(self._client, conversation.token, [student]), student)
+        instructor = conversation.role is Role.INSTRUCTOR
+        of = [
+            *([f"assignment={wanted}"] if wanted else []),
+            *([f"student={student}"] if student else []),
+        ]
+        shown = await read_page(
+            lambda part: self._client.submissions_part(conversation.token, part, wanted, student),
+            values["page"],
+            "submissions",
+            *of,
+            newest_first=True,
+            one_per_team=instructor and not student,
+        )
+        drafts, draft_buttons = await describe_drafts(self._client, self._calendar, conversation)
+        waiting, waiting_buttons = await sent_earlier.waiting(self._client, conversation, wanted)
+        if not shown.total:
+            buttons = [*waiting_buttons, *draft_buttons, menu_button("assignments")]
+            return card(_("No submissions yet."), *waiting, *drafts, buttons=buttons)
+        return card(
+            ngettext("{count} submission", "{count} submissions", shown.total),
+            *(submission_line(each, self._calendar, instructor) for each in shown.items),
+            *shown.place,
+            *waiting,
+            *drafts,
+            buttons=[
+                *(button(phrases.open_item(each.id), "submissions", each.id) for each in shown.items),
+                *waiting_buttons,
+                *draft_buttons,
+            ],
+            pager=shown.pager,
+        )
+
+    async def _waiting(self, conversation: Conversation, page: int | None, assignment_id: str) -> Reply:
+        instructor, token = conversation.role is Role.INSTRUCTOR, conversation.token
+        try:
+            shown = await read_page(
+                lambda part: self._client.submissions_part(token, part, assignment_id, sent_earlier=True),
+                page,
+                "submissions",
+                "waiting=yes",
+                *([f"assignment={assignment_id}"] if assignment_id else []),
+                one_per_team=instructor,
+            )
+        except LmsError as error:
+            require_upgraded(error, "submissions")
+            raise
+        if not shown.total:
+            return card(_("No work waits to be accepted."), buttons=[menu_button("submissions")])
+        lines, buttons = [], []
+        for each in shown.items:
+            when = self._calendar.absolute(each.sent_at or each.submitted_at)
+            lines.append(", ".join([submission_headline(each, instructor), *sent_earlier.mark(each), when]))
+            opening = button(phrases.open_item(each.id), "submissions", each.id)
+            buttons += sent_earlier.accept_buttons(each) if instructor else [opening]
+        return card(
+            sent_earlier.headline(shown.total), *lines, *shown.place, buttons=buttons, pager=shown.pager
+        )
+
+    async def _accept(self, conversation: Conversation, submission_id: str) -> Reply:
+        if conversation.role is not Role.INSTRUCTOR:
+            raise BadValue(_("Only instructors can accept the time at which work was sent."))
+        try:
+            receipt = await self._client.accept_sent_time(
+                conversation.token, conversation.request_id, submission_id
+            )
+        except LmsError as error:
+            require_upgraded(error, "submissions")
+            raise
+        accepted = receipt.item
+        return saved_card(
+            receipt,
+            _("Accepted {submission}", submission=submission_headline(accepted, instructor=True)),
+            when_handed_in(accepted, self._calendar),
+            buttons=[
+                button(phrases.open_item(accepted.id), "submissions", accepted.id),
+                sent_earlier.list_button(),
+            ],
+        )
+
+    async def _open(self, conversation: Conversation, submission_id: str) -> Reply:
+        submission = await self._client.submission(conversation.token, submission_id)
+        assignment = await self._client.assignment(conversation.token, submission.assignment_id)
+        grade = await grade_of(self._client, conversation, submission_id)
+        instructor = conversation.role is Role.INSTRUCTOR
+        files = await attached_files(self._client, conversation, submission.id, submission.files)
+        if len(submission.text) > SHOWN_CHARACTERS:
+            files.insert(0, OutgoingFile(f"{submission.id}.txt", "text/plain", submission.text.encode()))
+        same = submission.same_files_as
+        return card(
+            submission_headline(submission, instructor),
+            when_handed_in(submission, self._calendar),
+            *await self._lateness(conversation, submission, assignment),
+            *sent_earlier.details(submission, self._calendar),
+            *(phrases.file_line(file.name, file.size) for file in submission.files),
+            *([_("The same file is in {submissions}", submissions=", ".join(same))] if same else []),
+            *([quote(phrases.excerpt(submission.text, SHOWN_CHARACTERS))] if submission.text else []),
+            *([_grade_detail(grade, instructor)] if grade else []),
+            *(await self._different_grades(conversation, submission, grade) if instructor else []),
+            *(grade_details(grade) if grade and instructor else []),
+            # Submissions from before there were receipts have no hash.
+            *([receipt_line(submission)] if submission.sha256 and not instructor else []),
+            buttons=[
+                *file_buttons("submissions", submission.id, submission.files),
+                *(
+                    _instructor_buttons(submission, assignment)
+                    if instructor
+                    else self._student_buttons(submission, assignment)
+                ),
+            ],
+            files=files,
+        )
+
+    async def _different_grades(
+        self, conversation: Conversation, submission: Submission, grade: Grade | None
+    ) -> list[str]:
+        """Of the other members of the team."""
+        points = grade and grade_points(grade)
+        lines = []
+        for member in submission.team:
+            other = await grade_of(self._client, conversation, member.submission_id)
+            if other is not None and grade_points(other) != points:
+                lines.append(f"{member.display_name}: {grade_points(other)}")
+        return lines
+
+    async def _lateness(
+        self, conversation: Conversation, submission: Submission, assignment: Assignment
+    ) -> list[str]:
+        """The late penalty and its explanation."""
+        if submission.held or not submission.late_percent or assignment.rules.late is None:
+            return []
+        due = assignment.due
+        if conversation.role is Role.INSTRUCTOR:
+            extensions = await active_extensions(self._client, conversation, assignment)
+            due = extensions[submission.student].due if submission.student in extensions else due
+        how_late = assignment_rules.explain_penalty(assignment.rules.late, submission.submitted_at - due)
+        return [
+            _(
+                "{how_late}: up to {percent} of the points off",
+                how_late=how_late,
+                percent=percentage(submission.late_percent),
+            )
+        ]
+
+    def _student_buttons(self, submission: Submission, assignment: Assignment) -> list[Button]:
+        if assignment_rules.refusal(assignment, self._calendar):
+            return [menu_button("assignments")]
+        if assignment.questions:
+            return [button(_("Open the quiz"), "quiz", assignment.id)]
+        label = _("Hand in") if submission.recorded else _("Hand in again")
+        return [button(label, "submit", assignment.id)]
+
+    async def _one_file(self, conversation: Conversation, submission_id: str, number: int) -> Reply:
+        submission = await self._client.submission(conversation.token, submission_id)
+        back = button(phrases.open_item(submission_id), "submissions", submission_id)
+        return await file_card(self._client, conversation, submission_id, submission.files, number, back)
+
+
+def one_for_each_team(submissions: Iterable[Submission]) -> list[Submission]:
+    """Of the members' submissions with the same work, the first one. Its team are the members whose
+    submissions are among these."""
+    together: dict[str, list[Submission]] = {}
+    for each in submissions:
+        together.setdefault(original_id(each), []).append(each)
+    found = []
+    for same in together.values():
+        students = {each.student for each in same}
+        team = tuple(member for member in same[0].team if member.username in students)
+        found.append(replace(same[0], team=team))
+    return found
+
+
+def original_id(submission: Submission) -> str:
+    """For a team: the submission of the member who has handed in."""
+    return submission.team[0].submission_id if submission.team else submission.id
+
+
+def student_names_of(submission: Submission, *, usernames: bool = False) -> str:
+    """Of everybody who got the work."""
+    if submission.team:
+        return member_names(submission.team, usernames=usernames)
+    name = submission.student_name
+    return phrases.name_and_username(name, submission.student) if usernames else name
+
+
+async def newest_attempts(
+    client: LmsClient, token: str, assignment_id: str, students: Iterable[str]
+) -> Mapping[str, Submission]:
+    """By user name."""
+    # Sorted by time: the newest attempt overwrites the others.
+    return {each.student: each for each in await client.submissions_of(token, assignment_id, students)}
+
+
+async def grade_of(client: LmsClient, conversation: Conversation, submission_id: str) -> Grade | None:
+    """The grade, or None if this user has no access to one."""
+    try:
+        return await client.grade(conversation.token, submission_id)
+    except LmsError as error:
+        if error.code != "NOT_FOUND":
+            raise
+        return None
+
+
+def _submission_id(word: str) -> str:
+    """An assignment id is left to the next argument."""
+    if arguments.is_item_id(arguments.plain_id(word), "A"):
+        raise NotThisArgument(phrases.not_an_id(word, "S1"))
+    return arguments.item_id("S")(word)
+
+
+def submission_headline(submission: Submission, instructor: bool) -> str:
+    who = student_names_of(submission, usernames=instructor)
+    if submission.recorded or submission.held:
+        return f"{submission.id}: {submission.assignment_id}, {who}"
+    return _(
+        "{submission}: {assignment}, {student}, attempt {attempt}",
+        submission=submission.id,
+        assignment=submission.assignment_id,
+        student=who,
+        attempt=submission.attempt,
+    )
+
+
+def submission_line(submission: Submission, calendar: Calendar, instructor: bool) -> str:
+    headline = submission_headline(submission, instructor)
+    marks = ([_("LATE")] if submission.late else []) + ([_("graded")] if submission.graded else [])
+    when = calendar.absolute(submission.submitted_at)
+    return ", ".join([headline, when, *marks, *sent_earlier.mark(submission)])
+
+
+def _grade_detail(grade: Grade, instructor: bool) -> str:
+    points = grade_points(grade)
+    if not instructor:
+        return _("Grade: {points}", points=points)
+    if grade.released:
+        return _("Grade: {points}, by {grader}, released", points=points, grader=grade.grader)
+    return _("Grade: {points}, by {grader}, draft", points=points, grader=grade.grader)
+
+
+def _instructor_buttons(submission: Submission, assignment: Assignment) -> list[Button]:
+    if submission.held:
+        return [*sent_earlier.accept_buttons(submission), menu_button("pending")]
+    extra = {each.student: each.attempts_max for each in assignment.extra_attempts}
+    attempts_max = extra.get(submission.student, assignment.rules.attempts_max)
+    another = button(_("Allow another attempt"), "allowattempt", assignment.id, submission.student)
+    return [
+        *sent_earlier.accept_buttons(submission),
+        button(_("Grade {submission}", submission=submission.id), "grade", submission.id),
+        *([another] if attempts_max and submission.attempt >= attempts_max else []),
+        menu_button("pending"),
+    ]
+
+
+def when_handed_in(submission: Submission, calendar: Calendar) -> str:
+    if submission.recorded:
+        return _("Not handed in here")
+    when = calendar.absolute(submission.submitted_at)
+    return _("Handed in {when}, LATE", when=when) if submission.late else _("Handed in {when}", when=when)
+
+
+def receipt_line(submission: Submission) -> str:
+    """The input of `lmsctl receipt verify`."""
+    short = short_receipt(submission.id, submission.sha256, submission.index, submission.term)
+    return _("Receipt: {receipt}", receipt=short)

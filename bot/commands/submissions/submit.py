@@ -1,0 +1,386 @@
+"""/submit: shows what will be handed in, asks for confirmation, and returns a receipt."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import datetime
+
+from bot.client import Assignment, Lateness, LmsClient, LmsError, Submission, Team
+from bot.commands.assignments import assignment_rules
+from bot.commands.submissions import sent_earlier
+from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
+from bot.commands.common import arguments
+from bot.core.dates import Calendar
+from bot.commands.common.replies import all_pages, card, menu_button
+from bot.commands.grading.grades import grade_points
+from bot.commands.submissions.photos import describe_files, upload_work
+from bot.commands.submissions.submission_drafts import first_sent
+from bot.commands.submissions.submissions import grade_of, receipt_line, when_handed_in
+from bot.commands.teams.teams import member_names, own_teams
+from bot.core import phrases
+from bot.core.command import (
+    BASIS,
+    SENT_AT,
+    STUDENTS,
+    Arg,
+    BadFiles,
+    BadValue,
+    Card,
+    Choice,
+    Command,
+    Conversation,
+    Values,
+)
+from bot.core.i18n import N_, AnyText, _, percentage
+from bot.core.messages import FileRef, FileUnavailable, Reply
+from bot.core.richtext import Text, quote
+
+SHOWN_CHARACTERS = 2_000
+
+IN_TIME = "timely"
+"""The first word of the basis of a card for work in time. For late work it is the penalty in percent. The
+user names of the team's members follow."""
+
+_CLOSED_REASONS = frozenset({"NOT_OPEN", "CLOSED", "ATTEMPTS_USED"})
+"""Errors whose dates are in UTC."""
+
+
+async def same_file_warnings(
+    conversation: Conversation,
+    references: Sequence[FileRef],
+    earlier: Sequence[Submission],
+    assignment_id: str,
+) -> list[str]:
+    """A warning for each file that was handed in before. Only files with the size of an earlier one are
+    fetched."""
+    holders: dict[str, Submission] = {}
+    for submission in earlier:
+        for file in submission.files:
+            holders.setdefault(file.sha256, submission)
+    sizes = {file.size for submission in earlier for file in submission.files}
+    lines = []
+    for reference in references:
+        if not holders or (reference.size and reference.size not in sizes):
+            continue
+        try:
+            content = await conversation.fetch(reference)
+        except FileUnavailable:
+            continue  # reported when the work is handed in
+        holder = holders.get(hashlib.sha256(content).hexdigest())
+        if holder is not None:
+            lines.append(_same_file_warning(reference.name, holder, assignment_id))
+    return lines
+
+
+def _same_file_warning(name: str, holder: Submission, assignment_id: str) -> str:
+    if holder.assignment_id == assignment_id:
+        return _(
+            "Note: {name} is the same file as in your attempt {attempt} ({submission}).",
+            name=name,
+            attempt=holder.attempt,
+            submission=holder.id,
+        )
+    return _(
+        "Note: {name} is the same file as in your {submission} for {assignment}.",
+        name=name,
+        submission=holder.id,
+        assignment=holder.assignment_id,
+    )
+
+
+async def replaced_attempt(
+    client: LmsClient, conversation: Conversation, earlier: Sequence[Submission], assignment_id: str
+) -> list[str]:
+    """The content and the grade of the previous attempt, which no longer counts. `earlier` are all
+    submissions of the student, oldest first."""
+    attempts = [each for each in earlier if each.assignment_id == assignment_id]
+    if not attempts:
+        return []
+    replaced = attempts[-1]
+    content = [file.name for file in replaced.files] + ([_("text")] if replaced.text else [])
+    grade = await grade_of(client, conversation, replaced.id)
+    return [
+        _(
+            "This replaces your attempt {attempt} ({content}): only the newest attempt is graded.",
+            attempt=replaced.attempt,
+            content=", ".join(content),
+        ),
+        *(
+            [
+                _(
+                    "Attempt {attempt} was graded {points}. That grade counts until the new attempt is "
+                    "graded.",
+                    attempt=replaced.attempt,
+                    points=grade_points(grade),
+                )
+            ]
+            if grade
+            else []
+        ),
+    ]
+
+
+class SubmitCommand:
+    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
+        self._client = client
+        self._calendar = calendar
+
+    def commands(self) -> tuple[Command, ...]:
+        return (
+            Command(
+                "submit",
+                N_("hand in your work"),
+                "/submit A1 A leader is elected by a majority.",
+                self.submit,
+                STUDENTS,
+                (
+                    replace(ASSIGNMENT, choices=self._open_choices, check=self._check_open),
+                    Arg(
+                        "text",
+                        N_("Your work, as text."),
+                        parse=arguments.bounded(arguments.TEXT_CHARACTERS_MAX),
+                        required=False,
+                        rest=True,
+                        check=self._check_not_title,
+                    ),
+                    Arg(
+                        "files",
+                        N_("Send your work: photos, files or text."),
+                        required=False,
+                        files=True,
+                    ),
+                ),
+                confirm=self.preview,
+                confirm_label=N_("Hand in"),
+                collects=True,
+            ),
+        )
+
+    async def preview(self, conversation: Conversation, values: Values) -> Card:
+        """The basis is the late penalty, and who gets the work. If the penalty has increased or the team has
+        changed on confirmation, a new card is shown."""
+        words, files = values["text"], values["files"]
+        if not words and not files:
+            raise BadFiles(_("Please send your work as text or files."))
+        assignment = await self._open_assignment(conversation, values["assignment"])
+        earlier = await all_pages(lambda page: self._client.submissions(conversation.token, page=page))
+        now = self._calendar.now()
+        lateness = assignment_rules.lateness(assignment, now, self._calendar.course_zone)
+        teams = await own_teams(self._client, conversation, assignment.id)
+        team = next((each for each in teams if not each.invited), None)
+        if team is not None and assignment.closes is not None and now > assignment.closes:
+            # It is for those who could hand in when it was sent.
+            team = replace(team, members=tuple(replace(each, closed=False) for each in team.members))
+        headline = _hand_in_card(
+            assignment.id, assignment.title, assignment.submissions + 1, assignment.rules.attempts_max
+        )
+        first = first_sent(self._calendar, conversation, assignment.id)
+        advice = sent_earlier.advice(assignment, self._calendar, first, self._sent_at(values))
+        content: list[Text | AnyText] = [
+            *describe_files(files),
+            *await same_file_warnings(conversation, files, earlier, assignment.id),
+            *([quote(phrases.excerpt(words, SHOWN_CHARACTERS))] if words else []),
+        ]
+        shown = card(
+            headline,
+            *(_for_team(team) if team else _invitations(teams)),
+            *self._due(assignment, lateness, now),
+            *([advice] if advice else []),
+            *await replaced_attempt(self._client, conversation, earlier, assignment.id),
+            *content,
+        )
+        shown = replace(shown, brief=card(headline, *content).text)
+        members = [] if team is None else [each.username for each in team.joined if not each.closed]
+        return Card(shown, " ".join([str(lateness.percent) if lateness.late else IN_TIME, *members]))
+
+    async def submit(self, conversation: Conversation, values: Values) -> Reply:
+        files = await upload_work(self._client, conversation, values["files"])
+        shown, _space, members = (values.get(BASIS) or "").partition(" ")
+        try:
+            receipt = await self._client.submit(
+                conversation.token,
+                conversation.request_id,
+                values["assignment"],
+                values["text"] or "",
+                files,
+                _shown_lateness(shown),
+                members.split(),
+                self._sent_at(values),
+            )
+        except LmsError as error:
+            if error.reason in _CLOSED_REASONS:
+                raise await self._with_local_dates(conversation, values["assignment"], error) from error
+            raise
+        submission = receipt.item
+        handed_in = card(
+            _receipt_headline(submission, await self._label(conversation, submission.assignment_id)),
+            *([_("For {names}", names=member_names(submission.team))] if submission.team else []),
+            when_handed_in(submission, self._calendar),
+            *(
+                [
+                    _(
+                        "Late penalty: up to {percent} of the points",
+                        percent=percentage(submission.late_percent),
+                    )
+                ]
+                if submission.late_percent and not submission.held
+                else []
+            ),
+            *sent_earlier.details(submission, self._calendar),
+            *(phrases.file_line(file.name, file.size) for file in submission.files),
+            *([phrases.file_line(_("text"), len(submission.text.encode()))] if submission.text else []),
+            receipt_line(submission),
+            buttons=[menu_button("submissions"), menu_button("assignments")],
+        )
+        return replace(handed_in, saved=True)
+
+    def _sent_at(self, values: Values) -> datetime | None:
+        return sent_earlier.sent_time(values.get(SENT_AT), self._calendar)
+
+    def _refusal(self, conversation: Conversation, assignment: Assignment) -> str:
+        sent = first_sent(self._calendar, conversation, assignment.id)
+        return sent_earlier.refusal(assignment, self._calendar, sent)
+
+    async def _label(self, conversation: Conversation, assignment_id: str) -> str:
+        """Without the title if that cannot be read now: the work is saved anyway."""
+        try:
+            assignment = await self._client.assignment(conversation.token, assignment_id)
+        except LmsError:
+            return assignment_id
+        return phrases.item_label(assignment_id, assignment.title)
+
+    def _due(self, assignment: Assignment, lateness: Lateness, now: datetime) -> list[str]:
+        """The due date, and the late penalty after it."""
+        lines = [_due_or_late(self._calendar.due(assignment.due), lateness.late)]
+        if lateness.percent and assignment.rules.late:
+            how_late = assignment_rules.explain_penalty(assignment.rules.late, now - assignment.due)
+            lines.append(
+                _(
+                    "{how_late}: up to {points} of {points_max} points off ({percent})",
+                    how_late=how_late,
+                    points=phrases.format_points(lateness.percent * assignment.points),
+                    points_max=assignment.points,
+                    percent=percentage(lateness.percent),
+                )
+            )
+        return lines
+
+    async def _open_assignment(self, conversation: Conversation, assignment_id: str) -> Assignment:
+        """Raises BadValue if this student cannot hand in work."""
+        assignment = await find_assignment(self._client, self._calendar, conversation, assignment_id)
+        if assignment.questions:
+            raise BadValue(
+                _("{assignment} is a quiz. Answer it with /quiz {assignment}.", assignment=assignment.id)
+            )
+        why_not = self._refusal(conversation, assignment)
+        if why_not:
+            raise BadValue(why_not)
+        return assignment
+
+    async def _check_open(self, conversation: Conversation, assignment_id: str) -> None:
+        await self._open_assignment(conversation, assignment_id)
+
+    async def _check_not_title(self, conversation: Conversation, words: str) -> None:
+        """Rejects the title of an assignment as the text of a submission."""
+        for assignment in await self._assignments(conversation):
+            if assignment.title.casefold().split() == words.casefold().split():
+                raise BadValue(
+                    _(
+                        "“{words}” is the title of {assignment}. Please send your work.",
+                        words=phrases.shorten(words),
+                        assignment=assignment.id,
+                    )
+                )
+
+    async def _assignments(self, conversation: Conversation) -> list[Assignment]:
+        return await all_pages(lambda page: self._client.assignments(conversation.token, page=page))
+
+    async def _open_choices(self, conversation: Conversation, values: Values) -> list[Choice]:
+        """The assignments that accept work from this student, by due date."""
+        found = await self._assignments(conversation)
+        written = [each for each in found if not each.questions]
+        taken = [each for each in written if not self._refusal(conversation, each)]
+        if not taken:
+            raise BadValue(_("You have no open assignments."))
+        taken.sort(key=lambda each: each.due)
+        return [Choice(each.id, phrases.item_label(each.id, each.title)) for each in taken]
+
+    async def _with_local_dates(
+        self, conversation: Conversation, assignment_id: str, error: LmsError
+    ) -> LmsError:
+        """The error with dates in the time zone of the chat, if the assignment can be read."""
+        try:
+            assignment = await self._client.assignment(conversation.token, assignment_id)
+        except LmsError:
+            return error
+        reason = assignment_rules.refusal(assignment, self._calendar)
+        return LmsError(error.code, error.reason, reason) if reason else error
+
+
+def _receipt_headline(submission: Submission, assignment: str) -> str:
+    if submission.held:
+        return _("Stored {submission} for {assignment}", submission=submission.id, assignment=assignment)
+    return _(
+        "Handed in {submission}: attempt {attempt} of {assignment}",
+        submission=submission.id,
+        attempt=submission.attempt,
+        assignment=assignment,
+    )
+
+
+def _invitations(teams: Sequence[Team]) -> list[str]:
+    """A student who has joined no team hands in alone."""
+    return [
+        _("For you alone. To hand in with {names}, first join the team with /teams.", names=names)
+        for names in (member_names(team.joined) for team in teams)
+    ]
+
+
+def _for_team(team: Team) -> list[str]:
+    """Who gets the work, and who does not. Empty if nobody else is in the team."""
+    if len(team.members) < 2:
+        return []
+    invited = [member for member in team.members if member.invited]
+    closed = [member for member in team.joined if member.closed]
+    lines = [_("For {names}", names=member_names([each for each in team.joined if not each.closed]))]
+    if invited:
+        lines.append(_("{names} will get it as well after joining your team.", names=member_names(invited)))
+    if closed:
+        lines.append(
+            _(
+                "Not for {names}, who cannot hand in any more: earlier work stays.",
+                names=member_names(closed),
+            )
+        )
+    return lines
+
+
+def _shown_lateness(basis: str) -> Lateness | None:
+    """The late penalty that the card has shown; None without a card."""
+    if not basis:
+        return None
+    return Lateness(False, 0) if basis == IN_TIME else Lateness(True, int(basis))
+
+
+def _hand_in_card(assignment_id: str, title: str, attempt: int, attempts_max: int) -> str:
+    """`attempts_max` is 0 if unlimited."""
+    if attempts_max:
+        return _(
+            "Hand in {assignment}: {title}, attempt {attempt} of {attempts_max}?",
+            assignment=assignment_id,
+            title=title,
+            attempt=attempt,
+            attempts_max=attempts_max,
+        )
+    return _(
+        "Hand in {assignment}: {title}, attempt {attempt}?",
+        assignment=assignment_id,
+        title=title,
+        attempt=attempt,
+    )
+
+
+def _due_or_late(due: str, late: bool) -> str:
+    return _("LATE: it was due {due}", due=due) if late else _("Due {due}", due=due)

@@ -1,0 +1,472 @@
+"""/team, /teams and /setteams: students who hand in an assignment together."""
+
+from __future__ import annotations
+
+import re
+import secrets
+import unicodedata
+from collections.abc import Sequence, Set
+from dataclasses import replace
+from functools import partial
+
+from bot.client import PAGE_SIZE, LmsClient, LmsError, Part, Receipt, Team, TeamMember, team_change
+from bot.commands.assignments.assignments import (
+    ASSIGNMENT,
+    assignment_choices,
+    find_assignment,
+    open_button,
+    require_not_withdrawn,
+    team_size,
+)
+from bot.commands.common import arguments, csv_files
+from bot.commands.common.columns import PERSON_COLUMNS, find_columns
+from bot.commands.common.csv_files import BadSheet, Problem, Sheet
+from bot.core.dates import Calendar
+from bot.commands.common.people import find_student, student_names
+from bot.commands.common.replies import PAGE, all_pages, button, card, menu_button, read_page, saved_card
+from bot.commands.common.student_rows import StudentRows, users_in_rows
+from bot.commands.common.upgrades import require_upgraded
+from bot.core import phrases
+from bot.core.command import (
+    BASIS,
+    INSTRUCTORS,
+    STUDENTS,
+    Arg,
+    BadFiles,
+    BadValue,
+    Card,
+    Choice,
+    Command,
+    Conversation,
+    Values,
+)
+from bot.core.i18n import N_, _, ngettext, words_in_all_languages
+from bot.core.messages import Button, Reply, Role
+
+JOIN = "join"
+LEAVE = "leave"
+TEAMS_SHOWN = 20
+NAMES_SHOWN = 20
+
+_ALONE_WORDS = words_in_all_languages(N_("alone"))
+_SIZE = re.compile(r"(?:\D*\s)?(\d{1,2})")
+"""Reads "3" and "up to 3"."""
+_SEPARATOR = re.compile(r"\s*[,;\n]\s*")
+_TEAM_COLUMNS = ("team", "group", "teamname", "groupname", "gruppe", "gruppenname", "groups", "gruppen")
+
+
+class Teams:
+    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
+        self._client = client
+        self._calendar = calendar
+
+    def commands(self) -> tuple[Command, ...]:
+        assignment = replace(ASSIGNMENT, parse=arguments.never_text(ASSIGNMENT.parse))
+        return (
+            Command(
+                "team",
+                N_("hand in an assignment together with others"),
+                "/team A1 linus",
+                self.change,
+                STUDENTS,
+                (
+                    Arg(
+                        "assignment",
+                        N_("Which assignment?"),
+                        parse=arguments.never_text(arguments.item_id("A", "T")),
+                        choices=self._for_teams,
+                    ),
+                    Arg(
+                        "partners",
+                        N_(
+                            "Who hands in with you? Type their names or user names, with commas between them."
+                        ),
+                        parse=arguments.bounded(arguments.QUESTION_CHARACTERS_MAX),
+                        rest=True,
+                    ),
+                ),
+                lists=("assignments",),
+            ),
+            Command(
+                "teams",
+                N_("list teams"),
+                "/teams A1",
+                self.read,
+                STUDENTS | INSTRUCTORS,
+                (replace(ASSIGNMENT, required=False), PAGE),
+                aside=True,
+            ),
+            Command(
+                "setteams",
+                N_("set the teams for an assignment, or let students form them"),
+                "/setteams A1 ada linus, edsger barbara",
+                self.set_teams,
+                INSTRUCTORS,
+                (
+                    replace(assignment, choices=assignment_choices(self._client)),
+                    Arg(
+                        "teams",
+                        N_("Who are the teams?"),
+                        parse=arguments.bounded(arguments.TEXT_CHARACTERS_MAX),
+                        required=False,
+                        rest=True,
+                    ),
+                    Arg(
+                        "file",
+                        N_(
+                            "Type the teams, such as: ada linus, edsger barbara. Or send a CSV file with the "
+                            "columns team and username. “up to 3” lets the students form teams, “alone” "
+                            "allows none, and A1 takes the teams of A1."
+                        ),
+                        required=False,
+                        files=True,
+                        files_max=1,
+                    ),
+                ),
+                confirm=self.preview,
+            ),
+        )
+
+    async def read(self, conversation: Conversation, values: Values) -> Reply:
+        wanted = values["assignment"] or ""
+        details = []
+        if wanted:
+            assignment = await find_assignment(self._client, self._calendar, conversation, wanted)
+            details = [phrases.item_label(assignment.id, assignment.title), *team_size(assignment)]
+        fetch = partial(self._client.teams_part, conversation.token, wanted)
+        shown = await read_page(fetch, values["page"], "teams", *([wanted] if wanted else []))
+        instructor = conversation.role is Role.INSTRUCTOR
+        if instructor and wanted and shown.total:
+            alone = await self._client.enabled_users(
+                conversation.token, Role.STUDENT.value, Part(0, NAMES_SHOWN), wanted
+            )
+            details += _without_team([user.name for user in alone.items], alone.total)
+        return card(
+            ngettext("{count} team", "{count} teams", shown.total)
+            if shown.total
+            else _("There are no teams yet."),
+            *details,
+            *(_team_line(team, instructor=instructor) for team in shown.items),
+            *shown.place,
+            buttons=[
+                *([] if instructor else [each for team in shown.items for each in team_buttons(team)]),
+                *([menu_button("setteams", *([wanted] if wanted else []))] if instructor else []),
+                menu_button("assignments"),
+            ],
+            pager=shown.pager,
+        )
+
+    async def change(self, conversation: Conversation, values: Values) -> Reply:
+        """`/team A1 linus` invites; the buttons `/team T1 join` and `/team T1 leave` answer an invitation."""
+        item, words = values["assignment"], values["partners"]
+        token, request_id = conversation.token, conversation.request_id
+        try:
+            if item.startswith("A"):
+                invited = [name for name in _SEPARATOR.split(words) if name]
+                return _invited(await self._client.invite(token, request_id, item, invited))
+            if words.strip().lower() == JOIN:
+                return _joined(await self._client.join_team(token, request_id, item), conversation.username)
+            if words.strip().lower() == LEAVE:
+                return _left(await self._client.leave_team(token, request_id, item))
+        except LmsError as error:
+            require_upgraded(error, "team")
+            if "invited" in error.violations:
+                why = f"{phrases.capitalize(error.violations['invited'])}."
+                raise LmsError("INVALID_ARGUMENT", error.reason, why, {"partners": why}) from error
+            raise
+        why = _("Type {join} or {leave} after {team}.", join=JOIN, leave=LEAVE, team=item)
+        raise LmsError("INVALID_ARGUMENT", "INVALID_FIELD", why, {"partners": why})
+
+    async def preview(self, conversation: Conversation, values: Values) -> Card:
+        assignment = await find_assignment(self._client, self._calendar, conversation, values["assignment"])
+        require_not_withdrawn(assignment)
+        teams, team_max = await self._wanted(conversation, values)
+        basis = team_change(assignment.id, teams, team_max)
+        # A new request id each time, so that the dry run is not answered from the first one.
+        changed = (await self._set(conversation, secrets.token_hex(16), basis, dry_run=True)).item
+        title = phrases.item_label(assignment.id, assignment.title)
+        if team_max is None:
+            headline = ngettext(
+                "Set {count} team for {assignment}?",
+                "Set {count} teams for {assignment}?",
+                len(changed),
+                assignment=title,
+            )
+            without = await self._left_without_team(conversation, assignment.id, changed)
+            details = [*_describe(changed), *without]
+        elif team_max > 1:
+            headline = _("Let students form teams for {assignment}?", assignment=title)
+            details = team_size(replace(assignment, team_max=team_max))
+        else:
+            headline = _("Let every student hand in {assignment} alone?", assignment=title)
+            details = [_("Existing teams end. What they have handed in stays.")]
+        return Card(card(headline, *details, _("The students are notified.")), basis)
+
+    async def set_teams(self, conversation: Conversation, values: Values) -> Reply:
+        receipt = await self._set(conversation, conversation.request_id, values[BASIS])
+        assignment_id = values["assignment"]
+        assignment = await self._client.assignment(conversation.token, assignment_id)
+        headline = _("Changed the teams for {assignment}", assignment=assignment_id)
+        details = _describe(receipt.item) or team_size(assignment) or [_("Every student hands in alone.")]
+        return saved_card(
+            receipt,
+            headline,
+            *details,
+            buttons=[menu_button("teams", assignment_id), open_button(assignment)],
+        )
+
+    async def _set(
+        self, conversation: Conversation, request_id: str, change: str, *, dry_run: bool = False
+    ) -> Receipt[tuple[Team, ...]]:
+        try:
+            return await self._client.set_teams(conversation.token, request_id, change, dry_run=dry_run)
+        except LmsError as error:
+            require_upgraded(error, "setteams")
+            if not error.violations:
+                raise
+            reasons = map(phrases.capitalize, error.violations.values())
+            raise _wrong("\n".join(f"{why}." for why in reasons)) from error
+
+    async def _wanted(
+        self, conversation: Conversation, values: Values
+    ) -> tuple[Sequence[Sequence[str]], int | None]:
+        """The members of each team, or the size up to which students can form teams. Raises LmsError, so that
+        the bot asks for the teams again, and BadFiles."""
+        if values["file"]:
+            content = await conversation.fetch(values["file"][0])
+            sheet = csv_files.read(content)
+            columns = find_columns(sheet.columns, PERSON_COLUMNS)
+            users = await users_in_rows(self._client, conversation.token, sheet.rows, columns)
+            students = [user for user in users if user.role == Role.STUDENT.value]
+            return _teams_from_file(sheet, StudentRows(columns, students)), None
+        words = (values["teams"] or "").strip()
+        if not words:
+            raise BadFiles(_("Please type the teams, or send a CSV file."))
+        if words.lower() in _ALONE_WORDS:
+            return (), 1
+        if size := _SIZE.fullmatch(words):
+            return (), int(size[1])
+        if arguments.is_item_id(assignment_id := arguments.plain_id(words), "A"):
+            return await self._like(conversation, assignment_id)
+        teams = [_members(team) for team in _SEPARATOR.split(words) if team]
+        names = await student_names(
+            self._client, conversation.token, [each for team in teams for each in team]
+        )
+        try:
+            # Both words of a full name lead to the same student.
+            return [list(dict.fromkeys(find_student(names, each) for each in team)) for team in teams], None
+        except BadValue as bad:
+            raise _wrong(str(bad)) from bad
+
+    async def _like(
+        self, conversation: Conversation, assignment_id: str
+    ) -> tuple[Sequence[Sequence[str]], int | None]:
+        """The teams of another assignment or, if there are none, the size that students can form."""
+        teams = await all_pages(lambda page: self._client.teams(conversation.token, assignment_id, page=page))
+        if teams:
+            return [[member.username for member in team.joined] for team in teams], None
+        other = await find_assignment(self._client, self._calendar, conversation, assignment_id)
+        if other.team_max < 2:
+            raise _wrong(_("{assignment} has no teams.", assignment=assignment_id))
+        return (), other.team_max
+
+    async def _left_without_team(
+        self, conversation: Conversation, assignment_id: str, changed: Sequence[Team]
+    ) -> list[str]:
+        """A line with the students who would be in no team, or none. `changed` are the new teams."""
+        token = conversation.token
+        members = {member.username for team in changed for member in team.joined}
+        found = await self._client.teams_of(token, assignment_id, members)
+        old_teams = [team.joined for team in found if len(team.joined) > 1]
+        staying = [[each for each in team if each.username not in members] for team in old_teams]
+        abandoned = {team[0].username: team[0].display_name for team in staying if len(team) == 1}
+        newcomers = members - {each.username for team in old_teams for each in team}
+        names, count = await self._alone(token, assignment_id, newcomers)
+        names |= abandoned
+        return _without_team([names[username] for username in sorted(names)], count + len(abandoned))
+
+    async def _alone(self, token: str, assignment_id: str, excluded: Set[str]) -> tuple[dict[str, str], int]:
+        """The names of at least the first NAMES_SHOWN students without a partner, by user name, and the
+        number of all. `excluded`: students without a partner who do not count."""
+        names: dict[str, str] = {}
+        needed = NAMES_SHOWN + len(excluded)
+        for skip in range(0, needed, PAGE_SIZE):
+            part = Part(skip, min(PAGE_SIZE, needed - skip))
+            alone = await self._client.enabled_users(token, Role.STUDENT.value, part, assignment_id)
+            names |= {user.username: user.name for user in alone.items if user.username not in excluded}
+        return names, alone.total - len(excluded)
+
+    async def _for_teams(self, conversation: Conversation, values: Values) -> list[Choice]:
+        """The assignments for which students can form teams."""
+        found = await all_pages(
+            lambda page: self._client.assignments(conversation.token, counts=False, page=page)
+        )
+        allowed = [each for each in found if each.team_max > 1]
+        if not allowed:
+            raise BadValue(_("There is no assignment for which students can form teams."))
+        return [Choice(each.id, phrases.item_label(each.id, each.title)) for each in allowed]
+
+
+def names_together(names: Sequence[str]) -> str:
+    """ "Ada, Edsger and Linus"."""
+    if len(names) < 2:
+        return "".join(names)
+    return _("{names} and {last}", names=", ".join(names[:-1]), last=names[-1])
+
+
+def member_names(members: Sequence[TeamMember], *, usernames: bool = False) -> str:
+    if not usernames:
+        return names_together([member.display_name for member in members])
+    return names_together(
+        [phrases.name_and_username(member.display_name, member.username) for member in members]
+    )
+
+
+def team_buttons(team: Team) -> list[Button]:
+    """What a student can do."""
+    if team.invited:
+        return [
+            button(_("Join the team for {assignment}", assignment=team.assignment_id), "team", team.id, JOIN),
+            button(_("Decline"), "team", team.id, LEAVE),
+        ]
+    if team.fixed or len(team.members) < 2:
+        return []
+    return [
+        button(_("Leave the team for {assignment}", assignment=team.assignment_id), "team", team.id, LEAVE)
+    ]
+
+
+async def own_teams(client: LmsClient, conversation: Conversation, assignment_id: str) -> list[Team]:
+    """The team of a student, and those that they are invited to. Empty if the nodes do not know teams yet."""
+    try:
+        return await all_pages(lambda page: client.teams(conversation.token, assignment_id, page=page))
+    except LmsError as error:
+        if error.reason != "UNKNOWN_KIND":
+            raise
+        return []
+
+
+def _wrong(why: str) -> LmsError:
+    return LmsError("INVALID_ARGUMENT", "INVALID_FIELD", why, {"teams": why})
+
+
+def _members(words: str) -> list[str]:
+    """Splits "ada linus" and "Ada Lovelace + Linus Torvalds"."""
+    called = words.split("+") if "+" in words else words.split()
+    return [each.strip().lower() for each in called if each.strip()]
+
+
+def _teams_from_file(sheet: Sheet, found: StudentRows) -> list[list[str]]:
+    """Raises BadFiles, and BadSheet with all errors."""
+    team = find_columns(sheet.columns, {"team": _TEAM_COLUMNS}).get("team")
+    if team is None or not found.columns:
+        raise BadFiles(_("The file needs the columns team and username."))
+    teams: dict[str, list[str]] = {}
+    problems = []
+    for row in sheet.rows:
+        name = unicodedata.normalize("NFKC", row.cells[team]).casefold().rstrip(".")
+        if not name:
+            continue
+        try:
+            username = found.username(row)
+            if username not in found.usernames:
+                raise BadValue(_("there is no student {username}", username=phrases.shorten(username)))
+        except BadValue as bad:
+            problems.append(Problem(row.line, str(bad)))
+        else:
+            teams.setdefault(name, []).append(username)
+    if problems:
+        raise BadSheet(problems)
+    if not teams:
+        raise BadFiles(_("No student in the file has a team."))
+    return list(teams.values())
+
+
+def _team_line(team: Team, *, instructor: bool) -> str:
+    invited = [member for member in team.members if member.invited]
+    line = f"{team.assignment_id}: {member_names(team.joined, usernames=instructor)}"
+    if not invited:
+        return line
+    return _("{team}; invited: {names}", team=line, names=member_names(invited, usernames=instructor))
+
+
+def _describe(teams: Sequence[Team]) -> list[str]:
+    """The members, and who gets work that was handed in before."""
+    lines = [member_names(team.members, usernames=True) for team in teams[:TEAMS_SHOWN]]
+    lines += phrases.and_more(len(teams) - TEAMS_SHOWN)
+    given = [member.display_name for team in teams for member in team.members if member.submission_id]
+    if given:
+        names = _listed(given, len(given))
+        lines.append(_("What the team has already handed in also counts for {names}.", names=names))
+    return lines
+
+
+def _without_team(names: Sequence[str], count: int) -> list[str]:
+    return [_("Without a team: {names}", names=_listed(names, count))] if count else []
+
+
+def _listed(names: Sequence[str], count: int) -> str:
+    """`names`: at least the first NAMES_SHOWN of `count`."""
+    return " ".join([", ".join(names[:NAMES_SHOWN]), *phrases.and_more(count - NAMES_SHOWN)])
+
+
+def own_members(team: Team) -> str:
+    """The members of the user's team."""
+    names = member_names(team.joined)
+    if len(team.joined) < 2:
+        return _("Nobody else is in your team for {assignment} now", assignment=team.assignment_id)
+    return _("Your team for {assignment}: {names}", assignment=team.assignment_id, names=names)
+
+
+def _invited(receipt: Receipt[Team]) -> Reply:
+    team = receipt.item
+    waiting = [member for member in team.members if member.invited]
+    title = phrases.item_label(team.assignment_id, team.assignment_title)
+    if not waiting:
+        return saved_card(
+            receipt,
+            own_members(team),
+            buttons=_next_steps(team),
+        )
+    return saved_card(
+        receipt,
+        _("Invited {names} to your team for {assignment}", names=member_names(waiting), assignment=title),
+        _(
+            "What one of you hands in counts for everybody who has accepted. You can hand in now: whoever "
+            "accepts later gets it as well."
+        ),
+        buttons=_next_steps(team),
+    )
+
+
+def _joined(receipt: Receipt[Team], username: str) -> Reply:
+    team = receipt.item
+    own = next(member for member in team.members if member.username == username)
+    given = own.submission_id
+    if given:
+        details = _("You now have {submission}, which your team has already handed in.", submission=given)
+    elif own.closed:
+        details = _("You cannot hand in any more, so your own work stays.")
+    else:
+        details = _("What one of you hands in from now on counts for all.")
+    return saved_card(
+        receipt,
+        own_members(team),
+        details,
+        buttons=[button(phrases.open_item(given), "submissions", given)] if given else _next_steps(team),
+    )
+
+
+def _left(receipt: Receipt[Team]) -> Reply:
+    team = receipt.item
+    title = phrases.item_label(team.assignment_id, team.assignment_title)
+    return saved_card(
+        receipt,
+        _("You are not in the team for {assignment}", assignment=title),
+        _("What was handed in before stays as it is."),
+        buttons=[button(_("Hand in"), "submit", team.assignment_id), menu_button("teams")],
+    )
+
+
+def _next_steps(team: Team) -> list[Button]:
+    return [button(_("Hand in"), "submit", team.assignment_id), menu_button("teams")]

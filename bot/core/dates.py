@@ -1,0 +1,200 @@
+"""Dates and times: parsing what people type, and formatting in the reader's time zone and language."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+from dataclasses import dataclass
+from datetime import UTC, datetime, time, timedelta, tzinfo
+from zoneinfo import ZoneInfo
+
+from babel.dates import get_day_names, get_month_names
+
+from bot.core.date_phrases import (
+    BEGINNING_OF_DAY,
+    END_OF_DAY,
+    corrected,
+    is_date,
+    read_date,
+    read_span,
+)
+from bot.core.command import Arg, BadValue
+from bot.core.i18n import LazyText, _, current_language, ngettext, time_zone
+from bot.core.phrases import shorten
+
+_ZONE = re.compile(r"[A-Z]{3,5}")
+_WRITTEN = re.compile(r"(\d{4}-\d\d-\d\d \d\d:\d\d) UTC")
+_IN_UTC = re.compile(r" ?(?:UTC|GMT)$|(?<=\d)Z$")
+_ENDS_WITH_TIME = re.compile(r"\d{4},? \d\d:\d\d")
+
+
+@dataclass(frozen=True, slots=True)
+class Calendar:
+    """Reads and formats dates in the time zone of the chat. `now` returns aware times."""
+
+    now: Callable[[], datetime]
+    course_zone: ZoneInfo
+
+    @property
+    def zone(self) -> ZoneInfo:
+        """The time zone of the chat, by default that of the course."""
+        return time_zone(self.course_zone)
+
+    def parse(self, words: str) -> datetime:
+        """Reads a date and time in the forms of date_phrases.py. The default time is 23:59.
+
+        Returns UTC. Raises BadValue for an invalid or past date.
+        """
+        moment = self.parse_any(words)
+        if moment <= self.now():
+            raise BadValue(_("{when} is in the past.", when=self.absolute(moment)))
+        return moment
+
+    def parse_any(self, words: str) -> datetime:
+        """Like `parse`, but accepts past dates."""
+        try:
+            return self._read(words, END_OF_DAY, back=False)
+        except BadValue:
+            raise
+        except (ValueError, OverflowError):
+            examples = _("Use 30 nov 18:00, fri 18:00 or +7d.")
+            raise BadValue(_no_date(words, examples)) from None
+
+    def parse_since(self, words: str) -> datetime:
+        """Reads the start of a period: fri is the last one, -7d is a week ago, and the default time is 0:00.
+        Raises BadValue for an invalid or future date."""
+        try:
+            moment = self._read(words, BEGINNING_OF_DAY, back=True)
+        except BadValue:
+            raise
+        except (ValueError, OverflowError):
+            examples = _("Use 2026-11-30 18:00, fri 18:00 or -7d.")
+            raise BadValue(_no_date(words, examples)) from None
+        if moment > self.now():
+            raise BadValue(_("{when} is in the future.", when=self.absolute(moment)))
+        return moment
+
+    def canonical(self, moment: datetime) -> str:
+        """A text that the parsers read as this minute, whenever they run."""
+        return self._local(moment).replace(tzinfo=None).isoformat(" ", "minutes")
+
+    def absolute(self, moment: datetime) -> str:
+        """ "Fri 6 Nov 2026 18:00 IST"."""
+        local, language = self._local(moment), current_language()
+        return _(
+            "{weekday} {day} {month} {year} {time} {zone}",
+            weekday=get_day_names("abbreviated", "stand-alone", language)[local.weekday()],
+            day=local.day,
+            month=get_month_names("abbreviated", locale=language)[local.month],
+            year=local.year,
+            time=f"{local:%H:%M}",
+            zone=_zone_name(local, self.zone),
+        )
+
+    def relative(self, moment: datetime) -> str:
+        """ "in 3 days", "2 hours ago"."""
+        seconds = (moment - self.now()).total_seconds()
+        return _from_now(abs(seconds), past=seconds <= 0)
+
+    def due(self, moment: datetime) -> str:
+        return f"{self.relative(moment)} ({self.absolute(moment)})"
+
+    def until(self, moment: datetime) -> str:
+        """ "Fri 6 Nov 2026 18:00 IST (in 3 days)"."""
+        return f"{self.absolute(moment)} ({self.relative(moment)})"
+
+    def reread(self, words: str, shown: Callable[[datetime], str]) -> str:
+        """Replaces each "2026-11-06 12:30 UTC" in a text of the nodes by `shown(time)`."""
+
+        def local(found: re.Match[str]) -> str:
+            try:
+                return shown(datetime.fromisoformat(f"{found[1]}Z"))
+            except ValueError:
+                return found[0]  # not a date after all
+
+        return _WRITTEN.sub(local, words)
+
+    def _read(self, words: str, alone: time, *, back: bool) -> datetime:
+        """`words` may end with the abbreviation of the chat's time zone. Raises ValueError, OverflowError."""
+        span = read_span(words)
+        if span is not None:
+            # Rounded up, because dialogs store only minutes.
+            moment = self.now().astimezone(UTC) + span + timedelta(seconds=59)
+            return moment.replace(second=0, microsecond=0)
+        now = self.now().astimezone(self.zone).replace(tzinfo=None)
+        for month in (1, 7):  # with and without summer time
+            zone = _zone_name(datetime(now.year, month, 1, tzinfo=self.zone), self.zone)
+            words = words.strip().removesuffix(zone)
+        zone_typed: tzinfo = self.zone
+        if in_utc := _IN_UTC.search(words):
+            words, zone_typed = words[: in_utc.start()], UTC
+            now = self.now().astimezone(UTC).replace(tzinfo=None)
+        moment = read_date(words, now, alone, back=back).replace(tzinfo=zone_typed).astimezone(UTC)
+        # Some time zones cannot represent the first and the last day.
+        _ = moment - timedelta(days=1), moment + timedelta(days=1)
+        return moment
+
+    def _local(self, moment: datetime) -> datetime:
+        try:
+            return moment.astimezone(self.zone)
+        except OverflowError:
+            # The date does not exist in this time zone.
+            return moment.astimezone(UTC)
+
+
+def _no_date(words: str, examples: str) -> str:
+    if meant := corrected(words):
+        return _("“{words}” is not a date. Did you mean {meant}?", words=shorten(words), meant=shorten(meant))
+    return _("“{words}” is not a date. {examples}", words=shorten(words), examples=examples)
+
+
+def date_arg(calendar: Calendar, name: str, prompt: LazyText, *, named: bool = False) -> Arg:
+    """An argument with a date in the future. A named one is optional."""
+    return Arg(
+        name,
+        prompt,
+        parse=calendar.parse,
+        canonical=calendar.canonical,
+        goes_on=continues_date,
+        required=not named,
+        named=named,
+    )
+
+
+def continues_date(so_far: str, words: str) -> bool:
+    """Whether `words` continue a date: "18:00", "dec 2026", or a time zone as the bot writes it."""
+    if _ZONE.fullmatch(words):
+        return bool(_ENDS_WITH_TIME.search(so_far[-11:]))
+    return is_date(f"{so_far} {words}")
+
+
+def _zone_name(local: datetime, zone: ZoneInfo) -> str:
+    """ "CET". Zones without an abbreviation are shown with their full name."""
+    name = local.tzname() or ""
+    return f"{zone.key} ({name})" if name[:1] in {"+", "-"} else name
+
+
+def _from_now(seconds: float, past: bool) -> str:
+    """ "in 3 days", "2 hours ago"; `seconds` is not negative."""
+    minutes = int(seconds // 60)
+    return _ago(minutes) if past else _ahead(minutes)
+
+
+def _ago(minutes: int) -> str:
+    if minutes < 1:
+        return _("less than a minute ago")
+    if minutes < 120:
+        return ngettext("{count} minute ago", "{count} minutes ago", minutes)
+    if minutes < 48 * 60:
+        return ngettext("{count} hour ago", "{count} hours ago", minutes // 60)
+    return ngettext("{count} day ago", "{count} days ago", minutes // (24 * 60))
+
+
+def _ahead(minutes: int) -> str:
+    if minutes < 1:
+        return _("in less than a minute")
+    if minutes < 120:
+        return ngettext("in {count} minute", "in {count} minutes", minutes)
+    if minutes < 48 * 60:
+        return ngettext("in {count} hour", "in {count} hours", minutes // 60)
+    return ngettext("in {count} day", "in {count} days", minutes // (24 * 60))
