@@ -107,7 +107,7 @@ def cpu_seconds(pid: int | None) -> float:
 
 async def announce(client: LmsClient, token: str) -> None:
     """The write that is measured."""
-    await client.announce(token, uuid.uuid4().hex, "The lab is at ten.")
+    await client.as_user(token).announce(uuid.uuid4().hex, "The lab is at ten.")
 
 
 class Writers:

@@ -53,12 +53,12 @@ async def student(
 ) -> None:
     """Submits work, until the hourly limit, and reads until `until`, in seconds of the monotonic clock."""
     token = (await client.login(account.username, account.password)).token
-    assignment = (await client.assignments(token)).items[0].id
+    assignment = (await client.as_user(token).assignments()).items[0].id
 
     async def submit() -> None:
         text = f"Answer {uuid.uuid4()}"
         try:
-            receipt = await client.submit(token, uuid.uuid4().hex, assignment, text, ())
+            receipt = await client.as_user(token).submit(uuid.uuid4().hex, assignment, text, ())
         except LmsError as error:
             if error.reason != "SUBMISSIONS_PER_HOUR":
                 raise
@@ -67,13 +67,13 @@ async def student(
             results.submissions.add(receipt.item.id)
 
     async def questions() -> None:
-        await client.queries(token)
+        await client.as_user(token).queries()
 
     async def grades() -> None:
-        await client.grades(token)
+        await client.as_user(token).grades()
 
     async def materials() -> None:
-        await client.materials(token)
+        await client.as_user(token).materials()
 
     actions = {
         "submit": submit,
@@ -92,15 +92,15 @@ async def instructor(client: LmsClient, account: Account, results: Results, unti
     token = (await client.login(account.username, account.password)).token
 
     async def grade() -> None:
-        for submission in (await client.submissions(token, pending=True)).items[:5]:
+        for submission in (await client.as_user(token).submissions(pending=True)).items[:5]:
             try:
-                await client.put_grade(token, uuid.uuid4().hex, submission.id, 7, "Well argued.", 0)
+                await client.as_user(token).put_grade(uuid.uuid4().hex, submission.id, 7, "Well argued.", 0)
             except LmsError as error:
                 if error.reason not in ("GRADE_CHANGED", "EARLIER_ATTEMPT"):
                     raise
 
     async def announce() -> None:
-        await client.announce(token, uuid.uuid4().hex, "Office hours begin now.")
+        await client.as_user(token).announce(uuid.uuid4().hex, "Office hours begin now.")
 
     for turn in itertools.count():
         if time.monotonic() >= until:
@@ -143,7 +143,7 @@ async def missing_submissions(client: LmsClient, account: Account, acknowledged:
     shown: set[str] = set()
     page = ""
     while True:
-        found = await client.submissions(token, page=page)
+        found = await client.as_user(token).submissions(page=page)
         shown |= {submission.id for submission in found.items}
         page = found.next_page
         if not page:

@@ -116,7 +116,7 @@ async def compare_calls(etcd: EtcdCluster, turns: int, seconds: float) -> dict[s
                     "post": Subject(lambda: announce(client, token), nodes),
                     "floor read": Subject(lambda: read(b""), floor_pids),
                     "etcd range": Subject(lambda: etcd_client.get(KEY), members),
-                    "get": Subject(lambda: client.account(token), nodes),
+                    "get": Subject(lambda: client.as_user(token).account(), nodes),
                 }
                 figures = await measure(subjects, turns, seconds)
         await client.close()

@@ -35,22 +35,24 @@ async def run() -> None:
             for account in (first_account(accounts, role) for role in ("student", "administrator"))
         ]
         due = datetime.now(UTC) + timedelta(days=7)
-        receipt = await client.add_assignment(instructor, uuid.uuid4().hex, "Essay", "Write.", 10, due)
+        receipt = await client.as_user(instructor).add_assignment(
+            uuid.uuid4().hex, "Essay", "Write.", 10, due
+        )
         assignment = receipt.item.id
 
         async def add(number: int) -> None:
             name = f"student-{number}"
-            await client.add_user(administrator, uuid.uuid4().hex, name, name, "student", "")
+            await client.as_user(administrator).add_user(uuid.uuid4().hex, name, name, "student", "")
 
         async def submit(_: int) -> None:
-            await client.submit(student, uuid.uuid4().hex, assignment, TEXT, ())
+            await client.as_user(student).submit(uuid.uuid4().hex, assignment, TEXT, ())
 
         async def upload(number: int) -> None:
             content = os.urandom(FILE_BYTES)
-            await client.upload(student, f"{number}.bin", "application/octet-stream", content)
+            await client.as_user(student).upload(f"{number}.bin", "application/octet-stream", content)
 
         async def read(_: int) -> None:
-            await client.assignments(student)
+            await client.as_user(student).assignments()
 
         print(f"memory of a node after its start: {_memory(cluster):.0f} MB", flush=True)
         await _measure("add a student", add, range(STUDENTS), AT_ONCE, cluster)

@@ -18,9 +18,10 @@ from contextlib import aclosing
 from pathlib import Path
 
 from bench.cluster import connect, cpu_seconds, percentile
-from bot.client import EventKind, LmsClient, Recipient, TutorWriter
+from bot.client import LmsClient, Recipient, TutorWriter
 from demo.classroom import COURSE, Account, first_account, load_accounts, load_course, open_or_create
 from lms_cluster.dev_cluster.cluster import LocalCluster
+from protos import lms_pb2
 from tutor.evaluation.dataset import read_questions
 
 STUDENTS = 30
@@ -32,11 +33,11 @@ POLL_SECONDS = 1.0
 
 async def ask(client: LmsClient, token: str, question: str) -> float:
     """Seconds until the answer arrives. Raises TimeoutError."""
-    async with asyncio.timeout(ANSWER_SECONDS_MAX), aclosing(client.watch(token, "")) as events:  # type: ignore[type-var]
+    async with asyncio.timeout(ANSWER_SECONDS_MAX), aclosing(client.as_user(token).watch("")) as events:  # type: ignore[type-var]
         await anext(events)
         start = time.perf_counter()
-        await client.ask(token, uuid.uuid4().hex, question, Recipient.TUTOR)
-        while (await anext(events)).kind is not EventKind.QUERY_ANSWERED:
+        await client.as_user(token).ask(uuid.uuid4().hex, question, Recipient.TUTOR)
+        while (await anext(events)).kind != lms_pb2.EVENT_KIND_QUERY_ANSWERED:
             pass
         return time.perf_counter() - start
 
@@ -73,7 +74,7 @@ async def new_students(client: LmsClient, accounts: Mapping[str, Account]) -> li
     token = (await client.login(administrator.username, administrator.password)).token
     tokens = []
     for name in (f"student-{number}" for number in range(STUDENTS)):
-        await client.add_user(token, uuid.uuid4().hex, name, name.title(), "student", PASSWORD)
+        await client.as_user(token).add_user(uuid.uuid4().hex, name, name.title(), "student", PASSWORD)
         tokens.append((await client.login(name, PASSWORD)).token)
     return tokens
 

@@ -56,8 +56,8 @@ async def measure(cluster: LocalCluster, pages: int) -> dict[str, float]:
     print("Waiting for the tutor's models …", flush=True)
     await wait_for_models(client)
     start = time.perf_counter()
-    file = await client.upload(instructor, "book.md", "text/markdown", book(pages).encode())
-    await client.add_material(instructor, uuid.uuid4().hex, "A book", "", file)
+    file = await client.as_user(instructor).upload("book.md", "text/markdown", book(pages).encode())
+    await client.as_user(instructor).add_material(uuid.uuid4().hex, "A book", "", file)
     questions = cycle(read_questions(COURSE / "questions.jsonl"))
     waits: list[float] = []
     async with asyncio.timeout(SECONDS_MAX):

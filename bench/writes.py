@@ -99,7 +99,7 @@ async def measure(seconds: float) -> dict[str, dict[str, float]]:
             client = connect(cluster, node_id)
             for concurrency in CONCURRENCY:
                 await row(f"post through the {name}", lambda: announce(client, token), concurrency, work)  # noqa: B023
-                await row(f"get through the {name}", lambda: client.account(token), concurrency, work)  # noqa: B023
+                await row(f"get through the {name}", client.as_user(token).account, concurrency, work)
             await client.close()
     return figures
 

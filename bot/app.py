@@ -16,16 +16,16 @@ from pathlib import Path
 from bot.adapters.console import ConsoleAdapter, JsonPrinter, Output, PipedLines, PromptLines, TextPrinter
 from bot.after_absence import Absences, after_absence
 from bot.client import LmsClient, LmsError
-from bot.core.dates import Calendar
-from bot.commands import build_registry
-from bot.commands.questions.ask import ShownAnswers
+from bot.commands.registry import build_registry
 from bot.config import Config, TelegramSettings
 from bot.core.chat_state import ChatState, Session, using_locale
 from bot.core.command import Registry, may_hold_secret
 from bot.core.completion import Completer, Suggestion
 from bot.core.conversation import ChatConversation
+from bot.core.dates import Calendar
 from bot.core.engine import Engine
 from bot.core.messages import Adapter, Incoming, Role
+from bot.core.shown_answers import ShownAnswers
 from bot.draft_reminders import DraftReminders
 from bot.notifier import Notifier
 from bot.store import BotStore
@@ -141,7 +141,9 @@ async def run_console(config: Config, state: Path, options: ConsoleOptions) -> i
 
             async def completions(chat: str, line: str) -> Sequence[Suggestion]:
                 state = store.load(chat)
-                conversation = ChatConversation(adapter, Incoming(adapter.name, chat, ""), state)
+                conversation = ChatConversation(
+                    classroom.registry, adapter, Incoming(adapter.name, chat, ""), state
+                )
                 with using_locale(state):
                     return await completer.suggestions(conversation, line)
 
@@ -219,7 +221,7 @@ async def sign_in(client: LmsClient, store: BotStore, chat: str, username: str, 
     known = store.load(chat)
     if known.session is not None and known.session.username == username:
         try:
-            user = await client.account(known.session.token)
+            user = await client.as_user(known.session.token).account()
         except LmsError as error:
             if error.code != "UNAUTHENTICATED":
                 raise

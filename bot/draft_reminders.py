@@ -8,7 +8,6 @@ from dataclasses import replace
 from datetime import UTC, datetime
 
 from bot.client import LmsClient, LmsError
-from bot.core.dates import Calendar
 from bot.commands.submissions.submission_drafts import (
     assignment_of,
     deadline,
@@ -17,6 +16,7 @@ from bot.commands.submissions.submission_drafts import (
     reminder,
 )
 from bot.core.chat_state import Dialog, Session, using_locale
+from bot.core.dates import Calendar
 from bot.core.drafts import LIFETIME_SECONDS
 from bot.core.engine import Engine
 from bot.core.messages import Adapter, ChatGone
@@ -56,7 +56,7 @@ class DraftReminders:
                     log.exception("a reminder in chat %s failed", chat)
 
     async def _remind(self, chat: str, session: Session, draft: Dialog) -> None:
-        assignment = await self._client.assignment(session.token, assignment_of(draft))
+        assignment = await self._client.as_user(session.token).assignment(assignment_of(draft))
         now, calendar = self._calendar.now(), self._calendar
         due = deadline(assignment, now)
         if due is None or assignment.withdrawn or assignment.past_term:

@@ -18,14 +18,14 @@ from babel.messages.mofile import write_mo
 from babel.messages.pofile import read_po, write_po
 
 from bot.client import LmsClient
-from bot.core.dates import Calendar
-from bot.commands import build_registry
-from bot.commands.questions.ask import ShownAnswers
 from bot.commands.chat.help import usage
+from bot.commands.registry import build_registry
 from bot.core.command import EVERYONE, GROUP, SIGNED_IN, Command, Registry
+from bot.core.dates import Calendar
 from bot.core.i18n import DOMAIN, LOCALE
 from bot.core.messages import Role
 from bot.core.phrases import capitalize
+from bot.core.shown_answers import ShownAnswers
 from protos.errors import ERRORS, FIELD_ERRORS
 from protos.texts import TEXTS, WORDS
 

@@ -4,23 +4,24 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from bot.client import Announcement, Assignment, Event, EventKind, Material, Query
+from bot.client import Announcement, Assignment, Event, Material, Query
+from bot.commands.common.replies import button, menu_button
 from bot.commands.questions.answers import answer_text
 from bot.core.dates import Calendar
-from bot.commands.common.replies import button, menu_button
 from bot.core.i18n import _
 from bot.core.messages import NOTIFICATION_MARK, Button, Opens, Reply, Topic
 from bot.core.phrases import item_label
 from bot.core.richtext import Text, bold, join, lines, quote
 from bot.notifications import notification
+from protos import lms_pb2
 
 _ASSIGNMENT_EVENTS = frozenset(
     {
-        EventKind.ASSIGNMENT_PUBLISHED,
-        EventKind.ASSIGNMENT_OPENED,
-        EventKind.ASSIGNMENT_CHANGED,
-        EventKind.ASSIGNMENT_WITHDRAWN,
-        EventKind.DUE_SOON,
+        lms_pb2.EVENT_KIND_ASSIGNMENT_PUBLISHED,
+        lms_pb2.EVENT_KIND_ASSIGNMENT_OPENED,
+        lms_pb2.EVENT_KIND_ASSIGNMENT_CHANGED,
+        lms_pb2.EVENT_KIND_ASSIGNMENT_WITHDRAWN,
+        lms_pb2.EVENT_KIND_DUE_SOON,
     }
 )
 
@@ -32,10 +33,12 @@ def group_notice(event: Event, calendar: Calendar) -> Reply | None:
             reply = notification(event, calendar)
             if reply is not None:
                 buttons = (*reply.buttons, (menu_button("ask"),))
-                reply = replace(reply, buttons=buttons, pinned=event.kind is EventKind.ANNOUNCEMENT)
+                reply = replace(reply, buttons=buttons, pinned=event.kind == lms_pb2.EVENT_KIND_ANNOUNCEMENT)
         case Material():
             reply = notification(event, calendar)
-        case Assignment() as assignment if event.kind is EventKind.DUE_SOON and not assignment.questions:
+        case Assignment() as assignment if (
+            event.kind == lms_pb2.EVENT_KIND_DUE_SOON and not assignment.questions
+        ):
             reply = _due_soon(assignment, calendar)
         case Assignment() if event.kind in _ASSIGNMENT_EVENTS:
             reply = notification(event, calendar)
@@ -65,9 +68,9 @@ def _due_soon(assignment: Assignment, calendar: Calendar) -> Reply | None:
 def _answer(event: Event, query: Query, calendar: Calendar) -> Reply | None:
     """A question that was asked in the group."""
     match event.kind:
-        case EventKind.QUERY_ANSWERED:
+        case lms_pb2.EVENT_KIND_QUERY_ANSWERED:
             headline = _("{query} was answered", query=query.id)
-        case EventKind.ANSWER_REVIEWED | EventKind.ANSWER_EDITED:
+        case lms_pb2.EVENT_KIND_ANSWER_REVIEWED | lms_pb2.EVENT_KIND_ANSWER_EDITED:
             headline = _("The answer to {query} was checked by an instructor", query=query.id)
         case _:
             return None

@@ -18,24 +18,26 @@ from datetime import datetime, timedelta
 from random import Random
 from typing import Any
 
-from bot.client import Assignment, Event, EventKind, LmsClient, LmsError, Query, Submission, User
-from bot.commands.questions.ask import ShownAnswers
-from bot.core.dates import Calendar
+from bot.client import Assignment, Event, LmsClient, LmsError, Query, Submission, User
+from bot.commands.submissions.notifications import many_received
 from bot.core.chat_state import Session, Settings, using_locale
+from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.messages import Adapter, ChatGone, Refused, Reply, Role
 from bot.core.richtext import plain
+from bot.core.shown_answers import ShownAnswers
 from bot.group_notices import group_notice
 from bot.notifications import (
+    as_message,
     digest,
     is_question,
     is_urgent,
     may_be_outdated,
     notification,
-    submissions_notification,
     topic,
 )
 from bot.store import BotStore, Notified, StoreFailed
+from protos import lms_pb2
 
 log = logging.getLogger(__name__)
 
@@ -200,7 +202,7 @@ class ChatStream:
             self._pending.clear()
             self._collected_at = self._services.calendar.now() + COLLECT
             try:
-                await self._follow(self._services.client.watch(self._session.token, before.cursor))
+                await self._follow(self._services.client.as_user(self._session.token).watch(before.cursor))
             except ChatGone:
                 log.info("chat %s no longer receives messages", self._chat)
                 return
@@ -274,7 +276,7 @@ class ChatStream:
             in_digest=due > now,
             is_question=is_question(event),
             submission=event.item
-            if isinstance(event.item, Submission) and event.kind is EventKind.SUBMISSION_RECEIVED
+            if isinstance(event.item, Submission) and event.kind == lms_pb2.EVENT_KIND_SUBMISSION_RECEIVED
             else None,
         )
         if pending.is_silent and self._pending and self._pending[-1].is_silent:
@@ -358,7 +360,7 @@ class ChatStream:
         replies = list(dict.fromkeys(pending.reply for pending in shown if pending.reply is not None))
         if gathered:
             with using_locale(self._store.load(self._chat)):
-                replies.append(submissions_notification(submissions))
+                replies.append(as_message(many_received(submissions)))
         return replies
 
     async def _send(self, message: Reply) -> tuple[str, ...]:
@@ -375,9 +377,9 @@ class ChatStream:
         """The notification with the current item. Raises LmsError: the stream then restarts."""
         client, token, item = self._services.client, self._session.token, event.item
         if isinstance(item, Assignment):
-            event = replace(event, item=await client.assignment(token, item.id))
+            event = replace(event, item=await client.as_user(token).assignment(item.id))
         elif isinstance(item, Query):
-            event = replace(event, item=await client.query(token, item.id))
+            event = replace(event, item=await client.as_user(token).query(item.id))
         with using_locale(self._store.load(self._chat)):
             return self._notice(event, self._services.calendar)
 
@@ -395,7 +397,7 @@ class ChatStream:
 
     async def _is_shown(self, event: Event) -> bool:
         """Whether the reply to /ask shows this answer already."""
-        if event.kind is not EventKind.QUERY_ANSWERED or not isinstance(event.item, Query):
+        if event.kind != lms_pb2.EVENT_KIND_QUERY_ANSWERED or not isinstance(event.item, Query):
             return False
         if event.happened_at is None:
             return False

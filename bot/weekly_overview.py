@@ -10,9 +10,9 @@ from zoneinfo import ZoneInfo
 
 from bot.client import Assignment, LmsClient, LmsError
 from bot.commands.assignments.assignments import open_button
-from bot.core.dates import Calendar
 from bot.commands.common.replies import all_pages, menu_button
 from bot.core.chat_state import Session, Settings, using_locale
+from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext
 from bot.core.messages import NOTIFICATION_MARK, Adapter, ChatGone, Reply, Role
 from bot.core.phrases import and_more
@@ -59,7 +59,7 @@ class WeeklyOverview:
         week = monday.date().isoformat()
         if not monday <= now < monday + LATE_MAX or self._store.overview_sent(chat) == week:
             return
-        assignments = await all_pages(lambda page: self._client.assignments(session.token, page=page))
+        assignments = await all_pages(lambda page: self._client.as_user(session.token).assignments(page=page))
         with using_locale(state):
             reply = overview(assignments, session.role, self._calendar)
         try:

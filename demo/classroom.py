@@ -152,15 +152,14 @@ async def add_users(cluster: LocalCluster, client: LmsClient, accounts: Mapping[
         raise OwnCourse from None
     for account in accounts.values():
         if account != administrator:
-            await client.add_user(
-                session.token,
+            await client.as_user(session.token).add_user(
                 f"demo-user-{account.username}",
                 account.username,
                 account.display_name,
                 account.role,
                 account.password,
             )
-    await client.logout(session.token)
+    await client.as_user(session.token).logout()
 
 
 async def _load_course_once(cluster: LocalCluster, accounts: Mapping[str, Account]) -> None:
@@ -176,22 +175,21 @@ async def _add_content(client: LmsClient, instructor: Account) -> None:
     for path in sorted((COURSE / "materials").glob("*.md")):
         content = path.read_bytes()
         title = content.decode().splitlines()[0].lstrip("# ")
-        file = await client.upload(session.token, path.name, "text/markdown", content)
-        await client.add_material(
-            session.token, f"demo-page-{path.stem}"[:64], title, "Distributed systems", file
+        file = await client.as_user(session.token).upload(path.name, "text/markdown", content)
+        await client.as_user(session.token).add_material(
+            f"demo-page-{path.stem}"[:64], title, "Distributed systems", file
         )
     assignments = tomllib.loads((COURSE / "assignments.toml").read_text(encoding="utf-8"))["assignments"]
     for number, each in enumerate(assignments, start=1):
         due = datetime.now(UTC) + timedelta(days=each["due_in_days"])
-        await client.add_assignment(
-            session.token,
+        await client.as_user(session.token).add_assignment(
             f"demo-assignment-{number}",
             each["title"],
             each["instructions"],
             each["points"],
             due.replace(minute=0, second=0, microsecond=0),
         )
-    await client.logout(session.token)
+    await client.as_user(session.token).logout()
 
 
 def _write_private(path: Path, text: str) -> None:

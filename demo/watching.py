@@ -58,19 +58,19 @@ async def _burst(cluster: LocalCluster) -> None:
     client = LmsClient(cluster.config.addresses, cluster.config.certificate(CLIENT))
     try:
         sessions = [await client.login(each.username, each.password) for each in students[:STUDENTS]]
-        materials = (await client.materials(sessions[0].token)).items
+        materials = (await client.as_user(sessions[0].token).materials()).items
         until = time.monotonic() + BURST_SECONDS
 
         async def read(token: str) -> None:
             while time.monotonic() < until:
                 try:
-                    await client.mark_read(token, uuid.uuid4().hex, materials[0].id)
+                    await client.as_user(token).mark_read(uuid.uuid4().hex, materials[0].id)
                 except LmsError:
                     await asyncio.sleep(PAUSE_SECONDS)  # there is no leader at the moment
 
         await asyncio.gather(*(read(each.token) for each in sessions for _ in range(CALLS_EACH)))
         for each in sessions:
-            await client.logout(each.token)
+            await client.as_user(each.token).logout()
     except LmsError:
         return  # the cluster cannot write: the page shows why
     finally:

@@ -2,7 +2,7 @@
 
 from bot.client.announcements import Announcement, AnnouncementCalls
 from bot.client.cluster import ClusterCalls, NodeStatus, SavedBackup, TutorWriter
-from bot.client.connection import PAGE_SIZE, has_unknown_field
+from bot.client.connection import PAGE_SIZE
 from bot.client.course_total import (
     CorrectedTotals,
     CourseTotal,
@@ -32,7 +32,7 @@ from bot.client.coursework import (
     Submission,
     assignment_change,
 )
-from bot.client.events import Event, EventCalls, EventKind, Item
+from bot.client.events import Event, EventCalls
 from bot.client.grading import (
     Grade,
     GradeImportOutcome,
@@ -100,8 +100,9 @@ class LmsClient(
 ):
     """Calls the classroom over gRPC, on any node that answers. Every call has a deadline and raises LmsError.
 
-    `nodes` maps node ids to "host:port". Without `certificate`, connections are not encrypted. Writes take a
-    `request_id` and are idempotent: a retry with the same id has no further effect.
+    `nodes` maps node ids to "host:port". Without `certificate`, connections are not encrypted. Calls that
+    need a session are made with `as_user(token)`. Writes take a `request_id` and are idempotent: a retry with
+    the same id has no further effect.
     """
 
     async def close(self) -> None:
@@ -128,7 +129,6 @@ __all__ = [
     "CourseTotal",
     "EarlierFile",
     "Event",
-    "EventKind",
     "Extension",
     "ExtraAttempts",
     "File",
@@ -141,7 +141,6 @@ __all__ = [
     "ImportCounts",
     "ImportedChange",
     "ImportedGrade",
-    "Item",
     "KnownAnswer",
     "LatePolicy",
     "Lateness",
@@ -187,7 +186,6 @@ __all__ = [
     "Window",
     "assignment_change",
     "current_term",
-    "has_unknown_field",
     "new_term",
     "quiz_change",
     "staged_import",

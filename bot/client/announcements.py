@@ -6,11 +6,12 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from bot.client.connection import Calls
-from bot.client.types import Page, Part, Receipt, TextEdit, Window
+from bot.client.types import Page, Part, Receipt, TextEdit, Window, event_item
 from protos import lms_pb2
 from protos.lms_pb2 import PostRequest
 
 
+@event_item
 @dataclass(frozen=True, slots=True)
 class Announcement:
     id: str
@@ -22,26 +23,24 @@ class Announcement:
 
 
 class AnnouncementCalls(Calls):
-    async def announcements(self, token: str, *, page: str = "") -> Page[Announcement]:
-        return await self._list(token, Announcement, lms_pb2.KIND_ANNOUNCEMENT, lms_pb2.Filter(), page)
+    async def announcements(self, *, page: str = "") -> Page[Announcement]:
+        return await self._list(Announcement, lms_pb2.KIND_ANNOUNCEMENT, lms_pb2.Filter(), page)
 
-    async def announcements_part(self, token: str, part: Part) -> Window[Announcement]:
-        return await self._window(token, Announcement, lms_pb2.KIND_ANNOUNCEMENT, lms_pb2.Filter(), part)
+    async def announcements_part(self, part: Part) -> Window[Announcement]:
+        return await self._window(Announcement, lms_pb2.KIND_ANNOUNCEMENT, lms_pb2.Filter(), part)
 
-    async def announcement(self, token: str, announcement_id: str) -> Announcement:
-        return await self._one(token, Announcement, lms_pb2.KIND_ANNOUNCEMENT, announcement_id)
+    async def announcement(self, announcement_id: str) -> Announcement:
+        return await self._one(Announcement, lms_pb2.KIND_ANNOUNCEMENT, announcement_id)
 
-    async def announce(self, token: str, request_id: str, text: str) -> Receipt[Announcement]:
+    async def announce(self, request_id: str, text: str) -> Receipt[Announcement]:
         new = lms_pb2.NewAnnouncement(text=text)
-        return await self._write(Announcement, token, PostRequest(request_id=request_id, announcement=new))
+        return await self._write(Announcement, PostRequest(request_id=request_id, announcement=new))
 
     async def edit_announcement(
-        self, token: str, request_id: str, announcement_id: str, text: str, edits: int, *, silent: bool
+        self, request_id: str, announcement_id: str, text: str, edits: int, *, silent: bool
     ) -> Receipt[Announcement]:
         """`edits`: the number of known corrections. LmsError ABORTED if there are more."""
         new = lms_pb2.NewAnnouncementEdit(
             announcement_id=announcement_id, text=text, edits=edits, silent=silent
         )
-        return await self._write(
-            Announcement, token, PostRequest(request_id=request_id, announcement_edit=new)
-        )
+        return await self._write(Announcement, PostRequest(request_id=request_id, announcement_edit=new))

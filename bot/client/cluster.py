@@ -16,7 +16,6 @@ from bot.client.connection import (
     OUTCOME_UNKNOWN,
     Calls,
     Unreachable,
-    bearer,
     exhausted,
     leader_of,
     lms_error,
@@ -126,20 +125,20 @@ class ClusterCalls(Calls):
 
         return tuple(await asyncio.gather(*(ask(*node) for node in self._nodes.addresses.items())))
 
-    async def transfer_leadership(self, token: str, node_id: str = "") -> str:
+    async def transfer_leadership(self, node_id: str = "") -> str:
         """Returns the new leader's id: `node_id` or, if empty, the most up-to-date node."""
         request = lms_pb2.TransferLeadershipRequest(node_id=node_id)
         response = await self._operate(
-            lambda stub: stub.TransferLeadership(request, timeout=ATTEMPT_SECONDS, metadata=bearer(token)),
+            lambda stub: stub.TransferLeadership(request, timeout=ATTEMPT_SECONDS, metadata=self._bearer),
             is_idempotent=bool(node_id),  # another transfer would take the leadership from the new leader
         )
         return response.leader_id
 
-    async def save_backup(self, token: str) -> SavedBackup:
+    async def save_backup(self) -> SavedBackup:
         """Saves a copy of the classroom on the disk of a node that answers."""
         request = lms_pb2.SaveBackupRequest()
         saved = await self._operate(
-            lambda stub: stub.SaveBackup(request, timeout=BACKUP_SECONDS, metadata=bearer(token))
+            lambda stub: stub.SaveBackup(request, timeout=BACKUP_SECONDS, metadata=self._bearer)
         )
         return from_message(SavedBackup, saved, sha256=saved.sha256.hex())
 

@@ -8,10 +8,11 @@ answered). If the outcome of one attempt is unknown, so is that of the call, wha
 from __future__ import annotations
 
 import asyncio
+import copy
 import time
 from collections.abc import Awaitable, Callable, Iterable, Mapping
 from random import Random
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING, Self, TypeVar
 
 import grpc
 from google.protobuf.message import DecodeError
@@ -19,7 +20,7 @@ from google.rpc import error_details_pb2, status_pb2
 
 from bot.client.types import FETCHED_PAGES_MAX, Page, Part, Receipt, Window, from_message, translation
 from bot.core.command import FIRST_SENT, PAST_TERM
-from bot.core.errors import LmsError
+from bot.core.errors import UNKNOWN_FIELD, LmsError
 from protos import lms_pb2
 from protos.errors import ERRORS, FIELD_ERRORS
 from protos.keepalive import KEEPALIVE_OPTIONS
@@ -84,6 +85,9 @@ def lms_error(failure: grpc.aio.AioRpcError) -> LmsError:
     for detail in status.details:
         for known in (info, bad_request, retry):
             detail.Unpack(known)
+    # An unknown field is named by its number.
+    if any("field " in violation.field for violation in bad_request.field_violations):
+        return LmsError(failure.code().name, UNKNOWN_FIELD, status.message)
     return LmsError(
         failure.code().name,
         info.reason,
@@ -266,34 +270,40 @@ class Calls:
 
     def __init__(self, nodes: Mapping[str, str], certificate: Certificate | None = None) -> None:
         self._nodes = Nodes(nodes, Random(), certificate)  # noqa: S311 -- load balancing and jitter, no secrets
+        self._token = ""
 
-    async def _get(self, token: str, request: lms_pb2.GetRequest) -> lms_pb2.GetResponse:
+    def as_user(self, token: str) -> Self:
+        """The client for calls with this session. It shares the connections."""
+        signed_in = copy.copy(self)
+        signed_in._token = token
+        return signed_in
+
+    @property
+    def _bearer(self) -> tuple[tuple[str, str], ...]:
+        return bearer(self._token)
+
+    async def _get(self, request: lms_pb2.GetRequest) -> lms_pb2.GetResponse:
         return await self._nodes.call(
-            lambda stub, seconds: stub.Get(request, timeout=seconds, metadata=bearer(token)), READ_SECONDS
+            lambda stub, seconds: stub.Get(request, timeout=seconds, metadata=self._bearer), READ_SECONDS
         )
 
-    async def _one(self, token: str, value: type[T], kind: lms_pb2.Kind.ValueType, id_: str) -> T:
-        response = await self._get(token, lms_pb2.GetRequest(kind=kind, id=id_))
+    async def _one(self, value: type[T], kind: lms_pb2.Kind.ValueType, id_: str) -> T:
+        response = await self._get(lms_pb2.GetRequest(kind=kind, id=id_))
         if len(response.items) != 1:
             raise unexpected_answer()
         return item_of(value, response.items[0])
 
     async def _list(
-        self, token: str, value: type[T], kind: lms_pb2.Kind.ValueType, wanted: lms_pb2.Filter, page: str
+        self, value: type[T], kind: lms_pb2.Kind.ValueType, wanted: lms_pb2.Filter, page: str
     ) -> Page[T]:
         if past_term := PAST_TERM.get():
             wanted.past_term = past_term
         request = lms_pb2.GetRequest(kind=kind, filter=wanted, page_size=PAGE_SIZE, page_token=page)
-        response = await self._get(token, request)
+        response = await self._get(request)
         return Page(tuple(item_of(value, item) for item in response.items), response.next_page_token)
 
     async def _list_of(
-        self,
-        token: str,
-        value: type[T],
-        kind: lms_pb2.Kind.ValueType,
-        people: Iterable[str],
-        assignment_id: str = "",
+        self, value: type[T], kind: lms_pb2.Kind.ValueType, people: Iterable[str], assignment_id: str = ""
     ) -> list[T]:
         """All items of these people. Those of one person are in the order of their ids."""
         names = sorted(set(people))
@@ -306,7 +316,7 @@ class Calls:
             )
             request = lms_pb2.GetRequest(kind=kind, filter=wanted, page_size=PAGE_SIZE)
             for _page in range(FETCHED_PAGES_MAX):
-                response = await self._get(token, request)
+                response = await self._get(request)
                 items |= {item.id: item for item in response.items}
                 request.page_token = response.next_page_token
                 if not request.page_token:
@@ -314,13 +324,13 @@ class Calls:
         return [item_of(value, item) for item in items.values()]
 
     async def _window(
-        self, token: str, value: type[T], kind: lms_pb2.Kind.ValueType, wanted: lms_pb2.Filter, part: Part
+        self, value: type[T], kind: lms_pb2.Kind.ValueType, wanted: lms_pb2.Filter, part: Part
     ) -> Window[T]:
-        response = await self._get_part(token, kind, wanted, part)
+        response = await self._get_part(kind, wanted, part)
         return Window(tuple(item_of(value, item) for item in response.items), response.total)
 
     async def _get_part(
-        self, token: str, kind: lms_pb2.Kind.ValueType, wanted: lms_pb2.Filter, part: Part
+        self, kind: lms_pb2.Kind.ValueType, wanted: lms_pb2.Filter, part: Part
     ) -> lms_pb2.GetResponse:
         if past_term := PAST_TERM.get():
             wanted.past_term = past_term
@@ -331,40 +341,33 @@ class Calls:
             longest_waiting_first=part.longest_waiting_first,
         )
         request = lms_pb2.GetRequest(kind=kind, filter=wanted, page_size=part.size, window=window)
-        return await self._get(token, request)
+        return await self._get(request)
 
     async def _post(
-        self, token: str, request: lms_pb2.PostRequest, try_seconds: float | None = None
+        self, request: lms_pb2.PostRequest, try_seconds: float | None = None
     ) -> lms_pb2.PostResponse:
         if first_sent := FIRST_SENT.get():
             request.first_sent.FromSeconds(int(first_sent))
         return await self._nodes.call(
-            lambda stub, seconds: stub.Post(request, timeout=seconds, metadata=bearer(token)),
+            lambda stub, seconds: stub.Post(request, timeout=seconds, metadata=self._bearer),
             try_seconds or WRITE_SECONDS,
             writes=True,
         )
 
-    async def _post_with_optional(
-        self, token: str, request: lms_pb2.PostRequest, field: str
-    ) -> lms_pb2.PostResponse:
+    async def _post_with_optional(self, request: lms_pb2.PostRequest, field: str) -> lms_pb2.PostResponse:
         """Leaves the field of the request's data out if a node of an earlier release refuses it."""
         try:
-            return await self._post(token, request)
+            return await self._post(request)
         except LmsError as error:
-            if not has_unknown_field(error):
+            if error.reason != UNKNOWN_FIELD:
                 raise
         getattr(request, str(request.WhichOneof("data"))).ClearField(field)
-        return await self._post(token, request)
+        return await self._post(request)
 
-    async def _write(self, value: type[T], token: str, request: lms_pb2.PostRequest) -> Receipt[T]:
-        response = await self._post(token, request)
+    async def _write(self, value: type[T], request: lms_pb2.PostRequest) -> Receipt[T]:
+        response = await self._post(request)
         skipped = tuple(response.skipped_files), response.skipped_count
         return Receipt(item_of(value, response.item), response.index, response.term, *skipped)
-
-
-def has_unknown_field(error: LmsError) -> bool:
-    """Whether a node of an earlier release has refused the request. It names the field by its number."""
-    return any("field " in name for name in error.violations)
 
 
 def bearer(token: str) -> tuple[tuple[str, str], ...]:

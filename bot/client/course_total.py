@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from bot.client.connection import Calls
-from bot.client.types import Receipt
+from bot.client.types import Receipt, event_item
 from protos import lms_pb2
 from protos.lms_pb2 import PostRequest
 
@@ -27,6 +27,7 @@ class GradeGroup:
     """0 to 99, in addition to `weight`."""
 
 
+@event_item
 @dataclass(frozen=True, slots=True)
 class GradeWeights:
     groups: tuple[GradeGroup, ...]
@@ -72,6 +73,7 @@ class CorrectedTotal:
     after: int
 
 
+@event_item
 @dataclass(frozen=True, slots=True)
 class CorrectedTotals:
     """The totals that an earlier release calculated too low."""
@@ -101,15 +103,15 @@ def weights_change(groups: Sequence[GradeGroup]) -> str:
 
 
 class CourseTotalCalls(Calls):
-    async def grade_weights(self, token: str) -> GradeWeights | None:
+    async def grade_weights(self) -> GradeWeights | None:
         """None if there is no course total."""
-        page = await self._list(token, GradeWeights, lms_pb2.KIND_GRADE_WEIGHTS, lms_pb2.Filter(), "")
+        page = await self._list(GradeWeights, lms_pb2.KIND_GRADE_WEIGHTS, lms_pb2.Filter(), "")
         return next((weights for weights in page.items if weights.groups), None)
 
     async def set_grade_weights(
-        self, token: str, request_id: str, change: str, *, dry_run: bool = False
+        self, request_id: str, change: str, *, dry_run: bool = False
     ) -> Receipt[GradeWeights]:
         """`change` comes from `weights_change`. With `dry_run`, nothing changes."""
         new = lms_pb2.NewGradeWeights.FromString(base64.b64decode(change))
         new.dry_run = dry_run
-        return await self._write(GradeWeights, token, PostRequest(request_id=request_id, grade_weights=new))
+        return await self._write(GradeWeights, PostRequest(request_id=request_id, grade_weights=new))

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import TYPE_CHECKING
 
-from bot.client.connection import Calls, bearer, has_unknown_field, item_of
+from bot.client.connection import Calls, item_of
 from bot.client.course_total import CourseTotal
 from bot.client.teams import TeamMember
 from bot.client.types import (
@@ -18,12 +18,13 @@ from bot.client.types import (
     Part,
     Receipt,
     Window,
+    event_item,
     file_from,
     from_message,
     to_file,
     to_timestamp,
 )
-from bot.core.errors import LmsError
+from bot.core.errors import UNKNOWN_FIELD, LmsError
 from bot.core.i18n import _
 from bot.core.messages import FILE_BYTES_MAX, file_too_large
 from protos import lms_pb2
@@ -45,6 +46,7 @@ class EarlierFile:
     replaced_at: datetime
 
 
+@event_item
 @dataclass(frozen=True, slots=True)
 class Material:
     id: str
@@ -95,6 +97,7 @@ class AssignmentRules:
 NO_RULES = AssignmentRules()
 
 
+@event_item
 @dataclass(frozen=True, slots=True)
 class Assignment:
     """Before it opens, students do not see instructions, rubric and files."""
@@ -219,6 +222,7 @@ def encoded_change(assignment_id: str, version: int, new: lms_pb2.NewAssignment)
     return base64.b64encode(change.SerializeToString(deterministic=True)).decode()
 
 
+@event_item
 @dataclass(frozen=True, slots=True)
 class Extension:
     id: str
@@ -230,6 +234,7 @@ class Extension:
     granted_at: datetime
 
 
+@event_item
 @dataclass(frozen=True, slots=True)
 class Submission:
     id: str
@@ -300,28 +305,28 @@ class Progress:
 
 
 class CourseworkCalls(Calls):
-    async def materials(self, token: str, words: str = "", *, page: str = "") -> Page[Material]:
-        return await self._list(token, Material, lms_pb2.KIND_MATERIAL, lms_pb2.Filter(words=words), page)
+    async def materials(self, words: str = "", *, page: str = "") -> Page[Material]:
+        return await self._list(Material, lms_pb2.KIND_MATERIAL, lms_pb2.Filter(words=words), page)
 
-    async def material(self, token: str, material_id: str) -> Material:
-        return await self._one(token, Material, lms_pb2.KIND_MATERIAL, material_id)
+    async def material(self, material_id: str) -> Material:
+        return await self._one(Material, lms_pb2.KIND_MATERIAL, material_id)
 
-    async def upload(self, token: str, name: str, media_type: str, content: bytes) -> File:
+    async def upload(self, name: str, media_type: str, content: bytes) -> File:
         # Needs no request id: files are stored by their digest.
         file = _described(name, media_type, content)
 
         async def attempt(stub: LmsServiceAsyncStub, seconds: float) -> lms_pb2.UploadResponse:
             parts = _upload_parts(file, content)
-            return await stub.Upload(parts, timeout=seconds, metadata=bearer(token))
+            return await stub.Upload(parts, timeout=seconds, metadata=self._bearer)
 
         response = await self._nodes.call(attempt, TRANSFER_SECONDS)
         return file_from(response.file)
 
-    async def download(self, token: str, item_id: str, sha256: str = "") -> tuple[File, bytes]:
+    async def download(self, item_id: str, sha256: str = "") -> tuple[File, bytes]:
         request = lms_pb2.DownloadRequest(item_id=item_id, sha256=sha256)
 
         async def attempt(stub: LmsServiceAsyncStub, seconds: float) -> tuple[File, bytes]:
-            call = stub.Download(request, timeout=seconds, metadata=bearer(token))
+            call = stub.Download(request, timeout=seconds, metadata=self._bearer)
             try:
                 return await _received(aiter(call))
             finally:
@@ -331,7 +336,6 @@ class CourseworkCalls(Calls):
 
     async def add_material(
         self,
-        token: str,
         request_id: str,
         title: str,
         topic: str,
@@ -341,11 +345,10 @@ class CourseworkCalls(Calls):
     ) -> Receipt[Material]:
         """`silent`: nobody is notified."""
         new = _new_material(title, topic, file, silent=silent, unquotable=unquotable)
-        return await self._write(Material, token, PostRequest(request_id=request_id, material=new))
+        return await self._write(Material, PostRequest(request_id=request_id, material=new))
 
     async def replace_material(
         self,
-        token: str,
         request_id: str,
         material_id: str,
         title: str,
@@ -359,39 +362,36 @@ class CourseworkCalls(Calls):
             material_id=material_id,
             material=_new_material(title, topic, file, silent=silent, unquotable=unquotable),
         )
-        return await self._write(Material, token, PostRequest(request_id=request_id, material_version=new))
+        return await self._write(Material, PostRequest(request_id=request_id, material_version=new))
 
-    async def withdraw_material(self, token: str, request_id: str, material_id: str) -> Receipt[Material]:
+    async def withdraw_material(self, request_id: str, material_id: str) -> Receipt[Material]:
         new = lms_pb2.NewMaterialWithdrawal(material_id=material_id)
         request = PostRequest(request_id=request_id, material_withdrawal=new)
-        return await self._write(Material, token, request)
+        return await self._write(Material, request)
 
-    async def mark_read(self, token: str, request_id: str, material_id: str) -> None:
+    async def mark_read(self, request_id: str, material_id: str) -> None:
         new = lms_pb2.NewReading(material_id=material_id)
-        await self._post(token, PostRequest(request_id=request_id, reading=new))
+        await self._post(PostRequest(request_id=request_id, reading=new))
 
-    async def assignments(self, token: str, *, counts: bool = True, page: str = "") -> Page[Assignment]:
+    async def assignments(self, *, counts: bool = True, page: str = "") -> Page[Assignment]:
         """Without `counts`, the numbers of the class's submissions and grades are 0."""
         wanted = lms_pb2.Filter(without_counts=not counts)
-        return await self._list(token, Assignment, lms_pb2.KIND_ASSIGNMENT, wanted, page)
+        return await self._list(Assignment, lms_pb2.KIND_ASSIGNMENT, wanted, page)
 
-    async def assignment(self, token: str, assignment_id: str) -> Assignment:
-        return await self._one(token, Assignment, lms_pb2.KIND_ASSIGNMENT, assignment_id)
+    async def assignment(self, assignment_id: str) -> Assignment:
+        return await self._one(Assignment, lms_pb2.KIND_ASSIGNMENT, assignment_id)
 
     async def submissions(
-        self, token: str, assignment_id: str = "", pending: bool = False, *, page: str = ""
+        self, assignment_id: str = "", pending: bool = False, *, page: str = ""
     ) -> Page[Submission]:
         wanted = lms_pb2.Filter(assignment_id=assignment_id, pending=pending)
-        return await self._list(token, Submission, lms_pb2.KIND_SUBMISSION, wanted, page)
+        return await self._list(Submission, lms_pb2.KIND_SUBMISSION, wanted, page)
 
-    async def submissions_of(
-        self, token: str, assignment_id: str, students: Iterable[str]
-    ) -> list[Submission]:
-        return await self._list_of(token, Submission, lms_pb2.KIND_SUBMISSION, students, assignment_id)
+    async def submissions_of(self, assignment_id: str, students: Iterable[str]) -> list[Submission]:
+        return await self._list_of(Submission, lms_pb2.KIND_SUBMISSION, students, assignment_id)
 
     async def submissions_part(
         self,
-        token: str,
         part: Part,
         assignment_id: str = "",
         student: str = "",
@@ -403,20 +403,19 @@ class CourseworkCalls(Calls):
         wanted = lms_pb2.Filter(
             assignment_id=assignment_id, student=student, pending=pending, sent_earlier=sent_earlier
         )
-        return await self._window(token, Submission, lms_pb2.KIND_SUBMISSION, wanted, part)
+        return await self._window(Submission, lms_pb2.KIND_SUBMISSION, wanted, part)
 
-    async def submission(self, token: str, submission_id: str) -> Submission:
-        return await self._one(token, Submission, lms_pb2.KIND_SUBMISSION, submission_id)
+    async def submission(self, submission_id: str) -> Submission:
+        return await self._one(Submission, lms_pb2.KIND_SUBMISSION, submission_id)
 
-    async def progress(self, token: str, student: str = "", *, page: str = "") -> Page[Progress]:
-        return await self._list(token, Progress, lms_pb2.KIND_PROGRESS, lms_pb2.Filter(student=student), page)
+    async def progress(self, student: str = "", *, page: str = "") -> Page[Progress]:
+        return await self._list(Progress, lms_pb2.KIND_PROGRESS, lms_pb2.Filter(student=student), page)
 
-    async def progress_part(self, token: str, part: Part) -> Window[Progress]:
-        return await self._window(token, Progress, lms_pb2.KIND_PROGRESS, lms_pb2.Filter(), part)
+    async def progress_part(self, part: Part) -> Window[Progress]:
+        return await self._window(Progress, lms_pb2.KIND_PROGRESS, lms_pb2.Filter(), part)
 
     async def add_assignment(
         self,
-        token: str,
         request_id: str,
         title: str,
         instructions: str,
@@ -425,48 +424,45 @@ class CourseworkCalls(Calls):
         rules: AssignmentRules = NO_RULES,
     ) -> Receipt[Assignment]:
         new = new_assignment(title, instructions, points, due, rules)
-        return await self._write(Assignment, token, PostRequest(request_id=request_id, assignment=new))
+        return await self._write(Assignment, PostRequest(request_id=request_id, assignment=new))
 
     async def change_assignment(
-        self, token: str, request_id: str, change: str, *, dry_run: bool = False
+        self, request_id: str, change: str, *, dry_run: bool = False
     ) -> Receipt[ChangedAssignment]:
         """`change` comes from `assignment_change`. With `dry_run`, nothing changes. Raises LmsError ABORTED
         if somebody else has changed the assignment since."""
         new = lms_pb2.NewAssignmentChange.FromString(base64.b64decode(change))
         new.dry_run = dry_run
-        response = await self._post(token, PostRequest(request_id=request_id, assignment_change=new))
+        response = await self._post(PostRequest(request_id=request_id, assignment_change=new))
         changed = ChangedAssignment(
             item_of(Assignment, response.item), from_message(AssignmentEffects, response.effects)
         )
         return Receipt(changed, response.index, response.term)
 
-    async def withdraw_assignment(
-        self, token: str, request_id: str, assignment_id: str
-    ) -> Receipt[Assignment]:
+    async def withdraw_assignment(self, request_id: str, assignment_id: str) -> Receipt[Assignment]:
         new = lms_pb2.NewAssignmentWithdrawal(assignment_id=assignment_id)
         request = PostRequest(request_id=request_id, assignment_withdrawal=new)
-        return await self._write(Assignment, token, request)
+        return await self._write(Assignment, request)
 
     async def extend(
-        self, token: str, request_id: str, assignment_id: str, student: str, due: datetime
+        self, request_id: str, assignment_id: str, student: str, due: datetime
     ) -> Receipt[Extension]:
         new = lms_pb2.NewExtension(assignment_id=assignment_id, student=student, due=to_timestamp(due))
-        return await self._write(Extension, token, PostRequest(request_id=request_id, extension=new))
+        return await self._write(Extension, PostRequest(request_id=request_id, extension=new))
 
     async def allow_attempt(
-        self, token: str, request_id: str, assignment_id: str, student: str, due: datetime | None
+        self, request_id: str, assignment_id: str, student: str, due: datetime | None
     ) -> Receipt[Assignment]:
         """`due` is a new due date for the student; None keeps the current one."""
         new = lms_pb2.NewExtraAttempt(assignment_id=assignment_id, student=student, due=to_timestamp(due))
-        return await self._write(Assignment, token, PostRequest(request_id=request_id, extra_attempt=new))
+        return await self._write(Assignment, PostRequest(request_id=request_id, extra_attempt=new))
 
-    async def extensions(self, token: str, assignment_id: str = "", *, page: str = "") -> Page[Extension]:
+    async def extensions(self, assignment_id: str = "", *, page: str = "") -> Page[Extension]:
         wanted = lms_pb2.Filter(assignment_id=assignment_id)
-        return await self._list(token, Extension, lms_pb2.KIND_EXTENSION, wanted, page)
+        return await self._list(Extension, lms_pb2.KIND_EXTENSION, wanted, page)
 
     async def submit(
         self,
-        token: str,
         request_id: str,
         assignment_id: str,
         text: str,
@@ -486,25 +482,25 @@ class CourseworkCalls(Calls):
             sent_at=to_timestamp(sent_at),
         )
         try:
-            return await self._submit(token, request_id, new)
+            return await self._submit(request_id, new)
         except LmsError as error:
             # A node of an earlier release refuses the field.
-            if sent_at is None or not has_unknown_field(error):
+            if sent_at is None or error.reason != UNKNOWN_FIELD:
                 raise
         new.ClearField("sent_at")
-        return await self._submit(token, request_id, new)
+        return await self._submit(request_id, new)
 
-    async def _submit(self, token: str, request_id: str, new: lms_pb2.NewSubmission) -> Receipt[Submission]:
+    async def _submit(self, request_id: str, new: lms_pb2.NewSubmission) -> Receipt[Submission]:
         request = PostRequest(request_id=request_id, submission=new)
         if new.members:
             request = PostRequest(request_id=request_id, team_submission=new)
-        return await self._write(Submission, token, request)
+        return await self._write(Submission, request)
 
-    async def accept_sent_time(self, token: str, request_id: str, submission_id: str) -> Receipt[Submission]:
+    async def accept_sent_time(self, request_id: str, submission_id: str) -> Receipt[Submission]:
         """For the whole team. Returns the submission that counts, which has a new id if the work was held."""
         new = lms_pb2.NewSentTimeAcceptance(submission_id=submission_id)
         request = PostRequest(request_id=request_id, sent_time_acceptance=new)
-        return await self._write(Submission, token, request)
+        return await self._write(Submission, request)
 
 
 def _new_material(

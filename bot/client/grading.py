@@ -7,7 +7,17 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from bot.client.connection import Calls
-from bot.client.types import File, ImportCounts, Page, Part, Receipt, Window, from_message, to_file
+from bot.client.types import (
+    File,
+    ImportCounts,
+    Page,
+    Part,
+    Receipt,
+    Window,
+    event_item,
+    from_message,
+    to_file,
+)
 from protos import lms_pb2
 from protos.lms_pb2 import PostRequest
 
@@ -28,6 +38,7 @@ class RubricScore:
         return 100 * self.points + self.hundredths
 
 
+@event_item
 @dataclass(frozen=True, slots=True)
 class Grade:
     id: str
@@ -87,6 +98,7 @@ class RegradeMessage:
     written_at: datetime
 
 
+@event_item
 @dataclass(frozen=True, slots=True)
 class Regrade:
     id: str
@@ -207,21 +219,18 @@ def _imported_grade(grade: ImportedGrade) -> lms_pb2.ImportedGrade:
 
 
 class GradingCalls(Calls):
-    async def grades(
-        self, token: str, assignment_id: str = "", student: str = "", *, page: str = ""
-    ) -> Page[Grade]:
+    async def grades(self, assignment_id: str = "", student: str = "", *, page: str = "") -> Page[Grade]:
         wanted = lms_pb2.Filter(assignment_id=assignment_id, student=student)
-        return await self._list(token, Grade, lms_pb2.KIND_GRADE, wanted, page)
+        return await self._list(Grade, lms_pb2.KIND_GRADE, wanted, page)
 
-    async def grades_of(self, token: str, assignment_id: str, students: Iterable[str]) -> list[Grade]:
-        return await self._list_of(token, Grade, lms_pb2.KIND_GRADE, students, assignment_id)
+    async def grades_of(self, assignment_id: str, students: Iterable[str]) -> list[Grade]:
+        return await self._list_of(Grade, lms_pb2.KIND_GRADE, students, assignment_id)
 
-    async def grade(self, token: str, submission_id: str) -> Grade:
-        return await self._one(token, Grade, lms_pb2.KIND_GRADE, submission_id)
+    async def grade(self, submission_id: str) -> Grade:
+        return await self._one(Grade, lms_pb2.KIND_GRADE, submission_id)
 
     async def put_grade(
         self,
-        token: str,
         request_id: str,
         work: str,
         points: int,
@@ -258,11 +267,10 @@ class GradingCalls(Calls):
             release=release,
         )
         exact = student or hundredths or bonus or excused or any(each.hundredths for each in rubric)
-        return await self._write_grade(token, request_id, new, replaced, exact=bool(exact))
+        return await self._write_grade(request_id, new, replaced, exact=bool(exact))
 
     async def put_feedback(
         self,
-        token: str,
         request_id: str,
         submission_id: str,
         feedback: str,
@@ -280,11 +288,10 @@ class GradingCalls(Calls):
             feedback_only=True,
             keep_feedback=True,
         )
-        return await self._write_grade(token, request_id, new, replaced)
+        return await self._write_grade(request_id, new, replaced)
 
     async def _write_grade(
         self,
-        token: str,
         request_id: str,
         new: lms_pb2.NewGrade,
         replaced: Mapping[str, int] | None,
@@ -298,31 +305,30 @@ class GradingCalls(Calls):
             new.version = 0
             versions = [lms_pb2.ReplacedGrade(submission_id=id_, version=replaced[id_]) for id_ in replaced]
             for_team = lms_pb2.NewTeamGrade(grade=new, replaces=versions)
-            return await self._write(Grade, token, PostRequest(request_id=request_id, team_grade=for_team))
+            return await self._write(Grade, PostRequest(request_id=request_id, team_grade=for_team))
         request = (
             PostRequest(request_id=request_id, exact_grade=new)
             if exact
             else PostRequest(request_id=request_id, grade=new)
         )
-        return await self._write(Grade, token, request)
+        return await self._write(Grade, request)
 
-    async def release(self, token: str, request_id: str, assignment_id: str) -> Receipt[int]:
+    async def release(self, request_id: str, assignment_id: str) -> Receipt[int]:
         """Returns the number of grades released."""
         new = lms_pb2.NewRelease(assignment_id=assignment_id)
-        response = await self._post(token, PostRequest(request_id=request_id, release=new))
+        response = await self._post(PostRequest(request_id=request_id, release=new))
         return Receipt(response.released, response.index, response.term)
 
     async def release_grade(
-        self, token: str, request_id: str, submission_id: str, version: int = 0, *, team: bool = False
+        self, request_id: str, submission_id: str, version: int = 0, *, team: bool = False
     ) -> Receipt[Grade]:
         """`team`: also the grades of the other members. Raises LmsError ABORTED if the grade has another
         version; 0 releases any version."""
         new = lms_pb2.NewRelease(submission_id=submission_id, version=version, team=team)
-        return await self._write(Grade, token, PostRequest(request_id=request_id, release=new))
+        return await self._write(Grade, PostRequest(request_id=request_id, release=new))
 
     async def import_grades(
         self,
-        token: str,
         request_id: str,
         grades: Sequence[ImportedGrade],
         dry_run: bool,
@@ -343,36 +349,34 @@ class GradingCalls(Calls):
             if exact
             else PostRequest(request_id=request_id, grade_import=new)
         )
-        return _import_receipt(await self._post_with_optional(token, request, "missing_work"))
+        return _import_receipt(await self._post_with_optional(request, "missing_work"))
 
     async def import_staged(
-        self, token: str, request_id: str, staged: File, *, dry_run: bool = False, missing_work: bool = False
+        self, request_id: str, staged: File, *, dry_run: bool = False, missing_work: bool = False
     ) -> Receipt[GradeImportOutcome]:
         """As `import_grades`. `staged` is the uploaded result of `staged_import`."""
         new = lms_pb2.NewGradeImport(staged_sha256=staged.sha256, dry_run=dry_run, missing_work=missing_work)
         request = PostRequest(request_id=request_id, exact_grade_import=new)
-        return _import_receipt(await self._post(token, request, STAGED_SECONDS))
+        return _import_receipt(await self._post(request, STAGED_SECONDS))
 
-    async def request_regrade(
-        self, token: str, request_id: str, assignment_id: str, reason: str
-    ) -> Receipt[Regrade]:
+    async def request_regrade(self, request_id: str, assignment_id: str, reason: str) -> Receipt[Regrade]:
         new = lms_pb2.NewRegrade(assignment_id=assignment_id, reason=reason)
-        return await self._write(Regrade, token, PostRequest(request_id=request_id, regrade=new))
+        return await self._write(Regrade, PostRequest(request_id=request_id, regrade=new))
 
     async def reply_regrade(
-        self, token: str, request_id: str, regrade_id: str, text: str, resolve: bool
+        self, request_id: str, regrade_id: str, text: str, resolve: bool
     ) -> Receipt[Regrade]:
         new = lms_pb2.NewRegradeReply(regrade_id=regrade_id, text=text, resolve=resolve)
-        return await self._write(Regrade, token, PostRequest(request_id=request_id, regrade_reply=new))
+        return await self._write(Regrade, PostRequest(request_id=request_id, regrade_reply=new))
 
-    async def regrades_part(self, token: str, part: Part, *, pending: bool) -> Window[Regrade]:
-        return await self._window(token, Regrade, lms_pb2.KIND_REGRADE, lms_pb2.Filter(pending=pending), part)
+    async def regrades_part(self, part: Part, *, pending: bool) -> Window[Regrade]:
+        return await self._window(Regrade, lms_pb2.KIND_REGRADE, lms_pb2.Filter(pending=pending), part)
 
-    async def regrade(self, token: str, regrade_id: str) -> Regrade:
-        return await self._one(token, Regrade, lms_pb2.KIND_REGRADE, regrade_id)
+    async def regrade(self, regrade_id: str) -> Regrade:
+        return await self._one(Regrade, lms_pb2.KIND_REGRADE, regrade_id)
 
-    async def statistics(self, token: str, assignment_id: str) -> Statistics:
-        return await self._one(token, Statistics, lms_pb2.KIND_STATISTICS, assignment_id)
+    async def statistics(self, assignment_id: str) -> Statistics:
+        return await self._one(Statistics, lms_pb2.KIND_STATISTICS, assignment_id)
 
 
 def _import_receipt(response: lms_pb2.PostResponse) -> Receipt[GradeImportOutcome]:

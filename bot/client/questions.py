@@ -7,8 +7,8 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from enum import Enum
 
-from bot.client.connection import READ_SECONDS, Calls, bearer, item_of, unexpected_answer
-from bot.client.types import Page, Part, Receipt, TextEdit, Window, from_message
+from bot.client.connection import READ_SECONDS, Calls, item_of, unexpected_answer
+from bot.client.types import Page, Part, Receipt, TextEdit, Window, event_item, from_message
 from bot.client.users import User
 from bot.core.command import PAST_TERM
 from bot.core.i18n import LazyText
@@ -122,6 +122,7 @@ class FollowUp:
     asked_at: datetime
 
 
+@event_item
 @dataclass(frozen=True, slots=True)
 class Query:
     id: str
@@ -225,40 +226,38 @@ class Tutoring:
 
 
 class QuestionCalls(Calls):
-    async def queries(
-        self, token: str, *, pending: bool = False, page: str = "", words: str = ""
-    ) -> Page[Query]:
+    async def queries(self, *, pending: bool = False, page: str = "", words: str = "") -> Page[Query]:
         wanted = lms_pb2.Filter(pending=pending, words=words)
-        return await self._list(token, Query, lms_pb2.KIND_QUERY, wanted, page)
+        return await self._list(Query, lms_pb2.KIND_QUERY, wanted, page)
 
-    async def queries_part(self, token: str, part: Part) -> Window[Query]:
-        return await self._window(token, Query, lms_pb2.KIND_QUERY, lms_pb2.Filter(), part)
+    async def queries_part(self, part: Part) -> Window[Query]:
+        return await self._window(Query, lms_pb2.KIND_QUERY, lms_pb2.Filter(), part)
 
-    async def waiting_queries(self, token: str, part: Part) -> Window[Query]:
+    async def waiting_queries(self, part: Part) -> Window[Query]:
         """The questions that wait for an instructor, the longest waiting first."""
         part = replace(part, longest_waiting_first=True)
-        return await self._window(token, Query, lms_pb2.KIND_QUERY, lms_pb2.Filter(pending=True), part)
+        return await self._window(Query, lms_pb2.KIND_QUERY, lms_pb2.Filter(pending=True), part)
 
-    async def query(self, token: str, query_id: str) -> Query:
-        return await self._one(token, Query, lms_pb2.KIND_QUERY, query_id)
+    async def query(self, query_id: str) -> Query:
+        return await self._one(Query, lms_pb2.KIND_QUERY, query_id)
 
-    async def faq(self, token: str, words: str = "", *, page: str = "") -> Page[KnownAnswer]:
+    async def faq(self, words: str = "", *, page: str = "") -> Page[KnownAnswer]:
         """With `words`, the best matches first."""
         wanted = lms_pb2.Filter(words=words)
         request = lms_pb2.GetRequest(kind=lms_pb2.KIND_FAQ, filter=wanted, page_token=page)
-        response = await self._get(token, request)
+        response = await self._get(request)
         return Page(tuple(_known_answer(item) for item in response.items), response.next_page_token)
 
-    async def faq_part(self, token: str, part: Part) -> Window[KnownAnswer]:
+    async def faq_part(self, part: Part) -> Window[KnownAnswer]:
         """The whole FAQ, by id."""
-        response = await self._get_part(token, lms_pb2.KIND_FAQ, lms_pb2.Filter(), part)
+        response = await self._get_part(lms_pb2.KIND_FAQ, lms_pb2.Filter(), part)
         return Window(tuple(_known_answer(item) for item in response.items), response.total)
 
-    async def known_answer(self, token: str, query_id: str) -> KnownAnswer:
-        response = await self._get(token, lms_pb2.GetRequest(kind=lms_pb2.KIND_FAQ, id=query_id))
+    async def known_answer(self, query_id: str) -> KnownAnswer:
+        response = await self._get(lms_pb2.GetRequest(kind=lms_pb2.KIND_FAQ, id=query_id))
         return _known_answer(response.items[0] if response.items else lms_pb2.Item())
 
-    async def gaps_part(self, token: str, part: Part) -> Window[Gap]:
+    async def gaps_part(self, part: Part) -> Window[Gap]:
         """The largest first."""
         request = lms_pb2.GetRequest(
             kind=lms_pb2.KIND_GAP,
@@ -266,108 +265,108 @@ class QuestionCalls(Calls):
             page_size=part.size,
             window=lms_pb2.Window(skip=part.skip),
         )
-        response = await self._get_gaps(token, request)
+        response = await self._get_gaps(request)
         return Window(tuple(item_of(Gap, item) for item in response.items), response.total)
 
-    async def gap(self, token: str, query_id: str) -> Gap:
+    async def gap(self, query_id: str) -> Gap:
         """The one that has this question."""
-        response = await self._get_gaps(token, lms_pb2.GetRequest(kind=lms_pb2.KIND_GAP, id=query_id))
+        response = await self._get_gaps(lms_pb2.GetRequest(kind=lms_pb2.KIND_GAP, id=query_id))
         return item_of(Gap, response.items[0] if response.items else lms_pb2.Item())
 
-    async def _get_gaps(self, token: str, request: lms_pb2.GetRequest) -> lms_pb2.GetResponse:
+    async def _get_gaps(self, request: lms_pb2.GetRequest) -> lms_pb2.GetResponse:
         return await self._nodes.call(
-            lambda stub, seconds: stub.Get(request, timeout=seconds, metadata=bearer(token)), GAPS_SECONDS
+            lambda stub, seconds: stub.Get(request, timeout=seconds, metadata=self._bearer), GAPS_SECONDS
         )
 
     async def answer_gap(
-        self, token: str, request_id: str, query_ids: Sequence[str], text: str, wording: str
+        self, request_id: str, query_ids: Sequence[str], text: str, wording: str
     ) -> Receipt[Query]:
         """Answers all the questions. With a `wording`, the first is added to the FAQ in these words."""
         first, *others = query_ids
         new = lms_pb2.NewAnswer(
             query_id=first, same_query_ids=others, text=text, publish=bool(wording), wording=wording
         )
-        return await self._write(Query, token, PostRequest(request_id=request_id, answer=new))
+        return await self._write(Query, PostRequest(request_id=request_id, answer=new))
 
-    async def dismiss_gap(self, token: str, request_id: str, query_ids: Sequence[str]) -> Receipt[None]:
+    async def dismiss_gap(self, request_id: str, query_ids: Sequence[str]) -> Receipt[None]:
         new = lms_pb2.NewResolution(dismissed_ids=query_ids)
-        response = await self._post(token, PostRequest(request_id=request_id, resolution=new))
+        response = await self._post(PostRequest(request_id=request_id, resolution=new))
         return Receipt(None, response.index, response.term)
 
-    async def correct_spelling(self, token: str, text: str) -> Spelling:
+    async def correct_spelling(self, text: str) -> Spelling:
         """Corrects a question or a search; stores nothing."""
         request = lms_pb2.CorrectSpellingRequest(text=text)
         response = await self._nodes.call(
-            lambda stub, seconds: stub.CorrectSpelling(request, timeout=seconds, metadata=bearer(token)),
+            lambda stub, seconds: stub.CorrectSpelling(request, timeout=seconds, metadata=self._bearer),
             READ_SECONDS,
         )
         return from_message(Spelling, response)
 
     async def ask(
-        self, token: str, request_id: str, text: str, recipient: Recipient, private: bool = False
+        self, request_id: str, text: str, recipient: Recipient, private: bool = False
     ) -> Receipt[Query]:
         to = lms_pb2.Recipient.Value(f"RECIPIENT_{recipient.name}")
         new = lms_pb2.NewQuery(text=text, recipient=to, private=private)
-        return await self._write(Query, token, PostRequest(request_id=request_id, query=new))
+        return await self._write(Query, PostRequest(request_id=request_id, query=new))
 
-    async def follow_up(self, token: str, request_id: str, query_id: str, text: str) -> Receipt[Query]:
+    async def follow_up(self, request_id: str, query_id: str, text: str) -> Receipt[Query]:
         """An empty `text` forwards a question from the tutor to the instructors."""
         new = lms_pb2.NewFollowUp(query_id=query_id, text=text)
-        return await self._write(Query, token, PostRequest(request_id=request_id, follow_up=new))
+        return await self._write(Query, PostRequest(request_id=request_id, follow_up=new))
 
-    async def resolve(self, token: str, request_id: str, query_id: str) -> Receipt[Query]:
+    async def resolve(self, request_id: str, query_id: str) -> Receipt[Query]:
         new = lms_pb2.NewResolution(query_id=query_id)
-        return await self._write(Query, token, PostRequest(request_id=request_id, resolution=new))
+        return await self._write(Query, PostRequest(request_id=request_id, resolution=new))
 
-    async def rate(self, token: str, request_id: str, query_id: str, rating: Rating) -> Receipt[Query]:
+    async def rate(self, request_id: str, query_id: str, rating: Rating) -> Receipt[Query]:
         new = lms_pb2.NewRating(query_id=query_id, rating=lms_pb2.Rating.Value(f"RATING_{rating.name}"))
-        return await self._write(Query, token, PostRequest(request_id=request_id, rating=new))
+        return await self._write(Query, PostRequest(request_id=request_id, rating=new))
 
     async def answer(
-        self, token: str, request_id: str, query_id: str, text: str, publish: bool = False
+        self, request_id: str, query_id: str, text: str, publish: bool = False
     ) -> Receipt[Query]:
         """With `publish` and an empty `text`, the latest answer of an instructor is added to the FAQ."""
         new = lms_pb2.NewAnswer(query_id=query_id, text=text, publish=publish)
-        return await self._write(Query, token, PostRequest(request_id=request_id, answer=new))
+        return await self._write(Query, PostRequest(request_id=request_id, answer=new))
 
     async def edit_answer(
-        self, token: str, request_id: str, query_id: str, place: int, text: str, edits: int, *, silent: bool
+        self, request_id: str, query_id: str, place: int, text: str, edits: int, *, silent: bool
     ) -> Receipt[Query]:
         """Replaces the text of `Query.answers[place]`, an instructor's answer. `edits`: those known."""
         new = lms_pb2.NewAnswerEdit(query_id=query_id, answer=place, text=text, edits=edits, silent=silent)
-        return await self._write(Query, token, PostRequest(request_id=request_id, answer_edit=new))
+        return await self._write(Query, PostRequest(request_id=request_id, answer_edit=new))
 
     async def reword(
-        self, token: str, request_id: str, query_id: str, text: str, *, publish: bool = False
+        self, request_id: str, query_id: str, text: str, *, publish: bool = False
     ) -> Receipt[Query]:
         """Changes how the FAQ shows the question. `publish` adds it, with an instructor's newest answer."""
         new = lms_pb2.NewWording(query_id=query_id, text=text, publish=publish)
-        return await self._write(Query, token, PostRequest(request_id=request_id, wording=new))
+        return await self._write(Query, PostRequest(request_id=request_id, wording=new))
 
-    async def withdraw(self, token: str, request_id: str, query_id: str) -> Receipt[Query]:
+    async def withdraw(self, request_id: str, query_id: str) -> Receipt[Query]:
         """Removes the question from the FAQ."""
         new = lms_pb2.NewWithdrawal(query_id=query_id)
-        return await self._write(Query, token, PostRequest(request_id=request_id, withdrawal=new))
+        return await self._write(Query, PostRequest(request_id=request_id, withdrawal=new))
 
-    async def endorse(self, token: str, request_id: str, query_id: str) -> Receipt[Query]:
+    async def endorse(self, request_id: str, query_id: str) -> Receipt[Query]:
         new = lms_pb2.NewEndorsement(query_id=query_id)
-        return await self._write(Query, token, PostRequest(request_id=request_id, endorsement=new))
+        return await self._write(Query, PostRequest(request_id=request_id, endorsement=new))
 
-    async def correct(self, token: str, request_id: str, query_id: str, text: str) -> Receipt[Query]:
+    async def correct(self, request_id: str, query_id: str, text: str) -> Receipt[Query]:
         new = lms_pb2.NewCorrection(query_id=query_id, text=text)
-        return await self._write(Query, token, PostRequest(request_id=request_id, correction=new))
+        return await self._write(Query, PostRequest(request_id=request_id, correction=new))
 
-    async def reveal(self, token: str, request_id: str, query_id: str, reason: str) -> Receipt[User]:
+    async def reveal(self, request_id: str, query_id: str, reason: str) -> Receipt[User]:
         new = lms_pb2.NewReveal(query_id=query_id, reason=reason)
-        return await self._write(User, token, PostRequest(request_id=request_id, reveal=new))
+        return await self._write(User, PostRequest(request_id=request_id, reveal=new))
 
-    async def tutoring(self, token: str) -> Tutoring:
-        return await self._one(token, Tutoring, lms_pb2.KIND_TUTORING, "tutor")
+    async def tutoring(self) -> Tutoring:
+        return await self._one(Tutoring, lms_pb2.KIND_TUTORING, "tutor")
 
-    async def set_tutoring(self, token: str, request_id: str, policy: TutorPolicy) -> Receipt[Tutoring]:
+    async def set_tutoring(self, request_id: str, policy: TutorPolicy) -> Receipt[Tutoring]:
         """If the tutor is turned off, students who wait for an answer are notified."""
         new = lms_pb2.NewTutoring(policy=lms_pb2.TutorPolicy.Value(f"TUTOR_POLICY_{policy.name}"))
-        return await self._write(Tutoring, token, PostRequest(request_id=request_id, tutoring=new))
+        return await self._write(Tutoring, PostRequest(request_id=request_id, tutoring=new))
 
 
 def _known_answer(item: lms_pb2.Item) -> KnownAnswer:

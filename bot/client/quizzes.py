@@ -93,12 +93,11 @@ class Quiz:
 
 
 class QuizCalls(Calls):
-    async def quiz(self, token: str, assignment_id: str) -> Quiz:
-        return await self._one(token, Quiz, lms_pb2.KIND_QUIZ, assignment_id)
+    async def quiz(self, assignment_id: str) -> Quiz:
+        return await self._one(Quiz, lms_pb2.KIND_QUIZ, assignment_id)
 
     async def add_quiz(
         self,
-        token: str,
         request_id: str,
         title: str,
         instructions: str,
@@ -113,11 +112,10 @@ class QuizCalls(Calls):
         new = new_assignment(title, instructions, points, closes, rules)
         new.hundredths = hundredths
         new.quiz.CopyFrom(new_quiz(questions, practice=practice))
-        return await self._write(Assignment, token, PostRequest(request_id=request_id, quiz=new))
+        return await self._write(Assignment, PostRequest(request_id=request_id, quiz=new))
 
     async def answer_quiz(
         self,
-        token: str,
         request_id: str,
         assignment_id: str,
         attempt: int,
@@ -137,7 +135,7 @@ class QuizCalls(Calls):
             version=version,
         )
         request = PostRequest(request_id=request_id, quiz_answer=new)
-        response = await self._post_with_optional(token, request, "version")
+        response = await self._post_with_optional(request, "version")
         submission = item_of(Submission, response.item) if response.HasField("item") else None
         return Receipt(submission, response.index, response.term)
 

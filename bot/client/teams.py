@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from bot.client.connection import Calls, item_of
-from bot.client.types import Page, Part, Receipt, Window
+from bot.client.types import Page, Part, Receipt, Window, event_item
 from protos import lms_pb2
 from protos.lms_pb2 import PostRequest
 
@@ -25,6 +25,7 @@ class TeamMember:
     known to students."""
 
 
+@event_item
 @dataclass(frozen=True, slots=True)
 class Team:
     id: str
@@ -53,41 +54,39 @@ def team_change(assignment_id: str, teams: Sequence[Sequence[str]], team_max: in
 
 
 class TeamCalls(Calls):
-    async def teams(self, token: str, assignment_id: str = "", *, page: str = "") -> Page[Team]:
+    async def teams(self, assignment_id: str = "", *, page: str = "") -> Page[Team]:
         """For a student: their own ones, and those that they are invited to."""
         wanted = lms_pb2.Filter(assignment_id=assignment_id)
-        return await self._list(token, Team, lms_pb2.KIND_TEAM, wanted, page)
+        return await self._list(Team, lms_pb2.KIND_TEAM, wanted, page)
 
-    async def teams_of(self, token: str, assignment_id: str, students: Iterable[str]) -> list[Team]:
+    async def teams_of(self, assignment_id: str, students: Iterable[str]) -> list[Team]:
         """The teams that the students are in, or are invited to."""
-        return await self._list_of(token, Team, lms_pb2.KIND_TEAM, students, assignment_id)
+        return await self._list_of(Team, lms_pb2.KIND_TEAM, students, assignment_id)
 
-    async def teams_part(self, token: str, assignment_id: str, part: Part) -> Window[Team]:
+    async def teams_part(self, assignment_id: str, part: Part) -> Window[Team]:
         wanted = lms_pb2.Filter(assignment_id=assignment_id)
-        return await self._window(token, Team, lms_pb2.KIND_TEAM, wanted, part)
+        return await self._window(Team, lms_pb2.KIND_TEAM, wanted, part)
 
-    async def invite(
-        self, token: str, request_id: str, assignment_id: str, invited: Sequence[str]
-    ) -> Receipt[Team]:
+    async def invite(self, request_id: str, assignment_id: str, invited: Sequence[str]) -> Receipt[Team]:
         """`invited`: user names, or names that only one student has."""
         new = lms_pb2.NewTeamMembership(assignment_id=assignment_id, invited=invited)
-        return await self._write(Team, token, PostRequest(request_id=request_id, team_membership=new))
+        return await self._write(Team, PostRequest(request_id=request_id, team_membership=new))
 
-    async def join_team(self, token: str, request_id: str, team_id: str) -> Receipt[Team]:
+    async def join_team(self, request_id: str, team_id: str) -> Receipt[Team]:
         new = lms_pb2.NewTeamMembership(team_id=team_id)
-        return await self._write(Team, token, PostRequest(request_id=request_id, team_membership=new))
+        return await self._write(Team, PostRequest(request_id=request_id, team_membership=new))
 
-    async def leave_team(self, token: str, request_id: str, team_id: str) -> Receipt[Team]:
+    async def leave_team(self, request_id: str, team_id: str) -> Receipt[Team]:
         """Or declines the invitation."""
         new = lms_pb2.NewTeamMembership(team_id=team_id, leave=True)
-        return await self._write(Team, token, PostRequest(request_id=request_id, team_membership=new))
+        return await self._write(Team, PostRequest(request_id=request_id, team_membership=new))
 
     async def set_teams(
-        self, token: str, request_id: str, change: str, *, dry_run: bool = False
+        self, request_id: str, change: str, *, dry_run: bool = False
     ) -> Receipt[tuple[Team, ...]]:
         """`change` comes from `team_change`. With `dry_run`, nothing changes."""
         new = lms_pb2.NewTeams.FromString(base64.b64decode(change))
         new.dry_run = dry_run
-        response = await self._post(token, PostRequest(request_id=request_id, teams=new))
+        response = await self._post(PostRequest(request_id=request_id, teams=new))
         teams = tuple(item_of(Team, item) for item in response.items)
         return Receipt(teams, response.index, response.term)

@@ -9,12 +9,13 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from bot.client.connection import Calls, item_of
-from bot.client.types import Page, Receipt, from_message, to_timestamp
+from bot.client.types import Page, Receipt, event_item, from_message, to_timestamp
 from bot.core.command import PAST_TERM
 from protos import lms_pb2
 from protos.lms_pb2 import PostRequest
 
 
+@event_item
 @dataclass(frozen=True, slots=True)
 class Term:
     id: str
@@ -93,17 +94,15 @@ def current_term() -> Iterator[None]:
 
 
 class TermCalls(Calls):
-    async def terms(self, token: str, *, page: str = "") -> Page[Term]:
+    async def terms(self, *, page: str = "") -> Page[Term]:
         """The oldest first. None before the second term has started."""
-        return await self._list(token, Term, lms_pb2.KIND_TERM, lms_pb2.Filter(), page)
+        return await self._list(Term, lms_pb2.KIND_TERM, lms_pb2.Filter(), page)
 
-    async def start_term(
-        self, token: str, request_id: str, new: str, *, dry_run: bool = False
-    ) -> Receipt[StartedTerm]:
+    async def start_term(self, request_id: str, new: str, *, dry_run: bool = False) -> Receipt[StartedTerm]:
         """`new` comes from `new_term`. With `dry_run`, nothing changes. Raises LmsError ABORTED if a term has
         started or an assignment was added since."""
         request = lms_pb2.NewTerm.FromString(base64.b64decode(new))
         request.dry_run = dry_run
-        response = await self._post(token, PostRequest(request_id=request_id, term=request))
+        response = await self._post(PostRequest(request_id=request_id, term=request))
         effects = from_message(TermEffects, response.term_effects)
         return Receipt(StartedTerm(item_of(Term, response.item), effects), response.index, response.term)

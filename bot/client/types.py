@@ -26,6 +26,9 @@ T = TypeVar("T")
 FETCHED_PAGES_MAX = 1_000
 """A bound far above any real course: a hundred thousand items."""
 
+ITEMS: dict[str, type] = {}
+"""The dataclasses that an event can be about, by the name of their message."""
+
 _TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d.*")
 
 
@@ -98,7 +101,13 @@ class TextEdit:
     """The earlier text. Only for instructors, and not in lists."""
 
 
-def from_message(kind: type[T], message: Message, **values: object) -> T:
+def event_item(kind: type[T]) -> type[T]:
+    """Marks a dataclass that an event can be about. It has the name of its message."""
+    ITEMS[kind.__name__] = kind
+    return kind
+
+
+def from_message(kind: type[T], message: Message, /, **values: object) -> T:
     """Convert a protobuf message into the dataclass `kind`.
 
     Fields correspond by name, or by the name in their metadata ("message"). A nested dataclass that the

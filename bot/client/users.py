@@ -18,12 +18,11 @@ from bot.client.connection import (
     SESSION_ENDED,
     WRITE_SECONDS,
     Calls,
-    bearer,
     lms_error,
     unexpected_answer,
 )
 from bot.client.coursework import AssignmentChange
-from bot.client.types import ImportCounts, Page, Part, Receipt, Window, from_message, to_timestamp
+from bot.client.types import ImportCounts, Page, Part, Receipt, Window, event_item, from_message, to_timestamp
 from bot.core.i18n import LazyText
 from protos import lms_pb2
 from protos.lms_pb2 import PostRequest
@@ -36,6 +35,7 @@ NONCE_BYTES = 32
 CHAT_HEADER = "homeroom-chat"
 
 
+@event_item
 @dataclass(frozen=True, slots=True)
 class User:
     username: str
@@ -134,14 +134,14 @@ class UserCalls(Calls):
         )
         return _session(response)
 
-    async def logout(self, token: str) -> None:
+    async def logout(self) -> None:
         attempts = 0
 
         async def attempt(stub: LmsServiceAsyncStub, seconds: float) -> None:
             nonlocal attempts
             attempts += 1
             try:
-                await stub.Logout(lms_pb2.LogoutRequest(), timeout=seconds, metadata=bearer(token))
+                await stub.Logout(lms_pb2.LogoutRequest(), timeout=seconds, metadata=self._bearer)
             except grpc.aio.AioRpcError as failure:
                 # An earlier attempt of this call may have ended the session.
                 if lms_error(failure).reason != SESSION_ENDED or attempts == 1:
@@ -149,45 +149,44 @@ class UserCalls(Calls):
 
         await self._nodes.call(attempt, WRITE_SECONDS, writes=True)
 
-    async def account(self, token: str) -> User:
-        return await self._one(token, User, lms_pb2.KIND_ACCOUNT, "")
+    async def account(self) -> User:
+        return await self._one(User, lms_pb2.KIND_ACCOUNT, "")
 
-    async def users(self, token: str, words: str = "", *, page: str = "") -> Page[User]:
-        return await self._list(token, User, lms_pb2.KIND_USER, lms_pb2.Filter(words=words), page)
+    async def users(self, words: str = "", *, page: str = "") -> Page[User]:
+        return await self._list(User, lms_pb2.KIND_USER, lms_pb2.Filter(words=words), page)
 
-    async def users_among(self, token: str, people: Iterable[str]) -> list[User]:
+    async def users_among(self, people: Iterable[str]) -> list[User]:
         """The users whose user name, former user name or school's id is one of `people`."""
-        return await self._list_of(token, User, lms_pb2.KIND_USER, people)
+        return await self._list_of(User, lms_pb2.KIND_USER, people)
 
-    async def students_without_work(self, token: str, assignment_id: str, *, page: str = "") -> Page[User]:
+    async def students_without_work(self, assignment_id: str, *, page: str = "") -> Page[User]:
         """The enabled students with neither a submission nor a grade."""
         wanted = lms_pb2.Filter(enabled_role=lms_pb2.ROLE_STUDENT, without_work=assignment_id)
-        return await self._list(token, User, lms_pb2.KIND_USER, wanted, page)
+        return await self._list(User, lms_pb2.KIND_USER, wanted, page)
 
-    async def users_with_unused_links(self, token: str, *, page: str = "") -> Page[User]:
+    async def users_with_unused_links(self, *, page: str = "") -> Page[User]:
         """Those who have a valid sign-in link, but neither a password nor a session."""
-        return await self._list(token, User, lms_pb2.KIND_USER, lms_pb2.Filter(unused_link=True), page)
+        return await self._list(User, lms_pb2.KIND_USER, lms_pb2.Filter(unused_link=True), page)
 
-    async def users_part(self, token: str, part: Part, words: str = "") -> Window[User]:
-        return await self._window(token, User, lms_pb2.KIND_USER, lms_pb2.Filter(words=words), part)
+    async def users_part(self, part: Part, words: str = "") -> Window[User]:
+        return await self._window(User, lms_pb2.KIND_USER, lms_pb2.Filter(words=words), part)
 
-    async def enabled_users(self, token: str, role: str, part: Part, without_team: str = "") -> Window[User]:
+    async def enabled_users(self, role: str, part: Part, without_team: str = "") -> Window[User]:
         """`without_team`: only students without a partner for this assignment."""
         wanted = lms_pb2.Filter(enabled_role=_role(role), without_team=without_team)
-        return await self._window(token, User, lms_pb2.KIND_USER, wanted, part)
+        return await self._window(User, lms_pb2.KIND_USER, wanted, part)
 
-    async def user_once_named(self, token: str, username: str) -> User | None:
+    async def user_once_named(self, username: str) -> User | None:
         """The user who has or had this username."""
         wanted = lms_pb2.Filter(person=username)
-        found = await self._list(token, User, lms_pb2.KIND_USER, wanted, page="")
+        found = await self._list(User, lms_pb2.KIND_USER, wanted, page="")
         return next(iter(found.items), None)
 
-    async def user(self, token: str, username: str) -> User:
-        return await self._one(token, User, lms_pb2.KIND_USER, username)
+    async def user(self, username: str) -> User:
+        return await self._one(User, lms_pb2.KIND_USER, username)
 
     async def audit(
         self,
-        token: str,
         person: str = "",
         object_: str = "",
         since: datetime | None = None,
@@ -202,24 +201,19 @@ class UserCalls(Calls):
             since=to_timestamp(since),
             operator=by_operator,
         )
-        return await self._list(token, Audit, lms_pb2.KIND_AUDIT, wanted, page)
+        return await self._list(Audit, lms_pb2.KIND_AUDIT, wanted, page)
 
     async def add_user(
-        self, token: str, request_id: str, username: str, display_name: str, role: str, password: str
+        self, request_id: str, username: str, display_name: str, role: str, password: str
     ) -> Receipt[User]:
         """Without a password the user signs in with a link first."""
         new = lms_pb2.NewUser(
             username=username, display_name=display_name, role=_role(role), password=password
         )
-        return await self._write(User, token, PostRequest(request_id=request_id, user=new))
+        return await self._write(User, PostRequest(request_id=request_id, user=new))
 
     async def import_roster(
-        self,
-        token: str,
-        request_id: str,
-        rows: Sequence[RosterRow],
-        dry_run: bool,
-        renames: Iterable[Sequence[str]] = (),
+        self, request_id: str, rows: Sequence[RosterRow], dry_run: bool, renames: Iterable[Sequence[str]] = ()
     ) -> Receipt[ImportCounts]:
         """Imports all rows or none. `renames`: pairs of an old and a new user name, changed first."""
         messages = [
@@ -236,70 +230,66 @@ class UserCalls(Calls):
             dry_run=dry_run,
             renames=[lms_pb2.NewName(username=old, new_username=new) for old, new in renames],
         )
-        response = await self._post(token, PostRequest(request_id=request_id, roster=new))
+        response = await self._post(PostRequest(request_id=request_id, roster=new))
         return Receipt(from_message(ImportCounts, response), response.index, response.term)
 
-    async def make_links(
-        self, token: str, request_id: str, usernames: Sequence[str]
-    ) -> Receipt[tuple[LinkCode, ...]]:
+    async def make_links(self, request_id: str, usernames: Sequence[str]) -> Receipt[tuple[LinkCode, ...]]:
         """Creates a one-time sign-in link for each user, and revokes their earlier ones."""
         new = lms_pb2.NewLinkCodes(usernames=usernames)
-        return _links(await self._post(token, PostRequest(request_id=request_id, link_codes=new)))
+        return _links(await self._post(PostRequest(request_id=request_id, link_codes=new)))
 
-    async def make_links_for_newcomers(self, token: str, request_id: str) -> Receipt[tuple[LinkCode, ...]]:
+    async def make_links_for_newcomers(self, request_id: str) -> Receipt[tuple[LinkCode, ...]]:
         """For all users without a password, a session and a valid link."""
         new = lms_pb2.NewLinkCodes(newcomers=True)
-        return _links(await self._post(token, PostRequest(request_id=request_id, link_codes=new)))
+        return _links(await self._post(PostRequest(request_id=request_id, link_codes=new)))
 
-    async def set_password(
-        self, token: str, request_id: str, old_password: str, new_password: str
-    ) -> Receipt[User]:
+    async def set_password(self, request_id: str, old_password: str, new_password: str) -> Receipt[User]:
         """Sets the caller's password and ends their other sessions. `old_password` is empty if there is
         none."""
         new = lms_pb2.NewPassword(old_password=old_password, new_password=new_password)
-        return await self._write(User, token, PostRequest(request_id=request_id, password=new))
+        return await self._write(User, PostRequest(request_id=request_id, password=new))
 
-    async def reset_password(self, token: str, request_id: str, username: str) -> Receipt[LinkCode]:
+    async def reset_password(self, request_id: str, username: str) -> Receipt[LinkCode]:
         new = lms_pb2.NewPasswordReset(username=username)
-        links = _links(await self._post(token, PostRequest(request_id=request_id, password_reset=new)))
+        links = _links(await self._post(PostRequest(request_id=request_id, password_reset=new)))
         if len(links.item) != 1:
             raise unexpected_answer()
         return Receipt(links.item[0], links.index, links.term)
 
-    async def replace_password(self, token: str, request_id: str) -> Receipt[LinkCode]:
+    async def replace_password(self, request_id: str) -> Receipt[LinkCode]:
         """After others could read the caller's password or sign-in link: invalidates it, ends all sessions of
         the caller, and creates a new sign-in link."""
         new = lms_pb2.NewPasswordReplacement()
-        links = _links(await self._post(token, PostRequest(request_id=request_id, password_replacement=new)))
+        links = _links(await self._post(PostRequest(request_id=request_id, password_replacement=new)))
         if len(links.item) != 1:
             raise unexpected_answer()
         return Receipt(links.item[0], links.index, links.term)
 
-    async def link_group(self, token: str, request_id: str, title: str) -> str:
+    async def link_group(self, request_id: str, title: str) -> str:
         """Links a group chat to the course. Returns the token of the group's own session, which only reads
         what everybody may read, and asks the tutor."""
         # The same for a repeated request, and as secret as the caller's own token.
-        key = hmac.digest(token.encode(), f"group {request_id}".encode(), "sha256")
+        key = hmac.digest(self._token.encode(), f"group {request_id}".encode(), "sha256")
         group_token = base64.urlsafe_b64encode(key).rstrip(b"=").decode()
         new = lms_pb2.NewGroup(title=title, token_sha256=sha256(group_token.encode()).digest())
-        await self._post(token, PostRequest(request_id=request_id, group=new))
+        await self._post(PostRequest(request_id=request_id, group=new))
         return group_token
 
-    async def start_teaching(self, token: str, request_id: str) -> Receipt[User]:
+    async def start_teaching(self, request_id: str) -> Receipt[User]:
         """Makes the caller, an administrator, an instructor as well."""
         new = lms_pb2.NewTeaching()
-        return await self._write(User, token, PostRequest(request_id=request_id, teaching=new))
+        return await self._write(User, PostRequest(request_id=request_id, teaching=new))
 
     async def rename(
-        self, token: str, request_id: str, username: str, new_username: str, display_name: str = ""
+        self, request_id: str, username: str, new_username: str, display_name: str = ""
     ) -> Receipt[User]:
         """An empty `display_name` does not change it."""
         new = lms_pb2.NewName(username=username, new_username=new_username, display_name=display_name)
-        return await self._write(User, token, PostRequest(request_id=request_id, name=new))
+        return await self._write(User, PostRequest(request_id=request_id, name=new))
 
-    async def set_disabled(self, token: str, request_id: str, username: str, disabled: bool) -> Receipt[User]:
+    async def set_disabled(self, request_id: str, username: str, disabled: bool) -> Receipt[User]:
         new = lms_pb2.NewDisabling(username=username, disabled=disabled)
-        return await self._write(User, token, PostRequest(request_id=request_id, disabling=new))
+        return await self._write(User, PostRequest(request_id=request_id, disabling=new))
 
 
 def _links(response: lms_pb2.PostResponse) -> Receipt[tuple[LinkCode, ...]]:

@@ -9,12 +9,16 @@ import difflib
 from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
 from contextvars import ContextVar
 from dataclasses import dataclass, field
-from typing import Any, Protocol
+from typing import TYPE_CHECKING, Any, Protocol, Self, TypeVar
 
 from bot.core.chat_state import ChatState, Dialog, Session, Settings
 from bot.core.i18n import N_, AnyText, LazyText, _, duration
 from bot.core.messages import FILE_BYTES_MAX, Button, FileRef, Incoming, Reply, Role, StreamedReply
 from bot.core.phrases import shorten
+from bot.core.shown_answers import ShownAnswers
+
+if TYPE_CHECKING:
+    from bot.core.dates import Calendar
 
 FIRST_SENT: ContextVar[float] = ContextVar("first_sent", default=0.0)
 """While a command runs again with the same request: when that was first sent, in seconds since the epoch.
@@ -87,8 +91,50 @@ the files, in seconds since the epoch. Missing if unknown."""
 _ALWAYS_CONFIRMS = N_("Asks for confirmation.")
 
 
-class Conversation(Protocol):
+class Client(Protocol):
+    """All that the core knows of the classroom's client."""
+
+    def as_user(self, token: str) -> Self: ...
+
+
+Client_co = TypeVar("Client_co", bound=Client, covariant=True)
+
+
+@dataclass(frozen=True, slots=True)
+class Services:
+    """What the commands of all chats share."""
+
+    client: Client
+    calendar: Calendar
+    shown_answers: ShownAnswers
+
+
+class Conversation(Protocol[Client_co]):
     """The chat, as a running command sees it."""
+
+    @property
+    def lms(self) -> Client_co:
+        """The classroom, for calls in the user's name. Raises NotSignedIn."""
+        ...
+
+    @property
+    def client(self) -> Client_co:
+        """The classroom, for calls without a session or with another one."""
+        ...
+
+    @property
+    def calendar(self) -> Calendar: ...
+
+    @property
+    def shown_answers(self) -> ShownAnswers: ...
+
+    @property
+    def registry(self) -> Registry: ...
+
+    @property
+    def dry_run(self) -> bool:
+        """True while the card is prepared: a write then only shows what it would do."""
+        ...
 
     @property
     def incoming(self) -> Incoming: ...
@@ -98,7 +144,8 @@ class Conversation(Protocol):
         """For the command's write, which is idempotent: 32 hexadecimal characters.
 
         It stays the same when the message is delivered again, and when "Check now" repeats the command. Each
-        further write of one command needs a suffix.
+        further write of one command needs a suffix. Each dry run gets a new one, so that it is not answered
+        from an earlier one.
         """
         ...
 
@@ -202,13 +249,14 @@ class Conversation(Protocol):
 
 Values = Mapping[str, Any]
 Parse = Callable[[str], Any]
-Choices = Callable[[Conversation, Values], Awaitable[list[Choice]]]
-Count = Callable[[Conversation, Values], Awaitable[int]]
-Parts = Callable[[Conversation, Values], Awaitable[Part | None]]
-RevokeSecret = Callable[[Conversation, str], Awaitable[Reply]]
+Choices = Callable[[Conversation[Any], Values], Awaitable[list[Choice]]]
+Count = Callable[[Conversation[Any], Values], Awaitable[int]]
+Parts = Callable[[Conversation[Any], Values], Awaitable[Part | None]]
+RevokeSecret = Callable[[Conversation[Any], str], Awaitable[Reply]]
 """Gets the message. Returns the reply for the group."""
-Check = Callable[[Conversation, Any], Awaitable[object]]
-Run = Callable[[Conversation, Values], Awaitable[Reply | StreamedReply]]
+Check = Callable[[Conversation[Any], Any], Awaitable[object]]
+Confirm = Callable[[Conversation[Any], Values], Awaitable[Reply | Card | NoCard | None]]
+Run = Callable[[Conversation[Any], Values], Awaitable[Reply | StreamedReply]]
 
 
 @dataclass(frozen=True, slots=True)
@@ -255,7 +303,7 @@ class Arg:
     """The question for the next part of the value; None if it is complete, or not asked for in parts."""
     after_files: bool = False
     """Optional, but `parts` may ask for it when all files are there, because the question depends on them."""
-    known: Callable[[Conversation], Awaitable[str | None]] | None = None
+    known: Callable[[Conversation[Any]], Awaitable[str | None]] | None = None
     """Returns the value if the bot need not ask for it, else None."""
     check: Check | None = None
     """Checks the value with the classroom as soon as it is given, before the user sends files. Raises
@@ -277,7 +325,7 @@ class Command:
     run: Run
     roles: frozenset[Role]
     args: tuple[Arg, ...] = ()
-    confirm: Callable[[Conversation, Values], Awaitable[Reply | Card | NoCard | None]] | None = None
+    confirm: Confirm | None = None
     """Returns a card, which the user confirms or cancels before `run`; None if there is nothing to
     confirm."""
     confirms: LazyText = _ALWAYS_CONFIRMS
@@ -295,6 +343,10 @@ class Command:
     """A question without a command starts this one."""
     lists: tuple[str, ...] = ()
     """Commands that list the ids which this one takes. They are offered after an unknown id."""
+    label: LazyText | None = None
+    """Of a button that starts it."""
+    topic: str = ""
+    """Where the help lists it."""
 
     @property
     def works_in_groups(self) -> bool:
@@ -325,6 +377,8 @@ class Registry:
     """Called when a message with a password or a sign-in code stays readable in a group."""
     essentials: Mapping[frozenset[Role], Sequence[str]] = field(default_factory=dict)
     """The most important commands of each role."""
+    services: Services | None = None
+    """None only if no command uses the classroom."""
 
     def add(self, commands: Iterable[Command]) -> None:
         for command in commands:

@@ -5,15 +5,18 @@ from __future__ import annotations
 
 import asyncio
 import logging
+import secrets
 import time
 import unicodedata
 from collections.abc import Awaitable, Callable
 from dataclasses import replace
 from itertools import count
-from typing import TypeVar
+from typing import Any, TypeVar
 
 from bot.core import dialog as steps
 from bot.core.chat_state import NEXT_MESSAGE, ChatState, Dialog, Session, Settings, set_locale
+from bot.core.command import Registry, Services
+from bot.core.dates import Calendar
 from bot.core.errors import NotSignedIn
 from bot.core.i18n import AnyText, _
 from bot.core.messages import (
@@ -30,6 +33,7 @@ from bot.core.messages import (
     StreamedReply,
 )
 from bot.core.richtext import lines, plain
+from bot.core.shown_answers import ShownAnswers
 
 log = logging.getLogger(__name__)
 
@@ -49,11 +53,13 @@ class ChatConversation:
 
     def __init__(
         self,
+        registry: Registry,
         adapter: Adapter,
         incoming: Incoming,
         state: ChatState,
         save: Callable[[ChatState], None] = lambda state: None,
     ) -> None:
+        self.registry = registry
         self.adapter = adapter
         self.incoming = incoming
         self.state = state
@@ -61,6 +67,7 @@ class ChatConversation:
         """In a group: the session in the private chat with the person who wrote this."""
         self.running: Dialog | None = None
         """The dialog of the current command."""
+        self.dry_run = False
         self.on_reply: dict[str, str] = {}
         """Reply.on_reply by the id of the message that was sent, and Reply.next_message as NEXT_MESSAGE."""
         self.saved: list[str] = []
@@ -76,7 +83,31 @@ class ChatConversation:
         self._menu: frozenset[Role] | None = None
 
     @property
+    def lms(self) -> Any:
+        return self.client.as_user(self.token)
+
+    @property
+    def client(self) -> Any:
+        return self._services.client
+
+    @property
+    def calendar(self) -> Calendar:
+        return self._services.calendar
+
+    @property
+    def shown_answers(self) -> ShownAnswers:
+        return self._services.shown_answers
+
+    @property
+    def _services(self) -> Services:
+        if self.registry.services is None:
+            raise ValueError("these commands have no classroom")
+        return self.registry.services
+
+    @property
     def request_id(self) -> str:
+        if self.dry_run:
+            return secrets.token_hex(16)
         return self.running.request_id if self.running is not None else ""
 
     @property

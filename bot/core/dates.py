@@ -10,6 +10,7 @@ from zoneinfo import ZoneInfo
 
 from babel.dates import get_day_names, get_month_names
 
+from bot.core.command import Arg, BadValue
 from bot.core.date_phrases import (
     BEGINNING_OF_DAY,
     END_OF_DAY,
@@ -18,7 +19,6 @@ from bot.core.date_phrases import (
     read_date,
     read_span,
 )
-from bot.core.command import Arg, BadValue
 from bot.core.i18n import LazyText, _, current_language, ngettext, time_zone
 from bot.core.phrases import shorten
 

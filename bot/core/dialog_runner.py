@@ -29,7 +29,7 @@ from bot.core.drafts import LIFETIME_SECONDS as DRAFT_SECONDS
 from bot.core.errors import LmsError, NotSignedIn
 from bot.core.i18n import N_, AnyText, LazyText, _, duration, ngettext
 from bot.core.messages import Button, FileUnavailable, Reply, Role
-from bot.core.phrases import BUTTONS, shorten
+from bot.core.phrases import shorten
 from bot.core.questions import Questions, keep_part
 from bot.core.richtext import lines, plain
 from bot.core.suspended_dialog import SuspendedDialog
@@ -37,6 +37,10 @@ from bot.core.suspended_dialog import SuspendedDialog
 log = logging.getLogger(__name__)
 
 SESSION_ENDED = N_("Your session ended. Please /login again.")
+_NO_QUORUM = N_(
+    "The course servers are not available right now. Nothing was saved. Please try again in a moment; "
+    "/status shows their state."
+)
 _FORMATTED_PASSWORD = N_(
     "That password has formatting, so I read it with the characters that Telegram hides: ** around bold, __ "
     "around italics, || around a spoiler, ~~ around strikethrough and ` around code."
@@ -250,7 +254,11 @@ class DialogRunner:
             # The bot stopped while it ran the command, and the message was delivered again.
             await self.advance(saved[0], error)
             return
-        card = await command.confirm(self._conversation, steps.values(command, dialog, self._secrets))
+        self._conversation.dry_run = True
+        try:
+            card = await command.confirm(self._conversation, steps.values(command, dialog, self._secrets))
+        finally:
+            self._conversation.dry_run = False
         if self._conversation.incoming.absence and not isinstance(card, Card | Reply):
             # Nobody has confirmed the earlier card. Its buttons work again.
             self._store(dialog)
@@ -363,6 +371,8 @@ class DialogRunner:
         match error.code:
             case "UNAUTHENTICATED":
                 await self._report_unauthenticated(command, dialog, error)
+            case _ if error.needs_upgrade:
+                await self.refuse(_upgrade_first(command))
             case "PERMISSION_DENIED" if not self._conversation.roles & command.roles:
                 await self.refuse(wrong_role(command))
             case "INVALID_ARGUMENT" if error.violations:
@@ -370,12 +380,7 @@ class DialogRunner:
             case "RESOURCE_EXHAUSTED":
                 await self.refuse(_try_again(error))
             case "UNAVAILABLE":
-                message = error.message
-                if error.reason == "NO_QUORUM":
-                    message = _(
-                        "The course servers are not available right now. Nothing was saved. Please try again "
-                        "in a moment; /status shows their state."
-                    )
+                message = _NO_QUORUM if error.reason == "NO_QUORUM" else error.message
                 await self.refuse(message, self._repeat_button(_("Try again"), dialog))
             case "UNKNOWN" if error.reason == "OUTCOME_UNKNOWN":
                 message = _(
@@ -469,7 +474,19 @@ class DialogRunner:
 
 def buttons_for(registry: Registry, names: Iterable[str], roles: frozenset[Role]) -> list[Button]:
     """A button for each of these commands that one of the roles may use."""
-    return [Button(str(BUTTONS[name]), name) for name in names if roles & registry.commands[name].roles]
+    return [
+        Button(str(registry.commands[name].label), name)
+        for name in names
+        if roles & registry.commands[name].roles
+    ]
+
+
+def _upgrade_first(command: Command) -> str:
+    return _(
+        "Not yet: some course servers run an older release. Ask the operator to upgrade them, "
+        "then type {command} again.",
+        command=f"/{command.name}",
+    )
 
 
 def _try_again(error: LmsError) -> str:

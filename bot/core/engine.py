@@ -88,7 +88,7 @@ class Engine:
             return
         before = replace(before, language=incoming.language or before.language)
         conversation = ChatConversation(
-            self._adapter, incoming, before, lambda state: self._chats.save(chat, state)
+            self._registry, self._adapter, incoming, before, lambda state: self._chats.save(chat, state)
         )
         secrets = self._secrets.setdefault(chat, {})
         on_reply = self._chats.on_reply(chat, incoming.reply_to) if incoming.reply_to else ""

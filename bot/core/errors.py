@@ -1,10 +1,13 @@
-"""Errors that the client of the classroom raises."""
+"""Errors of the classroom, which the core explains to the user."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 
 from bot.core.i18n import AnyText
+
+UNKNOWN_FIELD = "UNKNOWN_FIELD"
+"""The reason if a node of an earlier release does not know a field of the request."""
 
 
 class LmsError(Exception):
@@ -29,6 +32,19 @@ class LmsError(Exception):
         self.message = message
         self.violations = violations or {}
         self.retry_after = retry_after
+
+    @property
+    def needs_upgrade(self) -> bool:
+        """Whether the request works only after all nodes were upgraded."""
+        return self.reason in {"NODES_OUTDATED", "UNKNOWN_KIND", UNKNOWN_FIELD}
+
+
+class BadArgument(LmsError):
+    """A command rejects one of its arguments, as the classroom can. The bot says why and asks for it again,
+    and keeps the others."""
+
+    def __init__(self, name: str, why: AnyText) -> None:
+        super().__init__("INVALID_ARGUMENT", "INVALID_FIELD", why, {name: why})
 
 
 class NotSignedIn(LmsError):

@@ -9,42 +9,6 @@ from bot.core.i18n import N_, AnyText, _, decimal, ngettext
 LABEL_CHARACTERS_MAX = 48
 _USERNAME_AT_END = re.compile(r" \(([a-z0-9._-]{2,32})\)$")
 
-BUTTONS = {
-    "adduser": N_("Add a user"),
-    "announcements": N_("Announcements"),
-    "audit": N_("Audit"),
-    "ask": N_("Ask a question"),
-    "assignments": N_("Assignments"),
-    "faq": N_("FAQ"),
-    "cluster": N_("Server details"),
-    "feedback": N_("Add feedback"),
-    "grades": N_("My grades"),
-    "help": N_("Help"),
-    "importfeedback": N_("Return feedback"),
-    "importgrades": N_("Import grades"),
-    "importusers": N_("Import a roster"),
-    "inbox": N_("Inbox"),
-    "login": N_("Sign in"),
-    "logout": N_("Sign out"),
-    "materials": N_("Materials"),
-    "newassignment": N_("New assignment"),
-    "newquiz": N_("New quiz"),
-    "password": N_("Choose a password"),
-    "pending": N_("To grade"),
-    "progress": N_("Progress"),
-    "questions": N_("Questions"),
-    "regrades": N_("Regrade requests"),
-    "status": N_("Course servers"),
-    "submissions": N_("Submissions"),
-    "setteams": N_("Set teams"),
-    "teach": N_("Teach this course"),
-    "term": N_("Terms"),
-    "team": N_("Form a team"),
-    "teams": N_("Teams"),
-    "upload": N_("Upload a material"),
-    "users": N_("Users"),
-}
-"""The labels of buttons that start a command."""
 
 ROLES = {
     "student": N_("student"),

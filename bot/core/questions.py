@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
+from typing import Any
 
 from bot.core import dialog as steps
 from bot.core.chat_state import Dialog
@@ -21,7 +22,7 @@ CHOICES_MAX = 8
 class Questions:
     """The methods raise BadValue and LmsError if they need the classroom."""
 
-    def __init__(self, conversation: Conversation, secrets: Mapping[str, str]) -> None:
+    def __init__(self, conversation: Conversation[Any], secrets: Mapping[str, str]) -> None:
         self._conversation = conversation
         self._secrets = secrets
 

@@ -9,7 +9,6 @@ from difflib import SequenceMatcher, get_close_matches
 
 from bot.core.command import Command
 from bot.core.i18n import LANGUAGES, AnyText, using_language
-from bot.core.phrases import BUTTONS
 
 SUGGESTIONS_MAX = 3
 WORD_CHARACTERS_MIN = 4
@@ -47,7 +46,7 @@ def suggest(typed: str, usable: Sequence[Command]) -> list[Command]:
 
 
 def _label(command: Command) -> AnyText:
-    return BUTTONS.get(command.name, "")
+    return command.label or ""
 
 
 def _summary(command: Command) -> AnyText:

@@ -15,11 +15,11 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
+from bot.commands.registry import build_registry
 from bot.core.dates import Calendar
-from bot.commands import build_registry
-from bot.commands.questions.ask import ShownAnswers
 from bot.core.engine import Engine
 from bot.core.messages import NOTIFICATION_MARK, Incoming, Reply
+from bot.core.shown_answers import ShownAnswers
 from bot.notifier import Notifier
 from bot.store import BotStore
 from tests.bot.place import Place

@@ -31,7 +31,7 @@ class Typing:
         self.chat = ChatState(session=Session("token", "grace", Role.INSTRUCTOR))
 
     async def found(self, line: str) -> list[Suggestion]:
-        conversation = ChatConversation(Place(), Incoming("place", "c1", ""), self.chat)
+        conversation = ChatConversation(Registry(), Place(), Incoming("place", "c1", ""), self.chat)
         return await self.completer.suggestions(conversation, line)
 
     async def completed(self, line: str) -> list[str]:

@@ -19,7 +19,7 @@ from bot import generate
 from bot.client import Recipient
 from bot.commands.common import arguments
 from bot.core.chat_state import ChatState, Session, Settings, using_locale
-from bot.core.command import BadValue
+from bot.core.command import BadValue, Registry
 from bot.core.conversation import ChatConversation
 from bot.core.errors import LmsError
 from bot.core.i18n import LANGUAGES, LOCALE, N_, _, current_language, ngettext, using_language
@@ -115,7 +115,9 @@ async def test_a_chat_is_spoken_to_in_the_language_that_its_place_tells(tmp_path
 async def test_a_chat_that_chooses_its_language_gets_its_menu_anew_and_keeps_to_its_choice() -> None:
     place = Place()
     incoming = Incoming("place", "c1", "1", language="en")
-    conversation = ChatConversation(place, incoming, ChatState(Session("token", "ada", Role.STUDENT)))
+    conversation = ChatConversation(
+        Registry(), place, incoming, ChatState(Session("token", "ada", Role.STUDENT))
+    )
     with using_language("en"):
         conversation.change_settings(Settings(quiet_from="22:00", quiet_until="07:00"))
         await conversation.send(Reply(plain("Changed.")))

@@ -35,6 +35,7 @@ from bot.core.dates import Calendar
 from bot.core.messages import Opens
 from bot.group_notices import group_notice
 from bot.notifications import notification
+from protos import lms_pb2
 from tests.bot.place import as_shown
 
 NOW = datetime(2026, 11, 1, tzinfo=UTC)
@@ -54,74 +55,74 @@ OF_TUTOR = Answer("Of old.", "", True, (), "small", False, False)
     ("kind", "item", "shown"),
     [
         (
-            EventKind.ATTEMPT_ALLOWED,
+            lms_pb2.EVENT_KIND_ATTEMPT_ALLOWED,
             ASSIGNMENT,
             "🔔 You can hand in A1 again Elections Due in 7 days (Sun 8 Nov 2026 00:00 UTC) [Hand in]",
         ),
         (
-            EventKind.ATTEMPT_ALLOWED,
+            lms_pb2.EVENT_KIND_ATTEMPT_ALLOWED,
             replace(ASSIGNMENT, questions=2),
             "🔔 You can take quiz A1 again Elections, 20 points "
             "Closes in 7 days (Sun 8 Nov 2026 00:00 UTC) [Start]",
         ),
         (
-            EventKind.MATERIAL_PUBLISHED,
+            lms_pb2.EVENT_KIND_MATERIAL_PUBLISHED,
             Material("M1", "Raft", "consensus", None, "", NOW),
             "🔔 New material M1 Raft [Open M1]",
         ),
         (
-            EventKind.MATERIAL_WITHDRAWN,
+            lms_pb2.EVENT_KIND_MATERIAL_WITHDRAWN,
             Material("M1", "Raft", "", None, "", NOW, withdrawn=True),
             "🔔 M1 was withdrawn Raft",
         ),
         (
-            EventKind.MATERIAL_UPDATED,
+            lms_pb2.EVENT_KIND_MATERIAL_UPDATED,
             Material("M1", "Raft", "consensus", None, "", NOW),
             "🔔 M1 was updated Raft [Open M1]",
         ),
         (
-            EventKind.ASSIGNMENT_PUBLISHED,
+            lms_pb2.EVENT_KIND_ASSIGNMENT_PUBLISHED,
             ASSIGNMENT,
             "🔔 New assignment A1 Elections, 20 points Due in 7 days (Sun 8 Nov 2026 00:00 UTC) [Open A1]",
         ),
         (
-            EventKind.ASSIGNMENT_OPENED,
+            lms_pb2.EVENT_KIND_ASSIGNMENT_OPENED,
             ASSIGNMENT,
             "🔔 Assignment A1 is open Elections, 20 points "
             "Due in 7 days (Sun 8 Nov 2026 00:00 UTC) [Open A1]",
         ),
         (
-            EventKind.ASSIGNMENT_CHANGED,
+            lms_pb2.EVENT_KIND_ASSIGNMENT_CHANGED,
             replace(ASSIGNMENT, changes=(RENAMED, MOVED), extended_due=NOW + timedelta(days=20)),
             "🔔 A1 has changed: Elections Due: Sun 1 Nov 2026 00:00 UTC → Sun 8 Nov 2026 00:00 UTC "
             "Instructions: changed Your own due date stays the same: Sat 21 Nov 2026 00:00 UTC [Open A1]",
         ),
         (
-            EventKind.ASSIGNMENT_WITHDRAWN,
+            lms_pb2.EVENT_KIND_ASSIGNMENT_WITHDRAWN,
             replace(ASSIGNMENT, withdrawn=True),
             "🔔 A1 was withdrawn Elections: nobody can hand it in any more. Your work and your grade stay "
             "readable, but count in no total. [Assignments]",
         ),
         (
-            EventKind.TOTALS_CORRECTED,
+            lms_pb2.EVENT_KIND_TOTALS_CORRECTED,
             CorrectedTotals(0, "", 1, (CorrectedTotal("Ada", 6_375, 7_600),)),
             "🔔 The course total of 1 student is higher now Earlier releases dropped the grades with the "
             "lowest percentage. Now the grades are dropped without which the total is highest. The students "
             "are not notified. Ada: 63.75% → 76% [Gradebook]",
         ),
         (
-            EventKind.GRADE_RECALCULATED,
+            lms_pb2.EVENT_KIND_GRADE_RECALCULATED,
             Grade("S1", "A1", "Elections", "ada", "Ada", 18, 20, "Good.", 2, True, "grace", NOW, 150),
             "🔔 Your score for Elections is now 16.5 of 20 The late penalty was recalculated. [Grades]",
         ),
         (
-            EventKind.GRADE_RELEASED,
+            lms_pb2.EVENT_KIND_GRADE_RELEASED,
             Grade("S1", "A1", "Elections", "ada", "Ada", 18, 20, "Good.", 1, True, "grace", NOW),
             "🔔 Elections was graded: 18 of 20 Good. [Grades]",
         ),
-        (EventKind.QUERY_ASKED, QUERY, "🔔 Blue Heron asks Q1 Why? [Answer]"),
+        (lms_pb2.EVENT_KIND_QUERY_ASKED, QUERY, "🔔 Blue Heron asks Q1 Why? [Answer]"),
         (
-            EventKind.QUERY_ANSWERED,
+            lms_pb2.EVENT_KIND_QUERY_ANSWERED,
             replace(
                 QUERY,
                 recipient=Recipient.TUTOR,
@@ -132,74 +133,74 @@ OF_TUTOR = Answer("Of old.", "", True, (), "small", False, False)
             "who asked. [Ask the instructor]",
         ),
         (
-            EventKind.QUERY_ANSWERED,
+            lms_pb2.EVENT_KIND_QUERY_ANSWERED,
             replace(QUERY, recipient=Recipient.TUTOR, answers=(OF_TUTOR,)),
             "🔔 Your question Q1 was answered From the tutor, a program that quotes the course materials: "
             "Of old. [Helpful] [Wrong] [Ask the instructor]",
         ),
         (
-            EventKind.TUTOR_OFF,
+            lms_pb2.EVENT_KIND_TUTOR_OFF,
             QUERY,
             "🔔 The tutor was turned off before it answered Q1 Your question is saved, in case the "
             "tutor is turned on again. You can also ask an instructor. [Ask the instructor]",
         ),
         (
-            EventKind.QUERY_ANSWERED,
+            lms_pb2.EVENT_KIND_QUERY_ANSWERED,
             Query("Q1", "Why?", Recipient.INSTRUCTOR, QueryState.ANSWERED, "Blue Heron", (ANSWER,), NOW),
             "🔔 Your question Q1 was answered Because. [Open Q1]",
         ),
         (
-            EventKind.QUERY_FOLLOWED_UP,
+            lms_pb2.EVENT_KIND_QUERY_FOLLOWED_UP,
             replace(QUERY, follow_ups=(FollowUp("And why not?", 0, NOW),)),
             "🔔 Blue Heron has a follow-up to Q1 And why not? [Open Q1]",
         ),
         (
-            EventKind.QUERY_FOLLOWED_UP,
+            lms_pb2.EVENT_KIND_QUERY_FOLLOWED_UP,
             replace(QUERY, follow_ups=(FollowUp("", 0, NOW),)),
             "🔔 Blue Heron asks for an instructor in Q1 Why? [Open Q1]",
         ),
         (
-            EventKind.ANSWER_DOUBTED,
+            lms_pb2.EVENT_KIND_ANSWER_DOUBTED,
             QUERY,
             "🔔 A student rated the tutor's answer to Q1 as wrong Why? [Open Q1]",
         ),
         (
-            EventKind.ANSWER_REVIEWED,
+            lms_pb2.EVENT_KIND_ANSWER_REVIEWED,
             replace(QUERY, answers=(OF_TUTOR, replace(ANSWER, correction=True), ANSWER_LATER)),
             "🔔 Your question Q1 was reviewed by an instructor Because. [Open Q1]",
         ),
         (
-            EventKind.ANSWER_REVIEWED,
+            lms_pb2.EVENT_KIND_ANSWER_REVIEWED,
             replace(QUERY, answers=(OF_TUTOR, ANSWER_LATER)),
             "🔔 Your question Q1 was reviewed by an instructor Of old. [Open Q1]",
         ),
         (
-            EventKind.ANNOUNCEMENT,
+            lms_pb2.EVENT_KIND_ANNOUNCEMENT,
             Announcement("N1", "No lecture.", "grace", NOW),
             "🔔 Announcement by grace No lecture.",
         ),
         (
-            EventKind.ANNOUNCEMENT_EDITED,
+            lms_pb2.EVENT_KIND_ANNOUNCEMENT_EDITED,
             Announcement("N1", "No lecture. Ask Ann.", "grace", NOW, (TextEdit(NOW, "alan", ("Ask Ann.",)),)),
             "🔔 N1 by grace was corrected Ask Ann. [Open N1]",
         ),
         (
-            EventKind.ANNOUNCEMENT_EDITED,
+            lms_pb2.EVENT_KIND_ANNOUNCEMENT_EDITED,
             Announcement("N1", "No lecture.", "grace", NOW, (TextEdit(NOW, "alan"),)),
             "🔔 N1 by grace was corrected No lecture. [Open N1]",
         ),
         (
-            EventKind.USER_RENAMED,
+            lms_pb2.EVENT_KIND_USER_RENAMED,
             User("lovelace", "Ada", "student"),
             "🔔 Your name in this course is now Ada Your user name is lovelace. Use it when you sign in.",
         ),
         (
-            EventKind.SUBMISSION_RECEIVED,
+            lms_pb2.EVENT_KIND_SUBMISSION_RECEIVED,
             Submission("S1", "A1", "ada", "Ada", "", (), 2, True, NOW, False, "", 0, 0, (), 0),
             "🔔 Ada handed in S1 A1, attempt 2, late [Grade]",
         ),
         (
-            EventKind.TUTOR_DELAYED,
+            lms_pb2.EVENT_KIND_TUTOR_DELAYED,
             QUERY,
             "🔔 The tutor is offline and has not answered Q1 Your question is saved and will be answered. "
             "You can also ask an instructor. [Ask the instructor]",
@@ -215,12 +216,12 @@ def test_each_kind_of_event_has_its_words(kind: EventKind, item: Item, shown: st
 @pytest.mark.parametrize(
     ("kind", "begun"),
     [
-        (EventKind.QUERY_ASKED, "answer:Q1"),
-        (EventKind.QUERY_FOLLOWED_UP, "answer:Q1"),
-        (EventKind.ANSWER_DOUBTED, "answer:Q1"),
-        (EventKind.QUERY_ANSWERED, "followup:Q1"),
-        (EventKind.ANSWER_REVIEWED, "followup:Q1"),
-        (EventKind.TUTOR_DELAYED, ""),
+        (lms_pb2.EVENT_KIND_QUERY_ASKED, "answer:Q1"),
+        (lms_pb2.EVENT_KIND_QUERY_FOLLOWED_UP, "answer:Q1"),
+        (lms_pb2.EVENT_KIND_ANSWER_DOUBTED, "answer:Q1"),
+        (lms_pb2.EVENT_KIND_QUERY_ANSWERED, "followup:Q1"),
+        (lms_pb2.EVENT_KIND_ANSWER_REVIEWED, "followup:Q1"),
+        (lms_pb2.EVENT_KIND_TUTOR_DELAYED, ""),
     ],
 )
 def test_a_notice_says_what_a_reply_to_it_begins(kind: EventKind, begun: str) -> None:
@@ -247,7 +248,7 @@ def test_each_notice_of_a_regrade_request_quotes_its_own_message_however_late_it
         RegradeMessage("Line 4.", "Ada", True, at(3)),
     )
     closed = Regrade("R1", "A1", "Elections", "S1", "ada", "Ada", True, messages, NOW)
-    requested, replied = EventKind.REGRADE_REQUESTED, EventKind.REGRADE_REPLIED
+    requested, replied = lms_pb2.EVENT_KIND_REGRADE_REQUESTED, lms_pb2.EVENT_KIND_REGRADE_REPLIED
     assert [told_at(requested, closed, minute) for minute in (0, 1)] == [
         "🔔 Ada requests a regrade of A1 My proof is on page 2. [Open R1]",
         "🔔 Ada requests a regrade of A1 And page 3. [Open R1]",
@@ -262,7 +263,7 @@ def test_each_notice_of_a_question_quotes_its_own_message_however_late_it_is_rea
         answers=(replace(ANSWER, answered_at=at(1)), replace(ANSWER_LATER, answered_at=at(4))),
         follow_ups=(FollowUp("And why not?", 1, at(2)), FollowUp("Anybody?", 1, at(3))),
     )
-    followed_up, answered = EventKind.QUERY_FOLLOWED_UP, EventKind.QUERY_ANSWERED
+    followed_up, answered = lms_pb2.EVENT_KIND_QUERY_FOLLOWED_UP, lms_pb2.EVENT_KIND_QUERY_ANSWERED
     assert [told_at(followed_up, thread, minute) for minute in (2, 3)] == [
         "🔔 Blue Heron has a follow-up to Q1 And why not? [Open Q1]",
         "🔔 Blue Heron has a follow-up to Q1 Anybody? [Open Q1]",
@@ -277,33 +278,33 @@ def test_each_notice_of_a_question_quotes_its_own_message_however_late_it_is_rea
     "since", [replace(ASSIGNMENT, submissions=1), replace(ASSIGNMENT, everybodys_due=NOW)]
 )
 def test_nobody_is_reminded_of_what_is_handed_in_or_past_by_now(since: Assignment) -> None:
-    assert notification(Event("1", EventKind.DUE_SOON, since), CALENDAR) is None
+    assert notification(Event("1", lms_pb2.EVENT_KIND_DUE_SOON, since), CALENDAR) is None
 
 
 def test_a_bare_cursor_tells_nothing() -> None:
-    assert notification(Event("1", None, None), CALENDAR) is None
+    assert notification(Event("1", 0, None), CALENDAR) is None
 
 
 def test_a_group_reads_only_what_is_for_everybody() -> None:
-    due_soon = group_notice(Event("", EventKind.DUE_SOON, ASSIGNMENT), CALENDAR)
+    due_soon = group_notice(Event("", lms_pb2.EVENT_KIND_DUE_SOON, ASSIGNMENT), CALENDAR)
     assert due_soon is not None
     assert as_shown([due_soon]) == [
         "🔔 A1: Elections is due within a day Due in 7 days (Sun 8 Nov 2026 00:00 UTC) [Hand in]"
     ]
     assert {button.opens for row in due_soon.buttons for button in row} == {Opens.PRIVATE}
     quiz = replace(ASSIGNMENT, questions=3)
-    closes_soon = group_notice(Event("", EventKind.DUE_SOON, quiz), CALENDAR)
+    closes_soon = group_notice(Event("", lms_pb2.EVENT_KIND_DUE_SOON, quiz), CALENDAR)
     assert closes_soon is not None
     assert as_shown([closes_soon]) == [
         "🔔 Quiz A1 closes within a day Elections, 20 points "
         "Closes in 7 days (Sun 8 Nov 2026 00:00 UTC) [Start]"
     ]
     for_single_people = {
-        EventKind.ATTEMPT_ALLOWED: ASSIGNMENT,
-        EventKind.QUERY_ASKED: QUERY,
-        EventKind.QUERY_FOLLOWED_UP: QUERY,
-        EventKind.ANSWER_DOUBTED: QUERY,
-        EventKind.USER_RENAMED: User("ada", "Ada", "student"),
+        lms_pb2.EVENT_KIND_ATTEMPT_ALLOWED: ASSIGNMENT,
+        lms_pb2.EVENT_KIND_QUERY_ASKED: QUERY,
+        lms_pb2.EVENT_KIND_QUERY_FOLLOWED_UP: QUERY,
+        lms_pb2.EVENT_KIND_ANSWER_DOUBTED: QUERY,
+        lms_pb2.EVENT_KIND_USER_RENAMED: User("ada", "Ada", "student"),
     }
     for kind, item in for_single_people.items():
         assert group_notice(Event("", kind, item), CALENDAR) is None

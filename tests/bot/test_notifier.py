@@ -24,11 +24,12 @@ from bot.client import (
     Submission,
     User,
 )
-from bot.commands.questions.ask import ShownAnswers
 from bot.core.chat_state import ChatState, Session
 from bot.core.messages import Refused, Reply, Role
+from bot.core.shown_answers import ShownAnswers
 from bot.notifier import Notifier
 from bot.store import BotStore, Notified
+from protos import lms_pb2
 from tests.bot.place import Place
 from tests.bot.test_notifications import ANSWER, ASSIGNMENT, CALENDAR, NOW, OF_TUTOR, QUERY
 
@@ -52,7 +53,7 @@ class Feed:
 
     def announce(self, text: str) -> None:
         item = Announcement(f"N{len(self.events) + 1}", text, "grace", NOW)
-        self.happen(EventKind.ANNOUNCEMENT, item)
+        self.happen(lms_pb2.EVENT_KIND_ANNOUNCEMENT, item)
 
     def happen(self, kind: EventKind, item: Item, at: datetime | None = None) -> None:
         self.events.append(Event(str(len(self.events) + 1), kind, item, at))
@@ -71,7 +72,7 @@ class Feed:
         if cursor == "foreign":
             raise LmsError("INVALID_ARGUMENT", "INVALID_FIELD", "no such cursor")
         at = int(cursor) if cursor else len(self.events)
-        yield Event(str(at), None, None)
+        yield Event(str(at), 0, None)
         while True:
             if self.fault is not None:
                 raise self.fault
@@ -157,7 +158,7 @@ async def test_a_renamed_user_gets_every_notification_once(bot: Bot, feed: Feed)
     bot.notifier.listeners.renamed = on_renamed
     bot.notifier.session_changed("c1", replace(ADA, since="0"))
     feed.announce("before")
-    feed.happen(EventKind.USER_RENAMED, User("lovelace", "Ada", "student"))
+    feed.happen(lms_pb2.EVENT_KIND_USER_RENAMED, User("lovelace", "Ada", "student"))
     feed.announce("after")
     await until(lambda: bot.store.notified("c1", "lovelace").cursor == "3")
     assert renamed == [("c1", "lovelace")]
@@ -281,7 +282,7 @@ async def test_a_notice_that_is_refused_for_ever_keeps_no_other_waiting(
     monkeypatch.setattr(bot.place, "send", refusing)
     bot.notifier.session_changed("c1", ADA)
     await until(lambda: bot.store.notified("c1", "ada").cursor == "0")
-    feed.happen(EventKind.ASSIGNMENT_PUBLISHED, ASSIGNMENT)
+    feed.happen(lms_pb2.EVENT_KIND_ASSIGNMENT_PUBLISHED, ASSIGNMENT)
     feed.announce("news")
     await until(lambda: "news" in bot.told)
     assert len(bot.told) == (2 if taken else 1)
@@ -331,13 +332,13 @@ async def test_an_answer_that_a_reply_shows_is_not_told_again_and_the_next_one_i
     bot.shown_answers.begin("c1", "Q1", seconds=60)
     if not feed_is_first:
         bot.shown_answers.end("c1", "Q1", [NOW])
-    feed.happen(EventKind.QUERY_ANSWERED, replace(QUERY, answers=(OF_TUTOR,)), NOW)
+    feed.happen(lms_pb2.EVENT_KIND_QUERY_ANSWERED, replace(QUERY, answers=(OF_TUTOR,)), NOW)
     if feed_is_first:
         await until(lambda: feed.given == 1)
         assert bot.told == []
         bot.shown_answers.end("c1", "Q1", [NOW])
     later = replace(QUERY, answers=(OF_TUTOR, ANSWER))
-    feed.happen(EventKind.QUERY_ANSWERED, later, NOW + timedelta(seconds=1))
+    feed.happen(lms_pb2.EVENT_KIND_QUERY_ANSWERED, later, NOW + timedelta(seconds=1))
     await until(lambda: bot.told == ["Because."])
     await bot.has_told_all_of(feed)
 
@@ -345,7 +346,7 @@ async def test_an_answer_that_a_reply_shows_is_not_told_again_and_the_next_one_i
 async def test_a_reply_to_a_notice_is_known_by_its_message(bot: Bot, feed: Feed) -> None:
     bot.notifier.session_changed("c1", ADA)
     await until(lambda: bool(feed.cursors))
-    feed.happen(EventKind.QUERY_ASKED, QUERY)
+    feed.happen(lms_pb2.EVENT_KIND_QUERY_ASKED, QUERY)
     await until(lambda: bot.store.on_reply("c1", "1") == "answer:Q1")
 
 
@@ -367,7 +368,7 @@ def hand_in(feed: Feed, number: int) -> None:
         same_files_as=(),
         late_percent=0,
     )
-    feed.happen(EventKind.SUBMISSION_RECEIVED, submission)
+    feed.happen(lms_pb2.EVENT_KIND_SUBMISSION_RECEIVED, submission)
 
 
 async def test_a_question_does_not_wait_behind_hundreds_of_submissions(
@@ -384,7 +385,7 @@ async def test_a_question_does_not_wait_behind_hundreds_of_submissions(
     await until(lambda: bot.store.notified("c1", "ada").cursor == "0")
     for number in range(1, 251):
         hand_in(feed, number)
-    feed.happen(EventKind.QUERY_ASKED, QUERY)
+    feed.happen(lms_pb2.EVENT_KIND_QUERY_ASKED, QUERY)
     await bot.has_told_all_of(feed)
     told = [reply.text.plain for _, reply in bot.place.said]
     assert "🔔 Blue Heron asks Q1\nWhy?" in told[:2]  # the first submission may have been told before

@@ -7,6 +7,7 @@ from dataclasses import replace
 import pytest
 
 from bot.core.chat_state import ChatState, Dialog
+from bot.core.command import Registry
 from bot.core.conversation import ChatConversation
 from bot.core.messages import FileRef, Mark, Reply
 from bot.core.richtext import plain
@@ -99,7 +100,9 @@ async def test_a_sticker_is_answered_at_a_question(chatting: Chatting) -> None:
 async def test_several_messages_go_on_where_the_bot_stopped(chatting: Chatting) -> None:
     saved = [ChatState()]
     for count in (2, 3):  # the bot stops after the second message, and then runs the command again
-        conversation = ChatConversation(chatting.place, chatting.incoming("/quiz"), saved[-1], saved.append)
+        conversation = ChatConversation(
+            Registry(), chatting.place, chatting.incoming("/quiz"), saved[-1], saved.append
+        )
         conversation.running = Dialog("quiz", "0123", "grace", 0.0)
         for number in range(count):
             await conversation.send_once(Reply(plain(f"Question {number + 1}")))

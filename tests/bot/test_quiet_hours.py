@@ -12,13 +12,14 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from bot import notifier
-from bot.client import Assignment, EventKind, Extension, LmsClient, Query
-from bot.commands.questions.ask import ShownAnswers
-from bot.core.dates import Calendar
+from bot.client import Assignment, Extension, LmsClient, Query
 from bot.core.chat_state import ChatState, Settings
+from bot.core.dates import Calendar
 from bot.core.messages import AMBIGUOUS
+from bot.core.shown_answers import ShownAnswers
 from bot.notifier import Notifier
 from bot.store import BotStore, Notified
+from protos import lms_pb2
 from tests.bot.place import Place
 from tests.bot.test_notifications import ANSWER, ASSIGNMENT, QUERY
 from tests.bot.test_notifier import ADA, Feed, until
@@ -141,7 +142,7 @@ async def test_a_reply_to_a_digest_is_meant_for_its_one_question(
     feed.announce("first")
     feed.announce("second")
     for number in range(1, questions + 1):
-        feed.happen(EventKind.QUERY_ANSWERED, replace(QUERY, id=f"Q{number}"))
+        feed.happen(lms_pb2.EVENT_KIND_QUERY_ANSWERED, replace(QUERY, id=f"Q{number}"))
     await heard_all(feed)
     clock.pass_by(hours=8)
     await until(lambda: bot.store.on_reply("c1", "1") == begun)
@@ -151,7 +152,7 @@ async def test_what_reads_the_same_is_told_once(bot: Bot, feed: Feed, clock: Clo
     bot.begin(NIGHT)
     await bot.watches_from("0")
     for _ in range(2):
-        feed.happen(EventKind.QUERY_ANSWERED, QUERY)
+        feed.happen(lms_pb2.EVENT_KIND_QUERY_ANSWERED, QUERY)
     await heard_all(feed)
     clock.pass_by(hours=8)
     await bot.watches_from("2")
@@ -166,7 +167,7 @@ async def test_a_reminder_overtakes_the_digest_and_is_not_told_again(
     bot.begin(EVENING)
     await bot.watches_from("0")
     feed.announce("waits")
-    feed.happen(EventKind.DUE_SOON, ASSIGNMENT)
+    feed.happen(lms_pb2.EVENT_KIND_DUE_SOON, ASSIGNMENT)
     await until(lambda: len(bot.told) == 1)
     assert bot.told[0].startswith("A1 is due within a day")
     await bot.stop()
@@ -196,7 +197,7 @@ async def test_what_is_muted_while_something_waits_fills_no_memory(
 ) -> None:
     bot.begin(replace(NIGHT, muted=("announcements",)))
     await bot.watches_from("0")
-    feed.happen(EventKind.DUE_SOON, ASSIGNMENT)
+    feed.happen(lms_pb2.EVENT_KIND_DUE_SOON, ASSIGNMENT)
     for number in range(500):
         feed.announce(str(number))
     await heard_all(feed)
@@ -234,8 +235,8 @@ async def test_an_opening_waits_for_the_digest_unless_it_is_due_within_a_day(
     await bot.watches_from("0")
     far = replace(ASSIGNMENT, id="A1", everybodys_due=clock.now + timedelta(days=1, seconds=1))
     near = replace(ASSIGNMENT, id="A2", everybodys_due=clock.now + timedelta(days=1))
-    feed.happen(EventKind.ASSIGNMENT_OPENED, far)
-    feed.happen(EventKind.ASSIGNMENT_OPENED, near)
+    feed.happen(lms_pb2.EVENT_KIND_ASSIGNMENT_OPENED, far)
+    feed.happen(lms_pb2.EVENT_KIND_ASSIGNMENT_OPENED, near)
     await until(lambda: len(bot.told) == 1)
     assert bot.told[0].startswith("Assignment A2 is open")
     clock.pass_by(hours=19)
@@ -251,7 +252,7 @@ async def test_a_digest_that_was_missed_is_told_at_once_and_as_one(
     bot.begin(EVENING)
     await bot.watches_from("0")
     for number in (1, 2):
-        feed.happen(EventKind.QUERY_ANSWERED, replace(QUERY, id=f"Q{number}"), at=clock.now)
+        feed.happen(lms_pb2.EVENT_KIND_QUERY_ANSWERED, replace(QUERY, id=f"Q{number}"), at=clock.now)
     await heard_all(feed)
     await bot.stop()
     feed.taken = 0
@@ -272,7 +273,9 @@ async def test_an_extension_that_is_due_within_a_day_does_not_wait_for_the_diges
     bot.begin(EVENING)
     await bot.watches_from("0")
     due = clock.now + timedelta(hours=12)
-    feed.happen(EventKind.EXTENSION_GRANTED, Extension("X1", "A1", "ada", "Ada", due, "grace", clock.now))
+    feed.happen(
+        lms_pb2.EVENT_KIND_EXTENSION_GRANTED, Extension("X1", "A1", "ada", "Ada", due, "grace", clock.now)
+    )
     await until(lambda: len(bot.told) == 1)
     assert bot.told[0].startswith("Your due date for A1 has changed")
 
@@ -281,7 +284,7 @@ async def test_how_far_off_a_date_is_holds_when_it_is_read(bot: Bot, feed: Feed,
     bot.begin(NIGHT)
     await bot.watches_from("0")
     due = clock.now + timedelta(hours=20)
-    feed.happen(EventKind.DUE_SOON, replace(ASSIGNMENT, everybodys_due=due))
+    feed.happen(lms_pb2.EVENT_KIND_DUE_SOON, replace(ASSIGNMENT, everybodys_due=due))
     await heard_all(feed)
     clock.pass_by(hours=8)
     await until(lambda: len(bot.told) == 1)
@@ -291,7 +294,7 @@ async def test_how_far_off_a_date_is_holds_when_it_is_read(bot: Bot, feed: Feed,
 async def test_an_opening_waits_for_the_end_of_quiet_hours(bot: Bot, feed: Feed, clock: Clock) -> None:
     bot.begin(NIGHT)
     await bot.watches_from("0")
-    feed.happen(EventKind.ASSIGNMENT_OPENED, replace(ASSIGNMENT, everybodys_due=clock.now))
+    feed.happen(lms_pb2.EVENT_KIND_ASSIGNMENT_OPENED, replace(ASSIGNMENT, everybodys_due=clock.now))
     await heard_all(feed)
     assert bot.told == []
     clock.pass_by(hours=8)
@@ -301,7 +304,7 @@ async def test_an_opening_waits_for_the_end_of_quiet_hours(bot: Bot, feed: Feed,
 async def test_who_mutes_assignments_is_told_of_no_opening(bot: Bot, feed: Feed) -> None:
     bot.begin(Settings(muted=("assignments",)))
     await bot.watches_from("0")
-    feed.happen(EventKind.ASSIGNMENT_OPENED, ASSIGNMENT)
+    feed.happen(lms_pb2.EVENT_KIND_ASSIGNMENT_OPENED, ASSIGNMENT)
     feed.announce("heard")
     await bot.watches_from("2")
     assert bot.told == ["Announcement by grace\nheard"]
@@ -320,8 +323,8 @@ async def test_what_has_been_done_before_it_is_read_is_not_told(
     monkeypatch.setattr(feed, "query", answered, raising=False)
     bot.begin(NIGHT)
     await bot.watches_from("0")
-    feed.happen(EventKind.DUE_SOON, ASSIGNMENT)
-    feed.happen(EventKind.TUTOR_DELAYED, QUERY)
+    feed.happen(lms_pb2.EVENT_KIND_DUE_SOON, ASSIGNMENT)
+    feed.happen(lms_pb2.EVENT_KIND_TUTOR_DELAYED, QUERY)
     feed.announce("alone")
     await heard_all(feed)
     clock.pass_by(hours=8)

@@ -80,7 +80,7 @@ async def test_a_notice_appears_above_the_line_that_is_being_typed(
         terminal.type("/who")
         await terminal.shows("you> /who")
         grace = await sign_in(classroom.client, "grace")
-        await classroom.client.announce(grace, "announcement", "No class on Friday.")
+        await classroom.client.as_user(grace).announce("announcement", "No class on Friday.")
         await terminal.shows("No class on Friday.")
         await terminal.until(lambda lines: _above(lines, "No class on Friday.", "you> /who"))
         terminal.type("ami\r")
@@ -100,7 +100,7 @@ async def test_tab_completes_commands_and_what_their_arguments_may_be(
 ) -> None:
     grace = await sign_in(classroom.client, "grace")
     due = datetime.now(UTC) + timedelta(days=7)
-    await classroom.client.add_assignment(grace, "assignment", "Quorums", "", 10, due)
+    await classroom.client.as_user(grace).add_assignment("assignment", "Quorums", "", 10, due)
     async with desk.terminal() as terminal:
         await log_in(terminal, "ada")
         terminal.type("/subm")

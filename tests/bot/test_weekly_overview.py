@@ -7,8 +7,8 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from zoneinfo import ZoneInfo
 
-from bot.core.dates import Calendar
 from bot.core.chat_state import ChatState, Session, Settings
+from bot.core.dates import Calendar
 from bot.core.messages import Role
 from bot.store import BotStore
 from bot.weekly_overview import WeeklyOverview, latest_monday
@@ -33,8 +33,8 @@ async def test_it_comes_once_a_week_to_those_who_want_it(tmp_path: Path) -> None
         grace, ada = await sign_in(classroom.client, "grace"), await sign_in(classroom.client, "ada")
         now = datetime.now(UTC)
         for title, days in (("Quorums", 3), ("Clocks", 20)):
-            await classroom.client.add_assignment(
-                grace, f"assignment {title}", title, "", 10, now + timedelta(days=days)
+            await classroom.client.as_user(grace).add_assignment(
+                f"assignment {title}", title, "", 10, now + timedelta(days=days)
             )
         place, store = Place(), BotStore(tmp_path / "bot.db", "place")
         session = Session(ada, "ada", Role.STUDENT)
@@ -51,7 +51,7 @@ async def test_it_comes_once_a_week_to_those_who_want_it(tmp_path: Path) -> None
         await overview.send_if_due("c1", session)
         assert [chat for chat, _reply in place.said] == ["c1"]
         store.close()
-        page = await classroom.client.assignments(ada)
+        page = await classroom.client.as_user(ada).assignments()
         (shown,) = as_shown(
             [shown_overview(page.items, Role.STUDENT, Calendar(lambda: now, ZoneInfo("UTC")))]
         )

@@ -36,8 +36,7 @@ async def furnish(cluster: LocalCluster, client: LmsClient, rounds: int) -> Clas
     token = await sign_in(client, root.username)
     for person in PEOPLE.values():
         if person != root:
-            await client.add_user(
-                token,
+            await client.as_user(token).add_user(
                 f"chaos-user-{person.username}",
                 person.username,
                 person.display_name,
@@ -48,7 +47,9 @@ async def furnish(cluster: LocalCluster, client: LmsClient, rounds: int) -> Clas
     assignments = [await _assignment(client, tokens["grace"], number) for number in range(rounds + 2)]
     submissions = [
         (
-            await client.submit(tokens[student], f"chaos-{assignment}-{student}", assignment, "Done.", ())
+            await client.as_user(tokens[student]).submit(
+                f"chaos-{assignment}-{student}", assignment, "Done.", ()
+            )
         ).item.id
         for assignment in assignments[2:]
         for student in STUDENTS
@@ -59,14 +60,14 @@ async def furnish(cluster: LocalCluster, client: LmsClient, rounds: int) -> Clas
 async def hand_in(client: LmsClient, classroom: Classroom, name: str, content: bytes) -> str:
     """The first student hands in a file. Returns the id of the submission. Raises LmsError."""
     token = classroom.tokens[STUDENTS[0]]
-    file = await client.upload(token, f"{name}.bin", "application/octet-stream", content)
-    receipt = await client.submit(token, f"chaos-{name}", classroom.files_assignment, "", (file,))
+    file = await client.as_user(token).upload(f"{name}.bin", "application/octet-stream", content)
+    receipt = await client.as_user(token).submit(f"chaos-{name}", classroom.files_assignment, "", (file,))
     return receipt.item.id
 
 
 async def _assignment(client: LmsClient, token: str, number: int) -> str:
     due = datetime.now(UTC) + timedelta(days=1)
-    receipt = await client.add_assignment(
-        token, f"chaos-assignment-{number}", f"Assignment {number}", "Do it.", 10, due
+    receipt = await client.as_user(token).add_assignment(
+        f"chaos-assignment-{number}", f"Assignment {number}", "Do it.", 10, due
     )
     return receipt.item.id

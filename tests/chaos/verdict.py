@@ -54,7 +54,7 @@ def judge_grades(history: Sequence[Operation]) -> list[str]:
 async def _judge_files(record: Record, client: LmsClient, instructor: str) -> list[str]:
     violations = []
     for submission, sha256 in record.files.items():
-        _, content = await client.download(instructor, submission)
+        _, content = await client.as_user(instructor).download(submission)
         if hashlib.sha256(content).hexdigest() != sha256:
             violations.append(f"not the file that was handed in: {submission}")
     return violations
@@ -73,7 +73,7 @@ async def _all_submissions(client: LmsClient, instructor: str, assignment: str) 
     found: list[Submission] = []
     page = ""
     while True:
-        submissions = await client.submissions(instructor, assignment, page=page)
+        submissions = await client.as_user(instructor).submissions(assignment, page=page)
         found += submissions.items
         page = submissions.next_page
         if not page:

@@ -100,7 +100,9 @@ class Workload:
         try:
             receipt = await self._insist(
                 client,
-                lambda each: each.submit(token, request_id, self._classroom.texts_assignment, text, ()),
+                lambda each: each.as_user(token).submit(
+                    request_id, self._classroom.texts_assignment, text, ()
+                ),
             )
         except LmsError as error:
             unknown = error.reason == OUTCOME_UNKNOWN
@@ -117,7 +119,7 @@ class Workload:
         since = time.monotonic()
         try:
             found = await self._try(
-                self._other(), lambda each: each.submission(token, submission), FIND_SECONDS
+                self._other(), lambda each: each.as_user(token).submission(submission), FIND_SECONDS
             )
         except LmsError as error:
             self.record.failed("find", error, since, writes=False)
@@ -141,7 +143,7 @@ class Workload:
         invoked_at = self._now()
         seen: Grade = 0, ""
         try:
-            grade = await client.grade(token, submission)
+            grade = await client.as_user(token).grade(submission)
             seen = grade.version, grade.feedback
         except LmsError as error:
             if error.reason != "NO_SUCH_ITEM":
@@ -157,8 +159,8 @@ class Workload:
         try:
             receipt = await self._insist(
                 client,
-                lambda each: each.put_grade(
-                    token, f"chaos-{name}", submission, 7, change.feedback, change.version
+                lambda each: each.as_user(token).put_grade(
+                    f"chaos-{name}", submission, 7, change.feedback, change.version
                 ),
             )
         except LmsError as error:

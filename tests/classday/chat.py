@@ -13,9 +13,8 @@ from zoneinfo import ZoneInfo
 from bot.adapters.local import is_notification
 from bot.app import Classroom, run_adapter
 from bot.client import LmsClient
+from bot.commands.registry import build_registry
 from bot.core.dates import Calendar
-from bot.commands import build_registry
-from bot.commands.questions.ask import ShownAnswers
 from bot.core.messages import (
     Button,
     Capabilities,
@@ -28,6 +27,7 @@ from bot.core.messages import (
     Role,
     StreamedReply,
 )
+from bot.core.shown_answers import ShownAnswers
 from bot.store import BotStore
 from tests.classday.node import SimulatedClock
 

@@ -19,12 +19,12 @@ from zoneinfo import ZoneInfo
 
 from bot import transcript
 from bot.adapters.local import is_notification
+from bot.commands.registry import build_registry
 from bot.core.dates import Calendar
-from bot.commands import build_registry
-from bot.commands.questions.ask import ShownAnswers
 from bot.core.engine import Engine
 from bot.core.messages import Handler, OutgoingFile, Reply
 from bot.core.phrases import format_size
+from bot.core.shown_answers import ShownAnswers
 from bot.notifier import Notifier
 from bot.store import BotStore
 from bot.transcript import Expect, Step

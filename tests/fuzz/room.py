@@ -15,12 +15,11 @@ from zoneinfo import ZoneInfo
 import structlog
 
 from bot.client import LmsError
-from bot.core.dates import Calendar
-from bot.commands import build_registry
-from bot.commands.questions.ask import ShownAnswers
+from bot.commands.registry import build_registry
 from bot.core.chat_state import Session
 from bot.core.command import Registry
 from bot.core.conversation import ChatConversation
+from bot.core.dates import Calendar
 from bot.core.engine import Engine
 from bot.core.messages import (
     Capabilities,
@@ -34,6 +33,7 @@ from bot.core.messages import (
     StreamedReply,
 )
 from bot.core.richtext import Text
+from bot.core.shown_answers import ShownAnswers
 from bot.notifier import Notifier
 from bot.store import BotStore
 from lms_cluster.config import HourlyLimits
@@ -210,7 +210,7 @@ class Room:
         return seen
 
     def conversation(self, incoming: Incoming) -> ChatConversation:
-        return ChatConversation(self.place, incoming, self.store.load(incoming.chat))
+        return ChatConversation(self.registry, self.place, incoming, self.store.load(incoming.chat))
 
     def _time(self) -> float:
         return self.now.timestamp()

@@ -17,12 +17,12 @@ from zoneinfo import ZoneInfo
 from bot.adapters.telegram import TelegramAdapter, api_calls, incoming, replies
 from bot.app import Classroom, menus, run_adapter
 from bot.client import LmsError
-from bot.core.dates import Calendar
-from bot.commands import build_registry
-from bot.commands.questions.ask import ShownAnswers
+from bot.commands.registry import build_registry
 from bot.core.chat_state import Session
 from bot.core.conversation import ChatConversation
+from bot.core.dates import Calendar
 from bot.core.messages import Incoming, Role
+from bot.core.shown_answers import ShownAnswers
 from bot.store import BotStore
 from lms_cluster.api.auth import digest
 from lms_cluster.config import HourlyLimits
@@ -202,7 +202,7 @@ class TelegramRoom:
 
     def conversation(self, chat: int) -> ChatConversation:
         incoming = Incoming(TelegramAdapter.name, str(chat), "")
-        return ChatConversation(self.adapter, incoming, self.store.load(str(chat)))
+        return ChatConversation(self.registry, self.adapter, incoming, self.store.load(str(chat)))
 
 
 def chat_of(update: Json) -> int:

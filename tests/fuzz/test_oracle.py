@@ -40,7 +40,7 @@ class Broken:
 
     async def writes_and_refuses(self) -> list[str]:
         async def run(conversation: Conversation, values: Values) -> Reply:
-            await self.client.announce(conversation.token, conversation.request_id, "Free ice cream.")
+            await self.client.as_user(conversation.token).announce(conversation.request_id, "Free ice cream.")
             raise LmsError("FAILED_PRECONDITION", "CLOSED", "There is none.")
 
         return await self.found(run)

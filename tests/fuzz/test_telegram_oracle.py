@@ -65,7 +65,7 @@ async def test_this_mistake_is_noticed(
 async def test_a_refusal_that_has_written_is_found_among_those_who_write_rightly() -> None:
     async def announce_and_refuse(conversation: Conversation, values: Values) -> Reply:
         client = room.classroom.client
-        await client.announce(conversation.token, conversation.request_id, "Free ice cream.")
+        await client.as_user(conversation.token).announce(conversation.request_id, "Free ice cream.")
         raise LmsError("FAILED_PRECONDITION", "CLOSED", "There is none.")
 
     def with_broken(registry: Registry) -> Registry:

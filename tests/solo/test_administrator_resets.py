@@ -63,7 +63,7 @@ def lmsctl(classroom: SoloClassroom, tmp_path: Path, monkeypatch: pytest.MonkeyP
 
 async def newest_act(classroom: SoloClassroom) -> Audit:
     root = await sign_in(classroom.client, "root")
-    return (await classroom.client.audit(root)).items[0]
+    return (await classroom.client.as_user(root).audit()).items[0]
 
 
 async def refused(call: Awaitable[object]) -> str:
@@ -84,13 +84,13 @@ async def test_the_code_that_is_printed_signs_in_once_and_is_kept_nowhere(
     await lmsctl("administrator", "reset", "ruth")
     printed, errors = capsys.readouterr()
     (code,) = re.findall("^/start (.{43})$", printed, re.MULTILINE)
-    assert await refused(client.account(lost)) == "SESSION_ENDED"
+    assert await refused(client.as_user(lost).account()) == "SESSION_ENDED"
     assert await refused(client.login("ruth", "password of ruth")) == "BAD_CREDENTIALS"
     act = await newest_act(classroom)
     assert (act.by_operator, act.username, act.deed, act.object) == (True, "", "reset passwords", "ruth")
     assert f"entry {act.index}, term {act.term}." in " ".join(printed.split())
     session = await client.login_by_link(code)
-    assert (await client.account(session.token)).username == "ruth"
+    assert (await client.as_user(session.token).account()).username == "ruth"
     assert await refused(client.login_by_link(code)) == "LINK_USED"
     logged = capsys.readouterr()
     assert printed.count(code) == 1
@@ -139,11 +139,11 @@ async def test_it_is_for_an_enabled_administrator_only(
     classroom: SoloClassroom, lmsctl: Lmsctl, username: str, said: str
 ) -> None:
     root, ada = await sign_in(classroom.client, "root"), await sign_in(classroom.client, "ada")
-    await classroom.client.set_disabled(root, "disabling", "ruth", True)
+    await classroom.client.as_user(root).set_disabled("disabling", "ruth", True)
     with pytest.raises(SystemExit, match=said):
         await lmsctl("administrator", "reset", username)
     assert (await newest_act(classroom)).deed == "disable and enable users"
-    assert (await classroom.client.account(ada)).username == "ada"
+    assert (await classroom.client.as_user(ada).account()).username == "ada"
 
 
 async def test_whoever_shows_another_secret_is_refused(classroom: SoloClassroom) -> None:
@@ -164,7 +164,7 @@ async def test_asked_again_with_the_same_code_it_is_done_once(classroom: SoloCla
     again = await asyncio.to_thread(operator.reset_administrator, "ruth", digest(code))
     assert again == first
     assert (await newest_act(classroom)).index == first.index
-    assert (await classroom.client.account(session.token)).username == "ruth"
+    assert (await classroom.client.as_user(session.token).account()).username == "ruth"
     with pytest.raises(OperationRefused) as error:
         await asyncio.to_thread(operator.reset_administrator, "root", digest(code))
     assert error.value.reason == "REQUEST_ID_REUSED"

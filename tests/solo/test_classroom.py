@@ -9,9 +9,10 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from bot.client import Answer, EventKind, LmsError, Recipient
+from bot.client import Answer, LmsError, Recipient
 from bot.core.command import FIRST_SENT
 from lms_cluster.tutor_client.client import TutorUnavailable
+from protos import lms_pb2
 from protos.tutor_pb2 import Passage
 from storage.state import idempotency
 from tests.solo.classroom import SoloClassroom, seated
@@ -23,10 +24,10 @@ NOON = datetime(2026, 11, 3, 12, 0, tzinfo=UTC)
 async def test_two_classrooms_know_nothing_of_each_other() -> None:
     async with seated() as one, seated() as other:
         grace = await sign_in(one.client, "grace")
-        await one.client.announce(grace, "announcement", "Only here.")
-        assert not (await other.client.announcements(await sign_in(other.client, "ada"))).items
+        await one.client.as_user(grace).announce("announcement", "Only here.")
+        assert not (await other.client.as_user(await sign_in(other.client, "ada")).announcements()).items
         with pytest.raises(LmsError):
-            await other.client.account(grace)
+            await other.client.as_user(grace).account()
 
 
 async def test_what_happens_happens_at_the_time_of_the_clock() -> None:
@@ -34,7 +35,7 @@ async def test_what_happens_happens_at_the_time_of_the_clock() -> None:
     async with seated(lambda: now) as classroom:
         grace = await sign_in(classroom.client, "grace")
         for _ in range(2):
-            said = await classroom.client.announce(grace, f"announced {now:%H:%M}", "It is late.")
+            said = await classroom.client.as_user(grace).announce(f"announced {now:%H:%M}", "It is late.")
             assert said.item.announced_at == now
             now += timedelta(hours=1)
 
@@ -46,16 +47,16 @@ async def test_a_button_cannot_repeat_a_request_whose_outcome_is_forgotten(
     now = NOON
     async with seated(lambda: now) as classroom:
         grace = await sign_in(classroom.client, "grace")
-        await classroom.client.announce(grace, "announcement", "Once.")
+        await classroom.client.as_user(grace).announce("announcement", "Once.")
         FIRST_SENT.set(NOON.timestamp())
-        await classroom.client.announce(grace, "announcement", "Once.")
+        await classroom.client.as_user(grace).announce("announcement", "Once.")
         for number in range(5):
             now += timedelta(days=1)
             FIRST_SENT.set(0.0)
-            await classroom.client.announce(grace, f"news of day {number}", "News.")
+            await classroom.client.as_user(grace).announce(f"news of day {number}", "News.")
         FIRST_SENT.set(NOON.timestamp())
         with pytest.raises(LmsError, match="too old to repeat safely") as refused:
-            await classroom.client.announce(grace, "announcement", "Once.")
+            await classroom.client.as_user(grace).announce("announcement", "Once.")
         assert refused.value.reason == "REQUEST_TOO_OLD"
 
 
@@ -69,14 +70,14 @@ async def test_a_question_waits_for_a_tutor_that_is_away_and_its_asker_is_told_o
     now = NOON
     async with seated(lambda: now) as classroom:
         ada = await sign_in(classroom.client, "ada")
-        events = classroom.client.watch(ada, "")
+        events = classroom.client.as_user(ada).watch("")
         await anext(events)
-        asked = await classroom.client.ask(ada, "question", "Why do clocks drift?", Recipient.TUTOR)
+        asked = await classroom.client.as_user(ada).ask("question", "Why do clocks drift?", Recipient.TUTOR)
         now += timedelta(minutes=5)
-        assert (await anext(events)).kind is EventKind.TUTOR_DELAYED
+        assert (await anext(events)).kind == lms_pb2.EVENT_KIND_TUTOR_DELAYED
         classroom.set_tutor(_brief)
-        assert (await anext(events)).kind is EventKind.QUERY_ANSWERED
-        (answer,) = (await classroom.client.query(ada, asked.item.id)).answers
+        assert (await anext(events)).kind == lms_pb2.EVENT_KIND_QUERY_ANSWERED
+        (answer,) = (await classroom.client.as_user(ada).query(asked.item.id)).answers
         assert (answer.text, answer.by_tutor) == ("Because.", True)
 
 
@@ -95,14 +96,14 @@ async def test_a_tutor_that_was_busy_adds_nothing_to_what_an_instructor_has_answ
     async with seated(lambda: NOON, busy) as classroom:
         client = classroom.client
         ada, grace = await sign_in(client, "ada"), await sign_in(client, "grace")
-        first = await client.ask(ada, "question-1", "Why do clocks drift?", Recipient.TUTOR)
+        first = await client.as_user(ada).ask("question-1", "Why do clocks drift?", Recipient.TUTOR)
         await tried.wait()
-        await client.answer(grace, "answer-1", first.item.id, "They are warm.")
+        await client.as_user(grace).answer("answer-1", first.item.id, "They are warm.")
         before = tries["Why do clocks drift?"]
-        events = client.watch(ada, "")
+        events = client.as_user(ada).watch("")
         await anext(events)
-        await client.ask(ada, "question-2", "Who sets them?", Recipient.TUTOR)
-        while (await anext(events)).kind is not EventKind.QUERY_ANSWERED or tries["Who sets them?"] < 3:
+        await client.as_user(ada).ask("question-2", "Who sets them?", Recipient.TUTOR)
+        while (await anext(events)).kind != lms_pb2.EVENT_KIND_QUERY_ANSWERED or tries["Who sets them?"] < 3:
             pass
         assert tries["Why do clocks drift?"] <= before + 1, "one try may have been under way"
 

@@ -39,12 +39,12 @@ async def test_a_day_late_costs_a_day_when_the_clocks_are_changed(
             classroom.seat(person.username, person.display_name, person.role, person.password)
         client = classroom.client
         grace, ada = await sign_in(client, "grace"), await sign_in(client, "ada")
-        await client.add_assignment(grace, "the-assignment", "Essay", "", 10, due_at, TENTH_A_DAY)
+        await client.as_user(grace).add_assignment("the-assignment", "Essay", "", 10, due_at, TENTH_A_DAY)
         time = submitted_at
-        shown = lateness(await client.assignment(ada, "A1"), time, BERLIN)
+        shown = lateness(await client.as_user(ada).assignment("A1"), time, BERLIN)
         assert (shown.late, shown.percent) == (True, percent)
-        submission = (await client.submit(ada, "the-work", "A1", "Text", (), shown)).item
+        submission = (await client.as_user(ada).submit("the-work", "A1", "Text", (), shown)).item
         assert submission.late_percent == percent
-        assert (await client.submission(grace, submission.id)).late_percent == percent
-        grade = (await client.put_grade(grace, "the-grade", submission.id, 10, "", 0)).item
+        assert (await client.as_user(grace).submission(submission.id)).late_percent == percent
+        grade = (await client.as_user(grace).put_grade("the-grade", submission.id, 10, "", 0)).item
         assert grade.late_percent == percent

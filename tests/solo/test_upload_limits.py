@@ -45,11 +45,13 @@ async def classroom(clock: Clock, monkeypatch: pytest.MonkeyPatch) -> AsyncItera
 async def new_assignment(classroom: SoloClassroom, clock: Clock) -> str:
     grace = await sign_in(classroom.client, "grace")
     due = clock() + timedelta(days=7)
-    return (await classroom.client.add_assignment(grace, "the-assignment", "Essays", "", 10, due)).item.id
+    return (
+        await classroom.client.as_user(grace).add_assignment("the-assignment", "Essays", "", 10, due)
+    ).item.id
 
 
 async def upload(classroom: SoloClassroom, token: str, content: bytes) -> File:
-    return await classroom.client.upload(token, "work.bin", "application/octet-stream", content)
+    return await classroom.client.as_user(token).upload("work.bin", "application/octet-stream", content)
 
 
 async def test_a_student_hands_in_thirty_times_an_hour_and_is_told_when_to_go_on(
@@ -60,7 +62,7 @@ async def test_a_student_hands_in_thirty_times_an_hour_and_is_told_when_to_go_on
 
     async def hand_in(number: int) -> str:
         try:
-            await classroom.client.submit(ada, f"attempt-{number:03}", assignment, "Ticks.", ())
+            await classroom.client.as_user(ada).submit(f"attempt-{number:03}", assignment, "Ticks.", ())
         except LmsError as error:
             assert 0 < error.retry_after <= 3600
             return error.reason
@@ -70,7 +72,7 @@ async def test_a_student_hands_in_thirty_times_an_hour_and_is_told_when_to_go_on
     assert (outcomes.count("saved"), outcomes.count("SUBMISSIONS_PER_HOUR")) == (30, 20)
     assert await hand_in(outcomes.index("saved")) == "saved"  # a repeated request
     linus = await sign_in(classroom.client, "linus")
-    await classroom.client.submit(linus, "of-linus", assignment, "Tocks.", ())
+    await classroom.client.as_user(linus).submit("of-linus", assignment, "Tocks.", ())
     clock.time += timedelta(hours=1)
     assert await hand_in(99) == "saved"
 
@@ -81,8 +83,7 @@ async def test_practice_has_the_same_limit_but_a_quiz_with_one_attempt_never_wai
     grace, ada = await sign_in(classroom.client, "grace"), await sign_in(classroom.client, "ada")
     closes = clock() + timedelta(days=7)
     quizzes = [
-        await classroom.client.add_quiz(
-            grace,
+        await classroom.client.as_user(grace).add_quiz(
             f"quiz-with-{attempts}",
             "Sums",
             "",
@@ -94,11 +95,13 @@ async def test_practice_has_the_same_limit_but_a_quiz_with_one_attempt_never_wai
     ]
     practice, test = (quiz.item.id for quiz in quizzes)
     for attempt in range(1, 31):
-        await classroom.client.answer_quiz(ada, f"attempt-{attempt}", practice, attempt, 0, number="2")
+        await classroom.client.as_user(ada).answer_quiz(
+            f"attempt-{attempt}", practice, attempt, 0, number="2"
+        )
     with pytest.raises(LmsError) as refused:
-        await classroom.client.answer_quiz(ada, "attempt-31", practice, 31, 0, number="2")
+        await classroom.client.as_user(ada).answer_quiz("attempt-31", practice, 31, 0, number="2")
     assert refused.value.reason == "SUBMISSIONS_PER_HOUR"
-    await classroom.client.answer_quiz(ada, "the-test", test, 1, 0, number="2")
+    await classroom.client.as_user(ada).answer_quiz("the-test", test, 1, 0, number="2")
 
 
 async def test_uploads_beyond_the_hourly_limit_are_refused_before_they_are_sent(clock: Clock) -> None:
@@ -133,7 +136,7 @@ async def test_a_file_that_is_in_no_submission_is_deleted_after_six_hours(
     assignment = await new_assignment(classroom, clock)
     ada = await sign_in(classroom.client, "ada")
     used = await upload(classroom, ada, b"my essay")
-    receipt = await classroom.client.submit(ada, "with-a-file", assignment, "", (used,))
+    receipt = await classroom.client.as_user(ada).submit("with-a-file", assignment, "", (used,))
     await upload(classroom, ada, b"never handed in")
 
     def stored() -> tuple[int, int]:
@@ -147,7 +150,7 @@ async def test_a_file_that_is_in_no_submission_is_deleted_after_six_hours(
     assert stored() == (2, 2)
     clock.time += timedelta(minutes=1)
     await until(lambda: stored() == (1, 1))
-    assert (await classroom.client.download(ada, receipt.item.id))[1] == b"my essay"
+    assert (await classroom.client.as_user(ada).download(receipt.item.id))[1] == b"my essay"
 
 
 async def test_nothing_is_deleted_before_all_nodes_know_how(

@@ -13,7 +13,7 @@ async def new_assignment(client: LmsClient) -> str:
     """Its id. It takes any number of attempts."""
     due = datetime.now(UTC) + timedelta(days=7)
     token = await sign_in(client, "grace")
-    return (await client.add_assignment(token, "the-assignment", "Essays", "", 10, due)).item.id
+    return (await client.as_user(token).add_assignment("the-assignment", "Essays", "", 10, due)).item.id
 
 
 async def texts_of(client: LmsClient, token: str) -> Counter[str]:
@@ -21,7 +21,7 @@ async def texts_of(client: LmsClient, token: str) -> Counter[str]:
     found: Counter[str] = Counter()
     page = ""
     while True:
-        submissions = await client.submissions(token, page=page)
+        submissions = await client.as_user(token).submissions(page=page)
         found.update(submission.text for submission in submissions.items)
         if not (page := submissions.next_page):
             return found

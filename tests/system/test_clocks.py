@@ -60,21 +60,21 @@ async def test_work_is_on_time_whichever_clock_is_wrong(
     wrong = leader if is_leader else next(node_id for node_id in cluster.nodes if node_id != leader)
     grace, ada = await sign_in(client, "grace"), await sign_in(client, "ada")
     due = datetime.now(UTC) + timedelta(days=1)
-    assignment = (await client.add_assignment(grace, "the-assignment", "Essay", "", 10, due)).item.id
+    assignment = (await client.as_user(grace).add_assignment("the-assignment", "Essay", "", 10, due)).item.id
     opens = AssignmentRules(opens=datetime.now(UTC) + timedelta(hours=1))
-    exam = (await client.add_assignment(grace, "the-exam", "Exam", "Not yet", 10, due, opens)).item.id
+    exam = (await client.as_user(grace).add_assignment("the-exam", "Exam", "Not yet", 10, due, opens)).item.id
 
     cluster.set_clock(wrong, ahead)
     through_wrong = connect(cluster, wrong)
     with pytest.raises(LmsError, match=f"clock of the course server {wrong} is wrong") as caught:
-        await through_wrong.submit(ada, "through-wrong", assignment, "Text", ())
+        await through_wrong.as_user(ada).submit("through-wrong", assignment, "Text", ())
     assert caught.value.reason == "CLOCK_WRONG"
-    assert (await through_wrong.assignment(ada, exam)).instructions == ""
+    assert (await through_wrong.as_user(ada).assignment(exam)).instructions == ""
     await through_wrong.close()
     through_all = connect(cluster)
     while (first := through_all._nodes.preferred) != wrong:
         through_all._nodes.avoid(first)
-    submission = (await through_all.submit(ada, "through-all", assignment, "Text", ())).item
+    submission = (await through_all.as_user(ada).submit("through-all", assignment, "Text", ())).item
     await through_all.close()
     assert not submission.late
     assert abs(submission.submitted_at - datetime.now(UTC)) < timedelta(minutes=1)
@@ -97,11 +97,13 @@ async def test_an_operator_resets_a_time_that_has_run_ahead(
 ) -> None:
     grace, ada = await sign_in(client, "grace"), await sign_in(client, "ada")
     due = datetime.now(UTC) + timedelta(days=1)
-    assignment = (await client.add_assignment(grace, "the-assignment", "Essay", "", 10, due)).item.id
+    assignment = (await client.as_user(grace).add_assignment("the-assignment", "Essay", "", 10, due)).item.id
     for ahead in (WEEK_AND_DAY, timedelta()):  # no majority notices that
         for node_id in cluster.nodes:
             cluster.set_clock(node_id, ahead)
-        submission = (await client.submit(ada, f"work-{ahead.days}-days", assignment, "Text", ())).item
+        submission = (
+            await client.as_user(ada).submit(f"work-{ahead.days}-days", assignment, "Text", ())
+        ).item
         assert submission.late
 
     async def all_notice() -> bool:
@@ -114,7 +116,7 @@ async def test_an_operator_resets_a_time_that_has_run_ahead(
     monkeypatch.setattr("sys.argv", ["lmsctl", "--config", str(cluster.folder / CLUSTER_FILE), "reset-time"])
     await asyncio.to_thread(main)
     assert "time is that of the clocks again" in capsys.readouterr().out
-    submission = (await client.submit(ada, "work-afterwards", assignment, "Text", ())).item
+    submission = (await client.as_user(ada).submit("work-afterwards", assignment, "Text", ())).item
     assert not submission.late
-    assert not any(submission.late for submission in (await client.submissions(ada)).items)
+    assert not any(submission.late for submission in (await client.as_user(ada).submissions()).items)
     cluster.wait_equal_state()

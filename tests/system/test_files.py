@@ -34,7 +34,9 @@ async def console(cluster: LocalCluster, state: Path, username: str, *lines: str
 async def new_assignment(client: LmsClient) -> str:
     grace = await sign_in(client, "grace")
     due = datetime.now(UTC) + timedelta(days=7)
-    return (await client.add_assignment(grace, "files-assignment", "Essay", "Write.", 10, due)).item.id
+    return (
+        await client.as_user(grace).add_assignment("files-assignment", "Essay", "Write.", 10, due)
+    ).item.id
 
 
 async def test_the_largest_file_comes_back_byte_for_byte_after_the_leader_is_killed(
@@ -62,4 +64,4 @@ async def test_one_byte_more_is_refused_with_the_limit_named(
     essay.write_bytes(bytes(UPLOAD_BYTES_MAX + 1))
     answered = await console(cluster, tmp_path / "ada", "ada", f"/submit {assignment}", f":file {essay}")
     assert "20 MB" in answered
-    assert (await client.submissions(await sign_in(client, "ada"))).items == ()
+    assert (await client.as_user(await sign_in(client, "ada")).submissions()).items == ()

@@ -37,7 +37,7 @@ async def keep_posting(
             return
         text = f"text {number}-{count}"
         try:
-            await client.submit(token, f"load-{number}-{count}", assignment, text, ())
+            await client.as_user(token).submit(f"load-{number}-{count}", assignment, text, ())
             async with record.progress:
                 record.acknowledged.add(text)
                 record.progress.notify_all()

@@ -33,11 +33,11 @@ def lmsctl(
 
 
 async def ask(client: LmsClient, text: str) -> None:
-    await client.ask(await sign_in(client, "ada"), f"request-{text}", text, Recipient.INSTRUCTOR)
+    await client.as_user(await sign_in(client, "ada")).ask(f"request-{text}", text, Recipient.INSTRUCTOR)
 
 
 async def questions(client: LmsClient) -> list[str]:
-    return [query.text for query in (await client.queries(await sign_in(client, "grace"))).items]
+    return [query.text for query in (await client.as_user(await sign_in(client, "grace")).queries()).items]
 
 
 async def test_a_backup_begins_a_cluster_anew(

@@ -31,7 +31,7 @@ class Writer:
     async def write(self, client: LmsClient, token: str) -> None:
         while True:
             text = f"text {len(self.written)}"
-            await client.submit(token, f"membership-{len(self.written)}", self.assignment, text, ())
+            await client.as_user(token).submit(f"membership-{len(self.written)}", self.assignment, text, ())
             self.written.append(text)
 
 

@@ -19,8 +19,8 @@ async def test_a_read_through_another_node_never_sees_the_past(
     assignment, token = await new_assignment(client), await sign_in(client, "ada")
     for number in range(ROUNDS):
         writer, reader = clients[number % 3], clients[(number + 1 + number // 3 % 2) % 3]
-        written = await writer.submit(token, f"linear-{number}", assignment, f"text {number}", ())
-        seen = await reader.submission(token, written.item.id)
+        written = await writer.as_user(token).submit(f"linear-{number}", assignment, f"text {number}", ())
+        seen = await reader.as_user(token).submission(written.item.id)
         assert seen.text == f"text {number}"
     for each in clients:
         await each.close()

@@ -20,7 +20,7 @@ async def test_all_nodes_killed_at_once_come_back_in_any_order(
     n1, n2, n3 = cluster.nodes
     for number, order in enumerate([(n1, n2, n3), (n2, n3, n1), (n3, n1, n2)]):
         text = f"question {number}"
-        await client.ask(token, f"restart-{number}", text, Recipient.INSTRUCTOR)
+        await client.as_user(token).ask(f"restart-{number}", text, Recipient.INSTRUCTOR)
         asked.append(text)
         for process in cluster.nodes.values():
             process.signal(signal.SIGKILL)
@@ -29,7 +29,7 @@ async def test_all_nodes_killed_at_once_come_back_in_any_order(
         for node_id in order:
             cluster.node(node_id).start()
         cluster.wait_for_leader()
-        found = (await client.queries(token)).items
+        found = (await client.as_user(token).queries()).items
         assert sorted(query.text for query in found) == sorted(asked)
     cluster.wait_equal_state()
 
@@ -42,13 +42,13 @@ async def test_a_minority_cannot_write_and_says_that_nothing_was_saved(
     for node_id in others:
         cluster.node(node_id).kill()
     with pytest.raises(LmsError) as refusal:
-        await client.ask(token, "minority-1", "Anyone?", Recipient.INSTRUCTOR)
+        await client.as_user(token).ask("minority-1", "Anyone?", Recipient.INSTRUCTOR)
     assert refusal.value.reason in ("NO_QUORUM", "OUTCOME_UNKNOWN")
     for node_id in others:
         cluster.node(node_id).start()
     cluster.wait_for_leader()
-    receipt = await client.ask(token, "minority-1", "Anyone?", Recipient.INSTRUCTOR)
-    found = [query.text for query in (await client.queries(token)).items]
+    receipt = await client.as_user(token).ask("minority-1", "Anyone?", Recipient.INSTRUCTOR)
+    found = [query.text for query in (await client.as_user(token).queries()).items]
     assert found.count("Anyone?") == 1
     assert receipt.item.text == "Anyone?"
 
@@ -59,10 +59,10 @@ async def test_a_token_logged_out_is_refused_by_every_node_at_once(
     clients = [connect(cluster, node_id) for node_id in cluster.nodes]
     for round_ in range(6):
         token = await sign_in(client, "ada")
-        await clients[round_ % 3].logout(token)
+        await clients[round_ % 3].as_user(token).logout()
         for each in clients:
             with pytest.raises(LmsError) as refusal:
-                await each.account(token)
+                await each.as_user(token).account()
             assert refusal.value.reason == "SESSION_ENDED"
     for each in clients:
         await each.close()

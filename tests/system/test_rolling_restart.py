@@ -21,8 +21,8 @@ async def work(client: LmsClient, assignment: str, number: int, stop: asyncio.Ev
         if stop.is_set():
             return count
         text = f"{number}-{count}"
-        posted = await client.submit(token, f"rolling-{text}", assignment, text, ())
-        assert (await client.submission(token, posted.item.id)).text == text
+        posted = await client.as_user(token).submit(f"rolling-{text}", assignment, text, ())
+        assert (await client.as_user(token).submission(posted.item.id)).text == text
     raise AssertionError
 
 

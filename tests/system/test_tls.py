@@ -57,10 +57,10 @@ async def client(cluster: LocalCluster) -> AsyncIterator[LmsClient]:
 
 async def test_a_class_works_over_encrypted_connections(cluster: LocalCluster, client: LmsClient) -> None:
     grace, ada = await sign_in(client, "grace"), await sign_in(client, "ada")
-    await client.announce(grace, "announcement", ESSAY)
+    await client.as_user(grace).announce("announcement", ESSAY)
     leader = cluster.wait_for_leader()
     cluster.node(leader).kill()
-    assert [item.text for item in (await client.announcements(ada)).items] == [ESSAY]
+    assert [item.text for item in (await client.as_user(ada).announcements()).items] == [ESSAY]
     cluster.node(leader).start()
     cluster.wait_caught_up(leader)
     cluster.wait_equal_state()
@@ -84,7 +84,7 @@ async def test_what_is_sent_cannot_be_read_on_the_way(cluster: LocalCluster) -> 
         address = f"127.0.0.1:{proxy.sockets[0].getsockname()[1]}"
         client = LmsClient({"n1": address}, cluster.config.certificate(CLIENT))
         ada = await sign_in(client, "ada")
-        await client.ask(ada, "question", ESSAY, Recipient.INSTRUCTOR)
+        await client.as_user(ada).ask("question", ESSAY, Recipient.INSTRUCTOR)
         await client.close()
     assert len(seen) > 1_000
     for secret in (PEOPLE["ada"].password, ada, ESSAY):
@@ -172,7 +172,7 @@ async def test_a_cluster_changes_to_tls_while_it_is_used(tmp_path: Path) -> None
             ada = await sign_in(classroom.client, "ada")
             found, page = set(), ""
             while page or not found:
-                listed = await classroom.client.announcements(ada, page=page)
+                listed = await classroom.client.as_user(ada).announcements(page=page)
                 found |= {item.text for item in listed.items}
                 page = listed.next_page
         assert posted
@@ -188,7 +188,7 @@ async def announce_on_and_on(client: LmsClient, posted: list[str]) -> None:
     grace = await sign_in(client, "grace")
     while True:
         text = f"Announcement {len(posted)}"
-        await client.announce(grace, text, text)
+        await client.as_user(grace).announce(text, text)
         posted.append(text)
 
 

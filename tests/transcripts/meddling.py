@@ -7,6 +7,7 @@ import inspect
 import secrets
 from collections.abc import Awaitable, Callable
 from datetime import UTC, datetime, timedelta
+from functools import partial
 from typing import Any, cast
 
 from bot.client import AssignmentRules, LatePolicy, LmsClient, LmsError
@@ -19,6 +20,14 @@ _UNKNOWN = LmsError("UNKNOWN", "OUTCOME_UNKNOWN", "The answer was lost.")
 _NO_QUORUM = LmsError("UNAVAILABLE", "NO_QUORUM", "No leader.")
 
 
+class _SignedIn:
+    def __init__(self, method: Callable[[str], Any]) -> None:
+        self._method = method
+
+    def __getattr__(self, name: str) -> Any:
+        return self._method(name)
+
+
 class Meddling:
     """Every method of the client, until an act says otherwise. A write is what takes a `request_id`."""
 
@@ -29,8 +38,14 @@ class Meddling:
         self.quorum = True
         """Whether calls get through at all."""
 
+    def as_user(self, token: str) -> Any:
+        return _SignedIn(partial(self._meddled, self._client.as_user(token)))
+
     def __getattr__(self, name: str) -> Any:
-        method = getattr(self._client, name)
+        return self._meddled(self._client, name)
+
+    def _meddled(self, client: LmsClient, name: str) -> Any:
+        method = getattr(client, name)
         if not inspect.iscoroutinefunction(method):
             return method
         writes = "request_id" in inspect.signature(method).parameters
@@ -77,7 +92,7 @@ async def _let_one_be_due(client: LmsClient, *, closes: bool) -> None:
     request_id = secrets.token_hex(16)
     late = LatePolicy(10, timedelta(days=1), minimum_percent=40)
     rules = AssignmentRules(cutoff=due) if closes else AssignmentRules(late=late)
-    await client.add_assignment(token, request_id, "Yesterday", "What was it?", 10, due, rules)
+    await client.as_user(token).add_assignment(request_id, "Yesterday", "What was it?", 10, due, rules)
     await _until(due)
 
 
@@ -87,7 +102,7 @@ async def _let_one_open(client: LmsClient) -> None:
     token = await sign_in(client, "grace")
     request_id = secrets.token_hex(16)
     due, rules = opens + timedelta(days=7), AssignmentRules(opens=opens)
-    await client.add_assignment(token, request_id, "Today", "What is it?", 10, due, rules)
+    await client.as_user(token).add_assignment(request_id, "Today", "What is it?", 10, due, rules)
     await _until(opens)
 
 

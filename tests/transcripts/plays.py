@@ -14,12 +14,12 @@ import pytest
 
 from bot.app import Classroom, run_adapter
 from bot.client import LmsClient
-from bot.core.dates import Calendar
-from bot.commands import build_registry
-from bot.commands.questions.ask import ShownAnswers
+from bot.commands.registry import build_registry
 from bot.core import parser
 from bot.core.command import Command, Conversation, Values
+from bot.core.dates import Calendar
 from bot.core.messages import Handler, Incoming, Reply, StreamedReply
+from bot.core.shown_answers import ShownAnswers
 from bot.store import BotStore
 from bot.transcript import Do, Say, Step
 from bot.transcript_player import Acts, ScriptAdapter, Transcript

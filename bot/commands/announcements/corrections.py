@@ -7,15 +7,15 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from bot.client import Answer, LmsClient, LmsError, Query
+from bot.client import Answer, Query
 from bot.client import Part as ListPart
-from bot.commands.questions.answers import answer_text
+from bot.commands.announcements import router
 from bot.commands.common import arguments
-from bot.core.dates import Calendar
 from bot.commands.common.replies import button, card, saved_card
 from bot.commands.common.text_edits import corrected, marked_changes
-from bot.commands.common.upgrades import require_upgraded
+from bot.commands.questions.answers import answer_text
 from bot.commands.questions.questions import QUESTION_ID, WHICH_QUESTION
+from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
     BASIS,
@@ -24,8 +24,6 @@ from bot.core.command import (
     BadValue,
     Card,
     Choice,
-    Command,
-    Conversation,
     Part,
     Values,
 )
@@ -49,197 +47,172 @@ class _Published:
     """In Query.answers."""
 
 
-class Corrections:
-    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
-        self._client = client
-        self._calendar = calendar
+async def preview(chat: Chat, values: Values) -> Card:
+    item_id = values["item"]
+    now = await _published(chat, item_id, values["answer"])
+    text = corrected(now.text, values["text"])
+    if text == now.text:
+        raise BadValue(_("{item} already has this text.", item=item_id))
+    if values["notify"] is False:
+        notice = _("Nobody is notified.")
+    elif item_id.startswith("N"):
+        notice = _("Everyone in the course is notified.")
+    else:
+        notice = _("The student is notified.")
+    reply = card(_("Correct {item}?", item=item_id), *marked_changes(now.text, text), notice)
+    return Card(reply, json.dumps([now.place, now.edits, text]))
 
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "edit",
-                N_("correct an announcement or an answer"),
-                "/edit N1 10:15 -> 11:15",
-                self.edit,
-                INSTRUCTORS,
-                (
-                    Arg(
-                        "item",
-                        N_("Which announcement or question? Its id, for example N1 or Q1."),
-                        parse=arguments.item_id("N", "Q"),
-                        choices=self._announcements,
-                    ),
-                    Arg(
-                        "answer",
-                        N_("Which answer? 1 is the first one by an instructor."),
-                        parse=arguments.whole_number(1, ANSWERS_MAX),
-                        required=False,
-                        named=True,
-                    ),
-                    Arg(
-                        "notify",
-                        N_("Notify those who got the text: yes or no?"),
-                        parse=arguments.yes_or_no,
-                        required=False,
-                        named=True,
-                    ),
-                    Arg(
-                        "text",
-                        N_("What is the correct text? Or a replacement, such as 10:15 -> 11:15."),
-                        parse=arguments.bounded(arguments.TEXT_CHARACTERS_MAX),
-                        rest=True,
-                        parts=self._ask_for_text,
-                    ),
-                ),
-                confirm=self.preview,
-                lists=("announcements", "questions"),
-            ),
-            Command(
-                "rephrase",
-                N_("change how the FAQ shows a question"),
-                "/rephrase Q1 Ben -> my partner",
-                self.rephrase,
-                INSTRUCTORS,
-                (
-                    Arg("question", WHICH_QUESTION, parse=QUESTION_ID),
-                    Arg(
-                        "text",
-                        N_("How should the question read? Or a replacement, such as Ben -> my partner."),
-                        parse=arguments.bounded(arguments.QUESTION_CHARACTERS_MAX),
-                        rest=True,
-                        parts=self._ask_for_question,
-                    ),
-                ),
-                confirm=self.preview_question,
-                lists=("questions",),
-            ),
-        )
 
-    async def preview(self, conversation: Conversation, values: Values) -> Card:
-        item_id = values["item"]
-        now = await self._published(conversation, item_id, values["answer"])
-        text = corrected(now.text, values["text"])
-        if text == now.text:
-            raise BadValue(_("{item} already has this text.", item=item_id))
-        if values["notify"] is False:
-            notice = _("Nobody is notified.")
-        elif item_id.startswith("N"):
-            notice = _("Everyone in the course is notified.")
-        else:
-            notice = _("The student is notified.")
-        reply = card(_("Correct {item}?", item=item_id), *marked_changes(now.text, text), notice)
-        return Card(reply, json.dumps([now.place, now.edits, text]))
+async def _ask_for_text(chat: Chat, values: Values) -> Part | None:
+    if values["text"] is not None or values["item"] is None:
+        return None
+    now = await _published(chat, values["item"], values["answer"])
+    prompt = _(
+        "The text is:\n{text}\n\nWhat is the correct text? To replace only a part of it, type for "
+        "example: 10:15 -> 11:15",
+        text=now.text,
+    )
+    return Part(prompt, str, whole=True)
 
-    async def edit(self, conversation: Conversation, values: Values) -> Reply:
-        item_id, silent = values["item"], values["notify"] is False
-        place, edits, text = json.loads(values[BASIS])
-        token, request_id = conversation.token, conversation.request_id
-        is_announcement = item_id.startswith("N")
-        try:
-            receipt = (
-                await self._client.edit_announcement(token, request_id, item_id, text, edits, silent=silent)
-                if is_announcement
-                else await self._client.edit_answer(
-                    token, request_id, item_id, place, text, edits, silent=silent
-                )
-            )
-        except LmsError as error:
-            require_upgraded(error, "edit")
-            raise
-        opened = button(
-            phrases.open_item(item_id), "announcements" if is_announcement else "questions", item_id
-        )
-        return saved_card(receipt, _("Corrected {item}", item=item_id), quote(text), buttons=[opened])
 
-    async def preview_question(self, conversation: Conversation, values: Values) -> Card:
-        query = await self._public_question(conversation, values["question"])
-        text = corrected(query.public_text, values["text"])
-        if text == query.public_text:
-            raise BadValue(_("The FAQ already shows {query} like this.", query=query.id))
-        answer = next((each for each in reversed(query.answers) if not each.by_tutor), None)
-        shown: list[Text]
-        if not query.published and answer is not None and not answer.outdated:
-            publishes = True
-            headline = _("Add {query} to the FAQ? Everyone in the course will see this:", query=query.id)
-            shown = [quote(text), answer_text(answer, self._calendar)]
-        else:
-            publishes = False
-            headline = _("Show {query} in the FAQ like this?", query=query.id)
-            shown = marked_changes(query.public_text, text)
-        names = names_warning(_still_named(query.named_students, text))
-        return Card(card(headline, *shown, *names), json.dumps([text, publishes]))
+async def _announcements(chat: Chat, values: Values) -> list[Choice]:
+    newest = await chat.lms.announcements_part(ListPart(0, CHOICES_MAX, newest_first=True))
+    return [Choice(each.id, phrases.item_label(each.id, each.text)) for each in newest.items]
 
-    async def rephrase(self, conversation: Conversation, values: Values) -> Reply:
-        text, publishes = json.loads(values[BASIS])
-        try:
-            receipt = await self._client.reword(
-                conversation.token, conversation.request_id, values["question"], text, publish=publishes
-            )
-        except LmsError as error:
-            require_upgraded(error, "rephrase")
-            raise
-        query = receipt.item
-        return saved_card(
-            receipt,
-            _("{query} is in the FAQ", query=query.id)
-            if query.published
-            else _("The FAQ will show {query} like this", query=query.id),
-            quote(text),
-            _("The student still sees the original question."),
-            buttons=[
-                button(phrases.open_item(query.id), "faq" if query.published else "questions", query.id)
-            ],
-        )
 
-    async def _published(self, conversation: Conversation, item_id: str, number: int | None) -> _Published:
-        """`number` is that of the answer, from 1. Raises BadValue if it is missing and there are several."""
-        if item_id.startswith("N"):
-            announcement = await self._client.announcement(conversation.token, item_id)
-            return _Published(announcement.text, len(announcement.edits))
-        query = await self._client.query(conversation.token, item_id)
-        answers = [(place, answer) for place, answer in enumerate(query.answers) if not answer.by_tutor]
-        if not answers:
-            raise BadValue(_("No instructor has answered {query} yet.", query=query.id))
-        if number is None and len(answers) > 1:
-            raise BadValue(_which_answer(query.id, [answer for _place, answer in answers]))
-        if number is not None and number > len(answers):
-            raise BadValue(phrases.out_of_range(str(number), 1, len(answers)))
-        place, answer = answers[(number or 1) - 1]
-        return _Published(answer.text, len(answer.edits), place)
+@router.command(
+    "edit",
+    N_("correct an announcement or an answer"),
+    "/edit N1 10:15 -> 11:15",
+    INSTRUCTORS,
+    Arg(
+        "item",
+        N_("Which announcement or question? Its id, for example N1 or Q1."),
+        parse=arguments.item_id("N", "Q"),
+        choices=_announcements,
+    ),
+    Arg(
+        "answer",
+        N_("Which answer? 1 is the first one by an instructor."),
+        parse=arguments.whole_number(1, ANSWERS_MAX),
+        required=False,
+        named=True,
+    ),
+    Arg(
+        "notify",
+        N_("Notify those who got the text: yes or no?"),
+        parse=arguments.yes_or_no,
+        required=False,
+        named=True,
+    ),
+    Arg(
+        "text",
+        N_("What is the correct text? Or a replacement, such as 10:15 -> 11:15."),
+        parse=arguments.bounded(arguments.TEXT_CHARACTERS_MAX),
+        rest=True,
+        parts=_ask_for_text,
+    ),
+    confirm=preview,
+    lists=("announcements", "questions"),
+)
+async def edit(chat: Chat, values: Values) -> Reply:
+    item_id, silent = values["item"], values["notify"] is False
+    place, edits, text = json.loads(values[BASIS])
+    request_id = chat.request_id
+    is_announcement = item_id.startswith("N")
+    receipt = (
+        await chat.lms.edit_announcement(request_id, item_id, text, edits, silent=silent)
+        if is_announcement
+        else await chat.lms.edit_answer(request_id, item_id, place, text, edits, silent=silent)
+    )
+    opened = button(phrases.open_item(item_id), "announcements" if is_announcement else "questions", item_id)
+    return saved_card(receipt, _("Corrected {item}", item=item_id), quote(text), buttons=[opened])
 
-    async def _public_question(self, conversation: Conversation, query_id: str) -> Query:
-        query = await self._client.query(conversation.token, query_id)
-        if query.private and not query.wording:
-            raise BadValue(_("{query} is private, so it is never in the FAQ.", query=query.id))
-        return query
 
-    async def _ask_for_text(self, conversation: Conversation, values: Values) -> Part | None:
-        if values["text"] is not None or values["item"] is None:
-            return None
-        now = await self._published(conversation, values["item"], values["answer"])
-        prompt = _(
-            "The text is:\n{text}\n\nWhat is the correct text? To replace only a part of it, type for "
-            "example: 10:15 -> 11:15",
-            text=now.text,
-        )
-        return Part(prompt, str, whole=True)
+async def preview_question(chat: Chat, values: Values) -> Card:
+    query = await _public_question(chat, values["question"])
+    text = corrected(query.public_text, values["text"])
+    if text == query.public_text:
+        raise BadValue(_("The FAQ already shows {query} like this.", query=query.id))
+    answer = next((each for each in reversed(query.answers) if not each.by_tutor), None)
+    shown: list[Text]
+    if not query.published and answer is not None and not answer.outdated:
+        publishes = True
+        headline = _("Add {query} to the FAQ? Everyone in the course will see this:", query=query.id)
+        shown = [quote(text), answer_text(answer, chat.calendar)]
+    else:
+        publishes = False
+        headline = _("Show {query} in the FAQ like this?", query=query.id)
+        shown = marked_changes(query.public_text, text)
+    names = names_warning(_still_named(query.named_students, text))
+    return Card(card(headline, *shown, *names), json.dumps([text, publishes]))
 
-    async def _ask_for_question(self, conversation: Conversation, values: Values) -> Part | None:
-        if values["text"] is not None or values["question"] is None:
-            return None
-        query = await self._public_question(conversation, values["question"])
-        prompt = _(
-            "The question is:\n{text}\n\nHow should it read in the FAQ? To replace only a part of it, type "
-            "for example: Ben -> my partner",
-            text=query.public_text,
-        )
-        return Part(prompt, str, whole=True)
 
-    async def _announcements(self, conversation: Conversation, values: Values) -> list[Choice]:
-        newest = await self._client.announcements_part(
-            conversation.token, ListPart(0, CHOICES_MAX, newest_first=True)
-        )
-        return [Choice(each.id, phrases.item_label(each.id, each.text)) for each in newest.items]
+async def _ask_for_question(chat: Chat, values: Values) -> Part | None:
+    if values["text"] is not None or values["question"] is None:
+        return None
+    query = await _public_question(chat, values["question"])
+    prompt = _(
+        "The question is:\n{text}\n\nHow should it read in the FAQ? To replace only a part of it, type "
+        "for example: Ben -> my partner",
+        text=query.public_text,
+    )
+    return Part(prompt, str, whole=True)
+
+
+@router.command(
+    "rephrase",
+    N_("change how the FAQ shows a question"),
+    "/rephrase Q1 Ben -> my partner",
+    INSTRUCTORS,
+    Arg("question", WHICH_QUESTION, parse=QUESTION_ID),
+    Arg(
+        "text",
+        N_("How should the question read? Or a replacement, such as Ben -> my partner."),
+        parse=arguments.bounded(arguments.QUESTION_CHARACTERS_MAX),
+        rest=True,
+        parts=_ask_for_question,
+    ),
+    confirm=preview_question,
+    lists=("questions",),
+)
+async def rephrase(chat: Chat, values: Values) -> Reply:
+    text, publishes = json.loads(values[BASIS])
+    receipt = await chat.lms.reword(chat.request_id, values["question"], text, publish=publishes)
+    query = receipt.item
+    return saved_card(
+        receipt,
+        _("{query} is in the FAQ", query=query.id)
+        if query.published
+        else _("The FAQ will show {query} like this", query=query.id),
+        quote(text),
+        _("The student still sees the original question."),
+        buttons=[button(phrases.open_item(query.id), "faq" if query.published else "questions", query.id)],
+    )
+
+
+async def _published(chat: Chat, item_id: str, number: int | None) -> _Published:
+    """`number` is that of the answer, from 1. Raises BadValue if it is missing and there are several."""
+    if item_id.startswith("N"):
+        announcement = await chat.lms.announcement(item_id)
+        return _Published(announcement.text, len(announcement.edits))
+    query = await chat.lms.query(item_id)
+    answers = [(place, answer) for place, answer in enumerate(query.answers) if not answer.by_tutor]
+    if not answers:
+        raise BadValue(_("No instructor has answered {query} yet.", query=query.id))
+    if number is None and len(answers) > 1:
+        raise BadValue(_which_answer(query.id, [answer for _place, answer in answers]))
+    if number is not None and number > len(answers):
+        raise BadValue(phrases.out_of_range(str(number), 1, len(answers)))
+    place, answer = answers[(number or 1) - 1]
+    return _Published(answer.text, len(answer.edits), place)
+
+
+async def _public_question(chat: Chat, query_id: str) -> Query:
+    query = await chat.lms.query(query_id)
+    if query.private and not query.wording:
+        raise BadValue(_("{query} is private, so it is never in the FAQ.", query=query.id))
+    return query
 
 
 def _which_answer(query_id: str, answers: list[Answer]) -> str:
@@ -260,10 +233,10 @@ def rephrase_button(query: Query) -> Button:
     return button(_("Change the question"), "rephrase", query.id)
 
 
-async def names_card(client: LmsClient, conversation: Conversation, query_id: str) -> Reply | None:
+async def names_card(chat: Chat, query_id: str) -> Reply | None:
     """Asks for confirmation before a question that names students is added to the FAQ. None if it names
     nobody, or is public already."""
-    query = await client.query(conversation.token, query_id)
+    query = await chat.lms.query(query_id)
     if query.published or not query.named_students:
         return None
     return card(

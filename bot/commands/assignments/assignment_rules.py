@@ -8,10 +8,10 @@ from zoneinfo import ZoneInfo
 
 from bot.client import Assignment, AssignmentRules, Lateness, LatePolicy, RubricLine
 from bot.commands.common.arguments import POINTS_MAX
-from bot.core.dates import Calendar
 from bot.core import phrases
 from bot.core.command import BadValue
-from bot.core.i18n import N_, _, ngettext, percentage
+from bot.core.dates import Calendar
+from bot.core.i18n import N_, LazyText, LazyTimeZone, _, ngettext, percentage
 
 _LATE_NOT_UNDERSTOOD = N_("Enter the late penalty as 10%/day, 5%/hour, 20%/week or 10%/12h.")
 _RUBRIC_NOT_UNDERSTOOD = N_("Enter the rubric as clarity:8,proof:12, each criterion once with its points.")
@@ -189,3 +189,8 @@ def _late_by(span: timedelta) -> str:
     if minutes < 48 * 60:
         return ngettext("{count} hour late", "{count} hours late", minutes // 60)
     return ngettext("{count} day late", "{count} days late", minutes // (24 * 60))
+
+
+def due_question(calendar: Calendar) -> LazyText:
+    zone = LazyTimeZone(calendar.course_zone)
+    return N_("When is it due ({zone})? For example 30 nov 18:00, fri 18:00 or +7d.", zone=zone)

@@ -6,11 +6,12 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime
 
-from bot.client import Assignment, AssignmentChange, Extension, Grade, LmsClient, LmsError, Submission
-from bot.commands.assignments import assignment_rules
+from bot.client import Assignment, AssignmentChange, Extension, Grade, LmsError, Submission
+from bot.commands.assignments import assignment_rules, router
 from bot.commands.assignments.differences import describe_change
+from bot.commands.assignments.due_date_calendar import calendar_file, google_link, outlook_link
 from bot.commands.common import arguments
-from bot.core.dates import Calendar
+from bot.commands.common.earlier_files import EARLIER, EarlierFiles
 from bot.commands.common.replies import (
     PAGE,
     PAGE_ITEMS,
@@ -23,12 +24,11 @@ from bot.commands.common.replies import (
     menu_button,
     paginate,
 )
-from bot.commands.assignments.due_date_calendar import calendar_file, google_link, outlook_link
-from bot.commands.common.earlier_files import EARLIER, EarlierFiles
 from bot.commands.grading.grades import grade_points
+from bot.commands.routing import Chat
 from bot.commands.submissions.submission_drafts import assignment_of
 from bot.core import phrases
-from bot.core.command import GROUP, SIGNED_IN, Arg, BadValue, Choice, Choices, Command, Conversation, Values
+from bot.core.command import GROUP, SIGNED_IN, Arg, BadValue, Choice, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, quote
@@ -48,322 +48,315 @@ class _Own:
     """The assignments for which something was collected and not handed in yet."""
 
 
-class Assignments:
-    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
-        self._client = client
-        self._calendar = calendar
-        self._earlier = EarlierFiles(client, calendar, "assignments")
+_EARLIER = EarlierFiles("assignments")
 
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "assignments",
-                N_("list assignments and due dates"),
-                "/assignments A1",
-                self.read,
-                SIGNED_IN | GROUP,
-                (
-                    PAGE,
-                    EARLIER,
-                    Arg(
-                        "calendar",
-                        N_("The due dates for your own calendar? Type yes."),
-                        parse=arguments.yes_or_no,
-                        required=False,
-                        named=True,
-                    ),
-                    replace(ASSIGNMENT, required=False),
-                    Arg(
-                        "file",
-                        N_("Which file? Its number."),
-                        parse=arguments.whole_number(1, arguments.FILES_MAX),
-                        required=False,
-                    ),
-                    Arg(
-                        "title",
-                        N_("Which assignment? Words from its title."),
-                        parse=arguments.bounded(arguments.TITLE_CHARACTERS_MAX),
-                        required=False,
-                        rest=True,
-                    ),
-                ),
-                aside=True,
-            ),
-        )
 
-    async def read(self, conversation: Conversation, values: Values) -> Reply:
-        if values["assignment"]:
-            return await self._open(conversation, values)
-        found = await all_pages(lambda page: self._client.assignments(conversation.token, page=page))
+@router.command(
+    "assignments",
+    N_("list assignments and due dates"),
+    "/assignments A1",
+    SIGNED_IN | GROUP,
+    PAGE,
+    EARLIER,
+    Arg(
+        "calendar",
+        N_("The due dates for your own calendar? Type yes."),
+        parse=arguments.yes_or_no,
+        required=False,
+        named=True,
+    ),
+    replace(ASSIGNMENT, required=False),
+    Arg(
+        "file",
+        N_("Which file? Its number."),
+        parse=arguments.whole_number(1, arguments.FILES_MAX),
+        required=False,
+    ),
+    Arg(
+        "title",
+        N_("Which assignment? Words from its title."),
+        parse=arguments.bounded(arguments.TITLE_CHARACTERS_MAX),
+        required=False,
+        rest=True,
+    ),
+    aside=True,
+    label=N_("Assignments"),
+)
+async def list_assignments(chat: Chat, values: Values) -> Reply:
+    if values["assignment"]:
+        return await _open(chat, values)
+    found = await all_pages(lambda page: chat.lms.assignments(page=page))
+    if not found:
+        command = "newassignment" if chat.role is Role.INSTRUCTOR else "materials"
+        return card(_("There are no assignments yet."), buttons=[menu_button(command)])
+    words = values["title"]
+    if words:
+        found = [each for each in found if _title_contains(each, words)]
         if not found:
-            command = "newassignment" if conversation.role is Role.INSTRUCTOR else "materials"
-            return card(_("There are no assignments yet."), buttons=[menu_button(command)])
-        words = values["title"]
-        if words:
-            found = [each for each in found if _title_contains(each, words)]
-            if not found:
-                return card(
-                    _("No assignment has “{words}” in its title.", words=phrases.shorten(words)),
-                    buttons=[menu_button("assignments")],
-                )
-            if len(found) == 1:
-                # Lists have no history.
-                whole = await self._client.assignment(conversation.token, found[0].id)
-                return await self._card(conversation, whole)
-        soonest_first = _by_urgency(found, self._calendar.now())
-        if values["calendar"]:
-            return self._all_for_calendar(soonest_first)
-        own = await self._own(conversation)
-        shown = paginate(soonest_first, values["page"], "assignments", *([words] if words else []))
-        return card(
-            ngettext("{count} assignment", "{count} assignments", len(found)),
-            *(self._line(conversation.role, each, own) for each in shown.items),
-            *shown.place,
-            buttons=[
-                *(open_button(assignment) for assignment in shown.items),
-                *(
-                    [button(_("Add to my calendar"), "assignments", "calendar=yes")]
-                    if self._upcoming(found)
-                    else []
-                ),
-            ],
-            pager=shown.pager,
-        )
-
-    def _upcoming(self, assignments: Sequence[Assignment]) -> list[Assignment]:
-        now = self._calendar.now()
-        return [each for each in assignments if each.due > now and not (each.withdrawn or each.past_term)]
-
-    def _all_for_calendar(self, assignments: Sequence[Assignment]) -> Reply:
-        upcoming = self._upcoming(assignments)
-        if not upcoming:
-            return card(_("Nothing is due."), buttons=[menu_button("assignments")])
-        return card(
-            ngettext(
-                "{count} due date for your calendar", "{count} due dates for your calendar", len(upcoming)
+            return card(
+                _("No assignment has “{words}” in its title.", words=phrases.shorten(words)),
+                buttons=[menu_button("assignments")],
+            )
+        if len(found) == 1:
+            # Lists have no history.
+            whole = await chat.lms.assignment(found[0].id)
+            return await _card(chat, whole)
+    soonest_first = _by_urgency(found, chat.calendar.now())
+    if values["calendar"]:
+        return _all_for_calendar(chat, soonest_first)
+    own = await _own(chat)
+    shown = paginate(soonest_first, values["page"], "assignments", *([words] if words else []))
+    return card(
+        ngettext("{count} assignment", "{count} assignments", len(found)),
+        *(_line(chat, chat.role, each, own) for each in shown.items),
+        *shown.place,
+        buttons=[
+            *(open_button(assignment) for assignment in shown.items),
+            *(
+                [button(_("Add to my calendar"), "assignments", "calendar=yes")]
+                if _upcoming(chat, found)
+                else []
             ),
-            _("Open the file to add them. If a date changes, open a new file: it moves the event."),
-            _("For a link to Google Calendar or Outlook, choose an assignment."),
-            buttons=[
-                button(phrases.item_label(each.id, each.title), "assignments", "calendar=yes", each.id)
-                for each in upcoming[:PAGE_ITEMS]
-            ],
-            files=[calendar_file(upcoming, self._calendar.now())],
+        ],
+        pager=shown.pager,
+    )
+
+
+def _upcoming(chat: Chat, assignments: Sequence[Assignment]) -> list[Assignment]:
+    now = chat.calendar.now()
+    return [each for each in assignments if each.due > now and not (each.withdrawn or each.past_term)]
+
+
+def _all_for_calendar(chat: Chat, assignments: Sequence[Assignment]) -> Reply:
+    upcoming = _upcoming(chat, assignments)
+    if not upcoming:
+        return card(_("Nothing is due."), buttons=[menu_button("assignments")])
+    return card(
+        ngettext("{count} due date for your calendar", "{count} due dates for your calendar", len(upcoming)),
+        _("Open the file to add them. If a date changes, open a new file: it moves the event."),
+        _("For a link to Google Calendar or Outlook, choose an assignment."),
+        buttons=[
+            button(phrases.item_label(each.id, each.title), "assignments", "calendar=yes", each.id)
+            for each in upcoming[:PAGE_ITEMS]
+        ],
+        files=[calendar_file(upcoming, chat.calendar.now())],
+    )
+
+
+def _one_for_calendar(chat: Chat, assignment: Assignment) -> Reply:
+    return card(
+        phrases.item_label(assignment.id, assignment.title),
+        _("Due {when}", when=chat.calendar.due(assignment.due)),
+        f"Google: {google_link(assignment)}",
+        f"Outlook: {outlook_link(assignment)}",
+        buttons=[open_button(assignment)],
+    )
+
+
+async def _open(chat: Chat, values: Values) -> Reply:
+    """The assignment, or one of its files."""
+    assignment = await find_assignment(chat, values["assignment"])
+    if values["calendar"]:
+        return _one_for_calendar(chat, assignment)
+    if values["file"]:
+        return await file_card(
+            chat, assignment.id, assignment.rules.files, values["file"], open_button(assignment)
         )
+    if values["earlier"] is not None:
+        files = assignment.earlier_files
+        return await _EARLIER.show(chat, assignment.id, files, values["earlier"])
+    return await _card(chat, assignment)
 
-    def _one_for_calendar(self, assignment: Assignment) -> Reply:
-        return card(
-            phrases.item_label(assignment.id, assignment.title),
-            _("Due {when}", when=self._calendar.due(assignment.due)),
-            f"Google: {google_link(assignment)}",
-            f"Outlook: {outlook_link(assignment)}",
-            buttons=[open_button(assignment)],
-        )
 
-    async def _open(self, conversation: Conversation, values: Values) -> Reply:
-        """The assignment, or one of its files."""
-        assignment = await find_assignment(self._client, self._calendar, conversation, values["assignment"])
-        if values["calendar"]:
-            return self._one_for_calendar(assignment)
-        if values["file"]:
-            return await file_card(
-                self._client,
-                conversation,
-                assignment.id,
-                assignment.rules.files,
-                values["file"],
-                open_button(assignment),
-            )
-        if values["earlier"] is not None:
-            files = assignment.earlier_files
-            return await self._earlier.show(conversation, assignment.id, files, values["earlier"])
-        return await self._card(conversation, assignment)
+async def _own(chat: Chat, assignment_id: str = "") -> _Own:
+    """A student's released grades and newest attempts."""
+    if chat.role is not Role.STUDENT:
+        return _Own()
+    grades = await all_pages(lambda page: chat.lms.grades(assignment_id, page=page))
+    attempts = await all_pages(lambda page: chat.lms.submissions(assignment_id, page=page))
+    return _Own(
+        # Lists are sorted by id: the newest attempt is last.
+        {grade.assignment_id: grade for grade in grades},
+        {attempt.assignment_id: attempt for attempt in attempts},
+        frozenset(map(assignment_of, chat.drafts)),
+    )
 
-    async def _own(self, conversation: Conversation, assignment_id: str = "") -> _Own:
-        """A student's released grades and newest attempts."""
-        if conversation.role is not Role.STUDENT:
-            return _Own()
-        token = conversation.token
-        grades = await all_pages(lambda page: self._client.grades(token, assignment_id, page=page))
-        attempts = await all_pages(lambda page: self._client.submissions(token, assignment_id, page=page))
-        return _Own(
-            # Lists are sorted by id: the newest attempt is last.
-            {grade.assignment_id: grade for grade in grades},
-            {attempt.assignment_id: attempt for attempt in attempts},
-            frozenset(map(assignment_of, conversation.drafts)),
-        )
 
-    def _line(self, role: Role, assignment: Assignment, own: _Own) -> str:
-        if assignment.withdrawn:
-            return _("{assignment}: {title}, withdrawn", assignment=assignment.id, title=assignment.title)
-        opens = assignment_rules.opens_later(assignment.rules, self._calendar.now())
-        if opens is not None:
-            return _(
-                "{assignment}: {title}, opens {opens}",
-                assignment=assignment.id,
-                title=assignment.title,
-                opens=self._calendar.due(opens),
-            )
-        due = self._calendar.due(assignment.due)
+def _line(chat: Chat, role: Role, assignment: Assignment, own: _Own) -> str:
+    if assignment.withdrawn:
+        return _("{assignment}: {title}, withdrawn", assignment=assignment.id, title=assignment.title)
+    opens = assignment_rules.opens_later(assignment.rules, chat.calendar.now())
+    if opens is not None:
         return _(
-            "{assignment}: {title}, due {due}; {state}",
+            "{assignment}: {title}, opens {opens}",
             assignment=assignment.id,
             title=assignment.title,
-            due=due,
-            state=", ".join(self._state(role, assignment, own)),
+            opens=chat.calendar.due(opens),
         )
+    due = chat.calendar.due(assignment.due)
+    return _(
+        "{assignment}: {title}, due {due}; {state}",
+        assignment=assignment.id,
+        title=assignment.title,
+        due=due,
+        state=", ".join(_state(chat, role, assignment, own)),
+    )
 
-    def _state(self, role: Role, assignment: Assignment, own: _Own) -> list[str]:
-        if role is Role.GROUP:
-            is_open = assignment_rules.is_open(assignment, self._calendar.now())
-            return [_("open") if is_open else _("closed")]
-        if role is not Role.STUDENT:
-            return [
-                ngettext(
-                    "handed in by {count} student", "handed in by {count} students", assignment.submissions
-                )
-            ]
-        grade, newest = own.grades.get(assignment.id), own.newest.get(assignment.id)
-        open_ = assignment_rules.is_open(assignment, self._calendar.now())
-        state = []
-        if grade is not None and newest is not None and grade.id == newest.id:
-            state.append(_("graded {points}", points=grade_points(grade)))
-        elif not assignment.submissions and not open_:
-            state.append(_("closed, not handed in"))
-        else:
-            state.append(_own_attempts(assignment.submissions, newest is not None and newest.late))
-            if grade is not None:
-                state.append(_("an earlier attempt graded {points}", points=grade_points(grade)))
-        if assignment.id in own.drafts:
-            state.append(_("draft"))
-        if open_ and assignment.rules.attempts_max:
-            state.append(
-                ngettext(
-                    "{count} attempt left",
-                    "{count} attempts left",
-                    max(0, assignment.rules.attempts_max - assignment.submissions),
-                )
-            )
-        if assignment.extended_due is not None:
-            state.append(_("extended for you"))
-        return state
 
-    async def _card(self, conversation: Conversation, assignment: Assignment) -> Reply:
-        own = await self._own(conversation, assignment.id)
-        student = conversation.role in {Role.STUDENT, Role.GROUP}
-        opens = assignment_rules.opens_later(assignment.rules, self._calendar.now()) if student else None
-        files = assignment.rules.files
-        details: list[Text | str] = [
-            *([_("Withdrawn: it accepts no work and counts in no total.")] if assignment.withdrawn else []),
-            *([_("From a past term: it accepts no work.")] if assignment.past_term else []),
+def _state(chat: Chat, role: Role, assignment: Assignment, own: _Own) -> list[str]:
+    if role is Role.GROUP:
+        is_open = assignment_rules.is_open(assignment, chat.calendar.now())
+        return [_("open") if is_open else _("closed")]
+    if role is not Role.STUDENT:
+        return [
+            ngettext("handed in by {count} student", "handed in by {count} students", assignment.submissions)
+        ]
+    grade, newest = own.grades.get(assignment.id), own.newest.get(assignment.id)
+    open_ = assignment_rules.is_open(assignment, chat.calendar.now())
+    state = []
+    if grade is not None and newest is not None and grade.id == newest.id:
+        state.append(_("graded {points}", points=grade_points(grade)))
+    elif not assignment.submissions and not open_:
+        state.append(_("closed, not handed in"))
+    else:
+        state.append(_own_attempts(assignment.submissions, newest is not None and newest.late))
+        if grade is not None:
+            state.append(_("an earlier attempt graded {points}", points=grade_points(grade)))
+    if assignment.id in own.drafts:
+        state.append(_("draft"))
+    if open_ and assignment.rules.attempts_max:
+        state.append(
             ngettext(
-                "{count} point, due {due}",
-                "{count} points, due {due}",
-                assignment.maximum / 100,
-                due=self._calendar.due(assignment.due),
-            ),
-            *_questions(assignment),
-            *self._extended(assignment),
-            *assignment_rules.describe_rules(assignment.rules, assignment.due, self._calendar),
-            *team_size(assignment),
-        ]
-        if opens is not None:
-            details.append(
-                _("You can read the instructions when it opens: {when}", when=self._calendar.due(opens))
+                "{count} attempt left",
+                "{count} attempts left",
+                max(0, assignment.rules.attempts_max - assignment.submissions),
             )
-        else:
-            state = self._state(conversation.role, assignment, own)
-            details.append(phrases.capitalize(", ".join(state)))
-        if conversation.role is Role.INSTRUCTOR:
-            details += await self._extensions(conversation, assignment)
-            details += [self._change(change) for change in assignment.changes[-CHANGES_SHOWN:]]
-        details += [phrases.file_line(file.name, file.size) for file in files]
-        if assignment.instructions:
-            details.append(quote(assignment.instructions))
-        elif opens is None and not files and not assignment.questions:
-            details.append(_("No instructions."))
-        return card(
-            phrases.item_label(assignment.id, assignment.title),
-            *details,
-            buttons=[
-                *file_buttons("assignments", assignment.id, files),
-                *self._earlier.list_button(assignment.id, assignment.earlier_files),
-                *self._next_steps(conversation.role, assignment),
-            ],
-            files=await attached_files(self._client, conversation, assignment.id, files),
         )
+    if assignment.extended_due is not None:
+        state.append(_("extended for you"))
+    return state
 
-    def _extended(self, assignment: Assignment) -> list[str]:
-        if assignment.extended_due is None:
-            return []
-        return [
+
+async def _card(chat: Chat, assignment: Assignment) -> Reply:
+    own = await _own(chat, assignment.id)
+    student = chat.role in {Role.STUDENT, Role.GROUP}
+    opens = assignment_rules.opens_later(assignment.rules, chat.calendar.now()) if student else None
+    files = assignment.rules.files
+    details: list[Text | str] = [
+        *([_("Withdrawn: it accepts no work and counts in no total.")] if assignment.withdrawn else []),
+        *([_("From a past term: it accepts no work.")] if assignment.past_term else []),
+        ngettext(
+            "{count} point, due {due}",
+            "{count} points, due {due}",
+            assignment.maximum / 100,
+            due=chat.calendar.due(assignment.due),
+        ),
+        *_questions(assignment),
+        *_extended(chat, assignment),
+        *assignment_rules.describe_rules(assignment.rules, assignment.due, chat.calendar),
+        *team_size(assignment),
+    ]
+    if opens is not None:
+        details.append(
+            _("You can read the instructions when it opens: {when}", when=chat.calendar.due(opens))
+        )
+    else:
+        state = _state(chat, chat.role, assignment, own)
+        details.append(phrases.capitalize(", ".join(state)))
+    if chat.role is Role.INSTRUCTOR:
+        details += await _extensions(chat, assignment)
+        details += [_change(chat, change) for change in assignment.changes[-CHANGES_SHOWN:]]
+    details += [phrases.file_line(file.name, file.size) for file in files]
+    if assignment.instructions:
+        details.append(quote(assignment.instructions))
+    elif opens is None and not files and not assignment.questions:
+        details.append(_("No instructions."))
+    return card(
+        phrases.item_label(assignment.id, assignment.title),
+        *details,
+        buttons=[
+            *file_buttons("assignments", assignment.id, files),
+            *_EARLIER.list_button(assignment.id, assignment.earlier_files),
+            *_next_steps(chat, chat.role, assignment),
+        ],
+        files=await attached_files(chat, assignment.id, files),
+    )
+
+
+def _extended(chat: Chat, assignment: Assignment) -> list[str]:
+    if assignment.extended_due is None:
+        return []
+    return [
+        _(
+            "You have an extension. For everyone else it is due {when}",
+            when=chat.calendar.absolute(assignment.everybodys_due),
+        )
+    ]
+
+
+async def _extensions(chat: Chat, assignment: Assignment) -> list[Text | str]:
+    """Later due dates and extra attempts of single students."""
+    active = await active_extensions(chat, assignment)
+    return [
+        *(
+            ngettext(
+                "{student} has {count} attempt",
+                "{student} has {count} attempts",
+                each.attempts_max,
+                student=phrases.name_and_username(each.student_name, each.student),
+            )
+            for each in assignment.extra_attempts
+        ),
+        *(
             _(
-                "You have an extension. For everyone else it is due {when}",
-                when=self._calendar.absolute(assignment.everybodys_due),
+                "{student} has until {when}",
+                student=phrases.name_and_username(extension.student_name, extension.student),
+                when=chat.calendar.absolute(extension.due),
             )
-        ]
+            for extension in active.values()
+        ),
+    ]
 
-    async def _extensions(self, conversation: Conversation, assignment: Assignment) -> list[Text | str]:
-        """Later due dates and extra attempts of single students."""
-        active = await active_extensions(self._client, conversation, assignment)
-        return [
-            *(
-                ngettext(
-                    "{student} has {count} attempt",
-                    "{student} has {count} attempts",
-                    each.attempts_max,
-                    student=phrases.name_and_username(each.student_name, each.student),
-                )
-                for each in assignment.extra_attempts
-            ),
-            *(
-                _(
-                    "{student} has until {when}",
-                    student=phrases.name_and_username(extension.student_name, extension.student),
-                    when=self._calendar.absolute(extension.due),
-                )
-                for extension in active.values()
-            ),
-        ]
 
-    def _change(self, change: AssignmentChange) -> str:
-        return _(
-            "Changed by {author}, {when}: {changes}",
-            author=change.author,
-            when=self._calendar.absolute(change.changed_at),
-            changes="; ".join(describe_change(change, self._calendar)),
-        )
+def _change(chat: Chat, change: AssignmentChange) -> str:
+    return _(
+        "Changed by {author}, {when}: {changes}",
+        author=change.author,
+        when=chat.calendar.absolute(change.changed_at),
+        changes="; ".join(describe_change(change, chat.calendar)),
+    )
 
-    def _next_steps(self, role: Role, assignment: Assignment) -> list[Button]:
-        others = menu_button("assignments")
-        match role:
-            case Role.STUDENT | Role.GROUP:
-                taken = not assignment_rules.refusal(assignment, self._calendar)
-                if assignment.questions:
-                    # Shows the result after it has closed.
-                    return [button(_("Open the quiz"), "quiz", assignment.id), others]
-                steps = [button(_("Hand in"), "submit", assignment.id)] if taken else []
-                if taken and assignment.team_max > 1:
-                    steps.append(menu_button("team", assignment.id))
-                return [*steps, others]
-            case Role.INSTRUCTOR:
-                submissions = [menu_button("submissions", f"assignment={assignment.id}")]
-                if assignment.submissions and not assignment.questions:
-                    submissions.append(button(_("Download submissions"), "download", assignment.id))
-                if assignment.withdrawn or assignment.past_term:
-                    return [*submissions, others]
-                if assignment.questions:
-                    first = button(_("Results"), "quiz", assignment.id)
-                else:
-                    first = menu_button("pending", assignment.id)
-                return [
-                    *submissions,
-                    first,
-                    button(_("Grant an extension"), "extend", assignment.id),
-                    button(_("Change"), "changeassignment", assignment.id),
-                ]
-            case _:
-                return [others]
+
+def _next_steps(chat: Chat, role: Role, assignment: Assignment) -> list[Button]:
+    others = menu_button("assignments")
+    match role:
+        case Role.STUDENT | Role.GROUP:
+            taken = not assignment_rules.refusal(assignment, chat.calendar)
+            if assignment.questions:
+                # Shows the result after it has closed.
+                return [button(_("Open the quiz"), "quiz", assignment.id), others]
+            steps = [button(_("Hand in"), "submit", assignment.id)] if taken else []
+            if taken and assignment.team_max > 1:
+                steps.append(menu_button("team", assignment.id))
+            return [*steps, others]
+        case Role.INSTRUCTOR:
+            submissions = [menu_button("submissions", f"assignment={assignment.id}")]
+            if assignment.submissions and not assignment.questions:
+                submissions.append(button(_("Download submissions"), "download", assignment.id))
+            if assignment.withdrawn or assignment.past_term:
+                return [*submissions, others]
+            if assignment.questions:
+                first = button(_("Results"), "quiz", assignment.id)
+            else:
+                first = menu_button("pending", assignment.id)
+            return [
+                *submissions,
+                first,
+                button(_("Grant an extension"), "extend", assignment.id),
+                button(_("Change"), "changeassignment", assignment.id),
+            ]
+        case _:
+            return [others]
 
 
 def _calendar_button() -> Button:
@@ -375,17 +368,15 @@ def _questions(assignment: Assignment) -> list[str]:
     return [ngettext("A quiz with {count} question", "A quiz with {count} questions", count)] if count else []
 
 
-async def find_assignment(
-    client: LmsClient, calendar: Calendar, conversation: Conversation, assignment_id: str
-) -> Assignment:
+async def find_assignment(chat: Chat, assignment_id: str) -> Assignment:
     """Raises BadValue with a list of the open assignments if there is no such assignment."""
     try:
-        return await client.assignment(conversation.token, assignment_id)
+        return await chat.lms.assignment(assignment_id)
     except LmsError as error:
         if error.code != "NOT_FOUND":
             raise
-        others = await all_pages(lambda page: client.assignments(conversation.token, page=page))
-        open_ones = [each.id for each in others if assignment_rules.is_open(each, calendar.now())]
+        others = await all_pages(lambda page: chat.lms.assignments(page=page))
+        open_ones = [each.id for each in others if assignment_rules.is_open(each, chat.calendar.now())]
         raise BadValue(_no_such_assignment(assignment_id, open_ones)) from error
 
 
@@ -404,28 +395,22 @@ def require_not_withdrawn(assignment: Assignment) -> None:
         raise BadValue(_("{assignment} was withdrawn.", assignment=assignment.id))
 
 
-async def active_extensions(
-    client: LmsClient, conversation: Conversation, assignment: Assignment
-) -> dict[str, Extension]:
+async def active_extensions(chat: Chat, assignment: Assignment) -> dict[str, Extension]:
     """The newest extension of each student, without revoked ones."""
-    granted = await all_pages(lambda page: client.extensions(conversation.token, assignment.id, page=page))
+    granted = await all_pages(lambda page: chat.lms.extensions(assignment.id, page=page))
     newest = {extension.student: extension for extension in granted}
     return {who: each for who, each in newest.items() if each.due > assignment.everybodys_due}
 
 
-def assignment_choices(client: LmsClient) -> Choices:
+async def assignment_choices(chat: Chat, values: Values) -> list[Choice]:
     """All assignments as choices, without withdrawn ones. Raises BadValue if there are none."""
-
-    async def choices(conversation: Conversation, values: Values) -> list[Choice]:
-        found = await all_pages(lambda page: client.assignments(conversation.token, counts=False, page=page))
-        assignments = [each for each in found if not each.withdrawn]
-        if found and not assignments:
-            raise BadValue(_("All assignments were withdrawn."))
-        if not assignments:
-            raise BadValue(_("There are no assignments yet."))
-        return [Choice(each.id, phrases.item_label(each.id, each.title)) for each in assignments]
-
-    return choices
+    found = await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
+    assignments = [each for each in found if not each.withdrawn]
+    if found and not assignments:
+        raise BadValue(_("All assignments were withdrawn."))
+    if not assignments:
+        raise BadValue(_("There are no assignments yet."))
+    return [Choice(each.id, phrases.item_label(each.id, each.title)) for each in assignments]
 
 
 def open_button(assignment: Assignment) -> Button:

@@ -6,8 +6,8 @@ from collections.abc import Sequence
 
 from bot.client import AssignmentChange, AssignmentContent, LatePolicy
 from bot.commands.assignments.assignment_rules import HOUR
-from bot.core.dates import Calendar
 from bot.core import phrases
+from bot.core.dates import Calendar
 from bot.core.i18n import N_, _
 
 EXCERPT_CHARACTERS_MAX = 80

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from bot.client import LmsClient, NodeStatus
+from bot.client import NodeStatus
+from bot.commands.chat import router
 from bot.commands.common.replies import button, card, menu_button
+from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import ADMINISTRATORS, EVERYONE, Arg, BadValue, Command, Conversation, Values
+from bot.core.command import ADMINISTRATORS, EVERYONE, Arg, BadValue, Values
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import code
@@ -30,113 +32,102 @@ _NO_SHORT_ANSWERS = {
 TRANSFER = "transfer"
 
 
-class Cluster:
-    def __init__(self, client: LmsClient) -> None:
-        self._client = client
+@router.command(
+    "status",
+    N_("show the state of the course servers"),
+    "/status",
+    EVERYONE,
+    aside=True,
+    label=N_("Course servers"),
+)
+async def status(chat: Chat, values: Values) -> Reply:
+    """Only administrators get details."""
+    nodes = await chat.client.status()
+    refresh = button(_("Refresh"), "status")
+    if Role.ADMINISTRATOR not in chat.roles:
+        return card(_headline(nodes), *_tutor(nodes, in_brief=True), buttons=[refresh])
+    details = [*map(_line, nodes), *_tutor(nodes)]
+    return card(_headline(nodes), *details, buttons=[refresh, menu_button("cluster")])
 
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "status",
-                N_("show the state of the course servers"),
-                "/status",
-                self.status,
-                EVERYONE,
-                aside=True,
-            ),
-            Command(
-                "cluster",
-                N_("show server details, or transfer leadership"),
-                "/cluster transfer n2",
-                self.cluster,
-                ADMINISTRATORS,
-                (
-                    Arg("action", N_("Type transfer to transfer leadership."), parse=_action, required=False),
-                    Arg("node", N_("Which server should become the leader?"), required=False),
-                ),
-                confirm=self._transfer_card,
-                confirms=N_("Asks for confirmation before a transfer."),
-            ),
-            Command(
-                "backup",
-                N_("save a backup on a course server"),
-                "/backup",
-                self.backup,
-                ADMINISTRATORS,
-                confirm=self._backup_card,
-            ),
-        )
 
-    async def status(self, conversation: Conversation, values: Values) -> Reply:
-        """Only administrators get details."""
-        nodes = await self._client.status()
-        refresh = button(_("Refresh"), "status")
-        if Role.ADMINISTRATOR not in conversation.roles:
-            return card(_headline(nodes), *_tutor(nodes, in_brief=True), buttons=[refresh])
-        details = [*map(_line, nodes), *_tutor(nodes)]
-        return card(_headline(nodes), *details, buttons=[refresh, menu_button("cluster")])
-
-    async def cluster(self, conversation: Conversation, values: Values) -> Reply:
-        if values["action"] == TRANSFER:
-            leader = await self._client.transfer_leadership(conversation.token, values["node"] or "")
-            return card(_("{node} is the leader now", node=leader), buttons=[menu_button("cluster")])
-        nodes = await self._client.status()
-        leader_view = _leader(nodes)
-        details = [line for node in nodes for line in _details(node, leader_view)]
-        voters = leader_view.voters if leader_view is not None else ()
-        return card(
-            _headline(nodes),
-            *details,
-            *([_("Voters: {names}", names=", ".join(voters))] if voters else []),
-            *_tutor(nodes),
-            buttons=[*_transfer_buttons(nodes, leader_view), button(_("Refresh"), "cluster")],
-        )
-
-    async def _transfer_card(self, conversation: Conversation, values: Values) -> Reply | None:
-        """None without an action: showing the servers needs no confirmation."""
-        if values["action"] is None:
-            return None
-        wanted = values["node"] or ""
-        known = [node.node_id for node in await self._client.status()]
-        if wanted and wanted not in known:
-            raise BadValue(
-                _(
-                    "There is no server {node}. The servers are {others}.",
-                    node=phrases.shorten(wanted),
-                    others=", ".join(known),
-                )
-            )
-        return card(
-            _transfer_question(wanted),
-            _("Writes pause for a moment; nothing is lost. The transfer is recorded in the audit log."),
-        )
-
-    async def _backup_card(self, conversation: Conversation, values: Values) -> Reply:
-        return card(
-            _("Save a backup of the whole classroom?"),
+async def _transfer_card(chat: Chat, values: Values) -> Reply | None:
+    """None without an action: showing the servers needs no confirmation."""
+    if values["action"] is None:
+        return None
+    wanted = values["node"] or ""
+    known = [node.node_id for node in await chat.client.status()]
+    if wanted and wanted not in known:
+        raise BadValue(
             _(
-                "It contains all submissions and grades, password hashes, and who asked which question. It "
-                "stays on the server's disk and is not sent to a chat. The backup is recorded in the audit "
-                "log."
-            ),
+                "There is no server {node}. The servers are {others}.",
+                node=phrases.shorten(wanted),
+                others=", ".join(known),
+            )
         )
-
-    async def backup(self, conversation: Conversation, values: Values) -> Reply:
-        saved = await self._client.save_backup(conversation.token)
-        return card(
-            _("Saved a backup on {node}, up to entry {index}", node=saved.node_id, index=saved.index),
-            code(saved.path),
-            phrases.format_size(saved.size),
-            f"SHA-256 {saved.sha256}",
-            _("The server keeps the five newest backups. Restore one with lmsctl restore."),
-            buttons=[menu_button("cluster"), menu_button("audit", saved.node_id)],
-        )
+    return card(
+        _transfer_question(wanted),
+        _("Writes pause for a moment; nothing is lost. The transfer is recorded in the audit log."),
+    )
 
 
 def _action(word: str) -> str:
     if word.strip().lower() != TRANSFER:
         raise BadValue(_("Use /cluster to see the servers, or /cluster transfer n2 to transfer leadership."))
     return TRANSFER
+
+
+@router.command(
+    "cluster",
+    N_("show server details, or transfer leadership"),
+    "/cluster transfer n2",
+    ADMINISTRATORS,
+    Arg("action", N_("Type transfer to transfer leadership."), parse=_action, required=False),
+    Arg("node", N_("Which server should become the leader?"), required=False),
+    confirm=_transfer_card,
+    confirms=N_("Asks for confirmation before a transfer."),
+    label=N_("Server details"),
+)
+async def cluster(chat: Chat, values: Values) -> Reply:
+    if values["action"] == TRANSFER:
+        leader = await chat.lms.transfer_leadership(values["node"] or "")
+        return card(_("{node} is the leader now", node=leader), buttons=[menu_button("cluster")])
+    nodes = await chat.client.status()
+    leader_view = _leader(nodes)
+    details = [line for node in nodes for line in _details(node, leader_view)]
+    voters = leader_view.voters if leader_view is not None else ()
+    return card(
+        _headline(nodes),
+        *details,
+        *([_("Voters: {names}", names=", ".join(voters))] if voters else []),
+        *_tutor(nodes),
+        buttons=[*_transfer_buttons(nodes, leader_view), button(_("Refresh"), "cluster")],
+    )
+
+
+async def _backup_card(chat: Chat, values: Values) -> Reply:
+    return card(
+        _("Save a backup of the whole classroom?"),
+        _(
+            "It contains all submissions and grades, password hashes, and who asked which question. It "
+            "stays on the server's disk and is not sent to a chat. The backup is recorded in the audit "
+            "log."
+        ),
+    )
+
+
+@router.command(
+    "backup", N_("save a backup on a course server"), "/backup", ADMINISTRATORS, confirm=_backup_card
+)
+async def backup(chat: Chat, values: Values) -> Reply:
+    saved = await chat.lms.save_backup()
+    return card(
+        _("Saved a backup on {node}, up to entry {index}", node=saved.node_id, index=saved.index),
+        code(saved.path),
+        phrases.format_size(saved.size),
+        f"SHA-256 {saved.sha256}",
+        _("The server keeps the five newest backups. Restore one with lmsctl restore."),
+        buttons=[menu_button("cluster"), menu_button("audit", saved.node_id)],
+    )
 
 
 def _headline(nodes: Sequence[NodeStatus]) -> str:

@@ -8,11 +8,10 @@ import re
 import secrets
 from collections.abc import Iterator
 
-from bot.client import LinkCode, LmsClient, LmsError, Session
-from bot.core.dates import Calendar
+from bot.client import LinkCode, LmsError, Session
 from bot.commands.common.replies import card, menu_button
 from bot.commands.people.sign_in_links import one_link
-from bot.core.command import Conversation
+from bot.commands.routing import Chat
 from bot.core.i18n import _
 from bot.core.messages import Reply
 
@@ -23,67 +22,64 @@ ATTEMPTS_MAX = 3
 _LINK_CODE = re.compile(r"[A-Za-z0-9_-]{43}")
 
 
-class ExposedSecrets:
-    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
-        self._client = client
-        self._calendar = calendar
-
-    async def revoke(self, conversation: Conversation, line: str) -> Reply:
-        """A RevokeSecret. The user gets a new sign-in link in the private chat."""
-        session = await self._session(conversation, line)
-        if session is None:
-            return card(
-                _("Please delete that message: I do not have the right to."),
-                _("If it contains your password, change the password now."),
-                buttons=[menu_button("password")],
-            )
-        try:
-            link = (await self._client.replace_password(session.token, secrets.token_hex(16))).item
-        except LmsError as error:
-            log.warning("an exposed password is still valid: %s %s", error.code, error.reason)
-            return card(
-                _("Everybody here can read your password. Change it now, and delete the message."),
-                buttons=[menu_button("password")],
-            )
-        if await conversation.send_to_sender(self._new_link(conversation, link)):
-            next_step = _("I sent you a new sign-in link in our private chat.")
-        else:
-            next_step = _("Ask an administrator for a new sign-in link.")
+async def revoke_secret(chat: Chat, line: str) -> Reply:
+    """A RevokeSecret. The user gets a new sign-in link in the private chat."""
+    session = await _session(chat, line)
+    if session is None:
         return card(
-            _("I could not delete that message, so its password or sign-in link no longer works."), next_step
+            _("Please delete that message: I do not have the right to."),
+            _("If it contains your password, change the password now."),
+            buttons=[menu_button("password")],
         )
-
-    def _new_link(self, conversation: Conversation, link: LinkCode) -> Reply:
+    try:
+        link = (await chat.client.as_user(session.token).replace_password(secrets.token_hex(16))).item
+    except LmsError as error:
+        log.warning("an exposed password is still valid: %s %s", error.code, error.reason)
         return card(
-            _("Everybody in the group could read your password or sign-in link, so it no longer works."),
-            _("You are signed out everywhere. Sign in with this link, then choose a new password:"),
-            *one_link(conversation, self._calendar, link),
+            _("Everybody here can read your password. Change it now, and delete the message."),
+            buttons=[menu_button("password")],
         )
-
-    async def _session(self, conversation: Conversation, line: str) -> Session | None:
-        """A session that was opened with what the line contains; None if that is not valid."""
-        words = line.split()[1:]
-        try:
-            if len(words) == 1 and _LINK_CODE.fullmatch(words[0]):
-                return await self._client.login_by_link(words[0])
-            for username, password in _possible_passwords(conversation, line):
-                try:
-                    return await self._client.login(username, password, conversation.incoming.sender)
-                except LmsError as error:
-                    if error.reason != "BAD_CREDENTIALS":
-                        raise
-        except LmsError as error:
-            log.warning("cannot check an exposed secret: %s %s", error.code, error.reason)
-        return None
+    if await chat.send_to_sender(_new_link(chat, link)):
+        next_step = _("I sent you a new sign-in link in our private chat.")
+    else:
+        next_step = _("Ask an administrator for a new sign-in link.")
+    return card(
+        _("I could not delete that message, so its password or sign-in link no longer works."), next_step
+    )
 
 
-def _possible_passwords(conversation: Conversation, line: str) -> Iterator[tuple[str, str]]:
+def _new_link(chat: Chat, link: LinkCode) -> Reply:
+    return card(
+        _("Everybody in the group could read your password or sign-in link, so it no longer works."),
+        _("You are signed out everywhere. Sign in with this link, then choose a new password:"),
+        *one_link(chat, chat.calendar, link),
+    )
+
+
+async def _session(chat: Chat, line: str) -> Session | None:
+    """A session that was opened with what the line contains; None if that is not valid."""
+    words = line.split()[1:]
+    try:
+        if len(words) == 1 and _LINK_CODE.fullmatch(words[0]):
+            return await chat.client.login_by_link(words[0])
+        for username, password in _possible_passwords(chat, line):
+            try:
+                return await chat.client.login(username, password, chat.incoming.sender)
+            except LmsError as error:
+                if error.reason != "BAD_CREDENTIALS":
+                    raise
+    except LmsError as error:
+        log.warning("cannot check an exposed secret: %s %s", error.code, error.reason)
+    return None
+
+
+def _possible_passwords(chat: Chat, line: str) -> Iterator[tuple[str, str]]:
     """Usernames and passwords: `/login ada PASSWORD`, `/password OLD NEW`."""
     _command, *words = line.split()
     pairs = []
     if len(words) > 1:
         pairs.append((words[0].lower(), line.split(maxsplit=2)[2].strip()))
-    if conversation.sender is not None:
-        own = conversation.sender.username
+    if chat.sender is not None:
+        own = chat.sender.username
         pairs += [(own, words[0]), (own, line.split(maxsplit=1)[1].strip())]
     yield from list(dict.fromkeys(pairs))[:ATTEMPTS_MAX]

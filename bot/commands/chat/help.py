@@ -5,8 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
-from bot.commands.common.replies import button, card, menu_button
+from bot.commands.chat import router
 from bot.commands.chat.session import first_steps
+from bot.commands.common.replies import button, card, menu_button
+from bot.commands.routing import Chat, topics
 from bot.core import phrases
 from bot.core.command import (
     ADMINISTRATORS,
@@ -19,11 +21,10 @@ from bot.core.command import (
     BadValue,
     Choice,
     Command,
-    Conversation,
     Registry,
     Values,
 )
-from bot.core.i18n import N_, LazyText, _
+from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import code, join
 
@@ -38,133 +39,102 @@ ESSENTIALS: Mapping[frozenset[Role], Sequence[str]] = {
 }
 """The commands that come first in the help, in menus and in completions."""
 
-TOPICS: Mapping[str, tuple[LazyText, Sequence[str]]] = {
-    "materials": (
-        N_("Materials"),
-        (
-            *("materials", "upload", "withdrawmaterial", "announcements", "announce", "edit"),
-            *("gaps", "answergap", "dismissgap"),
-        ),
-    ),
-    "assignments": (
-        N_("Assignments"),
-        (
-            *("assignments", "newassignment", "copyassignment", "changeassignment", "withdrawassignment"),
-            *("extend", "allowattempt", "quiz", "newquiz", "changequiz", "draftquiz"),
-        ),
-    ),
-    "submissions": (
-        N_("Submissions"),
-        ("submit", "submissions", "download", "missing", "team", "teams", "setteams"),
-    ),
-    "grades": (
-        N_("Grades"),
-        (
-            *("grades", "progress", "pending", "grade", "feedback", "release", "regrade", "regrades"),
-            *("gradebook", "importgrades", "importfeedback", "weights", "stats"),
-        ),
-    ),
-    "questions": (
-        N_("Questions"),
-        (
-            *("ask", "questions", "followup", "rate", "inbox", "answer", "resolve", "reveal", "faq"),
-            *("publish", "rephrase", "source", "endorse", "correct", "tutor"),
-        ),
-    ),
-    "people": (
-        N_("People"),
-        (
-            *("users", "adduser", "importusers", "linkcode", "resetpassword", "disable", "enable"),
-            *("rename", "audit", "newterm", "linkgroup", "unlinkgroup", "groupquiz"),
-        ),
-    ),
-    "chat": (
-        N_("Sign-in and settings"),
-        (
-            *("settings", "login", "logout", "password", "whoami", "start", "help", "cancel"),
-            *("term", "teach", "status", "cluster", "backup"),
-        ),
-    ),
-}
-"""Every command is in one of them."""
 
 _BUTTONS_IN_ROW = 2
 
 
-class HelpCommand:
-    def __init__(self, registry: Registry) -> None:
-        self._registry = registry
+async def _available_commands(chat: Chat, values: Values) -> list[Choice]:
+    return [Choice(each.name, str(each.summary)) for each in chat.registry.for_roles(chat.roles)]
 
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "help",
-                N_("list the commands"),
-                "/help submit",
-                self.help,
-                EVERYONE | GROUP,
-                (
-                    Arg(
-                        "command",
-                        N_("Which command?"),
-                        parse=_command_name,
-                        required=False,
-                        choices=self._available_commands,
-                    ),
-                    Arg(
-                        "topic",
-                        N_("Which topic?"),
-                        parse=_topic,
-                        required=False,
-                        named=True,
-                        replaces_message=True,
-                    ),
-                ),
-                aside=True,
-            ),
-        )
 
-    async def help(self, conversation: Conversation, values: Values) -> Reply:
-        available = {command.name: command for command in self._registry.for_roles(conversation.roles)}
-        name = values["command"]
-        if name is None:
-            return _overview(available, conversation.roles, values["topic"])
-        if name not in available:
-            raise BadValue(
-                _(
-                    "You have no command {command}. /help lists your commands.",
-                    command=f"/{phrases.shorten(name)}",
-                )
+def _command_name(word: str) -> str:
+    return word.strip().removeprefix("/").lower()
+
+
+def _topic(word: str) -> str:
+    """ "-" is the list of the most important commands."""
+    topic = word.strip().lower()
+    keys = [each.key for each in topics()]
+    if topic != "-" and topic not in keys:
+        raise BadValue(
+            _(
+                "“{word}” is not a topic. Choose one of {topics}.",
+                word=phrases.shorten(word),
+                topics=", ".join(keys),
             )
-        command = available[name]
-        return card(
-            phrases.capitalize(command.summary),
-            *([str(command.confirms)] if command.confirm is not None else []),
-            join((_("Usage:"), " ", code(usage(command)))),
-            *(join((code(_argument_name(arg)), f"  {arg.prompt}")) for arg in command.args),
-            join((_("Example:"), " ", code(command.example))),
-            buttons=[menu_button("help")],
         )
-
-    async def _available_commands(self, conversation: Conversation, values: Values) -> list[Choice]:
-        return [Choice(each.name, str(each.summary)) for each in self._registry.for_roles(conversation.roles)]
+    return topic
 
 
-def _overview(available: Mapping[str, Command], roles: frozenset[Role], topic: str | None) -> Reply:
+@router.command(
+    "help",
+    N_("list the commands"),
+    "/help submit",
+    EVERYONE | GROUP,
+    Arg(
+        "command",
+        N_("Which command?"),
+        parse=_command_name,
+        required=False,
+        choices=_available_commands,
+    ),
+    Arg(
+        "topic",
+        N_("Which topic?"),
+        parse=_topic,
+        required=False,
+        named=True,
+        replaces_message=True,
+    ),
+    aside=True,
+    label=N_("Help"),
+)
+async def show_help(chat: Chat, values: Values) -> Reply:
+    available = {command.name: command for command in chat.registry.for_roles(chat.roles)}
+    name = values["command"]
+    if name is None:
+        return _overview(chat.registry, available, chat.roles, values["topic"])
+    if name not in available:
+        raise BadValue(
+            _(
+                "You have no command {command}. /help lists your commands.",
+                command=f"/{phrases.shorten(name)}",
+            )
+        )
+    command = available[name]
+    return card(
+        phrases.capitalize(command.summary),
+        *([str(command.confirms)] if command.confirm is not None else []),
+        join((_("Usage:"), " ", code(usage(command)))),
+        *(join((code(_argument_name(arg)), f"  {arg.prompt}")) for arg in command.args),
+        join((_("Example:"), " ", code(command.example))),
+        buttons=[menu_button("help")],
+    )
+
+
+def _overview(
+    registry: Registry, available: Mapping[str, Command], roles: frozenset[Role], topic: str | None
+) -> Reply:
     """The most important commands, or those of a topic, with buttons for the topics."""
-    topics = {key: names for key, (_label, names) in TOPICS.items() if available.keys() & names}
+    titles = {each.key: each.title for each in topics()}
+    offered = [key for key in titles if any(command.topic == key for command in available.values())]
     if len(ESSENTIALS.get(roles, ())) < 2:
         # Who is not signed in, and a group, have few commands.
-        headline, shown, topics = _("Commands"), list(available), {}
-    elif topic in topics:
-        headline, shown = str(TOPICS[topic][0]), [name for name in topics[topic] if name in available]
+        headline, shown, offered = _("Commands"), list(available), []
+    elif topic in offered:
+        headline = str(titles[topic])
+        shown = [
+            name
+            for name, command in registry.commands.items()
+            if name in available and command.topic == topic
+        ]
     else:
         headline, shown = _("The most important commands"), list(ESSENTIALS[roles])
     # Not formatted as code: Telegram makes commands in ordinary text tappable.
     lines = [f"/{name}  {available[name].summary}" for name in shown]
     hint = _("For details, type /help and the name of a command.")
-    others = [button(TOPICS[key][0], "help", f"topic={key}") for key in topics if key != topic]
-    if topic in topics:
+    others = [button(titles[key], "help", f"topic={key}") for key in offered if key != topic]
+    if topic in offered:
         others.append(button(_("◀ Most important"), "help", "topic=-"))
     return replace(
         card(headline, *lines, hint),
@@ -189,21 +159,3 @@ def usage(command: Command) -> str:
 def _argument_name(arg: Arg) -> str:
     """The name in the usage line. All file arguments are called "files"."""
     return _("files") if arg.files else arg.name
-
-
-def _command_name(word: str) -> str:
-    return word.strip().removeprefix("/").lower()
-
-
-def _topic(word: str) -> str:
-    """ "-" is the list of the most important commands."""
-    topic = word.strip().lower()
-    if topic != "-" and topic not in TOPICS:
-        raise BadValue(
-            _(
-                "“{word}” is not a topic. Choose one of {topics}.",
-                word=phrases.shorten(word),
-                topics=", ".join(TOPICS),
-            )
-        )
-    return topic

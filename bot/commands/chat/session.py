@@ -6,9 +6,11 @@ import re
 from collections.abc import Sequence
 from dataclasses import replace
 
-from bot.client import LmsClient, LmsError, Session, User
+from bot.client import LmsError, Session, User
+from bot.commands.chat import router
 from bot.commands.common import arguments
 from bot.commands.common.replies import button, card, menu_button, saved_card
+from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
     ADMINISTRATORS,
@@ -20,10 +22,9 @@ from bot.core.command import (
     STUDENTS,
     Arg,
     BadValue,
-    Command,
-    Conversation,
     Values,
 )
+from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, Opens, Reply, Role
 
@@ -64,205 +65,195 @@ FIRST_STEPS: dict[frozenset[Role], Sequence[str]] = {
 }
 
 
-class SessionCommands:
-    def __init__(self, client: LmsClient) -> None:
-        self._client = client
-
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "start",
-                N_("start here"),
-                "/start",
-                self.start,
-                EVERYONE | GROUP,
-                (
-                    Arg(
-                        "code",
-                        N_("The code from a sign-in link, if you have one."),
-                        parse=_link_code,
-                        required=False,
-                        rest=True,
-                        secret=True,
-                        inline=True,
-                    ),
-                ),
-            ),
-            Command(
-                "login",
-                N_("sign in"),
-                "/login ada",
-                self.login,
-                EVERYONE,
-                (
-                    Arg("username", N_("What is your user name?"), parse=arguments.username),
-                    Arg("password", N_("What is your password?"), secret=True),
-                ),
-            ),
-            Command(
-                "password",
-                N_("set or change your password"),
-                "/password",
-                self.change_password,
-                SIGNED_IN,
-                (
-                    Arg(
-                        "old_password",
-                        N_("What is your current password?"),
-                        parse=arguments.password_or_none,
-                        secret=True,
-                        known=self._no_password_yet,
-                    ),
-                    Arg(
-                        "new_password",
-                        N_("What is your new password?"),
-                        parse=arguments.new_password,
-                        secret=True,
-                    ),
-                ),
-            ),
-            Command("logout", N_("sign out"), "/logout", self.logout, SIGNED_IN),
-            Command("whoami", N_("who is signed in here"), "/whoami", self.whoami, EVERYONE, aside=True),
-            Command("cancel", N_("cancel the current command"), "/cancel", self.cancel, EVERYONE),
-        )
-
-    async def start(self, conversation: Conversation, values: Values) -> Reply:
-        if values["code"] is not None:
-            return await self._sign_in_by_link(conversation, values["code"])
-        roles = conversation.roles
-        if roles == GROUP and not conversation.signed_in:
-            return card(_("Welcome to Homeroom"), _LINK_FIRST)
-        buttons = first_steps(roles)
-        if roles == GROUP:
-            buttons = [*buttons, Button(_("Open the private chat"), "start", Opens.PRIVATE)]
-        return card(_("Welcome to Homeroom"), _START_DETAILS[roles], buttons=buttons, menu=roles)
-
-    async def login(self, conversation: Conversation, values: Values) -> Reply:
-        session = await self._client.login(values["username"], values["password"], conversation.incoming.chat)
-        return await self._signed_in(conversation, session)
-
-    async def _sign_in_by_link(self, conversation: Conversation, code: str) -> Reply:
-        """Signs in with a one-time link. The code is not stored, so that no button can repeat this."""
-        try:
-            session = await self._client.login_by_link(code)
-        except LmsError as error:
-            if error.reason == "NO_QUORUM":
-                return replace(
-                    card(
-                        _(
-                            "The course servers are not available right now, so you are not signed in. Open "
-                            "your link again in a moment."
-                        )
-                    ),
-                    refused=True,
-                )
-            if error.reason == "OUTCOME_UNKNOWN":
-                return replace(
-                    card(
-                        _(
-                            "I could not confirm that you were signed in. Open your link again. If it no "
-                            "longer works, ask an administrator for a new one."
-                        )
-                    ),
-                    refused=True,
-                )
-            if error.reason in _LINK_ERRORS:
-                raise LmsError(error.code, error.reason, str(_LINK_ERRORS[error.reason])) from error
-            raise
-        return await self._signed_in(conversation, session)
-
-    async def _signed_in(self, conversation: Conversation, session: Session) -> Reply:
-        if conversation.role is not Role.ANYONE:
-            await self._end_session(conversation.token)
-        user = session.user
-        conversation.sign_in(
-            session.token,
-            user.username,
-            Role(user.role),
-            session.cursor,
-            administers=user.administers,
-            former_usernames=user.former_usernames,
-        )
-        return card(
-            _("Welcome, {name}", name=user.display_name),
-            _signed_in_as(user),
-            *([_LEFT_CLASS] if user.left else []),
-            *([_NO_PASSWORD_YET] if user.without_password else []),
-            buttons=[
-                *([menu_button("password")] if user.without_password else []),
-                *first_steps(conversation.roles),
-            ],
-            menu=conversation.roles,
-        )
-
-    async def change_password(self, conversation: Conversation, values: Values) -> Reply:
-        try:
-            receipt = await self._client.set_password(
-                conversation.token, conversation.request_id, values["old_password"], values["new_password"]
-            )
-        except LmsError as error:
-            raise _password_error(error) from error
-        return saved_card(
-            receipt,
-            _("Password changed"),
-            _("You have been signed out everywhere else."),
-            buttons=first_steps(conversation.roles),
-        )
-
-    async def _no_password_yet(self, conversation: Conversation) -> str | None:
-        user = await self._client.account(conversation.token)
-        return "" if user.without_password else None
-
-    async def logout(self, conversation: Conversation, values: Values) -> Reply:
-        try:
-            await self._client.logout(conversation.token)
-        except LmsError as error:
-            # The session has already ended.
-            if error.code != "UNAUTHENTICATED":
-                raise
-        conversation.sign_out()
-        return card(
-            _("Signed out."),
-            _("Your session has ended on all course servers."),
-            buttons=[menu_button("login")],
-            menu=NOT_SIGNED_IN,
-        )
-
-    async def whoami(self, conversation: Conversation, values: Values) -> Reply:
-        if conversation.role is Role.ANYONE:
-            return card(_("Nobody is signed in here."), buttons=[menu_button("login")])
-        user = await self._client.account(conversation.token)
-        # It may have changed in another chat.
-        conversation.change_role(Role(user.role), administers=user.administers)
-        return card(
-            user.display_name,
-            _signed_in_as(user),
-            *([_NO_PASSWORD_YET] if user.without_password else []),
-            buttons=[
-                menu_button("password")
-                if user.without_password
-                else button(_("Change password"), "password"),
-                menu_button("logout"),
-            ],
-        )
-
-    async def cancel(self, conversation: Conversation, values: Values) -> Reply:
-        """Runs only without an open dialog: the core cancels those."""
-        return card(_("There is nothing to cancel."), buttons=[menu_button("help")])
-
-    async def _end_session(self, token: str) -> None:
-        """End the previous session. An error is ignored: the new session matters more."""
-        try:
-            await self._client.logout(token)
-        except LmsError:
-            return
-
-
 def _link_code(word: str) -> str:
     code = word.strip()
     if not _LINK_CODE.fullmatch(code):
         raise BadValue(_("This is not a valid sign-in link. Open the complete link, or ask for a new one."))
     return code
+
+
+@router.command(
+    "start",
+    N_("start here"),
+    "/start",
+    EVERYONE | GROUP,
+    Arg(
+        "code",
+        N_("The code from a sign-in link, if you have one."),
+        parse=_link_code,
+        required=False,
+        rest=True,
+        secret=True,
+        inline=True,
+    ),
+)
+async def start(chat: Chat, values: Values) -> Reply:
+    if values["code"] is not None:
+        return await _sign_in_by_link(chat, values["code"])
+    roles = chat.roles
+    if roles == GROUP and not chat.signed_in:
+        return card(_("Welcome to Homeroom"), _LINK_FIRST)
+    buttons = first_steps(roles)
+    if roles == GROUP:
+        buttons = [*buttons, Button(_("Open the private chat"), "start", Opens.PRIVATE)]
+    return card(_("Welcome to Homeroom"), _START_DETAILS[roles], buttons=buttons, menu=roles)
+
+
+@router.command(
+    "login",
+    N_("sign in"),
+    "/login ada",
+    EVERYONE,
+    Arg("username", N_("What is your user name?"), parse=arguments.username),
+    Arg("password", N_("What is your password?"), secret=True),
+    label=N_("Sign in"),
+)
+async def login(chat: Chat, values: Values) -> Reply:
+    session = await chat.client.login(values["username"], values["password"], chat.incoming.chat)
+    return await _signed_in(chat, session)
+
+
+async def _sign_in_by_link(chat: Chat, code: str) -> Reply:
+    """Signs in with a one-time link. The code is not stored, so that no button can repeat this."""
+    try:
+        session = await chat.client.login_by_link(code)
+    except LmsError as error:
+        if error.reason == "NO_QUORUM":
+            return replace(
+                card(
+                    _(
+                        "The course servers are not available right now, so you are not signed in. Open "
+                        "your link again in a moment."
+                    )
+                ),
+                refused=True,
+            )
+        if error.reason == "OUTCOME_UNKNOWN":
+            return replace(
+                card(
+                    _(
+                        "I could not confirm that you were signed in. Open your link again. If it no "
+                        "longer works, ask an administrator for a new one."
+                    )
+                ),
+                refused=True,
+            )
+        if error.reason in _LINK_ERRORS:
+            raise LmsError(error.code, error.reason, str(_LINK_ERRORS[error.reason])) from error
+        raise
+    return await _signed_in(chat, session)
+
+
+async def _signed_in(chat: Chat, session: Session) -> Reply:
+    if chat.role is not Role.ANYONE:
+        await _end_session(chat, chat.token)
+    user = session.user
+    chat.sign_in(
+        session.token,
+        user.username,
+        Role(user.role),
+        session.cursor,
+        administers=user.administers,
+        former_usernames=user.former_usernames,
+    )
+    return card(
+        _("Welcome, {name}", name=user.display_name),
+        _signed_in_as(user),
+        *([_LEFT_CLASS] if user.left else []),
+        *([_NO_PASSWORD_YET] if user.without_password else []),
+        buttons=[
+            *([menu_button("password")] if user.without_password else []),
+            *first_steps(chat.roles),
+        ],
+        menu=chat.roles,
+    )
+
+
+async def _no_password_yet(chat: Chat) -> str | None:
+    user = await chat.lms.account()
+    return "" if user.without_password else None
+
+
+@router.command(
+    "password",
+    N_("set or change your password"),
+    "/password",
+    SIGNED_IN,
+    Arg(
+        "old_password",
+        N_("What is your current password?"),
+        parse=arguments.password_or_none,
+        secret=True,
+        known=_no_password_yet,
+    ),
+    Arg(
+        "new_password",
+        N_("What is your new password?"),
+        parse=arguments.new_password,
+        secret=True,
+    ),
+    label=N_("Choose a password"),
+)
+async def change_password(chat: Chat, values: Values) -> Reply:
+    try:
+        receipt = await chat.lms.set_password(chat.request_id, values["old_password"], values["new_password"])
+    except LmsError as error:
+        raise _password_error(error) from error
+    return saved_card(
+        receipt,
+        _("Password changed"),
+        _("You have been signed out everywhere else."),
+        buttons=first_steps(chat.roles),
+    )
+
+
+@router.command("logout", N_("sign out"), "/logout", SIGNED_IN, label=N_("Sign out"))
+async def logout(chat: Chat, values: Values) -> Reply:
+    try:
+        await chat.lms.logout()
+    except LmsError as error:
+        # The session has already ended.
+        if error.code != "UNAUTHENTICATED":
+            raise
+    chat.sign_out()
+    return card(
+        _("Signed out."),
+        _("Your session has ended on all course servers."),
+        buttons=[menu_button("login")],
+        menu=NOT_SIGNED_IN,
+    )
+
+
+@router.command("whoami", N_("who is signed in here"), "/whoami", EVERYONE, aside=True)
+async def whoami(chat: Chat, values: Values) -> Reply:
+    if chat.role is Role.ANYONE:
+        return card(_("Nobody is signed in here."), buttons=[menu_button("login")])
+    user = await chat.lms.account()
+    # It may have changed in another chat.
+    chat.change_role(Role(user.role), administers=user.administers)
+    return card(
+        user.display_name,
+        _signed_in_as(user),
+        *([_NO_PASSWORD_YET] if user.without_password else []),
+        buttons=[
+            menu_button("password") if user.without_password else button(_("Change password"), "password"),
+            menu_button("logout"),
+        ],
+    )
+
+
+@router.command("cancel", N_("cancel the current command"), "/cancel", EVERYONE)
+async def cancel(chat: Chat, values: Values) -> Reply:
+    """Runs only without an open dialog: the core cancels those."""
+    return card(_("There is nothing to cancel."), buttons=[menu_button("help")])
+
+
+async def _end_session(chat: Chat, token: str) -> None:
+    """End the previous session. An error is ignored: the new session matters more."""
+    try:
+        await chat.client.as_user(token).logout()
+    except LmsError:
+        return
 
 
 def _password_error(error: LmsError) -> LmsError:
@@ -273,7 +264,7 @@ def _password_error(error: LmsError) -> LmsError:
         field, sentence = "new_password", _("The new password {why}.", why=error.violations["new_password"])
     else:
         return error
-    return LmsError(error.code, error.reason, sentence, {field: sentence})
+    return BadArgument(field, sentence)
 
 
 def first_steps(roles: frozenset[Role]) -> list[Button]:

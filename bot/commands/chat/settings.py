@@ -9,12 +9,13 @@ from dataclasses import replace
 from functools import cache
 from zoneinfo import available_timezones
 
-from bot.client import LmsClient, Tutoring, TutorPolicy
+from bot.client import Tutoring, TutorPolicy
+from bot.commands.chat import router
 from bot.commands.common import arguments
-from bot.core.dates import Calendar
 from bot.commands.common.replies import button, card, menu_button, saved_card
+from bot.commands.routing import Chat
 from bot.core.chat_state import Settings
-from bot.core.command import EVERYONE, SIGNED_IN, Arg, BadValue, Command, Conversation, Values
+from bot.core.command import EVERYONE, SIGNED_IN, Arg, BadValue, Values
 from bot.core.i18n import LANGUAGES, N_, AnyText, _, current_language, words_in_all_languages
 from bot.core.messages import Button, Reply, Role
 from bot.core.phrases import not_a_choice, shorten
@@ -108,142 +109,6 @@ def zone_at(offset: str) -> str:
     return f"Etc/GMT{-east:+}" if _WESTMOST <= east <= _EASTMOST else ""
 
 
-class ChatSettings:
-    def __init__(self, calendar: Calendar) -> None:
-        self._calendar = calendar
-
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "settings",
-                N_("notifications, time zone and language of this chat"),
-                "/settings quiet=22:00-07:00 zone=Europe/Berlin",
-                self.settings,
-                EVERYONE,
-                (
-                    Arg(
-                        "mute",
-                        N_(
-                            "Which notifications do you want to mute? all, none, or topics separated by "
-                            "commas."
-                        ),
-                        parse=_topics,
-                        goes_on=_are_topics,
-                        required=False,
-                    ),
-                    Arg(
-                        "quiet",
-                        N_("When are your quiet hours? For example 22:00-07:00, or off."),
-                        parse=_hours,
-                        goes_on=_end_hours,
-                        required=False,
-                    ),
-                    Arg(
-                        "zone",
-                        N_("Which time zone? For example Europe/Berlin, or course."),
-                        parse=_zone,
-                        required=False,
-                    ),
-                    Arg("language", N_("Which language? en, de, or auto."), parse=_language, required=False),
-                    Arg(
-                        "digest",
-                        N_("When do you want a daily digest? For example 18:00, or off."),
-                        parse=_digest,
-                        required=False,
-                    ),
-                    Arg(
-                        "weekly",
-                        N_("Do you want an overview of what is due, every Monday? yes or no."),
-                        parse=arguments.yes_or_no,
-                        required=False,
-                    ),
-                ),
-                aside=True,
-            ),
-        )
-
-    async def settings(self, conversation: Conversation, values: Values) -> Reply:
-        before = conversation.settings
-        changed = _changed(before, values)
-        # Before the texts, which may be in another language then.
-        conversation.change_settings(changed)
-        headline = _("Settings of this chat") if changed == before else _("Changed the settings of this chat")
-        return card(headline, *self._lines(changed), buttons=_next_steps(changed))
-
-    def _lines(self, settings: Settings) -> list[AnyText]:
-        zone = self._calendar.zone
-        now = self._calendar.absolute(self._calendar.now())
-        return [
-            _describe_language(LANGUAGES[current_language()], bool(settings.language)),
-            _describe_zone(zone.key, now, bool(settings.time_zone)),
-            _(
-                "Muted: {topics}.",
-                topics=", ".join(str(_TOPICS[topic]) for topic in settings.muted),
-            )
-            if settings.muted
-            else _("All notifications are on."),
-            _(
-                "Quiet hours: {begin} to {end}. Notifications are sent afterwards.",
-                begin=settings.quiet_from,
-                end=settings.quiet_until,
-            )
-            if settings.quiet_from
-            else _("No quiet hours."),
-            _("Daily digest at {at}.", at=settings.digest_time)
-            if settings.digest_at
-            else _("No daily digest."),
-            *([_("Due date reminders are still sent immediately.")] if settings.digest_at else []),
-            *([_("Overview of the week: Mondays at 8:00.")] if settings.weekly else []),
-        ]
-
-
-def _changed(settings: Settings, values: Values) -> Settings:
-    """The settings with the new values. None keeps the old value."""
-    if values["mute"] is not None:
-        settings = replace(settings, muted=values["mute"])
-    if values["quiet"] is not None:
-        begin, end = values["quiet"]
-        settings = replace(settings, quiet_from=begin, quiet_until=end)
-    if values["zone"] is not None:
-        settings = replace(settings, time_zone=values["zone"])
-    if values["language"] is not None:
-        settings = replace(settings, language=values["language"])
-    if values["digest"] is not None:
-        settings = replace(settings, digest_at=values["digest"])
-    if values["weekly"] is not None:
-        settings = replace(settings, weekly=values["weekly"])
-    return settings
-
-
-def _next_steps(settings: Settings) -> Sequence[Button]:
-    other = next(tag for tag in LANGUAGES if tag != current_language())
-    return (
-        button(LANGUAGES[other], "settings", f"language={other}"),
-        _switch(bool(settings.muted), _("Mute"), "mute=all", _("Unmute"), "mute=none"),
-        _switch(
-            bool(settings.quiet_from),
-            _("Quiet from 22:00 to 7:00"),
-            "quiet=22-7",
-            _("No quiet hours"),
-            "quiet=off",
-        ),
-        _switch(
-            bool(settings.digest_at),
-            _("Daily digest at 18:00"),
-            "digest=18",
-            _("No daily digest"),
-            "digest=off",
-        ),
-        _switch(
-            settings.weekly, _("Overview on Mondays"), "weekly=yes", _("No weekly overview"), "weekly=no"
-        ),
-    )
-
-
-def _switch(is_on: bool, on: AnyText, to_on: str, off: AnyText, to_off: str) -> Button:
-    return button(off, "settings", to_off) if is_on else button(on, "settings", to_on)
-
-
 def _topics(word: str) -> tuple[str, ...]:
     found = word.lower().replace(",", " ").split()
     if len(found) == 1 and found[0] in _ALL_WORDS:
@@ -293,12 +158,6 @@ def _digest(word: str) -> str:
     return at
 
 
-def _time_of_day(word: str) -> str:
-    """As "HH:MM", or empty if invalid."""
-    match = _TIME.fullmatch(word.strip())
-    return f"{int(match[1]):02}:{match[2] or '00'}" if match else ""
-
-
 def _zone(word: str) -> str:
     """A name of the tz database, or empty for the course's time zone."""
     wanted = word.strip().replace(" ", "_")
@@ -312,13 +171,6 @@ def _zone(word: str) -> str:
     ends = [name for name in known if name.rpartition("/")[2] == wanted.lower()]
     closest = ends or difflib.get_close_matches(wanted.lower(), known, n=3)
     raise BadValue(_not_a_zone(word, sorted(known[name] for name in closest)))
-
-
-@cache
-def _zones() -> dict[str, str]:
-    """Time zones by lower-case name, without the machine's own "localtime". Cached, because they are hundreds
-    of files."""
-    return {name.lower(): name for name in available_timezones() - {"localtime"}}
 
 
 def _language(word: str) -> str:
@@ -336,6 +188,140 @@ def _language(word: str) -> str:
             )
         )
     return tag
+
+
+@router.command(
+    "settings",
+    N_("notifications, time zone and language of this chat"),
+    "/settings quiet=22:00-07:00 zone=Europe/Berlin",
+    EVERYONE,
+    Arg(
+        "mute",
+        N_("Which notifications do you want to mute? all, none, or topics separated by commas."),
+        parse=_topics,
+        goes_on=_are_topics,
+        required=False,
+    ),
+    Arg(
+        "quiet",
+        N_("When are your quiet hours? For example 22:00-07:00, or off."),
+        parse=_hours,
+        goes_on=_end_hours,
+        required=False,
+    ),
+    Arg(
+        "zone",
+        N_("Which time zone? For example Europe/Berlin, or course."),
+        parse=_zone,
+        required=False,
+    ),
+    Arg("language", N_("Which language? en, de, or auto."), parse=_language, required=False),
+    Arg(
+        "digest",
+        N_("When do you want a daily digest? For example 18:00, or off."),
+        parse=_digest,
+        required=False,
+    ),
+    Arg(
+        "weekly",
+        N_("Do you want an overview of what is due, every Monday? yes or no."),
+        parse=arguments.yes_or_no,
+        required=False,
+    ),
+    aside=True,
+)
+async def change_settings(chat: Chat, values: Values) -> Reply:
+    before = chat.settings
+    changed = _changed(before, values)
+    # Before the texts, which may be in another language then.
+    chat.change_settings(changed)
+    headline = _("Settings of this chat") if changed == before else _("Changed the settings of this chat")
+    return card(headline, *_lines(chat, changed), buttons=_next_steps(changed))
+
+
+def _lines(chat: Chat, settings: Settings) -> list[AnyText]:
+    zone = chat.calendar.zone
+    now = chat.calendar.absolute(chat.calendar.now())
+    return [
+        _describe_language(LANGUAGES[current_language()], bool(settings.language)),
+        _describe_zone(zone.key, now, bool(settings.time_zone)),
+        _(
+            "Muted: {topics}.",
+            topics=", ".join(str(_TOPICS[topic]) for topic in settings.muted),
+        )
+        if settings.muted
+        else _("All notifications are on."),
+        _(
+            "Quiet hours: {begin} to {end}. Notifications are sent afterwards.",
+            begin=settings.quiet_from,
+            end=settings.quiet_until,
+        )
+        if settings.quiet_from
+        else _("No quiet hours."),
+        _("Daily digest at {at}.", at=settings.digest_time) if settings.digest_at else _("No daily digest."),
+        *([_("Due date reminders are still sent immediately.")] if settings.digest_at else []),
+        *([_("Overview of the week: Mondays at 8:00.")] if settings.weekly else []),
+    ]
+
+
+def _changed(settings: Settings, values: Values) -> Settings:
+    """The settings with the new values. None keeps the old value."""
+    if values["mute"] is not None:
+        settings = replace(settings, muted=values["mute"])
+    if values["quiet"] is not None:
+        begin, end = values["quiet"]
+        settings = replace(settings, quiet_from=begin, quiet_until=end)
+    if values["zone"] is not None:
+        settings = replace(settings, time_zone=values["zone"])
+    if values["language"] is not None:
+        settings = replace(settings, language=values["language"])
+    if values["digest"] is not None:
+        settings = replace(settings, digest_at=values["digest"])
+    if values["weekly"] is not None:
+        settings = replace(settings, weekly=values["weekly"])
+    return settings
+
+
+def _next_steps(settings: Settings) -> Sequence[Button]:
+    other = next(tag for tag in LANGUAGES if tag != current_language())
+    return (
+        button(LANGUAGES[other], "settings", f"language={other}"),
+        _switch(bool(settings.muted), _("Mute"), "mute=all", _("Unmute"), "mute=none"),
+        _switch(
+            bool(settings.quiet_from),
+            _("Quiet from 22:00 to 7:00"),
+            "quiet=22-7",
+            _("No quiet hours"),
+            "quiet=off",
+        ),
+        _switch(
+            bool(settings.digest_at),
+            _("Daily digest at 18:00"),
+            "digest=18",
+            _("No daily digest"),
+            "digest=off",
+        ),
+        _switch(
+            settings.weekly, _("Overview on Mondays"), "weekly=yes", _("No weekly overview"), "weekly=no"
+        ),
+    )
+
+
+def _switch(is_on: bool, on: AnyText, to_on: str, off: AnyText, to_off: str) -> Button:
+    return button(off, "settings", to_off) if is_on else button(on, "settings", to_on)
+
+
+def _time_of_day(word: str) -> str:
+    """As "HH:MM", or empty if invalid."""
+    match = _TIME.fullmatch(word.strip())
+    return f"{int(match[1]):02}:{match[2] or '00'}" if match else ""
+
+
+@cache
+def _zones() -> dict[str, str]:
+    """Time zones by lower-case name, without the machine's own "localtime". Cached, because they are hundreds
+    of files."""
+    return {name.lower(): name for name in available_timezones() - {"localtime"}}
 
 
 def _describe_language(name: str, chosen: bool) -> str:
@@ -366,56 +352,51 @@ def _not_a_zone(word: str, closest: Iterable[str]) -> str:
     return _("There is no time zone “{word}”. Use a name such as Europe/Berlin.", word=shorten(word))
 
 
-class TutorPolicyCommand:
-    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
-        self._client = client
-        self._calendar = calendar
+def _tutor_policy(words: str) -> TutorPolicy:
+    """Reads "hint", "hints" and "hints only", in all languages."""
+    typed = [word for word in words.lower().split() if word not in _ONLY_WORDS]
+    for policy, names in _POLICY_WORDS.items():
+        if len(typed) == 1 and typed[0] in names:
+            return policy
+    raise BadValue(not_a_choice(words))
 
-    def commands(self) -> tuple[Command, ...]:
-        policy = Arg("policy", N_("Quote, hint or off?"), parse=_tutor_policy, required=False, rest=True)
-        return (
-            Command(
-                "tutor",
-                N_("show or change how the tutor answers"),
-                "/tutor hint",
-                self.tutor,
-                SIGNED_IN,
-                (policy,),
-                aside=True,
-            ),
+
+_POLICY = Arg("policy", N_("Quote, hint or off?"), parse=_tutor_policy, required=False, rest=True)
+
+
+@router.command(
+    "tutor", N_("show or change how the tutor answers"), "/tutor hint", SIGNED_IN, _POLICY, aside=True
+)
+async def tutor(chat: Chat, values: Values) -> Reply:
+    if values["policy"] is None:
+        current = await chat.lms.tutoring()
+        ask = menu_button("ask")
+        return card(
+            *_policy_lines(chat, current),
+            buttons=_other_policies(current) if _may_set_policy(chat.role) else [ask],
         )
+    receipt = await chat.lms.set_tutoring(chat.request_id, values["policy"])
+    details = (
+        [_("Students who are waiting for an answer are notified.")]
+        if receipt.item.policy is TutorPolicy.OFF
+        else []
+    )
+    return saved_card(
+        receipt, *_policy_lines(chat, receipt.item), *details, buttons=_other_policies(receipt.item)
+    )
 
-    async def tutor(self, conversation: Conversation, values: Values) -> Reply:
-        if values["policy"] is None:
-            current = await self._client.tutoring(conversation.token)
-            ask = menu_button("ask")
-            return card(
-                *self._lines(current),
-                buttons=_other_policies(current) if _may_set_policy(conversation.role) else [ask],
+
+def _policy_lines(chat: Chat, current: Tutoring) -> list[AnyText]:
+    lines: list[AnyText] = [_TUTOR_POLICIES[current.policy], _TUTOR_DETAILS[current.policy]]
+    if current.set_at is not None:
+        lines.append(
+            _(
+                "Set by {author}, {when}",
+                author=current.author,
+                when=chat.calendar.relative(current.set_at),
             )
-        receipt = await self._client.set_tutoring(
-            conversation.token, conversation.request_id, values["policy"]
         )
-        details = (
-            [_("Students who are waiting for an answer are notified.")]
-            if receipt.item.policy is TutorPolicy.OFF
-            else []
-        )
-        return saved_card(
-            receipt, *self._lines(receipt.item), *details, buttons=_other_policies(receipt.item)
-        )
-
-    def _lines(self, current: Tutoring) -> list[AnyText]:
-        lines: list[AnyText] = [_TUTOR_POLICIES[current.policy], _TUTOR_DETAILS[current.policy]]
-        if current.set_at is not None:
-            lines.append(
-                _(
-                    "Set by {author}, {when}",
-                    author=current.author,
-                    when=self._calendar.relative(current.set_at),
-                )
-            )
-        return lines
+    return lines
 
 
 def _may_set_policy(role: Role) -> bool:
@@ -428,12 +409,3 @@ def _other_policies(current: Tutoring) -> Sequence[Button]:
         for policy in TutorPolicy
         if policy is not current.policy
     ]
-
-
-def _tutor_policy(words: str) -> TutorPolicy:
-    """Reads "hint", "hints" and "hints only", in all languages."""
-    typed = [word for word in words.lower().split() if word not in _ONLY_WORDS]
-    for policy, names in _POLICY_WORDS.items():
-        if len(typed) == 1 and typed[0] in names:
-            return policy
-    raise BadValue(not_a_choice(words))

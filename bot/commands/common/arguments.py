@@ -34,6 +34,19 @@ NONE = "-"
 DIGITS_MAX = 9
 _POINTS = re.compile(r"(\d{1,4})(?:[.,](\d{1,2}))?", re.ASCII)
 
+
+def role(word: str) -> str:
+    found = ROLE_NAMES.get(re.sub(r"[\s_-]", "", word).casefold(), "")
+    if not found:
+        raise BadValue(
+            _(
+                "“{word}” is not a role. Choose student, instructor or administrator.",
+                word=phrases.shorten(word),
+            )
+        )
+    return found
+
+
 ROLE_NAMES = {
     name: role
     for role, names in {
@@ -145,18 +158,6 @@ def username(word: str) -> str:
     found = word.strip().lower().partition("@")[0]
     if not USERNAME.fullmatch(found):
         raise BadValue(_("A user name has 2 to 32 characters: a-z, 0-9, dot, underscore and hyphen."))
-    return found
-
-
-def role(word: str) -> str:
-    found = ROLE_NAMES.get(re.sub(r"[\s_-]", "", word).casefold(), "")
-    if not found:
-        raise BadValue(
-            _(
-                "“{word}” is not a role. Choose student, instructor or administrator.",
-                word=phrases.shorten(word),
-            )
-        )
     return found
 
 

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from bot.client import EarlierFile, LmsClient
+from bot.client import EarlierFile
 from bot.commands.common import arguments
-from bot.core.dates import Calendar
 from bot.commands.common.replies import attached_files, button, card, file_card
+from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import Arg, BadValue, Conversation
+from bot.core.command import Arg, BadValue
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply
 
@@ -30,16 +30,12 @@ EARLIER = Arg(
 class EarlierFiles:
     """Shows the earlier files of what `/command ID` opens."""
 
-    client: LmsClient
-    calendar: Calendar
     command: str
 
     def list_button(self, item_id: str, files: Sequence[EarlierFile]) -> list[Button]:
         return [button(_("Earlier files"), self.command, item_id, f"earlier={_LIST}")] if files else []
 
-    async def show(
-        self, conversation: Conversation, item_id: str, files: Sequence[EarlierFile], number: int
-    ) -> Reply:
+    async def show(self, chat: Chat, item_id: str, files: Sequence[EarlierFile], number: int) -> Reply:
         """One file, counted from 1 and from the newest one; or the list if `number` is 0. Raises BadValue."""
         if not files:
             raise BadValue(_("{item} has no earlier files.", item=item_id))
@@ -47,17 +43,17 @@ class EarlierFiles:
         shown = [each.file for each in newest_first]
         back = button(phrases.open_item(item_id), self.command, item_id)
         if number:
-            return await file_card(self.client, conversation, item_id, shown, number, back)
+            return await file_card(chat, item_id, shown, number, back)
         lines = [
             _(
                 "{number}. {file}, replaced {when}",
                 number=place,
                 file=phrases.file_line(each.file.name, each.file.size),
-                when=self.calendar.absolute(each.replaced_at),
+                when=chat.calendar.absolute(each.replaced_at),
             )
             for place, each in enumerate(newest_first, start=1)
         ]
-        attached = await attached_files(self.client, conversation, item_id, shown[:LISTED_MAX])
+        attached = await attached_files(chat, item_id, shown[:LISTED_MAX])
         # Without attached files, which are too large together, each one has a button.
         buttons = [
             button(phrases.shorten(f"{place}. {file.name}"), self.command, item_id, f"earlier={place}")

@@ -8,8 +8,9 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from bot.client import LmsClient, LmsError, User, current_term
 from bot.commands.common import arguments
 from bot.commands.common.replies import all_pages
+from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import Arg, BadValue, Check, Conversation, too_many_words
+from bot.core.command import Arg, BadValue, too_many_words
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Role
 from protos.texts import search_words, without_umlauts
@@ -36,49 +37,40 @@ STUDENT = Arg(
 """The student whose work an instructor wants to see. Students see their own."""
 
 
-async def all_users(client: LmsClient, token: str) -> list[User]:
-    return await all_pages(lambda page: client.users(token, page=page))
+async def all_users(lms: LmsClient) -> list[User]:
+    return await all_pages(lambda page: lms.users(page=page))
 
 
-async def named_users(client: LmsClient, token: str, usernames: Collection[str]) -> dict[str, User]:
+async def named_users(lms: LmsClient, usernames: Collection[str]) -> dict[str, User]:
     """Existing users, by user name; also students of past terms, whom lists leave out."""
     with current_term():
-        listed = await client.users_among(token, usernames)
+        listed = await lms.users_among(usernames)
     users = {user.username: user for user in listed if user.username in usernames}
     for username in usernames:
         if username not in users:
             try:
-                users[username] = await client.user(token, username)
+                users[username] = await lms.user(username)
             except LmsError as error:
                 if error.code != "NOT_FOUND":
                     raise
     return users
 
 
-async def require_user(client: LmsClient, conversation: Conversation, username: str) -> User:
+async def require_user(chat: Chat, username: str) -> User:
     """Raises BadValue if there is no such user, and LmsError."""
     try:
-        return await client.user(conversation.token, username)
+        return await chat.lms.user(username)
     except LmsError as error:
         if error.code != "NOT_FOUND":
             raise
         raise BadValue(unknown_users([username])) from error
 
 
-def user_exists(client: LmsClient) -> Check:
-    """The `check` of a user name argument: the bot asks again if there is no such user."""
-
-    async def check(conversation: Conversation, username: str) -> None:
-        await require_user(client, conversation, username)
-
-    return check
-
-
-async def student_names(client: LmsClient, token: str, wanted: Collection[str] = ()) -> dict[str, str]:
+async def student_names(lms: LmsClient, wanted: Collection[str] = ()) -> dict[str, str]:
     """Names by user name. If all of `wanted` are user names of students, only these are read."""
-    names = names_of_students(await client.users_among(token, wanted))
+    names = names_of_students(await lms.users_among(wanted))
     if not wanted or not names.keys() >= set(wanted):
-        names = names_of_students(await all_users(client, token))
+        names = names_of_students(await all_users(lms))
     return names
 
 
@@ -105,9 +97,9 @@ def find_student(names: Mapping[str, str], words: str) -> str:
     return called[0]
 
 
-def require_instructor(conversation: Conversation, words: str, example: str) -> None:
+def require_instructor(chat: Chat, words: str, example: str) -> None:
     """Raises BadValue if a student gives the argument STUDENT, which is for instructors."""
-    if conversation.role is Role.STUDENT:
+    if chat.role is Role.STUDENT:
         raise BadValue(too_many_words(words, example))
 
 

@@ -6,10 +6,11 @@ from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Generic, TypeVar
 
-from bot.client import FETCHED_PAGES_MAX, File, LmsClient, LmsError, Page, Part, Receipt, Window
+from bot.client import FETCHED_PAGES_MAX, File, LmsError, Page, Part, Receipt, Window
 from bot.commands.common import arguments
+from bot.commands.routing import Chat, labels
 from bot.core import phrases
-from bot.core.command import Arg, BadValue, Conversation
+from bot.core.command import Arg, BadValue
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import Button, FileRef, FileUnavailable, OutgoingFile, Reply, Role
 from bot.core.richtext import Text, bold, lines
@@ -68,7 +69,7 @@ def button(label: AnyText, command: str, *words: str) -> Button:
 
 def menu_button(command: str, *words: str) -> Button:
     """A button that sends `/command word word`, with the command's standard label."""
-    return button(phrases.BUTTONS[command], command, *words)
+    return button(labels()[command], command, *words)
 
 
 async def all_pages(fetch: Callable[[str], Awaitable[Page[T]]]) -> list[T]:
@@ -153,15 +154,13 @@ def pager_buttons(
         return ()
 
 
-async def upload_files(
-    client: LmsClient, conversation: Conversation, references: Sequence[FileRef]
-) -> tuple[File, ...]:
+async def upload_files(chat: Chat, references: Sequence[FileRef]) -> tuple[File, ...]:
     """Uploads files from the chat to the cluster. Raises LmsError and FileUnavailable."""
     files = []
     for reference in references:
-        content = await conversation.fetch(reference)
+        content = await chat.fetch(reference)
         try:
-            stored = await client.upload(conversation.token, reference.name, reference.media_type, content)
+            stored = await chat.lms.upload(reference.name, reference.media_type, content)
         except LmsError as error:
             if error.code != "INVALID_ARGUMENT":
                 raise
@@ -171,30 +170,19 @@ async def upload_files(
     return tuple(files)
 
 
-async def attached_files(
-    client: LmsClient, conversation: Conversation, item_id: str, files: Sequence[File]
-) -> list[OutgoingFile]:
+async def attached_files(chat: Chat, item_id: str, files: Sequence[File]) -> list[OutgoingFile]:
     """The files to send with the item's card; none if they are too large together."""
     if not _fit_together(files):
         return []
-    return [await download_file(client, conversation, item_id, file) for file in files]
+    return [await download_file(chat, item_id, file) for file in files]
 
 
-async def download_file(
-    client: LmsClient, conversation: Conversation, item_id: str, file: File
-) -> OutgoingFile:
-    stored, content = await client.download(conversation.token, item_id, file.sha256)
+async def download_file(chat: Chat, item_id: str, file: File) -> OutgoingFile:
+    stored, content = await chat.lms.download(item_id, file.sha256)
     return OutgoingFile(file.name, stored.media_type, content)
 
 
-async def file_card(
-    client: LmsClient,
-    conversation: Conversation,
-    item_id: str,
-    files: Sequence[File],
-    number: int,
-    back: Button,
-) -> Reply:
+async def file_card(chat: Chat, item_id: str, files: Sequence[File], number: int, back: Button) -> Reply:
     """One file of the item, counted from 1. Raises BadValue for an invalid number."""
     if number > len(files):
         raise BadValue(
@@ -205,7 +193,7 @@ async def file_card(
         (f"{item_id}: {file.name}"),
         phrases.file_line(file.name, file.size),
         buttons=[back],
-        files=[await download_file(client, conversation, item_id, file)],
+        files=[await download_file(chat, item_id, file)],
     )
 
 

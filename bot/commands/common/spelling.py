@@ -10,7 +10,8 @@ from dataclasses import dataclass
 from typing import Generic, TypeVar
 
 from bot.client import CorrectedWord, LmsClient, LmsError, Spelling
-from bot.core.command import BASIS, Conversation, Values
+from bot.commands.routing import Chat
+from bot.core.command import BASIS, Values
 from bot.core.i18n import N_, _
 from bot.core.messages import Button
 from bot.core.richtext import Text, bold, join
@@ -25,11 +26,11 @@ SECONDS_MAX = 1.2
 """After this time the text is used as typed."""
 
 
-async def corrected(client: LmsClient, token: str, text: str) -> Spelling:
+async def corrected(lms: LmsClient, text: str) -> Spelling:
     """The corrected text, or the text as typed after any error."""
     try:
         async with asyncio.timeout(SECONDS_MAX):
-            return await client.correct_spelling(token, text)
+            return await lms.correct_spelling(text)
     except LmsError as error:
         log.info("taken as typed: %s %s", error.code, error.reason)
     except TimeoutError:
@@ -70,19 +71,15 @@ class Found(Generic[T]):
 
 
 async def search(
-    client: LmsClient,
-    conversation: Conversation,
-    values: Values,
-    words: str,
-    find: Callable[[str], Awaitable[list[T]]],
+    chat: Chat, values: Values, words: str, find: Callable[[str], Awaitable[list[T]]]
 ) -> Found[T]:
     """The results for the words as typed, or for the corrected words if there are none."""
     items = await find(words)
     if items or not words or BASIS in values:
         return Found(items, words, [], [])
-    spelling = await corrected(client, conversation.token, words)
+    spelling = await corrected(chat.lms, words)
     items = await find(spelling.text) if spelling.words else []
     if not items:
         return Found(items, words, [], [])
-    button = conversation.again(_("Search as typed"), as_basis(Spelling(words)))
+    button = chat.again(_("Search as typed"), as_basis(Spelling(words)))
     return Found(items, spelling.text, read_as(spelling), [button])

@@ -58,19 +58,17 @@ class StudentRows:
         return called[0]
 
 
-async def users_in_rows(
-    client: LmsClient, token: str, rows: Sequence[Row], columns: Mapping[str, int]
-) -> list[User]:
+async def users_in_rows(lms: LmsClient, rows: Sequence[Row], columns: Mapping[str, int]) -> list[User]:
     """The users among whom `StudentRows` has to search: all, unless each row has a user name or an e-mail
     address. `columns`: as for `StudentRows`."""
     cell = StudentRows(columns, ()).cell
     typed = [(cell(row, "username") or cell(row, "email")).lower() for row in rows]
     if not all(typed):
-        return await all_users(client, token)
+        return await all_users(lms)
     usernames = [name for each in typed for name in (each, each.partition("@")[0])]
     sourced_ids = [cell(row, "sourced_id") for row in rows]
     people = [each for each in (*usernames, *sourced_ids) if 0 < len(each) <= NAME_CHARACTERS_READ]
-    return await client.users_among(token, people)
+    return await lms.users_among(people)
 
 
 def _key(name: str) -> tuple[str, ...]:

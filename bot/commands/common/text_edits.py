@@ -7,8 +7,8 @@ from collections.abc import Sequence
 from difflib import SequenceMatcher
 
 from bot.client import TextEdit
-from bot.core.dates import Calendar
 from bot.core import phrases
+from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.richtext import Text, bold, italic, join, lines, plain, quote
 

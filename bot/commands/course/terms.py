@@ -2,26 +2,22 @@
 
 from __future__ import annotations
 
-import secrets
 from collections.abc import Sequence
 from datetime import UTC, date, datetime, time, timedelta
 
 from bot.client import (
     Assignment,
     CopiedAssignment,
-    LmsClient,
     LmsError,
-    Receipt,
-    StartedTerm,
     Term,
     TermEffects,
     current_term,
     new_term,
 )
 from bot.commands.common import arguments
-from bot.core.dates import Calendar, continues_date
 from bot.commands.common.replies import all_pages, button, card, menu_button, saved_card
-from bot.commands.common.upgrades import require_upgraded
+from bot.commands.course import router
+from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
     ADMINISTRATORS,
@@ -31,10 +27,10 @@ from bot.core.command import (
     Arg,
     BadValue,
     Card,
-    Command,
-    Conversation,
     Values,
 )
+from bot.core.dates import Calendar, continues_date
+from bot.core.errors import BadArgument
 from bot.core.i18n import N_, AnyText, LazyText, _, ngettext, words_in_all_languages
 from bot.core.messages import Reply, Role
 
@@ -43,158 +39,141 @@ CURRENT = "current"
 _CURRENT_WORDS = words_in_all_languages(N_("current"))
 
 
-async def _terms(client: LmsClient, conversation: Conversation) -> list[Term]:
+async def _terms(chat: Chat) -> list[Term]:
     try:
-        return await all_pages(lambda page: client.terms(conversation.token, page=page))
+        return await all_pages(lambda page: chat.lms.terms(page=page))
     except LmsError as error:
-        if error.reason != "UNKNOWN_KIND":
+        if not error.needs_upgrade:
             raise
         return []  # A node of 0.1.0: no term can have started.
 
 
-class NewTermCommand:
-    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
-        self._client = client
-        self._calendar = calendar
+def _day(calendar: Calendar, name: str, prompt: LazyText) -> Arg:
+    known = _known_start if name == "began" else None
+    parse, canonical = calendar.parse_any, calendar.canonical
+    return Arg(name, prompt, parse=parse, canonical=canonical, goes_on=continues_date, known=known)
 
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "newterm",
-                N_("start a new term with the same assignments and materials"),
-                '/newterm "Spring 2027" 2027-02-15',
-                self.start,
-                INSTRUCTORS | ADMINISTRATORS,
-                (
-                    Arg(
-                        "term",
-                        N_("What is the name of the new term? For example Spring 2027."),
-                        parse=arguments.bounded(arguments.TITLE_CHARACTERS_MAX),
-                    ),
-                    self._day("starts", N_("On which day does it start? For example 2027-02-15.")),
-                    self._day(
-                        "began",
-                        N_(
-                            "On which day did the current term start? All dates move by the weeks between "
-                            "these days."
-                        ),
-                    ),
-                ),
-                confirm=self.preview,
-            ),
-        )
 
-    def _day(self, name: str, prompt: LazyText) -> Arg:
-        known = self._known_start if name == "began" else None
-        parse, canonical = self._calendar.parse_any, self._calendar.canonical
-        return Arg(name, prompt, parse=parse, canonical=canonical, goes_on=continues_date, known=known)
+async def _known_start(chat: Chat) -> str | None:
+    current = await _current(chat)
+    if current is None or current.starts is None:
+        return None
+    return f"{current.starts.astimezone(chat.calendar.course_zone):%Y-%m-%d}"
 
-    async def _known_start(self, conversation: Conversation) -> str | None:
-        current = await self._current(conversation)
-        if current is None or current.starts is None:
-            return None
-        return f"{current.starts.astimezone(self._calendar.course_zone):%Y-%m-%d}"
 
-    async def _current(self, conversation: Conversation) -> Term | None:
-        """None before the second term."""
-        terms = await _terms(self._client, conversation)
-        return next((term for term in terms if term.ended_at is None), None)
+async def _current(chat: Chat) -> Term | None:
+    """None before the second term."""
+    terms = await _terms(chat)
+    return next((term for term in terms if term.ended_at is None), None)
 
-    async def preview(self, conversation: Conversation, values: Values) -> Card:
-        starts, began = (values[name].astimezone(self._calendar.zone).date() for name in ("starts", "began"))
-        weeks = (_monday(starts) - _monday(began)) // timedelta(weeks=1)
-        if weeks < 1:
-            why = _("The new term must start at least a week after the current one.")
-            raise LmsError("INVALID_ARGUMENT", "INVALID_FIELD", why, {"starts": why})
-        with current_term():
-            found = await all_pages(lambda page: self._client.assignments(conversation.token, page=page))
-        copies = [self._copy(each, starts, weeks) for each in found if not each.withdrawn]
-        current = await self._current(conversation)
-        request = new_term(
-            values["term"],
-            datetime.combine(starts, time(), self._calendar.course_zone),
-            "" if current is None else current.id,
-            " – ".join(dict.fromkeys((f"{began:%Y-%m}", f"{self._calendar.now():%Y-%m}"))),
-            copies,
-        )
-        # A new request id each time, so that the dry run is not answered from the first one.
-        receipt = await self._start(conversation, secrets.token_hex(16), request, dry_run=True)
-        reply = card(
-            _("Start the term {name}?", name=values["term"]),
-            *_leaving(receipt.item.effects),
-            *self._dates(copies, weeks),
-            *_staying(receipt.item.effects),
-            *_unfinished(receipt.item.effects),
-            _("This cannot be undone."),
-        )
-        return Card(reply, request)
 
-    async def start(self, conversation: Conversation, values: Values) -> Reply:
-        receipt = await self._start(conversation, conversation.request_id, values[BASIS])
-        conversation.show_term(0, "")
-        imports = Role.ADMINISTRATOR in conversation.roles
-        return saved_card(
-            receipt,
-            _("The term {name} has started", name=receipt.item.term.name),
-            _("Next, import the new students with /importusers.")
-            if imports
-            else _("Next, an administrator imports the new students with /importusers."),
-            _("/changeassignment changes the dates of an assignment. /term shows the past term."),
-            buttons=[menu_button("assignments"), *([menu_button("importusers")] if imports else [])],
-        )
+async def preview(chat: Chat, values: Values) -> Card:
+    starts, began = (values[name].astimezone(chat.calendar.zone).date() for name in ("starts", "began"))
+    weeks = (_monday(starts) - _monday(began)) // timedelta(weeks=1)
+    if weeks < 1:
+        why = _("The new term must start at least a week after the current one.")
+        raise BadArgument("starts", why)
+    with current_term():
+        found = await all_pages(lambda page: chat.lms.assignments(page=page))
+    copies = [_copy(chat, each, starts, weeks) for each in found if not each.withdrawn]
+    current = await _current(chat)
+    request = new_term(
+        values["term"],
+        datetime.combine(starts, time(), chat.calendar.course_zone),
+        "" if current is None else current.id,
+        " – ".join(dict.fromkeys((f"{began:%Y-%m}", f"{chat.calendar.now():%Y-%m}"))),
+        copies,
+    )
+    receipt = await chat.lms.start_term(chat.request_id, request, dry_run=chat.dry_run)
+    reply = card(
+        _("Start the term {name}?", name=values["term"]),
+        *_leaving(receipt.item.effects),
+        *_dates(chat, copies, weeks),
+        *_staying(receipt.item.effects),
+        *_unfinished(receipt.item.effects),
+        _("This cannot be undone."),
+    )
+    return Card(reply, request)
 
-    async def _start(
-        self, conversation: Conversation, request_id: str, request: str, *, dry_run: bool = False
-    ) -> Receipt[StartedTerm]:
-        try:
-            return await self._client.start_term(conversation.token, request_id, request, dry_run=dry_run)
-        except LmsError as error:
-            require_upgraded(error, "newterm")
-            raise
 
-    def _copy(self, assignment: Assignment, starts: date, weeks: int) -> CopiedAssignment:
-        """Without an opening date, the copy opens in the same week in which the assignment was created."""
-        rules = assignment.rules
-        due = self._moved(assignment.everybodys_due, weeks)
-        created = (assignment.created_at or due).replace(minute=0, second=0, microsecond=0)
-        first = datetime.combine(starts, time(), self._calendar.course_zone).astimezone(UTC)
-        opens = max(first, self._moved(rules.opens or created, weeks))
-        return CopiedAssignment(
-            assignment.id,
-            assignment.title,
-            due,
-            opens if opens < due else due - timedelta(weeks=1),
-            None if rules.cutoff is None else self._moved(rules.cutoff, weeks),
-        )
+@router.command(
+    "newterm",
+    N_("start a new term with the same assignments and materials"),
+    '/newterm "Spring 2027" 2027-02-15',
+    INSTRUCTORS | ADMINISTRATORS,
+    Arg(
+        "term",
+        N_("What is the name of the new term? For example Spring 2027."),
+        parse=arguments.bounded(arguments.TITLE_CHARACTERS_MAX),
+    ),
+    lambda calendar: _day(calendar, "starts", N_("On which day does it start? For example 2027-02-15.")),
+    lambda calendar: _day(
+        calendar,
+        "began",
+        N_("On which day did the current term start? All dates move by the weeks between these days."),
+    ),
+    confirm=preview,
+)
+async def start_term(chat: Chat, values: Values) -> Reply:
+    receipt = await chat.lms.start_term(chat.request_id, values[BASIS], dry_run=chat.dry_run)
+    chat.show_term(0, "")
+    imports = Role.ADMINISTRATOR in chat.roles
+    return saved_card(
+        receipt,
+        _("The term {name} has started", name=receipt.item.term.name),
+        _("Next, import the new students with /importusers.")
+        if imports
+        else _("Next, an administrator imports the new students with /importusers."),
+        _("/changeassignment changes the dates of an assignment. /term shows the past term."),
+        buttons=[menu_button("assignments"), *([menu_button("importusers")] if imports else [])],
+    )
 
-    def _moved(self, moment: datetime, weeks: int) -> datetime:
-        """At the same time on the clock of the course."""
-        zone = self._calendar.course_zone
-        local = moment.astimezone(zone).replace(tzinfo=None) + timedelta(weeks=weeks)
-        return local.replace(tzinfo=zone).astimezone(UTC)
 
-    def _dates(self, copies: Sequence[CopiedAssignment], weeks: int) -> list[AnyText]:
-        if not copies:
-            return []
-        return [
-            ngettext(
-                "{count} assignment is copied, with its dates moved by {span}:",
-                "{count} assignments are copied, with their dates moved by {span}:",
-                len(copies),
-                span=ngettext("{count} week", "{count} weeks", weeks),
-            ),
-            *(
-                _(
-                    "{title}: opens {opens}, due {due}",
-                    title=copy.title,
-                    opens=self._calendar.absolute(copy.opens),
-                    due=self._calendar.absolute(copy.due),
-                )
-                for copy in copies[:ASSIGNMENTS_SHOWN]
-            ),
-            *phrases.and_more(len(copies) - ASSIGNMENTS_SHOWN),
-            _("You can change the dates afterwards. Students are notified when an assignment opens."),
-        ]
+def _copy(chat: Chat, assignment: Assignment, starts: date, weeks: int) -> CopiedAssignment:
+    """Without an opening date, the copy opens in the same week in which the assignment was created."""
+    rules = assignment.rules
+    due = _moved(chat, assignment.everybodys_due, weeks)
+    created = (assignment.created_at or due).replace(minute=0, second=0, microsecond=0)
+    first = datetime.combine(starts, time(), chat.calendar.course_zone).astimezone(UTC)
+    opens = max(first, _moved(chat, rules.opens or created, weeks))
+    return CopiedAssignment(
+        assignment.id,
+        assignment.title,
+        due,
+        opens if opens < due else due - timedelta(weeks=1),
+        None if rules.cutoff is None else _moved(chat, rules.cutoff, weeks),
+    )
+
+
+def _moved(chat: Chat, moment: datetime, weeks: int) -> datetime:
+    """At the same time on the clock of the course."""
+    zone = chat.calendar.course_zone
+    local = moment.astimezone(zone).replace(tzinfo=None) + timedelta(weeks=weeks)
+    return local.replace(tzinfo=zone).astimezone(UTC)
+
+
+def _dates(chat: Chat, copies: Sequence[CopiedAssignment], weeks: int) -> list[AnyText]:
+    if not copies:
+        return []
+    return [
+        ngettext(
+            "{count} assignment is copied, with its dates moved by {span}:",
+            "{count} assignments are copied, with their dates moved by {span}:",
+            len(copies),
+            span=ngettext("{count} week", "{count} weeks", weeks),
+        ),
+        *(
+            _(
+                "{title}: opens {opens}, due {due}",
+                title=copy.title,
+                opens=chat.calendar.absolute(copy.opens),
+                due=chat.calendar.absolute(copy.due),
+            )
+            for copy in copies[:ASSIGNMENTS_SHOWN]
+        ),
+        *phrases.and_more(len(copies) - ASSIGNMENTS_SHOWN),
+        _("You can change the dates afterwards. Students are notified when an assignment opens."),
+    ]
 
 
 def _monday(day: date) -> date:
@@ -240,71 +219,62 @@ def _unfinished(effects: TermEffects) -> list[str]:
     return [_("Not finished: {items}. You can do this later.", items=", ".join(items))] if items else []
 
 
-class TermCommand:
-    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
-        self._client = client
-        self._calendar = calendar
+@router.command(
+    "term",
+    N_("show a past term"),
+    "/term 1",
+    SIGNED_IN,
+    Arg(
+        "term",
+        N_("Which term? Its number or name, or current."),
+        parse=arguments.bounded(arguments.TITLE_CHARACTERS_MAX),
+        required=False,
+        rest=True,
+    ),
+    aside=True,
+    label=N_("Terms"),
+)
+async def show_term(chat: Chat, values: Values) -> Reply:
+    terms = await _terms(chat)
+    past = [term for term in terms if term.ended_at is not None]
+    if values["term"] is None:
+        return _list(chat, terms, past)
+    if values["term"].lower() in _CURRENT_WORDS:
+        if terms and len(terms) == len(past):
+            raise BadValue(_("You are not in the class of the current term."))
+        chat.show_term(0, "")
+        return card(_("You see the current term."), buttons=[menu_button("assignments")])
+    term = _named(past, values["term"])
+    chat.show_term(int(term.id), _label(term))
+    buttons = [menu_button("assignments")]
+    if chat.role is Role.INSTRUCTOR:
+        buttons += [menu_button("submissions"), button(_("Gradebook"), "gradebook")]
+    if len(past) < len(terms):
+        buttons.append(button(_("Current term"), "term", CURRENT))
+    return card(_label(term), _described(chat, term), buttons=buttons)
 
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "term",
-                N_("show a past term"),
-                "/term 1",
-                self.show,
-                SIGNED_IN,
-                (
-                    Arg(
-                        "term",
-                        N_("Which term? Its number or name, or current."),
-                        parse=arguments.bounded(arguments.TITLE_CHARACTERS_MAX),
-                        required=False,
-                        rest=True,
-                    ),
-                ),
-                aside=True,
-            ),
-        )
 
-    async def show(self, conversation: Conversation, values: Values) -> Reply:
-        terms = await _terms(self._client, conversation)
-        past = [term for term in terms if term.ended_at is not None]
-        if values["term"] is None:
-            return self._list(terms, past)
-        if values["term"].lower() in _CURRENT_WORDS:
-            if terms and len(terms) == len(past):
-                raise BadValue(_("You are not in the class of the current term."))
-            conversation.show_term(0, "")
-            return card(_("You see the current term."), buttons=[menu_button("assignments")])
-        term = _named(past, values["term"])
-        conversation.show_term(int(term.id), _label(term))
-        buttons = [menu_button("assignments")]
-        if conversation.role is Role.INSTRUCTOR:
-            buttons += [menu_button("submissions"), button(_("Gradebook"), "gradebook")]
-        if len(past) < len(terms):
-            buttons.append(button(_("Current term"), "term", CURRENT))
-        return card(_label(term), self._described(term), buttons=buttons)
+def _list(chat: Chat, terms: Sequence[Term], past: Sequence[Term]) -> Reply:
+    if not past:
+        return card(_("There is no past term."), buttons=[menu_button("assignments")])
+    return card(
+        _("Terms"),
+        *(f"{term.id}: {_label(term)}, {_described(chat, term)}" for term in terms),
+        buttons=[
+            *(button(_("Show {term}", term=_label(term)), "term", term.id) for term in past),
+            *([button(_("Current term"), "term", CURRENT)] if len(past) < len(terms) else []),
+        ],
+    )
 
-    def _list(self, terms: Sequence[Term], past: Sequence[Term]) -> Reply:
-        if not past:
-            return card(_("There is no past term."), buttons=[menu_button("assignments")])
-        return card(
-            _("Terms"),
-            *(f"{term.id}: {_label(term)}, {self._described(term)}" for term in terms),
-            buttons=[
-                *(button(_("Show {term}", term=_label(term)), "term", term.id) for term in past),
-                *([button(_("Current term"), "term", CURRENT)] if len(past) < len(terms) else []),
-            ],
-        )
 
-    def _described(self, term: Term) -> str:
-        sizes = [
-            ngettext("{count} student", "{count} students", term.students),
-            ngettext("{count} assignment", "{count} assignments", term.assignments),
-        ]
-        if term.ended_at is None:
-            return ", ".join([_("current term"), *sizes])
-        return ", ".join([_("ended {when}", when=self._calendar.absolute(term.ended_at)), *sizes])
+def _described(chat: Chat, term: Term) -> str:
+    sizes = [
+        ngettext("{count} student", "{count} students", term.students),
+        ngettext("{count} assignment", "{count} assignments", term.assignments),
+    ]
+    if term.ended_at is None:
+        return ", ".join([_("current term"), *sizes])
+    return ", ".join([_("ended {when}", when=chat.calendar.absolute(term.ended_at)), *sizes])
 
 
 def _label(term: Term) -> str:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import logging
 import re
-import secrets
 from collections.abc import Collection, Iterable, Sequence
 from decimal import Decimal
 
@@ -13,17 +12,17 @@ from bot.client import (
     GradeGroup,
     GradeWeights,
     GroupTotal,
-    LmsClient,
     LmsError,
     Receipt,
     weights_change,
 )
 from bot.commands.common import arguments
-from bot.core.dates import Calendar
 from bot.commands.common.replies import all_pages, button, card, saved_card
-from bot.commands.common.upgrades import require_upgraded
+from bot.commands.gradebook import router
+from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import BASIS, INSTRUCTORS, Arg, BadValue, Card, Command, Conversation, Values
+from bot.core.command import BASIS, INSTRUCTORS, Arg, BadValue, Card, Values
+from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _, ngettext, percentage, words_in_all_languages
 from bot.core.messages import Reply
 
@@ -147,21 +146,21 @@ def group_lines(groups: Iterable[GradeGroup]) -> list[str]:
     return lines
 
 
-async def find_weights(client: LmsClient, conversation: Conversation) -> GradeWeights | None:
+async def find_weights(chat: Chat) -> GradeWeights | None:
     """None also if the nodes do not know course totals yet."""
     try:
-        return await client.grade_weights(conversation.token)
+        return await chat.lms.grade_weights()
     except LmsError as error:
-        if error.reason != "UNKNOWN_KIND":
+        if not error.needs_upgrade:
             raise
         return None
 
 
-async def new_in_no_group(client: LmsClient, conversation: Conversation) -> list[str]:
+async def new_in_no_group(chat: Chat) -> list[str]:
     """A hint for the card of a new assignment. Empty if there is no course total, or if it cannot be read,
     since the assignment is already saved."""
     try:
-        weights = await find_weights(client, conversation)
+        weights = await find_weights(chat)
     except LmsError as error:
         log.info("cannot read the weights: %s %s", error.code, error.reason)
         return []
@@ -170,96 +169,76 @@ async def new_in_no_group(client: LmsClient, conversation: Conversation) -> list
     return [_("It does not count in the course total yet. /weights adds it to a group.")]
 
 
-class WeightsCommand:
-    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
-        self._client = client
-        self._calendar = calendar
+async def preview(chat: Chat, values: Values) -> Card | None:
+    if values["groups"] is None:
+        return None
+    if values["groups"].lower() in _NONE_WORDS:
+        reply = card(_("Remove the course total?"), _("The students are notified."))
+        return Card(reply, weights_change([]))
+    assignments = await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
+    existing = {each.id for each in assignments if not each.withdrawn}
+    change = weights_change(parse_groups(values["groups"], existing))
+    weights = (await _set(chat, change)).item
+    reply = card(
+        _("Calculate the course total like this?"),
+        *group_lines(weights.groups),
+        *not_counted(weights),
+        _("The students are notified."),
+    )
+    return Card(reply, change)
 
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "weights",
-                N_("define the course total, or show its definition"),
-                EXAMPLE,
-                self.run,
-                INSTRUCTORS,
-                (
-                    Arg(
-                        "groups",
-                        N_(
-                            "Which groups of assignments, with weights that add up to 100? “none” removes "
-                            "the course total."
-                        ),
-                        parse=arguments.bounded(arguments.QUESTION_CHARACTERS_MAX),
-                        required=False,
-                        rest=True,
-                    ),
-                ),
-                confirm=self.preview,
-                confirms=N_("Asks for confirmation before it changes the definition."),
-            ),
-        )
 
-    async def preview(self, conversation: Conversation, values: Values) -> Card | None:
-        if values["groups"] is None:
-            return None
-        if values["groups"].lower() in _NONE_WORDS:
-            reply = card(_("Remove the course total?"), _("The students are notified."))
-            return Card(reply, weights_change([]))
-        assignments = await all_pages(
-            lambda page: self._client.assignments(conversation.token, counts=False, page=page)
-        )
-        existing = {each.id for each in assignments if not each.withdrawn}
-        change = weights_change(parse_groups(values["groups"], existing))
-        # A new request id each time, so that the dry run is not answered from the first one.
-        weights = (await self._set(conversation, secrets.token_hex(16), change, dry_run=True)).item
-        reply = card(
-            _("Calculate the course total like this?"),
-            *group_lines(weights.groups),
-            *not_counted(weights),
-            _("The students are notified."),
-        )
-        return Card(reply, change)
+@router.command(
+    "weights",
+    N_("define the course total, or show its definition"),
+    EXAMPLE,
+    INSTRUCTORS,
+    Arg(
+        "groups",
+        N_("Which groups of assignments, with weights that add up to 100? “none” removes the course total."),
+        parse=arguments.bounded(arguments.QUESTION_CHARACTERS_MAX),
+        required=False,
+        rest=True,
+    ),
+    confirm=preview,
+    confirms=N_("Asks for confirmation before it changes the definition."),
+)
+async def set_weights(chat: Chat, values: Values) -> Reply:
+    if values["groups"] is None:
+        return await _show(chat)
+    receipt = await _set(chat, values[BASIS])
+    weights, gradebook = receipt.item, button(_("Gradebook"), "gradebook")
+    headline = _("Saved the course total") if weights.groups else _("Removed the course total")
+    return saved_card(
+        receipt, headline, *group_lines(weights.groups), *not_counted(weights), buttons=[gradebook]
+    )
 
-    async def run(self, conversation: Conversation, values: Values) -> Reply:
-        if values["groups"] is None:
-            return await self._show(conversation)
-        receipt = await self._set(conversation, conversation.request_id, values[BASIS])
-        weights, gradebook = receipt.item, button(_("Gradebook"), "gradebook")
-        headline = _("Saved the course total") if weights.groups else _("Removed the course total")
-        return saved_card(
-            receipt, headline, *group_lines(weights.groups), *not_counted(weights), buttons=[gradebook]
-        )
 
-    async def _show(self, conversation: Conversation) -> Reply:
-        weights = await find_weights(self._client, conversation)
-        if weights is None:
-            return card(_("There is no course total yet."), _("Example: {example}", example=EXAMPLE))
-        return card(
-            _("Course total"),
-            *group_lines(weights.groups),
-            *not_counted(weights),
-            _(
-                "Defined by {author}, {when}",
-                author=weights.author,
-                when=self._calendar.absolute(weights.set_at),
-            ),
-            buttons=[button(_("Gradebook"), "gradebook")],
-        )
+async def _show(chat: Chat) -> Reply:
+    weights = await find_weights(chat)
+    if weights is None:
+        return card(_("There is no course total yet."), _("Example: {example}", example=EXAMPLE))
+    return card(
+        _("Course total"),
+        *group_lines(weights.groups),
+        *not_counted(weights),
+        _(
+            "Defined by {author}, {when}",
+            author=weights.author,
+            when=chat.calendar.absolute(weights.set_at),
+        ),
+        buttons=[button(_("Gradebook"), "gradebook")],
+    )
 
-    async def _set(
-        self, conversation: Conversation, request_id: str, change: str, *, dry_run: bool = False
-    ) -> Receipt[GradeWeights]:
-        try:
-            return await self._client.set_grade_weights(
-                conversation.token, request_id, change, dry_run=dry_run
-            )
-        except LmsError as error:
-            require_upgraded(error, "weights")
-            if not error.violations:
-                raise
-            why = "\n".join(dict.fromkeys(f"{phrases.capitalize(why)}." for why in error.violations.values()))
-            raise LmsError("INVALID_ARGUMENT", error.reason, why, {"groups": why}) from error
+
+async def _set(chat: Chat, change: str) -> Receipt[GradeWeights]:
+    try:
+        return await chat.lms.set_grade_weights(chat.request_id, change, dry_run=chat.dry_run)
+    except LmsError as error:
+        if not error.violations:
+            raise
+        why = "\n".join(dict.fromkeys(f"{phrases.capitalize(why)}." for why in error.violations.values()))
+        raise BadArgument("groups", why) from error
 
 
 def not_counted(weights: GradeWeights) -> list[str]:

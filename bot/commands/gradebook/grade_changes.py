@@ -83,14 +83,12 @@ class Change:
         )
 
 
-async def find_changes(
-    client: LmsClient, token: str, found: Sequence[FoundGrade], book: Gradebook
-) -> list[Change]:
+async def find_changes(lms: LmsClient, found: Sequence[FoundGrade], book: Gradebook) -> list[Change]:
     """The grades that differ from the gradebook."""
     differing = [(place, grade) for place, grade in enumerate(found) if not _is_unchanged(grade, book)]
     attempts: dict[tuple[str, str], list[str]] = {}
     for assignment_id, students in students_by_assignment(grade for _place, grade in differing).items():
-        for each in await client.submissions_of(token, assignment_id, students):
+        for each in await lms.submissions_of(assignment_id, students):
             attempts.setdefault((assignment_id, each.student), []).append(each.id)
     changes = []
     for place, grade in differing:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import hashlib
-import secrets
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
@@ -16,7 +15,6 @@ from bot.client import (
     ImportCounts,
     ImportedChange,
     ImportedGrade,
-    LmsClient,
     LmsError,
     Receipt,
     User,
@@ -24,16 +22,21 @@ from bot.client import (
 from bot.commands.common import csv_files
 from bot.commands.common.arguments import EXCUSED, number_of
 from bot.commands.common.csv_files import BadSheet, Problem, Sheet, row_problems
-from bot.core.dates import Calendar
 from bot.commands.common.replies import all_pages, button, card, saved_card
 from bot.commands.common.student_rows import users_in_rows
-from bot.commands.common.upgrades import require_upgraded
+from bot.commands.gradebook import router
 from bot.commands.gradebook.grade_changes import Change, find_changes, parse_selected
-from bot.commands.gradebook.grade_columns import GuessedColumns, guess_columns, parse_grade_columns, student_columns
+from bot.commands.gradebook.grade_columns import (
+    GuessedColumns,
+    guess_columns,
+    parse_grade_columns,
+    student_columns,
+)
 from bot.commands.gradebook.grade_files import FoundGrade, NoGrades, read_grades, students_by_assignment
 from bot.commands.gradebook.grade_requests import InvalidGrades, dry_run, import_all
 from bot.commands.gradebook.gradebook import Gradebook, empty_gradebook, with_grades
 from bot.commands.grading.grades import grade_points, points_after_lateness
+from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
     BASIS,
@@ -42,8 +45,6 @@ from bot.core.command import (
     BadValue,
     Card,
     Choice,
-    Command,
-    Conversation,
     Part,
     Values,
 )
@@ -73,268 +74,249 @@ class CheckedSheet:
     """Why there is nothing to import."""
 
 
-class GradeImport:
-    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
-        self._client = client
-        self._calendar = calendar
+async def _question(chat: Chat, values: Values) -> Part | None:
+    guessed = await _guessed(chat, values)
+    return None if guessed is None else guessed.question()
 
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "importgrades",
-                N_("import grades from a CSV file or workbook"),
-                "/importgrades",
-                self.take,
-                INSTRUCTORS,
-                (
-                    Arg(
-                        "file",
-                        N_(
-                            "Please send the grades, as a CSV file or Excel workbook. It needs a column "
-                            "with the students and one for each assignment, or the columns username, "
-                            "assignment and points."
-                        ),
-                        files=True,
-                        files_max=1,
-                    ),
-                    Arg(
-                        "columns",
-                        N_("Which columns? For example student: Login, A1: Homework 1"),
-                        parse=parse_grade_columns,
-                        required=False,
-                        named=True,
-                        after_files=True,
-                        parts=self._question,
-                        choices=self._answers,
-                    ),
-                ),
-                confirm=self.preview,
-                confirm_label=N_("Import"),
-            ),
+
+async def _answers(chat: Chat, values: Values) -> list[Choice]:
+    guessed = await _guessed(chat, values)
+    return [Choice("yes", _("Yes"))] if guessed is not None and guessed.is_complete else []
+
+
+async def _guessed(chat: Chat, values: Values) -> GuessedColumns | None:
+    if not values["file"] or values["columns"]:
+        return None
+    sheet = csv_files.read(await chat.fetch(values["file"][0]))
+    return guess_columns(sheet, *await _assignments_and_users(chat, sheet, {}))
+
+
+async def _assignments_and_users(
+    chat: Chat, sheet: Sheet, columns: Mapping[str, str]
+) -> tuple[list[Assignment], list[User]]:
+    """The assignments and users that the sheet can refer to."""
+    assignments = await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
+    return assignments, await users_in_rows(chat.lms, sheet.rows, student_columns(sheet, columns))
+
+
+async def preview(chat: Chat, values: Values) -> Card:
+    (file,) = values["file"]
+    columns = values.get("columns") or {}
+    checked = await check_sheet(chat, await chat.fetch(file), columns)
+    if checked.nothing is not None:
+        raise checked.nothing
+    headline = ngettext(
+        "Import {count} grade from {name}?",
+        "Import {count} grades from {name}?",
+        len(checked.graded),
+        name=file.name,
+    )
+    return Card(card(headline, *checked.details), checked.basis)
+
+
+@router.command(
+    "importgrades",
+    N_("import grades from a CSV file or workbook"),
+    "/importgrades",
+    INSTRUCTORS,
+    Arg(
+        "file",
+        N_(
+            "Please send the grades, as a CSV file or Excel workbook. It needs a column "
+            "with the students and one for each assignment, or the columns username, "
+            "assignment and points."
+        ),
+        files=True,
+        files_max=1,
+    ),
+    Arg(
+        "columns",
+        N_("Which columns? For example student: Login, A1: Homework 1"),
+        parse=parse_grade_columns,
+        required=False,
+        named=True,
+        after_files=True,
+        parts=_question,
+        choices=_answers,
+    ),
+    confirm=preview,
+    confirm_label=N_("Import"),
+    label=N_("Import grades"),
+)
+async def import_grades(chat: Chat, values: Values) -> Reply:
+    (file,) = values["file"]
+    receipt, assignments = await run_import(
+        chat, await chat.fetch(file), values[BASIS], values.get("columns") or {}
+    )
+    counts = receipt.item.counts
+    return saved_card(
+        receipt,
+        ngettext("Imported {count} grade", "Imported {count} grades", counts.added + counts.changed),
+        _import_counts(counts.added, counts.changed, counts.unchanged),
+        _THEY_BECOME_DRAFTS,
+        buttons=[*_releases(assignments), button(_("Gradebook"), "gradebook")],
+    )
+
+
+async def check_sheet(
+    chat: Chat, content: bytes, columns: Mapping[str, str] = MappingProxyType({})
+) -> CheckedSheet:
+    """What an import would change. `columns`: as in `read_grades`. Raises BadSheet with all errors."""
+    sheet = csv_files.read(content)
+    try:
+        book = await _gradebook_for(chat, sheet, columns)
+    except NoGrades as nothing:
+        return CheckedSheet(nothing=nothing)
+    found = read_grades(sheet, book, columns)
+    left_out = _columns_left_out(found.left_out)
+    changed_rows = await find_changes(chat.lms, found.grades, book)
+    reasons = [each.skip_reason(each.chosen.submission) for each in changed_rows]
+    skipped = [reason for reason in reasons if reason is not None]
+    differing = [each for each, reason in zip(changed_rows, reasons, strict=True) if reason is None]
+    tried = await _dry_run(chat, found.grades, differing)
+    reasons_shown = [
+        *([_("Skipped, because newer work was handed in:")] if skipped else []),
+        *map(str, skipped[:CHANGES_SHOWN]),
+        *phrases.and_more(len(skipped) - CHANGES_SHOWN),
+    ]
+    if skipped and not tried.changes:
+        return CheckedSheet(details=reasons_shown, nothing=BadSheet(skipped))
+    if not tried.changes:
+        up_to_date = ngettext(
+            "Nothing to import: the grade in the file is up to date.",
+            "Nothing to import: all {count} grades are up to date.",
+            len(found.grades),
         )
+        return CheckedSheet(nothing=BadValue("\n".join([up_to_date, *left_out])))
+    changed = [differing[each.row] for each in tried.changes]
+    user = await chat.lms.user(chat.username)
 
-    async def _question(self, conversation: Conversation, values: Values) -> Part | None:
-        guessed = await self._guessed(conversation, values)
-        return None if guessed is None else guessed.question()
+    def is_of_other(change: Change) -> bool:
+        return change.before is not None and change.before.grader != user.name
 
-    async def _answers(self, conversation: Conversation, values: Values) -> list[Choice]:
-        guessed = await self._guessed(conversation, values)
-        return [Choice("yes", _("Yes"))] if guessed is not None and guessed.is_complete else []
+    # First what may be a mistake: changed grades of others, points above the maximum, replaced feedback.
+    shown = sorted(
+        zip(changed, tried.changes, strict=True),
+        key=lambda each: (not is_of_other(each[0]), not each[0].found.bonus, not _replaced_text(*each)),
+    )
+    details = [
+        _import_counts(
+            tried.counts.added,
+            tried.counts.changed,
+            len(found.grades) - len(skipped) - len(changed),
+        ),
+        *reasons_shown,
+        *_grades_of_others(sum(map(is_of_other, changed))),
+        *_with_bonus(sum(each.found.bonus for each in changed)),
+        *_not_handed_in(sum(not each.newest for each in changed)),
+        *(_describe(chat, change, outcome, book) for change, outcome in shown[:CHANGES_SHOWN]),
+        *phrases.and_more(len(shown) - CHANGES_SHOWN),
+        *left_out,
+        *([sheet.remark] if sheet.remark else []),
+        str(_THEY_BECOME_DRAFTS),
+    ]
+    basis = f"{_fingerprint(content, found.grades)}:{','.join(str(each.chosen) for each in changed)}"
+    return CheckedSheet(tuple(each.chosen.submission for each in changed), details, basis)
 
-    async def _guessed(self, conversation: Conversation, values: Values) -> GuessedColumns | None:
-        if not values["file"] or values["columns"]:
-            return None
-        sheet = csv_files.read(await conversation.fetch(values["file"][0]))
-        return guess_columns(sheet, *await self._assignments_and_users(conversation.token, sheet, {}))
 
-    async def _assignments_and_users(
-        self, token: str, sheet: Sheet, columns: Mapping[str, str]
-    ) -> tuple[list[Assignment], list[User]]:
-        """The assignments and users that the sheet can refer to."""
-        assignments = await all_pages(lambda page: self._client.assignments(token, counts=False, page=page))
-        return assignments, await users_in_rows(
-            self._client, token, sheet.rows, student_columns(sheet, columns)
-        )
-
-    async def preview(self, conversation: Conversation, values: Values) -> Card:
-        (file,) = values["file"]
-        columns = values.get("columns") or {}
-        checked = await self.check(conversation, await conversation.fetch(file), columns)
-        if checked.nothing is not None:
-            raise checked.nothing
-        headline = ngettext(
-            "Import {count} grade from {name}?",
-            "Import {count} grades from {name}?",
-            len(checked.graded),
-            name=file.name,
-        )
-        return Card(card(headline, *checked.details), checked.basis)
-
-    async def take(self, conversation: Conversation, values: Values) -> Reply:
-        (file,) = values["file"]
-        receipt, assignments = await self.run_import(
-            conversation, await conversation.fetch(file), values[BASIS], values.get("columns") or {}
-        )
-        counts = receipt.item.counts
-        return saved_card(
-            receipt,
-            ngettext("Imported {count} grade", "Imported {count} grades", counts.added + counts.changed),
-            _import_counts(counts.added, counts.changed, counts.unchanged),
-            _THEY_BECOME_DRAFTS,
-            buttons=[*_releases(assignments), button(_("Gradebook"), "gradebook")],
-        )
-
-    async def check(
-        self, conversation: Conversation, content: bytes, columns: Mapping[str, str] = MappingProxyType({})
-    ) -> CheckedSheet:
-        """What an import would change. `columns`: as in `read_grades`. Raises BadSheet with all errors."""
-        sheet = csv_files.read(content)
-        try:
-            book = await self._gradebook_for(conversation, sheet, columns)
-        except NoGrades as nothing:
-            return CheckedSheet(nothing=nothing)
-        found = read_grades(sheet, book, columns)
-        left_out = _columns_left_out(found.left_out)
-        changed_rows = await find_changes(self._client, conversation.token, found.grades, book)
-        reasons = [each.skip_reason(each.chosen.submission) for each in changed_rows]
-        skipped = [reason for reason in reasons if reason is not None]
-        differing = [each for each, reason in zip(changed_rows, reasons, strict=True) if reason is None]
-        tried = await self._dry_run(conversation, found.grades, differing)
-        reasons_shown = [
-            *([_("Skipped, because newer work was handed in:")] if skipped else []),
-            *map(str, skipped[:CHANGES_SHOWN]),
-            *phrases.and_more(len(skipped) - CHANGES_SHOWN),
-        ]
-        if skipped and not tried.changes:
-            return CheckedSheet(details=reasons_shown, nothing=BadSheet(skipped))
-        if not tried.changes:
-            up_to_date = ngettext(
-                "Nothing to import: the grade in the file is up to date.",
-                "Nothing to import: all {count} grades are up to date.",
-                len(found.grades),
-            )
-            return CheckedSheet(nothing=BadValue("\n".join([up_to_date, *left_out])))
-        changed = [differing[each.row] for each in tried.changes]
-        user = await self._client.user(conversation.token, conversation.username)
-
-        def is_of_other(change: Change) -> bool:
-            return change.before is not None and change.before.grader != user.name
-
-        # First what may be a mistake: changed grades of others, points above the maximum, replaced feedback.
-        shown = sorted(
-            zip(changed, tried.changes, strict=True),
-            key=lambda each: (not is_of_other(each[0]), not each[0].found.bonus, not _replaced_text(*each)),
-        )
-        details = [
-            _import_counts(
-                tried.counts.added,
-                tried.counts.changed,
-                len(found.grades) - len(skipped) - len(changed),
-            ),
-            *reasons_shown,
-            *_grades_of_others(sum(map(is_of_other, changed))),
-            *_with_bonus(sum(each.found.bonus for each in changed)),
-            *_not_handed_in(sum(not each.newest for each in changed)),
-            *(self._describe(change, outcome, book) for change, outcome in shown[:CHANGES_SHOWN]),
-            *phrases.and_more(len(shown) - CHANGES_SHOWN),
-            *left_out,
-            *([sheet.remark] if sheet.remark else []),
-            str(_THEY_BECOME_DRAFTS),
-        ]
-        basis = f"{_fingerprint(content, found.grades)}:{','.join(str(each.chosen) for each in changed)}"
-        return CheckedSheet(tuple(each.chosen.submission for each in changed), details, basis)
-
-    async def run_import(
-        self,
-        conversation: Conversation,
-        content: bytes,
-        basis: str,
-        columns: Mapping[str, str] = MappingProxyType({}),
-        send: Sending | None = None,
-    ) -> tuple[Receipt[GradeImportOutcome], list[str]]:
-        """Imports what `check` has found, and also returns the ids of the assignments. `send` replaces the
-        request, to import more with it."""
-        seen, places = basis.split(":", 1)
-        sheet = csv_files.read(content)
-        book = await self._gradebook_for(conversation, sheet, columns)
-        found = read_grades(sheet, book, columns).grades
-        if seen != _fingerprint(content, found):
-            raise BadValue(
-                _("The file has changed since I checked it. Please start again with /importgrades.")
-            )
-        # Import what the card has shown, so that a retry sends the same request.
-        taken = [parse_selected(each) for each in places.split(",")]
-        grades = [found[each.place] for each in taken]
-        send = send or partial(import_all, self._client, conversation)
-        try:
-            receipt = await send([each.row(found) for each in taken])
-        except LmsError as error:
-            require_upgraded(error, "importgrades")
-            problems = row_problems(error, [grade.line for grade in grades])
-            # An edit conflict: the core shows a new card.
-            if error.code == "ABORTED" or not problems:
-                raise
-            about = {each.place: each.submission for each in taken}
-            changed_rows = await find_changes(self._client, conversation.token, found, book)
-            reasons = [
-                each.skip_reason(about[each.chosen.place])
-                for each in changed_rows
-                if each.chosen.place in about
-            ]
-            raise BadSheet([reason for reason in reasons if reason is not None] or problems) from error
-        return receipt, sorted({grade.assignment_id for grade in grades}, key=number_of)
-
-    async def _gradebook_for(
-        self, conversation: Conversation, sheet: Sheet, columns: Mapping[str, str]
-    ) -> Gradebook:
-        """With only the grades that the sheet can change. Raises BadSheet and NoGrades."""
-        assignments, users = await self._assignments_and_users(conversation.token, sheet, columns)
-        book = empty_gradebook(users, assignments)
-        grades: list[Grade] = []
-        for id_, students in students_by_assignment(read_grades(sheet, book, columns).grades).items():
-            grades += await self._client.grades_of(conversation.token, id_, students)
-        return with_grades(book, grades)
-
-    async def _dry_run(
-        self, conversation: Conversation, found: Sequence[FoundGrade], differing: Sequence[Change]
-    ) -> GradeImportOutcome:
-        """The result of a dry run. Raises BadSheet with all errors."""
-        if not differing:
-            return GradeImportOutcome(ImportCounts(0, 0, 0), ())
-        rows = [each.chosen.row(found) for each in differing]
-        lines = [each.found.line for each in differing]
-        # A new request id each time, so that the dry run is not answered from the first one.
-        request_id = secrets.token_hex(16)
-        try:
-            return await dry_run(self._client, conversation, request_id, rows, lines)
-        except InvalidGrades as invalid:
-            by_line = {each.found.line: each for each in differing}
-            raise BadSheet(
-                [self._with_current_grade(problem, by_line[problem.line]) for problem in invalid.problems]
-            ) from invalid
-        except LmsError as error:
-            require_upgraded(error, "importgrades")
+async def run_import(
+    chat: Chat,
+    content: bytes,
+    basis: str,
+    columns: Mapping[str, str] = MappingProxyType({}),
+    send: Sending | None = None,
+) -> tuple[Receipt[GradeImportOutcome], list[str]]:
+    """Imports what `check` has found, and also returns the ids of the assignments. `send` replaces the
+    request, to import more with it."""
+    seen, places = basis.split(":", 1)
+    sheet = csv_files.read(content)
+    book = await _gradebook_for(chat, sheet, columns)
+    found = read_grades(sheet, book, columns).grades
+    if seen != _fingerprint(content, found):
+        raise BadValue(_("The file has changed since I checked it. Please start again with /importgrades."))
+    # Import what the card has shown, so that a retry sends the same request.
+    taken = [parse_selected(each) for each in places.split(",")]
+    grades = [found[each.place] for each in taken]
+    send = send or partial(import_all, chat)
+    try:
+        receipt = await send([each.row(found) for each in taken])
+    except LmsError as error:
+        problems = row_problems(error, [grade.line for grade in grades])
+        # An edit conflict: the core shows a new card.
+        if error.code == "ABORTED" or not problems:
             raise
+        about = {each.place: each.submission for each in taken}
+        changed_rows = await find_changes(chat.lms, found, book)
+        reasons = [
+            each.skip_reason(about[each.chosen.place]) for each in changed_rows if each.chosen.place in about
+        ]
+        raise BadSheet([reason for reason in reasons if reason is not None] or problems) from error
+    return receipt, sorted({grade.assignment_id for grade in grades}, key=number_of)
 
-    def _with_current_grade(self, problem: Problem, change: Change) -> Problem:
-        """Adds the current grade if somebody has changed it since the export."""
-        before, version = change.before, change.found.version
-        if before is None or version is None or version >= before.version:
-            return problem
-        return Problem(
-            problem.line,
-            _(
-                "the grade has changed since (now {points}); to overwrite it, delete the version in this row",
-                points=grade_points(before),
-            ),
-        )
 
-    def _describe(self, change: Change, outcome: ImportedChange, book: Gradebook) -> str:
-        found, before = change.found, change.before
-        name = next(each.name for each in book.students if each.username == found.student)
-        maximum = next(each.maximum for each in book.assignments if each.id == found.assignment_id)
-        points = points_after_lateness(
-            outcome.earned, maximum, outcome.late_percent, outcome.deducted_hundredths
+async def _gradebook_for(chat: Chat, sheet: Sheet, columns: Mapping[str, str]) -> Gradebook:
+    """With only the grades that the sheet can change. Raises BadSheet and NoGrades."""
+    assignments, users = await _assignments_and_users(chat, sheet, columns)
+    book = empty_gradebook(users, assignments)
+    grades: list[Grade] = []
+    for id_, students in students_by_assignment(read_grades(sheet, book, columns).grades).items():
+        grades += await chat.lms.grades_of(id_, students)
+    return with_grades(book, grades)
+
+
+async def _dry_run(
+    chat: Chat, found: Sequence[FoundGrade], differing: Sequence[Change]
+) -> GradeImportOutcome:
+    """The result of a dry run. Raises BadSheet with all errors."""
+    if not differing:
+        return GradeImportOutcome(ImportCounts(0, 0, 0), ())
+    rows = [each.chosen.row(found) for each in differing]
+    lines = [each.found.line for each in differing]
+    try:
+        return await dry_run(chat, rows, lines)
+    except InvalidGrades as invalid:
+        by_line = {each.found.line: each for each in differing}
+        raise BadSheet(
+            [_with_current_grade(problem, by_line[problem.line]) for problem in invalid.problems]
+        ) from invalid
+
+
+def _with_current_grade(problem: Problem, change: Change) -> Problem:
+    """Adds the current grade if somebody has changed it since the export."""
+    before, version = change.before, change.found.version
+    if before is None or version is None or version >= before.version:
+        return problem
+    return Problem(
+        problem.line,
+        _(
+            "the grade has changed since (now {points}); to overwrite it, delete the version in this row",
+            points=grade_points(before),
+        ),
+    )
+
+
+def _describe(chat: Chat, change: Change, outcome: ImportedChange, book: Gradebook) -> str:
+    found, before = change.found, change.before
+    name = next(each.name for each in book.students if each.username == found.student)
+    maximum = next(each.maximum for each in book.assignments if each.id == found.assignment_id)
+    points = points_after_lateness(outcome.earned, maximum, outcome.late_percent, outcome.deducted_hundredths)
+    if found.excused:
+        points = str(EXCUSED)
+    if before is None:
+        line = _(
+            "{student}, {assignment}: {value}, new",
+            student=name,
+            assignment=found.assignment_id,
+            value=points,
         )
-        if found.excused:
-            points = str(EXCUSED)
-        if before is None:
-            line = _(
-                "{student}, {assignment}: {value}, new",
-                student=name,
-                assignment=found.assignment_id,
-                value=points,
-            )
-        elif points == grade_points(before):
-            line = f"{name}, {found.assignment_id}: {points}"
-        else:
-            when = self._calendar.absolute(before.graded_at)
-            line = (
-                f"{name}, {found.assignment_id}: {grade_points(before)} ({before.grader}, {when}) → {points}"
-            )
-        if not outcome.new_feedback:
-            return line
-        return _with_feedback(line, found.feedback, _replaced_text(change, outcome))
+    elif points == grade_points(before):
+        line = f"{name}, {found.assignment_id}: {points}"
+    else:
+        when = chat.calendar.absolute(before.graded_at)
+        line = f"{name}, {found.assignment_id}: {grade_points(before)} ({before.grader}, {when}) → {points}"
+    if not outcome.new_feedback:
+        return line
+    return _with_feedback(line, found.feedback, _replaced_text(change, outcome))
 
 
 def _replaced_text(change: Change, outcome: ImportedChange) -> str:

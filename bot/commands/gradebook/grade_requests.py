@@ -11,7 +11,6 @@ from bot.client import (
     ImportCounts,
     ImportedChange,
     ImportedGrade,
-    LmsClient,
     LmsError,
     Receipt,
     staged_import,
@@ -19,7 +18,8 @@ from bot.client import (
 from bot.commands.common.arguments import number_of
 from bot.commands.common.csv_files import Problem, row_problems
 from bot.commands.common.replies import card
-from bot.core.command import BadFiles, Conversation
+from bot.commands.routing import Chat
+from bot.core.command import BadFiles
 from bot.core.i18n import _
 
 GRADES_MAX = 2_000
@@ -38,13 +38,7 @@ class InvalidGrades(Exception):
         self.problems = problems
 
 
-async def dry_run(
-    client: LmsClient,
-    conversation: Conversation,
-    request_id: str,
-    rows: Sequence[ImportedGrade],
-    lines: Sequence[int],
-) -> GradeImportOutcome:
+async def dry_run(chat: Chat, rows: Sequence[ImportedGrade], lines: Sequence[int]) -> GradeImportOutcome:
     """What an import would change. `lines` are the line numbers of the rows.
 
     Raises InvalidGrades with the errors of all requests, otherwise LmsError or BadFiles.
@@ -59,18 +53,14 @@ async def dry_run(
         )
     requests = list(_requests(rows))
     if len(requests) > REQUESTS_UNANNOUNCED:
-        await conversation.send(
-            card(_("Checking {count} grades. This can take a few minutes.", count=len(rows)))
-        )
+        await chat.send(card(_("Checking {count} grades. This can take a few minutes.", count=len(rows))))
     counts = ImportCounts(0, 0, 0)
     changes: list[ImportedChange] = []
     problems: list[Problem] = []
-    for number, places in enumerate(requests):
+    for places in requests:
         sent = [rows[place] for place in places]
         try:
-            receipt = await client.import_grades(
-                conversation.token, _numbered(request_id, number), sent, dry_run=True
-            )
+            receipt = await chat.lms.import_grades(chat.request_id, sent, dry_run=True)
         except LmsError as error:
             found = row_problems(error, [lines[place] for place in places])
             if not found:
@@ -85,32 +75,26 @@ async def dry_run(
 
 
 async def import_all(
-    client: LmsClient,
-    conversation: Conversation,
+    chat: Chat,
     rows: Sequence[ImportedGrade],
     *,
     missing_work: bool = False,
 ) -> Receipt[GradeImportOutcome]:
     """Imports all rows as drafts, or none. Raises LmsError."""
-    token, request_id = conversation.token, conversation.request_id
+    request_id = chat.request_id
     requests = len(list(_requests(rows)))
     if requests == 1:
-        return await client.import_grades(token, request_id, rows, dry_run=False, missing_work=missing_work)
+        return await chat.lms.import_grades(request_id, rows, dry_run=False, missing_work=missing_work)
     if requests > REQUESTS_UNANNOUNCED:
-        await conversation.send(card(_("Importing {count} grades. This can take a minute.", count=len(rows))))
-    staged = await stage(client, conversation, rows, {})
-    return await client.import_staged(token, request_id, staged, missing_work=missing_work)
+        await chat.send(card(_("Importing {count} grades. This can take a minute.", count=len(rows))))
+    staged = await stage(chat, rows, {})
+    return await chat.lms.import_staged(request_id, staged, missing_work=missing_work)
 
 
-async def stage(
-    client: LmsClient,
-    conversation: Conversation,
-    rows: Sequence[ImportedGrade],
-    feedback: Mapping[str, Sequence[File]],
-) -> File:
+async def stage(chat: Chat, rows: Sequence[ImportedGrade], feedback: Mapping[str, Sequence[File]]) -> File:
     """Uploads the content of an import, which changes no grade yet."""
     content = staged_import(rows, feedback)
-    return await client.upload(conversation.token, "import", "application/x-protobuf", content)
+    return await chat.lms.upload("import", "application/x-protobuf", content)
 
 
 def _requests(rows: Sequence[ImportedGrade]) -> Iterator[list[int]]:
@@ -132,10 +116,6 @@ def _requests(rows: Sequence[ImportedGrade]) -> Iterator[list[int]]:
         feedback_bytes += size
     if request:
         yield request
-
-
-def _numbered(request_id: str, number: int) -> str:
-    return f"{request_id}-{number}" if number else request_id
 
 
 def _sum(one: ImportCounts, other: ImportCounts) -> ImportCounts:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from functools import partial
 
 from bot.charts import Cell, table
 from bot.client import Assignment, CourseTotal, Grade, GradeWeights, LmsClient, Progress, User
@@ -13,9 +12,11 @@ from bot.commands.common import csv_files, workbooks
 from bot.commands.common.arguments import EXCUSED
 from bot.commands.common.people import all_users
 from bot.commands.common.replies import PAGE, ListPage, all_pages, button, card, menu_button, read_page
+from bot.commands.gradebook import router
 from bot.commands.gradebook.course_total import not_counted, total_percent
+from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import INSTRUCTORS, Arg, BadValue, Command, Conversation, Values
+from bot.core.command import INSTRUCTORS, Arg, BadValue, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply
 
@@ -87,10 +88,10 @@ class Gradebook:
         return sum(grade.score_hundredths for grade in own), sum(grade.maximum for grade in own)
 
 
-async def load_gradebook(client: LmsClient, token: str) -> Gradebook:
-    assignments = await all_pages(lambda page: client.assignments(token, page=page))
-    book = empty_gradebook(await all_users(client, token), assignments)
-    return with_grades(book, await all_pages(lambda page: client.grades(token, page=page)))
+async def load_gradebook(lms: LmsClient) -> Gradebook:
+    assignments = await all_pages(lambda page: lms.assignments(page=page))
+    book = empty_gradebook(await all_users(lms), assignments)
+    return with_grades(book, await all_pages(lambda page: lms.grades(page=page)))
 
 
 def empty_gradebook(users: Iterable[User], assignments: Sequence[Assignment]) -> Gradebook:
@@ -198,65 +199,60 @@ def grade_cells(grade: Grade) -> list[str]:
     ]
 
 
-class GradebookCommand:
-    def __init__(self, client: LmsClient) -> None:
-        self._client = client
+def _form(word: str) -> str:
+    found = word.strip().lower()
+    if found not in {CSV, LONG, XLSX}:
+        raise BadValue(_("“{word}” is not a format. Choose xlsx, csv or long.", word=phrases.shorten(word)))
+    return found
 
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "gradebook",
-                N_("show all grades, or export them as a spreadsheet"),
-                "/gradebook csv",
-                self.show,
-                INSTRUCTORS,
-                (
-                    Arg(
-                        "form",
-                        N_("Type xlsx for Excel, csv for Canvas, or long for one row per grade."),
-                        parse=_form,
-                        required=False,
-                    ),
-                    PAGE,
-                ),
-                aside=True,
-            ),
-        )
 
-    async def show(self, conversation: Conversation, values: Values) -> Reply:
-        if values["form"] is None:
-            return await self._in_the_chat(conversation, values["page"])
-        book = without_withdrawn(await load_gradebook(self._client, conversation.token))
-        progress = await all_pages(lambda page: self._client.progress(conversation.token, page=page))
-        totals = {each.student: each.draft_total for each in progress if each.draft_total is not None}
-        book = replace(book, totals=totals)
-        if not book.students:
-            step = menu_button("assignments")
-            return card(_("There are no students yet."), buttons=[step])
-        return _as_file(book, values["form"])
+@router.command(
+    "gradebook",
+    N_("show all grades, or export them as a spreadsheet"),
+    "/gradebook csv",
+    INSTRUCTORS,
+    Arg(
+        "form",
+        N_("Type xlsx for Excel, csv for Canvas, or long for one row per grade."),
+        parse=_form,
+        required=False,
+    ),
+    PAGE,
+    aside=True,
+)
+async def show_gradebook(chat: Chat, values: Values) -> Reply:
+    if values["form"] is None:
+        return await _in_the_chat(chat, values["page"])
+    book = without_withdrawn(await load_gradebook(chat.lms))
+    progress = await all_pages(lambda page: chat.lms.progress(page=page))
+    totals = {each.student: each.draft_total for each in progress if each.draft_total is not None}
+    book = replace(book, totals=totals)
+    if not book.students:
+        step = menu_button("assignments")
+        return card(_("There are no students yet."), buttons=[step])
+    return _as_file(book, values["form"])
 
-    async def _in_the_chat(self, conversation: Conversation, page: int | None) -> Reply:
-        """Reads only the grades of the students on the page."""
-        token = conversation.token
-        shown = await read_page(
-            partial(self._client.progress_part, token), page, "gradebook", size=STUDENTS_SHOWN
-        )
-        if not shown.total:
-            return card(_("There are no students yet."), buttons=[menu_button("assignments")])
-        found = await all_pages(lambda page: self._client.assignments(token, page=page))
-        assignments = [each for each in found if not each.withdrawn]
-        if not assignments:
-            return card(_("There are no assignments yet."), buttons=[menu_button("newassignment")])
-        grades = await asyncio.gather(*(self._grades_of(token, each.student) for each in shown.items))
-        totals = {each.student: each.draft_total for each in shown.items if each.draft_total is not None}
-        # Sorted by submission: a later attempt overwrites an earlier one.
-        places = {(each.student, each.assignment_id): each for own in grades for each in own}
-        weights = await self._client.grade_weights(token) if totals else None
-        book = without_withdrawn(Gradebook((), assignments, places, totals=totals))
-        return await _chat_card(book, shown, weights)
 
-    async def _grades_of(self, token: str, student: str) -> list[Grade]:
-        return await all_pages(lambda page: self._client.grades(token, student=student, page=page))
+async def _in_the_chat(chat: Chat, page: int | None) -> Reply:
+    """Reads only the grades of the students on the page."""
+    shown = await read_page(chat.lms.progress_part, page, "gradebook", size=STUDENTS_SHOWN)
+    if not shown.total:
+        return card(_("There are no students yet."), buttons=[menu_button("assignments")])
+    found = await all_pages(lambda page: chat.lms.assignments(page=page))
+    assignments = [each for each in found if not each.withdrawn]
+    if not assignments:
+        return card(_("There are no assignments yet."), buttons=[menu_button("newassignment")])
+    grades = await asyncio.gather(*(_grades_of(chat, each.student) for each in shown.items))
+    totals = {each.student: each.draft_total for each in shown.items if each.draft_total is not None}
+    # Sorted by submission: a later attempt overwrites an earlier one.
+    places = {(each.student, each.assignment_id): each for own in grades for each in own}
+    weights = await chat.lms.grade_weights() if totals else None
+    book = without_withdrawn(Gradebook((), assignments, places, totals=totals))
+    return await _chat_card(book, shown, weights)
+
+
+async def _grades_of(chat: Chat, student: str) -> list[Grade]:
+    return await all_pages(lambda page: chat.lms.grades(student=student, page=page))
 
 
 async def _chat_card(book: Gradebook, shown: ListPage[Progress], weights: GradeWeights | None) -> Reply:
@@ -374,13 +370,6 @@ def _total(book: Gradebook, student: str) -> str:
     if not earned and not most:
         return _NONE
     return f"{phrases.format_points(earned)} / {phrases.format_points(most)}"
-
-
-def _form(word: str) -> str:
-    found = word.strip().lower()
-    if found not in {CSV, LONG, XLSX}:
-        raise BadValue(_("“{word}” is not a format. Choose xlsx, csv or long.", word=phrases.shorten(word)))
-    return found
 
 
 def _drafts_included(count: int) -> list[str]:

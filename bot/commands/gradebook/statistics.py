@@ -4,12 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
-from functools import partial
 
 from bot.charts import Bar, as_lines, bars, histogram, ranges
-from bot.client import LmsClient, Progress
+from bot.client import Progress
 from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment
-from bot.core.dates import Calendar
 from bot.commands.common.people import (
     STUDENT,
     all_users,
@@ -19,9 +17,11 @@ from bot.commands.common.people import (
     unknown_student,
 )
 from bot.commands.common.replies import PAGE, button, card, menu_button, read_page
+from bot.commands.gradebook import router
 from bot.commands.gradebook.course_total import total_lines, total_percent
+from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import INSTRUCTORS, STUDENTS, Command, Conversation, Values
+from bot.core.command import INSTRUCTORS, STUDENTS, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply, Role
 from bot.core.richtext import code
@@ -30,126 +30,106 @@ EXAMPLE = "/progress"
 CHART_NAME = "progress.png"
 
 
-class StatisticsCommand:
-    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
-        self._client = client
-        self._calendar = calendar
+@router.command(
+    "stats",
+    N_("show the statistics of an assignment"),
+    "/stats A1",
+    INSTRUCTORS,
+    replace(ASSIGNMENT, choices=assignment_choices),
+)
+async def show_statistics(chat: Chat, values: Values) -> Reply:
+    assignment = await find_assignment(chat, values["assignment"])
+    found = await chat.lms.statistics(assignment.id)
+    headline = _("Statistics of {assignment}", assignment=phrases.item_label(assignment.id, assignment.title))
+    details = [
+        _(
+            "Handed in {submitted} of {students}: {late} late, {overdue} overdue",
+            submitted=found.submitted,
+            students=found.students,
+            late=found.late,
+            overdue=found.missing,
+        ),
+        _("Graded {graded}, released {released}", graded=found.graded, released=found.released),
+        *([_("Excused {excused}", excused=found.excused)] if found.excused else []),
+    ]
+    missing = [button(_("Missing work"), "missing", assignment.id)] if found.missing else []
+    buttons = [
+        menu_button("pending", assignment.id),
+        *missing,
+        button(_("Gradebook"), "gradebook"),
+    ]
+    scores = found.scores_hundredths
+    if not scores:
+        return card(headline, *details, _("Nothing is graded yet."), buttons=buttons)
+    # A bonus can exceed the maximum.
+    counted = ranges(scores, -(-max(found.maximum, scores[-1]) // 100))
+    return card(
+        headline,
+        *details,
+        _(
+            "Mean {mean}, median {median}, of {points_max}",
+            mean=phrases.format_points(found.mean_hundredths),
+            median=phrases.format_points(found.median_hundredths),
+            points_max=phrases.format_points(found.maximum),
+        ),
+        _(
+            "Quartiles {lower} and {upper}, lowest {least}, highest {most}",
+            lower=phrases.format_points(found.lower_quartile_hundredths),
+            upper=phrases.format_points(found.upper_quartile_hundredths),
+            least=phrases.format_points(scores[0]),
+            most=phrases.format_points(scores[-1]),
+        ),
+        *(code(line) for line in as_lines(counted)),
+        buttons=buttons,
+        files=await histogram(
+            f"{assignment.id}-scores.png", headline, counted, _("Score after late penalty"), _("Students")
+        ),
+    )
 
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "stats",
-                N_("show the statistics of an assignment"),
-                "/stats A1",
-                self.show,
-                INSTRUCTORS,
-                (replace(ASSIGNMENT, choices=assignment_choices(self._client)),),
-            ),
-        )
 
-    async def show(self, conversation: Conversation, values: Values) -> Reply:
-        assignment = await find_assignment(self._client, self._calendar, conversation, values["assignment"])
-        found = await self._client.statistics(conversation.token, assignment.id)
-        headline = _(
-            "Statistics of {assignment}", assignment=phrases.item_label(assignment.id, assignment.title)
-        )
-        details = [
-            _(
-                "Handed in {submitted} of {students}: {late} late, {overdue} overdue",
-                submitted=found.submitted,
-                students=found.students,
-                late=found.late,
-                overdue=found.missing,
-            ),
-            _("Graded {graded}, released {released}", graded=found.graded, released=found.released),
-            *([_("Excused {excused}", excused=found.excused)] if found.excused else []),
-        ]
-        missing = [button(_("Missing work"), "missing", assignment.id)] if found.missing else []
-        buttons = [
-            menu_button("pending", assignment.id),
-            *missing,
-            button(_("Gradebook"), "gradebook"),
-        ]
-        scores = found.scores_hundredths
-        if not scores:
-            return card(headline, *details, _("Nothing is graded yet."), buttons=buttons)
-        # A bonus can exceed the maximum.
-        counted = ranges(scores, -(-max(found.maximum, scores[-1]) // 100))
+@router.command(
+    "progress",
+    N_("show what was read, handed in and graded"),
+    EXAMPLE,
+    STUDENTS | INSTRUCTORS,
+    PAGE,
+    STUDENT,
+    aside=True,
+    label=N_("Progress"),
+)
+async def show_progress(chat: Chat, values: Values) -> Reply:
+    if values["student"]:
+        require_instructor(chat, values["student"], EXAMPLE)
+        return await _student_card(await _progress_of(chat, values["student"]))
+    fetch = chat.lms.progress_part
+    shown = await read_page(fetch, values["page"], "progress")
+    if chat.role is Role.STUDENT and shown.total:
+        (own,) = shown.items
         return card(
-            headline,
-            *details,
-            _(
-                "Mean {mean}, median {median}, of {points_max}",
-                mean=phrases.format_points(found.mean_hundredths),
-                median=phrases.format_points(found.median_hundredths),
-                points_max=phrases.format_points(found.maximum),
-            ),
-            _(
-                "Quartiles {lower} and {upper}, lowest {least}, highest {most}",
-                lower=phrases.format_points(found.lower_quartile_hundredths),
-                upper=phrases.format_points(found.upper_quartile_hundredths),
-                least=phrases.format_points(scores[0]),
-                most=phrases.format_points(scores[-1]),
-            ),
-            *(code(line) for line in as_lines(counted)),
-            buttons=buttons,
-            files=await histogram(
-                f"{assignment.id}-scores.png", headline, counted, _("Score after late penalty"), _("Students")
-            ),
+            _("Your progress"),
+            *_lines(own),
+            buttons=[menu_button("grades")],
+            files=await _student_chart(_("Your progress"), own),
         )
+    headline = ngettext("{count} student", "{count} students", shown.total)
+    return card(
+        headline,
+        *(_student_line(each) for each in shown.items),
+        *shown.place,
+        buttons=[menu_button("pending")],
+        pager=shown.pager,
+        files=await _chart(headline, shown.items),
+    )
 
 
-class ProgressCommand:
-    def __init__(self, client: LmsClient) -> None:
-        self._client = client
-
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "progress",
-                N_("show what was read, handed in and graded"),
-                EXAMPLE,
-                self.read,
-                STUDENTS | INSTRUCTORS,
-                (PAGE, STUDENT),
-                aside=True,
-            ),
-        )
-
-    async def read(self, conversation: Conversation, values: Values) -> Reply:
-        if values["student"]:
-            require_instructor(conversation, values["student"], EXAMPLE)
-            return await _student_card(await self._progress_of(conversation.token, values["student"]))
-        fetch = partial(self._client.progress_part, conversation.token)
-        shown = await read_page(fetch, values["page"], "progress")
-        if conversation.role is Role.STUDENT and shown.total:
-            (own,) = shown.items
-            return card(
-                _("Your progress"),
-                *_lines(own),
-                buttons=[menu_button("grades")],
-                files=await _student_chart(_("Your progress"), own),
-            )
-        headline = ngettext("{count} student", "{count} students", shown.total)
-        return card(
-            headline,
-            *(_student_line(each) for each in shown.items),
-            *shown.place,
-            buttons=[menu_button("pending")],
-            pager=shown.pager,
-            files=await _chart(headline, shown.items),
-        )
-
-    async def _progress_of(self, token: str, words: str) -> Progress:
-        """`words`: a user name, or a name. Raises BadValue."""
-        if found := (await self._client.progress(token, words)).items:
-            return found[0]
-        names = names_of_students(
-            [user for user in await all_users(self._client, token) if not user.disabled]
-        )
-        if found := (await self._client.progress(token, find_student(names, words))).items:
-            return found[0]
-        raise unknown_student({}, words)  # disabled just now
+async def _progress_of(chat: Chat, words: str) -> Progress:
+    """`words`: a user name, or a name. Raises BadValue."""
+    if found := (await chat.lms.progress(words)).items:
+        return found[0]
+    names = names_of_students([user for user in await all_users(chat.lms) if not user.disabled])
+    if found := (await chat.lms.progress(find_student(names, words))).items:
+        return found[0]
+    raise unknown_student({}, words)  # disabled just now
 
 
 async def _student_card(progress: Progress) -> Reply:

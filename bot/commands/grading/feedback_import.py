@@ -10,19 +10,19 @@ from collections.abc import Collection, Mapping, Sequence
 from functools import partial
 from typing import NamedTuple
 
-from bot.client import File, GradeImportOutcome, ImportedGrade, LmsClient, LmsError, Receipt
+from bot.client import File, GradeImportOutcome, ImportedGrade, LmsError, Receipt
 from bot.commands.common.archives import UNPACKED_BYTES_MAX
 from bot.commands.common.arguments import number_of
-from bot.core.dates import Calendar
 from bot.commands.common.replies import card, saved_card
-from bot.commands.common.upgrades import require_upgraded
-from bot.commands.gradebook.grade_import import CheckedSheet, GradeImport
+from bot.commands.gradebook.grade_import import CheckedSheet, check_sheet, run_import
 from bot.commands.gradebook.grade_requests import stage
+from bot.commands.grading import router
 from bot.commands.grading.grading import count_drafts, release_button
 from bot.commands.grading.returned_feedback import Contents, FeedbackFile, Matched, ReturnedArchives, match
+from bot.commands.routing import Chat
 from bot.commands.submissions.submission_folders import Work
 from bot.core import phrases
-from bot.core.command import BASIS, INSTRUCTORS, Arg, BadFiles, BadValue, Card, Command, Conversation, Values
+from bot.core.command import BASIS, INSTRUCTORS, Arg, BadFiles, BadValue, Card, Values
 from bot.core.i18n import N_, _, duration, ngettext
 from bot.core.messages import Button, Reply
 
@@ -45,148 +45,129 @@ class _Chosen(NamedTuple):
     """Of the files in that folder."""
 
 
-class FeedbackImport:
-    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
-        self._client = client
-        self._grades = GradeImport(client, calendar)
+async def preview(chat: Chat, values: Values) -> Card:
+    """The basis has a digest of the archive, the place and the basis of the sheet with new grades, the
+    feedback, and its assignments."""
+    archives = ReturnedArchives(chat, values["files"])
+    contents = await archives.contents()
+    place, sheet = await _check_sheets(chat, contents)
+    matched = await match(chat.lms, contents, sheet.graded)
+    lines = [*_feedback_lines(matched.feedback), *_left_out(matched)]
+    if sheet.details:
+        lines += [_("Grades:"), *sheet.details]
+    if matched.feedback:
+        headline = _("Attach {files}?", files=_files_of_students(matched.feedback))
+    elif sheet.basis:
+        headline = ngettext("Import {count} grade?", "Import {count} grades?", len(sheet.graded))
+    else:
+        raise BadFiles("\n".join([_("This archive contains no new feedback."), *lines]))
+    assignments = sorted({work.newest.assignment_id for work, _files in matched.feedback.values()})
+    basis = json.dumps(
+        [archives.digest, place, sheet.basis, _chosen(matched.feedback, contents), assignments]
+    )
+    return Card(card(headline, *lines), basis)
 
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "importfeedback",
-                N_("return feedback files to many students in a zip archive"),
-                "/importfeedback",
-                self.take,
-                INSTRUCTORS,
-                (
-                    Arg(
-                        "files",
-                        N_(
-                            "Please send your feedback as a zip archive, in the folders that you got from "
-                            "/download. You can leave out the submissions. If it is larger than 20 MB, send "
-                            "several archives in one message."
-                        ),
-                        files=True,
-                        file_bytes_max=UNPACKED_BYTES_MAX,
-                        sent_together=True,
-                    ),
-                ),
-                confirm=self.preview,
-                confirm_label=N_("Import"),
-            ),
+
+async def _check_sheets(chat: Chat, contents: Contents) -> tuple[int, CheckedSheet]:
+    """The sheet with new grades, and its place. Somebody may have saved the CSV file as a workbook beside
+    it."""
+    found = [await check_sheet(chat, sheet) for sheet in contents.sheets]
+    changed = [place for place, sheet in enumerate(found) if sheet.basis]
+    if len(changed) > 1:
+        return 0, CheckedSheet(
+            details=[_("Several files have new grades. Please send them one by one with /importgrades.")]
         )
+    place = changed[0] if changed else 0
+    return place, found[place] if found else CheckedSheet()
 
-    async def preview(self, conversation: Conversation, values: Values) -> Card:
-        """The basis has a digest of the archive, the place and the basis of the sheet with new grades, the
-        feedback, and its assignments."""
-        archives = ReturnedArchives(conversation, values["files"])
-        contents = await archives.contents()
-        place, sheet = await self._check_sheets(conversation, contents)
-        matched = await match(self._client, conversation.token, contents, sheet.graded)
-        lines = [*_feedback_lines(matched.feedback), *_left_out(matched)]
-        if sheet.details:
-            lines += [_("Grades:"), *sheet.details]
-        if matched.feedback:
-            headline = _("Attach {files}?", files=_files_of_students(matched.feedback))
-        elif sheet.basis:
-            headline = ngettext("Import {count} grade?", "Import {count} grades?", len(sheet.graded))
-        else:
-            raise BadFiles("\n".join([_("This archive contains no new feedback."), *lines]))
-        assignments = sorted({work.newest.assignment_id for work, _files in matched.feedback.values()})
-        basis = json.dumps(
-            [archives.digest, place, sheet.basis, _chosen(matched.feedback, contents), assignments]
+
+@router.command(
+    "importfeedback",
+    N_("return feedback files to many students in a zip archive"),
+    "/importfeedback",
+    INSTRUCTORS,
+    Arg(
+        "files",
+        N_(
+            "Please send your feedback as a zip archive, in the folders that you got from "
+            "/download. You can leave out the submissions. If it is larger than 20 MB, send "
+            "several archives in one message."
+        ),
+        files=True,
+        file_bytes_max=UNPACKED_BYTES_MAX,
+        sent_together=True,
+    ),
+    confirm=preview,
+    confirm_label=N_("Import"),
+    label=N_("Return feedback"),
+)
+async def import_feedback(chat: Chat, values: Values) -> Reply:
+    """Imports what the card has shown, so that a retry sends the same request."""
+    archives = ReturnedArchives(chat, values["files"])
+    contents = await archives.contents()
+    digest, place, sheet_basis, shown, *rest = json.loads(values[BASIS])
+    # A card of an earlier release has no `rest`.
+    if archives.digest != digest or not rest:
+        raise BadValue(_("The file has changed since I checked it. Please start again with /importfeedback."))
+    feedback = {
+        chosen.submission_id: (chosen.name, [contents.folders[chosen.folder][at] for at in chosen.places])
+        for chosen in map(_Chosen._make, shown)
+    }
+    send = partial(_import, chat, archives, feedback) if feedback else None
+    done = [_("Attached {files}", files=_files_of_students(feedback))] if feedback else []
+    assignments = set(rest[0])
+    if sheet_basis:
+        receipt, graded = await run_import(chat, contents.sheets[place], sheet_basis, send=send)
+        counts = receipt.item.counts
+        done.append(
+            ngettext("Imported {count} grade", "Imported {count} grades", counts.added + counts.changed)
         )
-        return Card(card(headline, *lines), basis)
+        assignments.update(graded)
+    else:
+        receipt = await _import(chat, archives, feedback, ())
+    return saved_card(
+        receipt,
+        *done,
+        _("Students see grades and feedback after you release them."),
+        buttons=await _releases(chat, assignments),
+    )
 
-    async def _check_sheets(self, conversation: Conversation, contents: Contents) -> tuple[int, CheckedSheet]:
-        """The sheet with new grades, and its place. Somebody may have saved the CSV file as a workbook beside
-        it."""
-        found = [await self._grades.check(conversation, sheet) for sheet in contents.sheets]
-        changed = [place for place, sheet in enumerate(found) if sheet.basis]
-        if len(changed) > 1:
-            return 0, CheckedSheet(
-                details=[_("Several files have new grades. Please send them one by one with /importgrades.")]
-            )
-        place = changed[0] if changed else 0
-        return place, found[place] if found else CheckedSheet()
 
-    async def take(self, conversation: Conversation, values: Values) -> Reply:
-        """Imports what the card has shown, so that a retry sends the same request."""
-        archives = ReturnedArchives(conversation, values["files"])
-        contents = await archives.contents()
-        digest, place, sheet_basis, shown, *rest = json.loads(values[BASIS])
-        # A card of an earlier release has no `rest`.
-        if archives.digest != digest or not rest:
-            raise BadValue(
-                _("The file has changed since I checked it. Please start again with /importfeedback.")
-            )
-        feedback = {
-            chosen.submission_id: (chosen.name, [contents.folders[chosen.folder][at] for at in chosen.places])
-            for chosen in map(_Chosen._make, shown)
-        }
-        send = partial(self._import, conversation, archives, feedback) if feedback else None
-        done = [_("Attached {files}", files=_files_of_students(feedback))] if feedback else []
-        assignments = set(rest[0])
-        if sheet_basis:
-            receipt, graded = await self._grades.run_import(
-                conversation, contents.sheets[place], sheet_basis, send=send
-            )
-            counts = receipt.item.counts
-            done.append(
-                ngettext("Imported {count} grade", "Imported {count} grades", counts.added + counts.changed)
-            )
-            assignments.update(graded)
-        else:
-            receipt = await self._import(conversation, archives, feedback, ())
-        return saved_card(
-            receipt,
-            *done,
-            _("Students see grades and feedback after you release them."),
-            buttons=await self._releases(conversation, assignments),
-        )
-
-    async def _import(
-        self,
-        conversation: Conversation,
-        archives: ReturnedArchives,
-        feedback: Mapping[str, tuple[str, Sequence[FeedbackFile]]],
-        grades: Sequence[ImportedGrade],
-    ) -> Receipt[GradeImportOutcome]:
-        """Uploads the files that the classroom does not have yet. Then one request imports everything."""
-        described = {id_: [_described(file) for file in files] for id_, (_name, files) in feedback.items()}
-        staged = await stage(self._client, conversation, grades, described)
+async def _import(
+    chat: Chat,
+    archives: ReturnedArchives,
+    feedback: Mapping[str, tuple[str, Sequence[FeedbackFile]]],
+    grades: Sequence[ImportedGrade],
+) -> Receipt[GradeImportOutcome]:
+    """Uploads the files that the classroom does not have yet. Then one request imports everything."""
+    described = {id_: [_described(file) for file in files] for id_, (_name, files) in feedback.items()}
+    staged = await stage(chat, grades, described)
+    tried = await chat.lms.import_staged(secrets.token_hex(16), staged, dry_run=True)
+    wanted = set(tried.item.missing_files)
+    missing = {
+        file.sha256: (name, file)
+        for name, files in feedback.values()
+        for file in files
+        if file.sha256 in wanted
+    }
+    if sum(file.packed.size for _name, file in missing.values()) >= ANNOUNCED_BYTES_MIN:
+        attaching = _("Attaching {files}. This can take a minute.", files=_files_of_students(feedback))
+        await chat.send(card(attaching))
+    for name, file in missing.values():
         try:
-            # A new request id each time, so that the dry run is not answered from the first one.
-            tried = await self._client.import_staged(
-                conversation.token, secrets.token_hex(16), staged, dry_run=True
-            )
+            content = await archives.read(file)
+            await chat.lms.upload(file.name, _described(file).media_type, content)
         except LmsError as error:
-            require_upgraded(error, "importfeedback")
-            raise
-        wanted = set(tried.item.missing_files)
-        missing = {
-            file.sha256: (name, file)
-            for name, files in feedback.values()
-            for file in files
-            if file.sha256 in wanted
-        }
-        if sum(file.packed.size for _name, file in missing.values()) >= ANNOUNCED_BYTES_MIN:
-            attaching = _("Attaching {files}. This can take a minute.", files=_files_of_students(feedback))
-            await conversation.send(card(attaching))
-        for name, file in missing.values():
-            try:
-                content = await archives.read(file)
-                await self._client.upload(conversation.token, file.name, _described(file).media_type, content)
-            except LmsError as error:
-                raise _interrupted(error, name) from error
-        return await self._client.import_staged(conversation.token, conversation.request_id, staged)
+            raise _interrupted(error, name) from error
+    return await chat.lms.import_staged(chat.request_id, staged)
 
-    async def _releases(self, conversation: Conversation, assignments: Collection[str]) -> list[Button]:
-        buttons = []
-        for each in sorted(assignments, key=number_of):
-            drafts = await count_drafts(self._client, conversation, each)
-            buttons += [release_button(each, count) for count in drafts.values()]
-        return buttons
+
+async def _releases(chat: Chat, assignments: Collection[str]) -> list[Button]:
+    buttons = []
+    for each in sorted(assignments, key=number_of):
+        drafts = await count_drafts(chat, each)
+        buttons += [release_button(each, count) for count in drafts.values()]
+    return buttons
 
 
 def _described(file: FeedbackFile) -> File:

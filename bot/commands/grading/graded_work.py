@@ -4,14 +4,16 @@ from __future__ import annotations
 
 import re
 
-from bot.client import Grade, LmsClient, LmsError
+from bot.client import Grade
 from bot.client import Part as ListPart
 from bot.commands.common import arguments
 from bot.commands.common.people import all_users, find_student, person_name, student_names
 from bot.commands.common.replies import all_pages
+from bot.commands.routing import Chat
 from bot.commands.submissions.submissions import SUBMISSION_ID, grade_of
 from bot.core import phrases
-from bot.core.command import Arg, BadValue, Choice, Choices, Conversation, Part, Values
+from bot.core.command import Arg, BadValue, Choice, Choices, Part, Values
+from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
 
 _ASSIGNMENT = re.compile(r"A[1-9]\d{0,8}", re.ASCII | re.IGNORECASE)
@@ -30,81 +32,80 @@ def _student_follows(so_far: str, word: str) -> bool:
     return _ASSIGNMENT.fullmatch(so_far) is not None and " " not in word
 
 
-class WorkArgument:
-    """The argument `submission` of /grade."""
+def work_arg(submissions: Choices) -> Arg:
+    """`submissions` are the choices as long as nothing is given."""
 
-    def __init__(self, client: LmsClient) -> None:
-        self._client = client
+    async def choices(chat: Chat, values: Values) -> list[Choice]:
+        if _is_complete(values["submission"]):
+            return await submissions(chat, values)
+        return await _without_submission(chat, values["submission"])
 
-    def arg(self, submissions: Choices) -> Arg:
-        """`submissions` are the choices as long as nothing is given."""
+    return Arg(
+        "submission",
+        N_("Which submission? Or an assignment and a student, such as A1 ada."),
+        parse=parse_work,
+        goes_on=_student_follows,
+        choices=choices,
+        count_choices=_count_ungraded,
+        parts=_next_question,
+        check=_with_username,
+    )
 
-        async def choices(conversation: Conversation, values: Values) -> list[Choice]:
-            if _is_complete(values["submission"]):
-                return await submissions(conversation, values)
-            return await self._without_submission(conversation, values["submission"])
 
-        return Arg(
-            "submission",
-            N_("Which submission? Or an assignment and a student, such as A1 ada."),
-            parse=parse_work,
-            goes_on=_student_follows,
-            choices=choices,
-            count_choices=self._count_ungraded,
-            parts=self._next_question,
-            check=self._with_username,
-        )
+async def resolve_work(chat: Chat, work: str) -> str:
+    """With the user name of the student, as LmsClient.put_grade takes it. Raises LmsError with the field
+    `submission`."""
+    try:
+        return await _with_username(chat, work)
+    except BadValue as bad:
+        why = str(bad)
+        raise BadArgument("submission", why) from bad
 
-    async def resolve(self, conversation: Conversation, work: str) -> str:
-        """With the user name of the student, as LmsClient.put_grade takes it. Raises LmsError with the field
-        `submission`."""
-        try:
-            return await self._with_username(conversation, work)
-        except BadValue as bad:
-            why = str(bad)
-            raise LmsError("INVALID_ARGUMENT", "INVALID_FIELD", why, {"submission": why}) from bad
 
-    async def _with_username(self, conversation: Conversation, work: str) -> str:
-        """Raises BadValue."""
-        assignment_id, _space, student = work.partition(" ")
-        if not student:
-            return work
-        names = await student_names(self._client, conversation.token, [student])
-        return f"{assignment_id} {find_student(names, student)}"
+async def _with_username(chat: Chat, work: str) -> str:
+    """Raises BadValue."""
+    assignment_id, _space, student = work.partition(" ")
+    if not student:
+        return work
+    names = await student_names(chat.lms, [student])
+    return f"{assignment_id} {find_student(names, student)}"
 
-    async def grade(self, conversation: Conversation, work: str | None) -> Grade | None:
-        """The current grade, drafts included."""
-        if work is None:
-            return None
-        assignment_id, _space, student = (await self.resolve(conversation, work)).partition(" ")
-        if not student:
-            return await grade_of(self._client, conversation, work)
-        grades = await self._client.grades_of(conversation.token, assignment_id, [student])
-        return grades[-1] if grades else None
 
-    async def _count_ungraded(self, conversation: Conversation, values: Values) -> int:
-        """0 if the choices are students."""
-        if not _is_complete(values["submission"]):
-            return 0
-        first = ListPart(0, 1, one_per_team=True)
-        return (await self._client.submissions_part(conversation.token, first, pending=True)).total
+async def grade_of_work(chat: Chat, work: str | None) -> Grade | None:
+    """The current grade, drafts included."""
+    if work is None:
+        return None
+    assignment_id, _space, student = (await resolve_work(chat, work)).partition(" ")
+    if not student:
+        return await grade_of(chat, work)
+    grades = await chat.lms.grades_of(assignment_id, [student])
+    return grades[-1] if grades else None
 
-    async def _next_question(self, conversation: Conversation, values: Values) -> Part | None:
-        work = values["submission"]
-        if _is_complete(work):
-            return None
-        names = await student_names(self._client, conversation.token)
-        return Part(_("Which student?"), lambda answer: f"{work} {find_student(names, person_name(answer))}")
 
-    async def _without_submission(self, conversation: Conversation, assignment_id: str) -> list[Choice]:
-        token = conversation.token
-        submitted = await all_pages(lambda page: self._client.submissions(token, assignment_id, page=page))
-        attempts = {each.student for each in submitted}
-        return [
-            Choice(user.username, phrases.name_and_username(user.display_name, user.username))
-            for user in await all_users(self._client, conversation.token)
-            if user.role == "student" and not user.disabled and user.username not in attempts
-        ]
+async def _count_ungraded(chat: Chat, values: Values) -> int:
+    """0 if the choices are students."""
+    if not _is_complete(values["submission"]):
+        return 0
+    first = ListPart(0, 1, one_per_team=True)
+    return (await chat.lms.submissions_part(first, pending=True)).total
+
+
+async def _next_question(chat: Chat, values: Values) -> Part | None:
+    work = values["submission"]
+    if _is_complete(work):
+        return None
+    names = await student_names(chat.lms)
+    return Part(_("Which student?"), lambda answer: f"{work} {find_student(names, person_name(answer))}")
+
+
+async def _without_submission(chat: Chat, assignment_id: str) -> list[Choice]:
+    submitted = await all_pages(lambda page: chat.lms.submissions(assignment_id, page=page))
+    attempts = {each.student for each in submitted}
+    return [
+        Choice(user.username, phrases.name_and_username(user.display_name, user.username))
+        for user in await all_users(chat.lms)
+        if user.role == "student" and not user.disabled and user.username not in attempts
+    ]
 
 
 def _is_complete(work: str | None) -> bool:

@@ -6,10 +6,9 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from functools import partial
 
-from bot.client import Grade, LmsClient, LmsError, Regrade, RubricLine
+from bot.client import Grade, Regrade, RubricLine
 from bot.commands.common import arguments
 from bot.commands.common.arguments import EXCUSED
-from bot.core.dates import Calendar
 from bot.commands.common.replies import (
     PAGE,
     all_pages,
@@ -24,8 +23,11 @@ from bot.commands.common.replies import (
     saved_card,
 )
 from bot.commands.gradebook.course_total import total_lines
+from bot.commands.grading import router
+from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import INSTRUCTORS, STUDENTS, Arg, BadValue, Choice, Command, Conversation, Values
+from bot.core.command import INSTRUCTORS, STUDENTS, Arg, BadValue, Choice, Values
+from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, join, quote
@@ -40,87 +42,75 @@ REGRADE_ID = arguments.item_id("R")
 REASON_CHARACTERS_MAX = 2_000
 
 
-class Grades:
-    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
-        self._client = client
-        self._calendar = calendar
+@router.command(
+    "grades",
+    N_("your grades and feedback"),
+    "/grades A1",
+    STUDENTS,
+    Arg(
+        "assignment",
+        N_("Which assignment's grade?"),
+        parse=arguments.item_id("A"),
+        required=False,
+    ),
+    Arg(
+        "file",
+        N_("Which file? Its number."),
+        parse=arguments.whole_number(1, arguments.FILES_MAX),
+        required=False,
+    ),
+    PAGE,
+    aside=True,
+    lists=("assignments",),
+    label=N_("My grades"),
+)
+async def list_grades(chat: Chat, values: Values) -> Reply:
+    grades = await all_pages(lambda page: chat.lms.grades(page=page))
+    # Sorted by attempt: the newest graded one overwrites the others.
+    newest = {grade.assignment_id: grade for grade in grades}
+    wanted = values["assignment"]
+    if wanted:
+        if wanted not in newest:
+            # Raises if there is no such assignment.
+            await chat.lms.assignment(wanted)
+            raise BadValue(_("You have no grade for {assignment} yet.", assignment=wanted))
+        if values["file"]:
+            grade, back = newest[wanted], menu_button("grades")
+            return await file_card(chat, grade.id, grade.files, values["file"], back)
+        return await _one_grade(chat, newest[wanted])
+    if not grades:
+        return card(_("You have no grades yet."), buttons=[menu_button("submissions")])
+    by_assignment = sorted(newest.values(), key=lambda grade: arguments.number_of(grade.assignment_id))
+    shown = paginate(by_assignment, values["page"], "grades")
+    progress = await chat.lms.progress()
+    total = next((each.total for each in progress.items), None)
+    return card(
+        *(_points_so_far(newest.values()) if total is None else total_lines(total)),
+        *(line for grade in shown.items for line in _grade_lines(grade)),
+        *shown.place,
+        buttons=[*(_open_grade(grade) for grade in shown.items), menu_button("progress")],
+        pager=shown.pager,
+    )
 
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "grades",
-                N_("your grades and feedback"),
-                "/grades A1",
-                self.grades,
-                STUDENTS,
-                (
-                    Arg(
-                        "assignment",
-                        N_("Which assignment's grade?"),
-                        parse=arguments.item_id("A"),
-                        required=False,
-                    ),
-                    Arg(
-                        "file",
-                        N_("Which file? Its number."),
-                        parse=arguments.whole_number(1, arguments.FILES_MAX),
-                        required=False,
-                    ),
-                    PAGE,
-                ),
-                aside=True,
-                lists=("assignments",),
-            ),
-        )
 
-    async def grades(self, conversation: Conversation, values: Values) -> Reply:
-        grades = await all_pages(lambda page: self._client.grades(conversation.token, page=page))
-        # Sorted by attempt: the newest graded one overwrites the others.
-        newest = {grade.assignment_id: grade for grade in grades}
-        wanted = values["assignment"]
-        if wanted:
-            if wanted not in newest:
-                # Raises if there is no such assignment.
-                await self._client.assignment(conversation.token, wanted)
-                raise BadValue(_("You have no grade for {assignment} yet.", assignment=wanted))
-            if values["file"]:
-                grade, back = newest[wanted], menu_button("grades")
-                return await file_card(
-                    self._client, conversation, grade.id, grade.files, values["file"], back
-                )
-            return await self._one_grade(conversation, newest[wanted])
-        if not grades:
-            return card(_("You have no grades yet."), buttons=[menu_button("submissions")])
-        by_assignment = sorted(newest.values(), key=lambda grade: arguments.number_of(grade.assignment_id))
-        shown = paginate(by_assignment, values["page"], "grades")
-        progress = await self._client.progress(conversation.token)
-        total = next((each.total for each in progress.items), None)
-        return card(
-            *(_points_so_far(newest.values()) if total is None else total_lines(total)),
-            *(line for grade in shown.items for line in _grade_lines(grade)),
-            *shown.place,
-            buttons=[*(_open_grade(grade) for grade in shown.items), menu_button("progress")],
-            pager=shown.pager,
-        )
-
-    async def _one_grade(self, conversation: Conversation, grade: Grade) -> Reply:
-        assignment = await self._client.assignment(conversation.token, grade.assignment_id)
-        files = await attached_files(self._client, conversation, grade.id, grade.files)
-        return card(
-            (f"{grade.assignment_id}: {grade.assignment_title}, {grade_points(grade)} ({grade.id})"),
-            *grade_details(grade, assignment.rules.rubric),
-            _(
-                "Graded by {grader}, {when}",
-                grader=grade.grader,
-                when=self._calendar.absolute(grade.graded_at),
-            ),
-            buttons=[
-                *file_buttons("grades", grade.assignment_id, grade.files),
-                button(_("Request a regrade"), "regrade", grade.assignment_id),
-                menu_button("grades"),
-            ],
-            files=files,
-        )
+async def _one_grade(chat: Chat, grade: Grade) -> Reply:
+    assignment = await chat.lms.assignment(grade.assignment_id)
+    files = await attached_files(chat, grade.id, grade.files)
+    return card(
+        (f"{grade.assignment_id}: {grade.assignment_title}, {grade_points(grade)} ({grade.id})"),
+        *grade_details(grade, assignment.rules.rubric),
+        _(
+            "Graded by {grader}, {when}",
+            grader=grade.grader,
+            when=chat.calendar.absolute(grade.graded_at),
+        ),
+        buttons=[
+            *file_buttons("grades", grade.assignment_id, grade.files),
+            button(_("Request a regrade"), "regrade", grade.assignment_id),
+            menu_button("grades"),
+        ],
+        files=files,
+    )
 
 
 def _points_so_far(grades: Iterable[Grade]) -> list[str]:
@@ -190,124 +180,110 @@ def _rubric_line(criterion: str, hundredths: int, points_max: int | None) -> str
     return f"   {criterion}: {points}" if points_max is None else f"   {criterion}: {points} / {points_max}"
 
 
-class Regrades:
-    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
-        self._client = client
-        self._calendar = calendar
+async def _graded(chat: Chat, values: Values) -> list[Choice]:
+    grades = await all_pages(lambda page: chat.lms.grades(page=page))
+    if not grades:
+        raise BadValue(_("You have no grades yet."))
+    titles = {grade.assignment_id: grade.assignment_title for grade in grades}
+    return [Choice(each, phrases.item_label(each, title)) for each, title in titles.items()]
 
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "regrade",
-                N_("request a regrade"),
-                "/regrade A1 My proof is on page 2.",
-                self.request,
-                STUDENTS,
-                (
-                    Arg(
-                        "assignment",
-                        N_("Which assignment's grade?"),
-                        parse=arguments.item_id("A"),
-                        choices=self._graded,
-                    ),
-                    Arg(
-                        "reason",
-                        N_("Why should it be regraded?"),
-                        parse=arguments.bounded(REASON_CHARACTERS_MAX),
-                        rest=True,
-                    ),
-                ),
-                lists=("grades",),
-            ),
-            Command(
-                "regrades",
-                N_("list regrade requests"),
-                "/regrades R1",
-                self.read,
-                STUDENTS | INSTRUCTORS,
-                (Arg("request", N_("Which regrade request?"), parse=REGRADE_ID, required=False), PAGE),
-                aside=True,
-                lists=("regrades",),
-            ),
-        )
 
-    async def request(self, conversation: Conversation, values: Values) -> Reply:
-        receipt = await self._client.request_regrade(
-            conversation.token, conversation.request_id, values["assignment"], values["reason"]
-        )
-        regrade = receipt.item
-        title = phrases.item_label(regrade.assignment_id, regrade.assignment_title)
-        if len(regrade.messages) == 1:
-            headline = _(
-                "Requested a regrade of {assignment}: {regrade}", assignment=title, regrade=regrade.id
+@router.command(
+    "regrade",
+    N_("request a regrade"),
+    "/regrade A1 My proof is on page 2.",
+    STUDENTS,
+    Arg(
+        "assignment",
+        N_("Which assignment's grade?"),
+        parse=arguments.item_id("A"),
+        choices=_graded,
+    ),
+    Arg(
+        "reason",
+        N_("Why should it be regraded?"),
+        parse=arguments.bounded(REASON_CHARACTERS_MAX),
+        rest=True,
+    ),
+    lists=("grades",),
+)
+async def request_regrade(chat: Chat, values: Values) -> Reply:
+    receipt = await chat.lms.request_regrade(chat.request_id, values["assignment"], values["reason"])
+    regrade = receipt.item
+    title = phrases.item_label(regrade.assignment_id, regrade.assignment_title)
+    if len(regrade.messages) == 1:
+        headline = _("Requested a regrade of {assignment}: {regrade}", assignment=title, regrade=regrade.id)
+    else:
+        headline = _("Added to {regrade} about {assignment}", assignment=title, regrade=regrade.id)
+    return saved_card(
+        receipt,
+        headline,
+        _("The instructors are notified. You will be notified when they answer."),
+        buttons=[button(phrases.open_item(regrade.id), "regrades", regrade.id), menu_button("grades")],
+    )
+
+
+@router.command(
+    "regrades",
+    N_("list regrade requests"),
+    "/regrades R1",
+    STUDENTS | INSTRUCTORS,
+    Arg("request", N_("Which regrade request?"), parse=REGRADE_ID, required=False),
+    PAGE,
+    aside=True,
+    lists=("regrades",),
+    label=N_("Regrade requests"),
+)
+async def list_regrades(chat: Chat, values: Values) -> Reply:
+    if values["request"]:
+        regrade = await chat.lms.regrade(values["request"])
+        return _thread(chat, regrade, chat.role)
+    instructor = chat.role is Role.INSTRUCTOR
+    fetch = partial(chat.lms.regrades_part, pending=instructor)
+    shown = await read_page(fetch, values["page"], "regrades")
+    if not shown.total:
+        return _no_requests(instructor)
+    return card(
+        ngettext("{count} regrade request", "{count} regrade requests", shown.total),
+        *(
+            _regrade_line(
+                each.id,
+                each.assignment_id,
+                each.student_name,
+                chat.calendar.absolute(each.requested_at),
+                each.resolved,
             )
-        else:
-            headline = _("Added to {regrade} about {assignment}", assignment=title, regrade=regrade.id)
-        return saved_card(
-            receipt,
-            headline,
-            _("The instructors are notified. You will be notified when they answer."),
-            buttons=[button(phrases.open_item(regrade.id), "regrades", regrade.id), menu_button("grades")],
-        )
-
-    async def read(self, conversation: Conversation, values: Values) -> Reply:
-        if values["request"]:
-            regrade = await self._client.regrade(conversation.token, values["request"])
-            return self._thread(regrade, conversation.role)
-        instructor = conversation.role is Role.INSTRUCTOR
-        fetch = partial(self._client.regrades_part, conversation.token, pending=instructor)
-        shown = await read_page(fetch, values["page"], "regrades")
-        if not shown.total:
-            return _no_requests(instructor)
-        return card(
-            ngettext("{count} regrade request", "{count} regrade requests", shown.total),
-            *(
-                _regrade_line(
-                    each.id,
-                    each.assignment_id,
-                    each.student_name,
-                    self._calendar.absolute(each.requested_at),
-                    each.resolved,
-                )
-                for each in shown.items
-            ),
-            *shown.place,
-            buttons=[button(phrases.open_item(each.id), "regrades", each.id) for each in shown.items],
-            pager=shown.pager,
-        )
-
-    def _thread(self, regrade: Regrade, role: Role) -> Reply:
-        messages: list[Text] = []
-        for each in regrade.messages:
-            who = _("{author}, {when}:", author=each.author, when=self._calendar.absolute(each.written_at))
-            messages.append(join((f"{who} ", quote(each.text))))
-        title = phrases.item_label(regrade.assignment_id, regrade.assignment_title)
-        shown = card(
-            _regrade_headline(regrade.id, title, regrade.student_name, regrade.resolved),
-            *messages,
-            buttons=_request_buttons(regrade, role),
-        )
-        if role is Role.INSTRUCTOR and not regrade.resolved:
-            return replace(shown, on_reply=f"resolve:{regrade.id}:close=no")
-        return shown
-
-    async def _graded(self, conversation: Conversation, values: Values) -> list[Choice]:
-        grades = await all_pages(lambda page: self._client.grades(conversation.token, page=page))
-        if not grades:
-            raise BadValue(_("You have no grades yet."))
-        titles = {grade.assignment_id: grade.assignment_title for grade in grades}
-        return [Choice(each, phrases.item_label(each, title)) for each, title in titles.items()]
+            for each in shown.items
+        ),
+        *shown.place,
+        buttons=[button(phrases.open_item(each.id), "regrades", each.id) for each in shown.items],
+        pager=shown.pager,
+    )
 
 
-async def reply_to_regrade(client: LmsClient, conversation: Conversation, values: Values) -> Reply:
+def _thread(chat: Chat, regrade: Regrade, role: Role) -> Reply:
+    messages: list[Text] = []
+    for each in regrade.messages:
+        who = _("{author}, {when}:", author=each.author, when=chat.calendar.absolute(each.written_at))
+        messages.append(join((f"{who} ", quote(each.text))))
+    title = phrases.item_label(regrade.assignment_id, regrade.assignment_title)
+    shown = card(
+        _regrade_headline(regrade.id, title, regrade.student_name, regrade.resolved),
+        *messages,
+        buttons=_request_buttons(regrade, role),
+    )
+    if role is Role.INSTRUCTOR and not regrade.resolved:
+        return replace(shown, on_reply=f"resolve:{regrade.id}:close=no")
+    return shown
+
+
+async def reply_to_regrade(chat: Chat, values: Values) -> Reply:
     """Reply with values["text"], close the request, or both. Raises LmsError."""
     close = values["close"] is not False
     if not close and not values["text"]:
         why = _("Write a reply, or close the request.")
-        raise LmsError("INVALID_ARGUMENT", "INVALID_FIELD", why, {"text": why})
-    receipt = await client.reply_regrade(
-        conversation.token, conversation.request_id, values["item"], values["text"] or "", close
-    )
+        raise BadArgument("text", why)
+    receipt = await chat.lms.reply_regrade(chat.request_id, values["item"], values["text"] or "", close)
     regrade = receipt.item
     about = {"regrade": regrade.id, "student": regrade.student_name}
     return saved_card(

@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from bot.client import LmsClient, LmsError
+from bot.client import LmsError
 from bot.commands.assignments.assignments import find_assignment
 from bot.commands.common import arguments
-from bot.core.dates import Calendar
 from bot.commands.common.replies import all_pages, card, menu_button, saved_card
-from bot.commands.common.upgrades import require_upgraded
+from bot.commands.grading import router
 from bot.commands.grading.grades import grade_details, grade_points
 from bot.commands.grading.grading import (
     CONTINUE_ANYWAY_PROMPT,
@@ -16,139 +15,126 @@ from bot.commands.grading.grading import (
     count_drafts,
     next_ungraded,
 )
-from bot.commands.submissions.submissions import grade_of
 from bot.commands.grading.team_grades import recipients_in, team_grades
+from bot.commands.routing import Chat
+from bot.commands.submissions.submissions import grade_of
 from bot.core import phrases
-from bot.core.command import INSTRUCTORS, Arg, BadValue, Choice, Command, Conversation, Values
+from bot.core.command import INSTRUCTORS, Arg, BadValue, Choice, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
 
+_VERSION = VersionArgument(
+    "version",
+    lambda chat, values: grade_of(chat, values["item"]),
+    CONTINUE_ANYWAY_PROMPT,
+    label=lambda current, _values: phrases.shorten(
+        _("Release {points} to {student}", points=grade_points(current), student=current.student_name)
+    ),
+)
 
-class ReleaseCommand:
-    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
-        self._client = client
-        self._calendar = calendar
-        self._version = VersionArgument(
-            calendar,
-            "version",
-            lambda conversation, values: grade_of(client, conversation, values["item"]),
-            CONTINUE_ANYWAY_PROMPT,
-            label=lambda current, _values: phrases.shorten(
-                _("Release {points} to {student}", points=grade_points(current), student=current.student_name)
-            ),
-        )
 
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "release",
-                N_("release draft grades to the students"),
-                "/release A1",
-                self.release,
-                INSTRUCTORS,
-                (
-                    Arg(
-                        "item",
-                        N_("Which assignment or submission?"),
-                        parse=arguments.item_id("A", "S"),
-                        choices=self._assignments,
-                    ),
-                    Arg(
-                        "count",
-                        N_("How many grades do you expect to release?"),
-                        parse=arguments.whole_number(0, 10**arguments.DIGITS_MAX - 1),
-                        required=False,
-                        named=True,
-                    ),
-                    self._version.arg(),
-                ),
-                confirm=self.preview,
-                confirms=N_("Asks for confirmation before it releases the grades of an assignment."),
-                confirm_label=N_("Release"),
-                lists=("pending",),
-            ),
-        )
+async def preview(chat: Chat, values: Values) -> Reply | None:
+    """None for a single grade, and if the user has typed the correct number of grades."""
+    item: str = values["item"]
+    if item.startswith("S"):
+        return None
+    assignment = await find_assignment(chat, item)
+    count = (await count_drafts(chat, item)).get(item, 0)
+    if count in {0, values["count"]}:
+        return None
+    _next, ungraded = await next_ungraded(chat, item)
+    return card(
+        ngettext(
+            "Release {count} grade of {assignment}?",
+            "Release {count} grades of {assignment}?",
+            count,
+            assignment=phrases.item_label(assignment.id, assignment.title),
+        ),
+        _("The students are notified and see their points and feedback."),
+        *_not_graded_yet(ungraded),
+    )
 
-    async def preview(self, conversation: Conversation, values: Values) -> Reply | None:
-        """None for a single grade, and if the user has typed the correct number of grades."""
-        item: str = values["item"]
-        if item.startswith("S"):
-            return None
-        assignment = await find_assignment(self._client, self._calendar, conversation, item)
-        count = (await count_drafts(self._client, conversation, item)).get(item, 0)
-        if count in {0, values["count"]}:
-            return None
-        _next, ungraded = await next_ungraded(self._client, conversation, item)
-        return card(
+
+async def _assignments(chat: Chat, values: Values) -> list[Choice]:
+    """All assignments with their number of draft grades."""
+    assignments = await all_pages(lambda page: chat.lms.assignments(page=page))
+    if not assignments:
+        raise BadValue(_("There are no assignments yet."))
+    unreleased = await count_drafts(chat)
+    return [
+        Choice(
+            each.id,
             ngettext(
-                "Release {count} grade of {assignment}?",
-                "Release {count} grades of {assignment}?",
-                count,
-                assignment=phrases.item_label(assignment.id, assignment.title),
+                "{label} ({count} draft)",
+                "{label} ({count} drafts)",
+                unreleased.get(each.id, 0),
+                label=phrases.item_label(each.id, each.title),
             ),
-            _("The students are notified and see their points and feedback."),
-            *_not_graded_yet(ungraded),
         )
+        for each in assignments
+    ]
 
-    async def release(self, conversation: Conversation, values: Values) -> Reply:
-        item: str = values["item"]
-        pending = menu_button("pending")
-        if item.startswith("S"):
-            return await self._release_one(conversation, values)
-        assignment = await find_assignment(self._client, self._calendar, conversation, item)
-        receipt = await self._client.release(conversation.token, conversation.request_id, assignment.id)
-        headline = _released(receipt.item, assignment.id)
-        title = phrases.item_label(assignment.id, assignment.title)
-        if not receipt.item:
-            return card(headline, title, buttons=[pending])
-        return saved_card(receipt, headline, title, buttons=[pending])
 
-    async def _release_one(self, conversation: Conversation, values: Values) -> Reply:
-        team = await team_grades(self._client, conversation, values["item"])
-        try:
-            released = await self._client.release_grade(
-                conversation.token,
-                conversation.request_id,
-                values["item"],
-                values["version"] or 0,
-                team=bool(team),
-            )
-        except LmsError as error:
-            require_upgraded(error, "release")
-            raise await self._version.conflict(error, conversation, values) from error
-        grade = released.item
-        to = recipients_in(team, grade)
-        return saved_card(
-            released,
-            _(
-                "Released the grade of {submission} to {student}",
-                submission=grade.id,
-                student=to.everybody,
-            ),
-            _("Grade: {points}", points=grade_points(grade)),
-            *to.others,
-            *grade_details(grade),
-            buttons=await after_grading(self._client, conversation, grade, to.everybody),
+@router.command(
+    "release",
+    N_("release draft grades to the students"),
+    "/release A1",
+    INSTRUCTORS,
+    Arg(
+        "item",
+        N_("Which assignment or submission?"),
+        parse=arguments.item_id("A", "S"),
+        choices=_assignments,
+    ),
+    Arg(
+        "count",
+        N_("How many grades do you expect to release?"),
+        parse=arguments.whole_number(0, 10**arguments.DIGITS_MAX - 1),
+        required=False,
+        named=True,
+    ),
+    _VERSION.arg(),
+    confirm=preview,
+    confirms=N_("Asks for confirmation before it releases the grades of an assignment."),
+    confirm_label=N_("Release"),
+    lists=("pending",),
+)
+async def release(chat: Chat, values: Values) -> Reply:
+    item: str = values["item"]
+    pending = menu_button("pending")
+    if item.startswith("S"):
+        return await _release_one(chat, values)
+    assignment = await find_assignment(chat, item)
+    receipt = await chat.lms.release(chat.request_id, assignment.id)
+    headline = _released(receipt.item, assignment.id)
+    title = phrases.item_label(assignment.id, assignment.title)
+    if not receipt.item:
+        return card(headline, title, buttons=[pending])
+    return saved_card(receipt, headline, title, buttons=[pending])
+
+
+async def _release_one(chat: Chat, values: Values) -> Reply:
+    team = await team_grades(chat, values["item"])
+    try:
+        released = await chat.lms.release_grade(
+            chat.request_id, values["item"], values["version"] or 0, team=bool(team)
         )
-
-    async def _assignments(self, conversation: Conversation, values: Values) -> list[Choice]:
-        """All assignments with their number of draft grades."""
-        assignments = await all_pages(lambda page: self._client.assignments(conversation.token, page=page))
-        if not assignments:
-            raise BadValue(_("There are no assignments yet."))
-        unreleased = await count_drafts(self._client, conversation)
-        return [
-            Choice(
-                each.id,
-                ngettext(
-                    "{label} ({count} draft)",
-                    "{label} ({count} drafts)",
-                    unreleased.get(each.id, 0),
-                    label=phrases.item_label(each.id, each.title),
-                ),
-            )
-            for each in assignments
-        ]
+    except LmsError as error:
+        raise await _VERSION.conflict(error, chat, values) from error
+    grade = released.item
+    to = recipients_in(team, grade)
+    return saved_card(
+        released,
+        _(
+            "Released the grade of {submission} to {student}",
+            submission=grade.id,
+            student=to.everybody,
+        ),
+        _("Grade: {points}", points=grade_points(grade)),
+        *to.others,
+        *grade_details(grade),
+        buttons=await after_grading(chat, grade, to.everybody),
+    )
 
 
 def _released(count: int, assignment_id: str) -> str:

@@ -11,10 +11,10 @@ from dataclasses import dataclass, field
 from bot.client import UPLOAD_BYTES_MAX, Grade, LmsClient, LmsError, Submission
 from bot.commands.common.archives import NamesInFolder, PackedFile, ReceivedArchive, portable_name
 from bot.commands.common.arguments import FILES_MAX
+from bot.commands.routing import Chat
 from bot.commands.submissions.submission_folders import Work, works_of
 from bot.commands.submissions.submissions import original_id
 from bot.core import phrases
-from bot.core.command import Conversation
 from bot.core.i18n import _
 from bot.core.messages import FileRef, file_too_large
 
@@ -66,8 +66,8 @@ class Contents:
 class ReturnedArchives:
     """The archives of one message. Only one is in memory at a time. The methods raise BadFiles."""
 
-    def __init__(self, conversation: Conversation, files: Sequence[FileRef]) -> None:
-        self._conversation = conversation
+    def __init__(self, chat: Chat, files: Sequence[FileRef]) -> None:
+        self._chat = chat
         self._files = files
         self._open: tuple[int, ReceivedArchive] | None = None
         self._digests: dict[int, str] = {}
@@ -89,7 +89,7 @@ class ReturnedArchives:
     async def _archive(self, place: int) -> ReceivedArchive:
         if self._open is None or self._open[0] != place:
             self._open = None
-            content = await self._conversation.fetch(self._files[place])
+            content = await self._chat.fetch(self._files[place])
             self._digests[place] = hashlib.sha256(content).hexdigest()
             self._open = place, ReceivedArchive(self._files[place].name, content)
         return self._open[1]
@@ -114,10 +114,10 @@ def _owner_of(folders: Sequence[str]) -> tuple[str, str]:
     return next((found[-1] for folder in folders if (found := _FOLDER.findall(folder))), ("", ""))
 
 
-async def match(client: LmsClient, token: str, contents: Contents, graded: Collection[str]) -> Matched:
+async def match(lms: LmsClient, contents: Contents, graded: Collection[str]) -> Matched:
     """`graded` are submissions that get a grade before the feedback is attached."""
     result = Matched()
-    known = _Known(client, token, contents.students)
+    known = _Known(lms, contents.students)
     for submission_id, files in contents.folders.items():
         works = await known.works(submission_id)
         if not works:
@@ -139,9 +139,8 @@ async def match(client: LmsClient, token: str, contents: Contents, graded: Colle
 class _Known:
     """The submissions and grades of the students in an archive, and of their partners."""
 
-    def __init__(self, client: LmsClient, token: str, students: Collection[str]) -> None:
-        self._client = client
-        self._token = token
+    def __init__(self, lms: LmsClient, students: Collection[str]) -> None:
+        self._lms = lms
         self._students = students
         self._read: dict[str, set[str]] = {}
         """The students whose work was read, by assignment."""
@@ -166,7 +165,7 @@ class _Known:
 
     async def _read_with_others(self, submission_id: str) -> None:
         try:
-            submission = await self._client.submission(self._token, submission_id)
+            submission = await self._lms.submission(submission_id)
         except LmsError as error:
             if error.code != "NOT_FOUND":
                 raise
@@ -180,12 +179,10 @@ class _Known:
         read = self._read.setdefault(assignment_id, set())
         new = set(students) - read
         read |= new
-        attempts = await self._client.submissions_of(self._token, assignment_id, new)
+        attempts = await self._lms.submissions_of(assignment_id, new)
         for work in works_of(attempts):
             self._works |= dict.fromkeys((attempt.id for attempt in work.attempts), work)
-        self.grades |= {
-            grade.id: grade for grade in await self._client.grades_of(self._token, assignment_id, new)
-        }
+        self.grades |= {grade.id: grade for grade in await self._lms.grades_of(assignment_id, new)}
         return attempts
 
 

@@ -6,11 +6,12 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
-from bot.client import Assignment, File, Grade, LmsClient, LmsError, Receipt, RubricLine, RubricScore
+from bot.client import Assignment, File, Grade, LmsError, Receipt, RubricLine, RubricScore
 from bot.commands.common import arguments
-from bot.commands.common.upgrades import require_upgraded
+from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import Arg, BadValue, Conversation, Part, Values
+from bot.core.command import Arg, BadValue, Part, Values
+from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _, decimal
 
 LINES_MAX = 50
@@ -312,110 +313,104 @@ class GivenGrade:
     excused: bool = False
 
 
-class RubricInput:
-    """The argument `points` of commands that have an argument `submission`. That is a submission, or an
-    assignment and a student, as in LmsClient.put_grade."""
+def points_arg(*, required: bool) -> Arg:
+    """An optional one is named, and asked for only if it turns out to be necessary."""
+    return Arg(
+        "points",
+        N_("How many points?"),
+        parse=parse_marks,
+        required=required,
+        named=not required,
+        goes_on=marks_continue,
+        parts=_next_question,
+    )
 
-    def __init__(self, client: LmsClient) -> None:
-        self._client = client
 
-    def arg(self, *, required: bool) -> Arg:
-        """An optional one is named, and asked for only if it turns out to be necessary."""
-        return Arg(
-            "points",
-            N_("How many points?"),
-            parse=parse_marks,
-            required=required,
-            named=not required,
-            goes_on=marks_continue,
-            parts=self._next_question,
-        )
+async def scored(chat: Chat, work: str, given: Marks, feedback: str) -> GivenGrade:
+    """Numbers that were typed after the scores belong to the feedback.
 
-    async def scored(self, conversation: Conversation, work: str, given: Marks, feedback: str) -> GivenGrade:
-        """Numbers that were typed after the scores belong to the feedback.
-
-        Raises LmsError with the field `points` if the scores do not fit the rubric.
-        """
-        if given.points is not None and not given.rest and given.out_of is None:
-            return GivenGrade(given.points, (), feedback, given.bonus, given.excused)
-        assignment = await self._assignment(conversation, work)
-        given = split_by_rubric(assignment.rules.rubric, given)
-        try:
-            if given.out_of not in {None, assignment.maximum / 100}:
-                raise BadValue(
-                    _(
-                        "{assignment} has {points_max} points, not {sent}.",
-                        assignment=assignment.id,
-                        points_max=phrases.format_points(assignment.maximum),
-                        sent=given.out_of,
-                    )
-                )
-            points, scores = apply_rubric(given, assignment)
-        except BadValue as bad:
-            raise LmsError("INVALID_ARGUMENT", "INVALID_FIELD", str(bad), {"points": str(bad)}) from bad
-        return GivenGrade(points, scores, f"{given.rest} {feedback}".strip(), given.bonus)
-
-    async def put_grade(
-        self,
-        conversation: Conversation,
-        work: str,
-        given: GivenGrade,
-        version: int,
-        files: Sequence[File],
-        replaced: Mapping[str, int] | None,
-    ) -> Receipt[Grade]:
-        """`work` and `replaced`: as in LmsClient.put_grade. Raises LmsError, and BadValue before all nodes
-        are upgraded."""
-        try:
-            return await self._client.put_grade(
-                conversation.token,
-                conversation.request_id,
-                work,
-                given.earned // 100,
-                given.feedback,
-                version,
-                rubric=given.scores,
-                files=files,
-                hundredths=given.earned % 100,
-                bonus=given.bonus,
-                excused=given.excused,
-                replaced=replaced,
-            )
-        except LmsError as error:
-            require_upgraded(error, "grade")
-            if "points" not in error.violations:
-                raise
-            maximum = (await self._assignment(conversation, work)).maximum
-            why = _(
-                "The maximum is {points_max}, you sent {points}. For a bonus, type {example}.",
-                points_max=phrases.format_points(maximum),
-                points=phrases.format_points(given.earned),
-                example=_written(given.earned, maximum),
-            )
-            raise LmsError("INVALID_ARGUMENT", error.reason, why, {"points": why}) from error
-
-    async def _next_question(self, conversation: Conversation, values: Values) -> Part | None:
-        given: Marks | None = values["points"]
-        if given is not None and given.points is not None and not given.rest:
-            return None
-        assignment = await self._assignment(conversation, values["submission"])
-        rubric = assignment.rules.rubric
-        if given is None and not rubric:
-            return Part(
+    Raises LmsError with the field `points` if the scores do not fit the rubric.
+    """
+    if given.points is not None and not given.rest and given.out_of is None:
+        return GivenGrade(given.points, (), feedback, given.bonus, given.excused)
+    assignment = await _assignment(chat, work)
+    given = split_by_rubric(assignment.rules.rubric, given)
+    try:
+        if given.out_of not in {None, assignment.maximum / 100}:
+            raise BadValue(
                 _(
-                    "How many points, 0 to {points_max}?",
+                    "{assignment} has {points_max} points, not {sent}.",
+                    assignment=assignment.id,
                     points_max=phrases.format_points(assignment.maximum),
-                ),
-                parse_points,
-                whole=True,
-                text_follows=True,
+                    sent=given.out_of,
+                )
             )
-        if question := one_number_or_two(given, rubric):
-            return question
-        return next_criterion(None if given is None else split_by_rubric(rubric, given), rubric)
+        points, scores = apply_rubric(given, assignment)
+    except BadValue as bad:
+        raise BadArgument("points", str(bad)) from bad
+    return GivenGrade(points, scores, f"{given.rest} {feedback}".strip(), given.bonus)
 
-    async def _assignment(self, conversation: Conversation, work: str) -> Assignment:
-        item_id = work.partition(" ")[0]
-        if item_id.startswith("S"):
-            item_id = (await self._client.submission(conversation.token, item_id)).assignment_id
-        return await self._client.assignment(conversation.token, item_id)
+
+async def put_grade(
+    chat: Chat,
+    work: str,
+    given: GivenGrade,
+    version: int,
+    files: Sequence[File],
+    replaced: Mapping[str, int] | None,
+) -> Receipt[Grade]:
+    """`work` and `replaced`: as in LmsClient.put_grade. Raises LmsError, and BadValue before all nodes
+    are upgraded."""
+    try:
+        return await chat.lms.put_grade(
+            chat.request_id,
+            work,
+            given.earned // 100,
+            given.feedback,
+            version,
+            rubric=given.scores,
+            files=files,
+            hundredths=given.earned % 100,
+            bonus=given.bonus,
+            excused=given.excused,
+            replaced=replaced,
+        )
+    except LmsError as error:
+        if "points" not in error.violations:
+            raise
+        maximum = (await _assignment(chat, work)).maximum
+        why = _(
+            "The maximum is {points_max}, you sent {points}. For a bonus, type {example}.",
+            points_max=phrases.format_points(maximum),
+            points=phrases.format_points(given.earned),
+            example=_written(given.earned, maximum),
+        )
+        raise BadArgument("points", why) from error
+
+
+async def _next_question(chat: Chat, values: Values) -> Part | None:
+    given: Marks | None = values["points"]
+    if given is not None and given.points is not None and not given.rest:
+        return None
+    assignment = await _assignment(chat, values["submission"])
+    rubric = assignment.rules.rubric
+    if given is None and not rubric:
+        return Part(
+            _(
+                "How many points, 0 to {points_max}?",
+                points_max=phrases.format_points(assignment.maximum),
+            ),
+            parse_points,
+            whole=True,
+            text_follows=True,
+        )
+    if question := one_number_or_two(given, rubric):
+        return question
+    return next_criterion(None if given is None else split_by_rubric(rubric, given), rubric)
+
+
+async def _assignment(chat: Chat, work: str) -> Assignment:
+    item_id = work.partition(" ")[0]
+    if item_id.startswith("S"):
+        item_id = (await chat.lms.submission(item_id)).assignment_id
+    return await chat.lms.assignment(item_id)

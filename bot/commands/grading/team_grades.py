@@ -6,12 +6,13 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from bot.client import Grade, LmsClient, LmsError, TeamMember
+from bot.client import Grade, LmsError, TeamMember
 from bot.commands.grading.grades import FEEDBACK_SHOWN, grade_points
+from bot.commands.routing import Chat
 from bot.commands.submissions.submissions import grade_of, newest_attempts
 from bot.commands.teams.teams import member_names
 from bot.core import phrases
-from bot.core.command import BadValue, Choice, Conversation
+from bot.core.command import BadValue, Choice
 from bot.core.i18n import _
 
 KEPT = "-"
@@ -39,18 +40,18 @@ class MemberGrade:
         return _("no grade") if self.grade is None else grade_points(self.grade)
 
 
-async def team_grades(client: LmsClient, conversation: Conversation, submission_id: str) -> list[MemberGrade]:
+async def team_grades(chat: Chat, submission_id: str) -> list[MemberGrade]:
     """Of all members; empty if the submission was not handed in for a team."""
-    submission = await client.submission(conversation.token, submission_id)
+    submission = await chat.lms.submission(submission_id)
     if not submission.team:
         return []
     members = [member.username for member in submission.team]
     # Without disabled users.
-    newest = await newest_attempts(client, conversation.token, submission.assignment_id, members)
+    newest = await newest_attempts(chat.lms, submission.assignment_id, members)
     return [
         MemberGrade(
             member,
-            await grade_of(client, conversation, member.submission_id),
+            await grade_of(chat, member.submission_id),
             is_newest=member.username not in newest or newest[member.username].id == member.submission_id,
         )
         for member in submission.team
@@ -58,11 +59,11 @@ async def team_grades(client: LmsClient, conversation: Conversation, submission_
 
 
 async def replaced_grades(
-    client: LmsClient, conversation: Conversation, work: str, versions: Versions | None
+    chat: Chat, work: str, versions: Versions | None
 ) -> tuple[int, Mapping[str, int] | None]:
     """The `version` and the `replaced` grades as LmsClient.put_grade takes them. For a team, a single version
     stands for those of all members."""
-    team = (await client.submission(conversation.token, work)).team if work.startswith("S") else ()
+    team = (await chat.lms.submission(work)).team if work.startswith("S") else ()
     if isinstance(versions, tuple) and team:
         given = zip(team, versions, strict=False)
         return 0, {member.submission_id: version for member, version in given if version is not None}
@@ -118,10 +119,10 @@ class Recipients:
     """A line for each member with another grade."""
 
 
-async def recipients(client: LmsClient, conversation: Conversation, grade: Grade) -> Recipients:
+async def recipients(chat: Chat, grade: Grade) -> Recipients:
     """Of a grade that was just given. If the other members cannot be read now, only one student."""
     try:
-        return recipients_in(await team_grades(client, conversation, grade.id), grade)
+        return recipients_in(await team_grades(chat, grade.id), grade)
     except LmsError:
         return Recipients(grade.student_name, grade.student_name)
 

@@ -3,19 +3,18 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Sequence
 from dataclasses import replace
-from functools import partial
 
-from bot.client import LmsClient, LmsError
+from bot.client import LmsError
 from bot.client import Part as ListPart
 from bot.client.questions import Gap
+from bot.commands.announcements.corrections import names_warning
 from bot.commands.common import arguments
 from bot.commands.common.replies import PAGE, PAGE_ITEMS, button, card, menu_button, read_page, saved_card
-from bot.commands.common.upgrades import require_upgraded
-from bot.commands.announcements.corrections import names_warning
+from bot.commands.materials import router
 from bot.commands.questions.questions import QUESTION_ID, withdraw_button
+from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
     BASIS,
@@ -24,8 +23,6 @@ from bot.core.command import (
     BadValue,
     Card,
     Choice,
-    Command,
-    Conversation,
     Part,
     Values,
 )
@@ -40,184 +37,161 @@ _WHICH_GAP = N_("Which gap? The id of one of its questions, for example Q1.")
 _NO_GAPS = N_("There are no gaps in the materials.")
 
 
-class Gaps:
-    def __init__(self, client: LmsClient) -> None:
-        self._client = client
+async def _gap(chat: Chat, query_id: str) -> Gap:
+    try:
+        return await chat.lms.gap(query_id)
+    except LmsError as error:
+        if error.code != "NOT_FOUND":
+            raise
+        raise BadValue(_("{query} is in no gap. /gaps lists them.", query=query_id)) from error
 
-    def commands(self) -> tuple[Command, ...]:
-        gap = Arg("question", _WHICH_GAP, parse=QUESTION_ID, choices=self._choices, check=self._gap)
-        return (
-            Command(
-                "gaps",
-                N_("list what the materials do not answer"),
-                "/gaps",
-                self.read,
-                INSTRUCTORS,
-                (Arg("question", _WHICH_GAP, parse=QUESTION_ID, required=False), PAGE),
-                aside=True,
-                lists=("inbox",),
-            ),
-            Command(
-                "answergap",
-                N_("answer all questions of a gap, and teach the tutor"),
-                "/answergap Q1 Yes, you may bring a calculator.",
-                self.answer,
-                INSTRUCTORS,
-                (
-                    gap,
-                    Arg(
-                        "text",
-                        N_("What is your answer?"),
-                        parse=arguments.bounded(arguments.TEXT_CHARACTERS_MAX),
-                        rest=True,
-                    ),
-                    Arg(
-                        "faq",
-                        N_("How should the question read in the FAQ? yes keeps it, no leaves it out."),
-                        parse=arguments.bounded(arguments.QUESTION_CHARACTERS_MAX),
-                        named=True,
-                        choices=self._faq_choices,
-                        parts=self._ask_for_wording,
-                    ),
-                ),
-                confirm=self.answer_card,
-            ),
-            Command(
-                "dismissgap",
-                N_("remove a gap from the list without an answer"),
-                "/dismissgap Q1",
-                self.dismiss,
-                INSTRUCTORS,
-                (gap,),
-                confirm=self.dismiss_card,
-            ),
-        )
 
-    async def read(self, conversation: Conversation, values: Values) -> Reply:
-        if values["question"]:
-            return _opened(await self._gap(conversation, values["question"]))
-        with _upgraded("gaps"):
-            page = await read_page(
-                partial(self._client.gaps_part, conversation.token), values["page"], "gaps"
-            )
-        if not page.total:
-            return card(_NO_GAPS, buttons=[menu_button("inbox")])
-        return card(
-            ngettext("{count} gap in the materials", "{count} gaps in the materials", page.total),
-            _("The tutor had no sure answer to these questions, or a student rated its answer as wrong."),
-            *(f"{_label(gap, LINE_CHARACTERS)} ({_counts(gap)})" for gap in page.items),
-            *page.place,
-            buttons=[button(phrases.open_item(gap.id), "gaps", gap.id) for gap in page.items],
-            pager=page.pager,
-        )
+async def _choices(chat: Chat, values: Values) -> list[Choice]:
+    largest = await chat.lms.gaps_part(ListPart(0, PAGE_ITEMS))
+    if not largest.items:
+        raise BadValue(_NO_GAPS)
+    return [Choice(gap.id, phrases.item_label(gap.id, gap.examples[0].text)) for gap in largest.items]
 
-    async def answer_card(self, conversation: Conversation, values: Values) -> Card:
-        gap = await self._gap(conversation, values["question"])
-        first, wording = gap.examples[0], values["faq"]
-        names: Sequence[str] = ()
-        keeps = _yes_or_no(wording)
-        if keeps is False:
-            wording = ""
-        elif keeps:
-            if first.private:
-                raise BadValue(_only_private())
-            wording = first.text
-            names = (await self._client.query(conversation.token, first.query_id)).named_students
-        if wording:
-            public = [_("Everyone in the course will see this in the FAQ, and the tutor will quote it:")]
-        else:
-            public = [_("Only the students who asked will see this:")]
-        reply = card(
-            ngettext("Answer {count} question?", "Answer {count} questions?", len(gap.query_ids)),
-            *_examples(gap, LINE_CHARACTERS),
-            "",
-            *public,
-            *([wording] if wording else []),
-            quote(values["text"]),
-            *names_warning(names),
-        )
-        return Card(reply, json.dumps([gap.query_ids, wording]))
 
-    async def answer(self, conversation: Conversation, values: Values) -> Reply:
-        query_ids, wording = json.loads(values[BASIS])
-        with _upgraded("answergap"):
-            receipt = await self._client.answer_gap(
-                conversation.token, conversation.request_id, query_ids, values["text"], wording
-            )
-        in_faq = _("It is in the FAQ as {query}, and the tutor uses it for answers.", query=receipt.item.id)
-        return saved_card(
-            receipt,
-            ngettext("Answered {count} question", "Answered {count} questions", len(query_ids)),
-            _("Those who asked are notified."),
-            *([in_faq] if wording else []),
-            buttons=[*([withdraw_button(receipt.item.id)] if wording else []), gaps_button()],
-        )
+_GAP = Arg("question", _WHICH_GAP, parse=QUESTION_ID, choices=_choices, check=_gap)
 
-    async def dismiss_card(self, conversation: Conversation, values: Values) -> Card:
-        gap = await self._gap(conversation, values["question"])
-        reply = card(
-            ngettext("Dismiss {count} question?", "Dismiss {count} questions?", len(gap.query_ids)),
-            *_examples(gap, LINE_CHARACTERS),
-            _("Nobody is notified. Questions that wait for you stay in /inbox."),
-        )
-        return Card(reply, json.dumps(gap.query_ids))
 
-    async def dismiss(self, conversation: Conversation, values: Values) -> Reply:
-        query_ids = json.loads(values[BASIS])
-        with _upgraded("dismissgap"):
-            receipt = await self._client.dismiss_gap(conversation.token, conversation.request_id, query_ids)
-        dismissed = ngettext("Dismissed {count} question", "Dismissed {count} questions", len(query_ids))
-        return saved_card(receipt, dismissed, buttons=[gaps_button()])
+@router.command(
+    "gaps",
+    N_("list what the materials do not answer"),
+    "/gaps",
+    INSTRUCTORS,
+    Arg("question", _WHICH_GAP, parse=QUESTION_ID, required=False),
+    PAGE,
+    aside=True,
+    lists=("inbox",),
+)
+async def list_gaps(chat: Chat, values: Values) -> Reply:
+    if values["question"]:
+        return _opened(await _gap(chat, values["question"]))
+    page = await read_page(chat.lms.gaps_part, values["page"], "gaps")
+    if not page.total:
+        return card(_NO_GAPS, buttons=[menu_button("inbox")])
+    return card(
+        ngettext("{count} gap in the materials", "{count} gaps in the materials", page.total),
+        _("The tutor had no sure answer to these questions, or a student rated its answer as wrong."),
+        *(f"{_label(gap, LINE_CHARACTERS)} ({_counts(gap)})" for gap in page.items),
+        *page.place,
+        buttons=[button(phrases.open_item(gap.id), "gaps", gap.id) for gap in page.items],
+        pager=page.pager,
+    )
 
-    async def _gap(self, conversation: Conversation, query_id: str) -> Gap:
-        try:
-            with _upgraded("gaps"):
-                return await self._client.gap(conversation.token, query_id)
-        except LmsError as error:
-            if error.code != "NOT_FOUND":
-                raise
-            raise BadValue(_("{query} is in no gap. /gaps lists them.", query=query_id)) from error
 
-    async def _choices(self, conversation: Conversation, values: Values) -> list[Choice]:
-        largest = await self._client.gaps_part(conversation.token, ListPart(0, PAGE_ITEMS))
-        if not largest.items:
-            raise BadValue(_NO_GAPS)
-        return [Choice(gap.id, phrases.item_label(gap.id, gap.examples[0].text)) for gap in largest.items]
-
-    async def _ask_for_wording(self, conversation: Conversation, values: Values) -> Part | None:
-        if values["faq"] is not None or values["question"] is None:
-            return None
-        first = (await self._gap(conversation, values["question"])).examples[0]
+async def answer_card(chat: Chat, values: Values) -> Card:
+    gap = await _gap(chat, values["question"])
+    first, wording = gap.examples[0], values["faq"]
+    names: Sequence[str] = ()
+    keeps = _yes_or_no(wording)
+    if keeps is False:
+        wording = ""
+    elif keeps:
         if first.private:
-            return Part(f"{_only_private()} {_('How should it read?')}", str, whole=True)
-        prompt = _(
-            "The tutor learns your answer from the FAQ. The question there would be:\n{text}\n\nKeep it, or "
-            "type a better one.",
-            text=first.text,
-        )
-        return Part(prompt, str, whole=True)
+            raise BadValue(_only_private())
+        wording = first.text
+        names = (await chat.lms.query(first.query_id)).named_students
+    if wording:
+        public = [_("Everyone in the course will see this in the FAQ, and the tutor will quote it:")]
+    else:
+        public = [_("Only the students who asked will see this:")]
+    reply = card(
+        ngettext("Answer {count} question?", "Answer {count} questions?", len(gap.query_ids)),
+        *_examples(gap, LINE_CHARACTERS),
+        "",
+        *public,
+        *([wording] if wording else []),
+        quote(values["text"]),
+        *names_warning(names),
+    )
+    return Card(reply, json.dumps([gap.query_ids, wording]))
 
-    async def _faq_choices(self, conversation: Conversation, values: Values) -> list[Choice]:
-        first = (await self._gap(conversation, values["question"])).examples[0]
-        keep = [] if first.private else [Choice("yes", _("Keep the question"))]
-        return [*keep, Choice("no", _("Not in the FAQ"))]
+
+async def _ask_for_wording(chat: Chat, values: Values) -> Part | None:
+    if values["faq"] is not None or values["question"] is None:
+        return None
+    first = (await _gap(chat, values["question"])).examples[0]
+    if first.private:
+        return Part(f"{_only_private()} {_('How should it read?')}", str, whole=True)
+    prompt = _(
+        "The tutor learns your answer from the FAQ. The question there would be:\n{text}\n\nKeep it, or "
+        "type a better one.",
+        text=first.text,
+    )
+    return Part(prompt, str, whole=True)
+
+
+async def _faq_choices(chat: Chat, values: Values) -> list[Choice]:
+    first = (await _gap(chat, values["question"])).examples[0]
+    keep = [] if first.private else [Choice("yes", _("Keep the question"))]
+    return [*keep, Choice("no", _("Not in the FAQ"))]
+
+
+@router.command(
+    "answergap",
+    N_("answer all questions of a gap, and teach the tutor"),
+    "/answergap Q1 Yes, you may bring a calculator.",
+    INSTRUCTORS,
+    _GAP,
+    Arg(
+        "text",
+        N_("What is your answer?"),
+        parse=arguments.bounded(arguments.TEXT_CHARACTERS_MAX),
+        rest=True,
+    ),
+    Arg(
+        "faq",
+        N_("How should the question read in the FAQ? yes keeps it, no leaves it out."),
+        parse=arguments.bounded(arguments.QUESTION_CHARACTERS_MAX),
+        named=True,
+        choices=_faq_choices,
+        parts=_ask_for_wording,
+    ),
+    confirm=answer_card,
+)
+async def answer_gap(chat: Chat, values: Values) -> Reply:
+    query_ids, wording = json.loads(values[BASIS])
+    receipt = await chat.lms.answer_gap(chat.request_id, query_ids, values["text"], wording)
+    in_faq = _("It is in the FAQ as {query}, and the tutor uses it for answers.", query=receipt.item.id)
+    return saved_card(
+        receipt,
+        ngettext("Answered {count} question", "Answered {count} questions", len(query_ids)),
+        _("Those who asked are notified."),
+        *([in_faq] if wording else []),
+        buttons=[*([withdraw_button(receipt.item.id)] if wording else []), gaps_button()],
+    )
+
+
+async def dismiss_card(chat: Chat, values: Values) -> Card:
+    gap = await _gap(chat, values["question"])
+    reply = card(
+        ngettext("Dismiss {count} question?", "Dismiss {count} questions?", len(gap.query_ids)),
+        *_examples(gap, LINE_CHARACTERS),
+        _("Nobody is notified. Questions that wait for you stay in /inbox."),
+    )
+    return Card(reply, json.dumps(gap.query_ids))
+
+
+@router.command(
+    "dismissgap",
+    N_("remove a gap from the list without an answer"),
+    "/dismissgap Q1",
+    INSTRUCTORS,
+    _GAP,
+    confirm=dismiss_card,
+)
+async def dismiss_gap(chat: Chat, values: Values) -> Reply:
+    query_ids = json.loads(values[BASIS])
+    receipt = await chat.lms.dismiss_gap(chat.request_id, query_ids)
+    dismissed = ngettext("Dismissed {count} question", "Dismissed {count} questions", len(query_ids))
+    return saved_card(receipt, dismissed, buttons=[gaps_button()])
 
 
 def gaps_button() -> Button:
     return button(_("Gaps in the materials"), "gaps")
-
-
-@contextmanager
-def _upgraded(command: str) -> Iterator[None]:
-    """Raises BadValue if a node runs an older release, which knows no gaps."""
-    try:
-        yield
-    except LmsError as error:
-        is_unknown = error.reason == "UNKNOWN_KIND"
-        require_upgraded(
-            LmsError(error.code, "NODES_OUTDATED", error.message) if is_unknown else error, command
-        )
-        raise
 
 
 def _opened(gap: Gap) -> Reply:

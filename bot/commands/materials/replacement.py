@@ -5,88 +5,81 @@ from __future__ import annotations
 import re
 from pathlib import PurePath
 
-from bot.client import File, LmsClient, LmsError, Material, Receipt
+from bot.client import File, Material, Receipt
 from bot.commands.common import arguments
 from bot.commands.common.replies import all_pages
-from bot.commands.common.upgrades import require_upgraded
+from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import Arg, Choice, Conversation, Part, Values
+from bot.core.command import Arg, Choice, Part, Values
 from bot.core.i18n import N_, _
 
 OFFERED_MAX = 3
 
 
-class Replacement:
-    def __init__(self, client: LmsClient) -> None:
-        self._client = client
+def replaces_arg() -> Arg:
+    """The id of the replaced material; empty for a new one."""
+    return Arg(
+        "replaces",
+        N_("Which material does it replace? Its id, or no."),
+        parse=arguments.or_no(arguments.item_id("M")),
+        required=False,
+        named=True,
+        choices=_choices,
+        parts=_question,
+        after_files=True,
+    )
 
-    def arg(self) -> Arg:
-        """The id of the replaced material; empty for a new one."""
-        return Arg(
-            "replaces",
-            N_("Which material does it replace? Its id, or no."),
-            parse=arguments.or_no(arguments.item_id("M")),
-            required=False,
-            named=True,
-            choices=self._choices,
-            parts=self._question,
-            after_files=True,
+
+async def replace_material(chat: Chat, material_id: str, file: File, values: Values) -> Receipt[Material]:
+    """Keeps the title, the topic and whether the tutor may quote it, unless they are given."""
+    old = await chat.lms.material(material_id)
+    return await chat.lms.replace_material(
+        chat.request_id,
+        material_id,
+        values["title"] or old.title,
+        values["topic"] or old.topic,
+        file,
+        silent=not values["notify"],
+        unquotable=old.unquotable if values["tutor"] is None else not values["tutor"],
+    )
+
+
+async def _question(chat: Chat, values: Values) -> Part | None:
+    """None if no material matches."""
+    if values["replaces"] is not None:
+        return None
+    found = await _matching(chat, values)
+    if not found:
+        return None
+    if len(found) == 1:
+        label = phrases.item_label(found[0].id, found[0].title)
+        return Part(_("Does this replace {material}?", material=label), keep=str)
+    return Part(_("Does this replace one of these materials?"), keep=str)
+
+
+async def _choices(chat: Chat, values: Values) -> list[Choice]:
+    found = await _matching(chat, values)
+    replaced = [Choice(each.id, _("Replaces {material}", material=each.id)) for each in found]
+    return [*replaced, Choice("no", _("A new material"))]
+
+
+async def _matching(chat: Chat, values: Values) -> list[Material]:
+    """The newest materials with the same file name or title; none before there is a file."""
+    if not values["file"]:
+        return []
+    (file,) = values["file"]
+    title = values["title"] or title_of(file.name)
+    materials = await all_pages(lambda page: chat.lms.materials(page=page))
+    found = [
+        each
+        for each in reversed(materials)
+        if not each.withdrawn
+        and (
+            each.title.casefold() == title.casefold()
+            or (each.file is not None and each.file.name.casefold() == file.name.casefold())
         )
-
-    async def replace(
-        self, conversation: Conversation, material_id: str, file: File, values: Values
-    ) -> Receipt[Material]:
-        """Keeps the title, the topic and whether the tutor may quote it, unless they are given."""
-        old = await self._client.material(conversation.token, material_id)
-        try:
-            return await self._client.replace_material(
-                conversation.token,
-                conversation.request_id,
-                material_id,
-                values["title"] or old.title,
-                values["topic"] or old.topic,
-                file,
-                silent=not values["notify"],
-                unquotable=old.unquotable if values["tutor"] is None else not values["tutor"],
-            )
-        except LmsError as error:
-            require_upgraded(error, "upload")
-            raise
-
-    async def _question(self, conversation: Conversation, values: Values) -> Part | None:
-        """None if no material matches."""
-        if values["replaces"] is not None:
-            return None
-        found = await self._matching(conversation, values)
-        if not found:
-            return None
-        if len(found) == 1:
-            label = phrases.item_label(found[0].id, found[0].title)
-            return Part(_("Does this replace {material}?", material=label), keep=str)
-        return Part(_("Does this replace one of these materials?"), keep=str)
-
-    async def _choices(self, conversation: Conversation, values: Values) -> list[Choice]:
-        found = await self._matching(conversation, values)
-        replaced = [Choice(each.id, _("Replaces {material}", material=each.id)) for each in found]
-        return [*replaced, Choice("no", _("A new material"))]
-
-    async def _matching(self, conversation: Conversation, values: Values) -> list[Material]:
-        """The newest materials with the same file name or title; none before there is a file."""
-        if not values["file"]:
-            return []
-        (file,) = values["file"]
-        title = values["title"] or title_of(file.name)
-        materials = await all_pages(lambda page: self._client.materials(conversation.token, page=page))
-        found = [
-            each
-            for each in reversed(materials)
-            if not each.withdrawn
-            and (
-                each.title.casefold() == title.casefold()
-                or (each.file is not None and each.file.name.casefold() == file.name.casefold())
-            )
-        ]
-        return found[:OFFERED_MAX]
+    ]
+    return found[:OFFERED_MAX]
 
 
 def title_of(file_name: str) -> str:

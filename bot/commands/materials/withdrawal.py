@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from bot.client import LmsClient, LmsError, Material
+from bot.client import Material
 from bot.commands.common import arguments
 from bot.commands.common.replies import all_pages, button, card, menu_button, saved_card
-from bot.commands.common.upgrades import require_upgraded
+from bot.commands.materials import router
+from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import INSTRUCTORS, Arg, BadValue, Choice, Command, Conversation, Values
+from bot.core.command import INSTRUCTORS, Arg, BadValue, Choice, Values
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 
@@ -17,73 +18,59 @@ _CONSEQUENCE = N_(
 )
 
 
-class WithdrawMaterialCommand:
-    def __init__(self, client: LmsClient) -> None:
-        self._client = client
+async def _published(chat: Chat, values: Values) -> list[Choice]:
+    """Newest first."""
+    published = await _all_published(chat)
+    if not published:
+        raise BadValue(_("There are no materials yet."))
+    return [Choice(each.id, phrases.item_label(each.id, each.title)) for each in reversed(published)]
 
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "withdrawmaterial",
-                N_("hide a material that was published by mistake"),
-                "/withdrawmaterial M14",
-                self.withdraw,
-                INSTRUCTORS,
-                (
-                    Arg(
-                        "material",
-                        N_("Which material? For example M1."),
-                        parse=arguments.item_id("M"),
-                        choices=self._published,
-                    ),
-                ),
-                confirm=self._card,
-                confirm_label=N_("Withdraw"),
-                lists=("materials",),
-            ),
-        )
 
-    async def _published(self, conversation: Conversation, values: Values) -> list[Choice]:
-        """Newest first."""
-        published = await self._all_published(conversation)
-        if not published:
-            raise BadValue(_("There are no materials yet."))
-        return [Choice(each.id, phrases.item_label(each.id, each.title)) for each in reversed(published)]
+async def _all_published(chat: Chat) -> list[Material]:
+    materials = await all_pages(lambda page: chat.lms.materials(page=page))
+    return [each for each in materials if not each.withdrawn]
 
-    async def _all_published(self, conversation: Conversation) -> list[Material]:
-        materials = await all_pages(lambda page: self._client.materials(conversation.token, page=page))
-        return [each for each in materials if not each.withdrawn]
 
-    async def _card(self, conversation: Conversation, values: Values) -> Reply:
-        material = await self._client.material(conversation.token, values["material"])
-        if material.withdrawn:
-            raise BadValue(_("{material} was already withdrawn.", material=material.id))
-        copies = [
-            _("{material} has the same file, and stays.", material=each.id)
-            for each in await self._all_published(conversation)
-            if each.id != material.id and _sha256(each) == _sha256(material)
-        ]
-        return card(
-            _("Withdraw {material}: {title}?", material=material.id, title=material.title),
-            _CONSEQUENCE,
-            *copies,
-        )
+async def _card(chat: Chat, values: Values) -> Reply:
+    material = await chat.lms.material(values["material"])
+    if material.withdrawn:
+        raise BadValue(_("{material} was already withdrawn.", material=material.id))
+    copies = [
+        _("{material} has the same file, and stays.", material=each.id)
+        for each in await _all_published(chat)
+        if each.id != material.id and _sha256(each) == _sha256(material)
+    ]
+    return card(
+        _("Withdraw {material}: {title}?", material=material.id, title=material.title),
+        _CONSEQUENCE,
+        *copies,
+    )
 
-    async def withdraw(self, conversation: Conversation, values: Values) -> Reply:
-        try:
-            receipt = await self._client.withdraw_material(
-                conversation.token, conversation.request_id, values["material"]
-            )
-        except LmsError as error:
-            require_upgraded(error, "withdrawmaterial")
-            raise
-        material = receipt.item
-        return saved_card(
-            receipt,
-            _("Withdrew {material}: {title}", material=material.id, title=material.title),
-            _("Only instructors still see it."),
-            buttons=[button(phrases.open_item(material.id), "materials", material.id), menu_button("upload")],
-        )
+
+@router.command(
+    "withdrawmaterial",
+    N_("hide a material that was published by mistake"),
+    "/withdrawmaterial M14",
+    INSTRUCTORS,
+    Arg(
+        "material",
+        N_("Which material? For example M1."),
+        parse=arguments.item_id("M"),
+        choices=_published,
+    ),
+    confirm=_card,
+    confirm_label=N_("Withdraw"),
+    lists=("materials",),
+)
+async def withdraw(chat: Chat, values: Values) -> Reply:
+    receipt = await chat.lms.withdraw_material(chat.request_id, values["material"])
+    material = receipt.item
+    return saved_card(
+        receipt,
+        _("Withdrew {material}: {title}", material=material.id, title=material.title),
+        _("Only instructors still see it."),
+        buttons=[button(phrases.open_item(material.id), "materials", material.id), menu_button("upload")],
+    )
 
 
 def _sha256(material: Material) -> str:

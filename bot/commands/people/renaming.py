@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from bot.client import LmsClient, LmsError
 from bot.commands.common import arguments
-from bot.commands.common.people import require_user, user_exists
+from bot.commands.common.people import require_user
 from bot.commands.common.replies import button, card, saved_card
-from bot.commands.common.upgrades import require_upgraded
+from bot.commands.people import router
+from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import ADMINISTRATORS, Arg, BadValue, Command, Conversation, Values
+from bot.core.command import ADMINISTRATORS, Arg, BadValue, Values
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 
@@ -34,72 +34,57 @@ def _new_name(words: str) -> _NewName:
     return _NewName(display_name=read_name(words))
 
 
-class RenameCommand:
-    def __init__(self, client: LmsClient) -> None:
-        self._client = client
+async def preview(chat: Chat, values: Values) -> Reply:
+    user = await require_user(chat, values["username"])
+    new = values["name"]
+    username, name = new.username or user.username, new.display_name or user.display_name
+    if (username, name) == (user.username, user.display_name):
+        raise BadValue(_("{username} already has this name.", username=user.username))
+    details = []
+    if username != user.username:
+        details += [
+            _("User name: {before} → {after}", before=user.username, after=username),
+            _("They sign in with the new user name. Their password and everything else stay the same."),
+            _("Nobody else can get the user name {username}.", username=user.username),
+        ]
+    if name != user.display_name:
+        details.append(_("Name: {before} → {after}", before=user.display_name, after=name))
+    return card(
+        _("Rename {name}?", name=phrases.name_and_username(user.display_name, user.username)),
+        *details,
+        _("They are notified."),
+    )
 
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "rename",
-                N_("change a user name or a full name"),
-                "/rename barbara bliskov",
-                self.rename,
-                ADMINISTRATORS,
-                (
-                    Arg(
-                        "username",
-                        N_("Which user? Their user name."),
-                        parse=arguments.username,
-                        check=user_exists(self._client),
-                    ),
-                    Arg(
-                        "name",
-                        N_("What is the new user name or full name? You can also type both."),
-                        parse=_new_name,
-                        rest=True,
-                    ),
-                ),
-                confirm=self.preview,
-            ),
-        )
 
-    async def preview(self, conversation: Conversation, values: Values) -> Reply:
-        user = await require_user(self._client, conversation, values["username"])
-        new = values["name"]
-        username, name = new.username or user.username, new.display_name or user.display_name
-        if (username, name) == (user.username, user.display_name):
-            raise BadValue(_("{username} already has this name.", username=user.username))
-        details = []
-        if username != user.username:
-            details += [
-                _("User name: {before} → {after}", before=user.username, after=username),
-                _("They sign in with the new user name. Their password and everything else stay the same."),
-                _("Nobody else can get the user name {username}.", username=user.username),
-            ]
-        if name != user.display_name:
-            details.append(_("Name: {before} → {after}", before=user.display_name, after=name))
-        return card(
-            _("Rename {name}?", name=phrases.name_and_username(user.display_name, user.username)),
-            *details,
-            _("They are notified."),
-        )
-
-    async def rename(self, conversation: Conversation, values: Values) -> Reply:
-        try:
-            receipt = await self._client.rename(
-                conversation.token,
-                conversation.request_id,
-                values["username"],
-                values["name"].username or values["username"],
-                values["name"].display_name,
-            )
-        except LmsError as error:
-            require_upgraded(error, "rename")
-            raise
-        user = receipt.item
-        return saved_card(
-            receipt,
-            _("Renamed {name}", name=phrases.name_and_username(user.display_name, user.username)),
-            buttons=[button(phrases.open_item(user.username), "users", user.username)],
-        )
+@router.command(
+    "rename",
+    N_("change a user name or a full name"),
+    "/rename barbara bliskov",
+    ADMINISTRATORS,
+    Arg(
+        "username",
+        N_("Which user? Their user name."),
+        parse=arguments.username,
+        check=require_user,
+    ),
+    Arg(
+        "name",
+        N_("What is the new user name or full name? You can also type both."),
+        parse=_new_name,
+        rest=True,
+    ),
+    confirm=preview,
+)
+async def rename(chat: Chat, values: Values) -> Reply:
+    receipt = await chat.lms.rename(
+        chat.request_id,
+        values["username"],
+        values["name"].username or values["username"],
+        values["name"].display_name,
+    )
+    user = receipt.item
+    return saved_card(
+        receipt,
+        _("Renamed {name}", name=phrases.name_and_username(user.display_name, user.username)),
+        buttons=[button(phrases.open_item(user.username), "users", user.username)],
+    )

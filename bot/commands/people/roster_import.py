@@ -3,17 +3,17 @@
 from __future__ import annotations
 
 import json
-import secrets
 from collections.abc import Sequence
 from dataclasses import replace
 
-from bot.client import ImportCounts, LmsClient, LmsError, Receipt
+from bot.client import ImportCounts, LmsError, Receipt
 from bot.commands.common.columns import parse_columns, unknown_column
 from bot.commands.common.csv_files import BadSheet, row_problems
 from bot.commands.common.replies import button, card, menu_button, saved_card
-from bot.commands.common.upgrades import require_upgraded
+from bot.commands.people import router
 from bot.commands.people.roster_files import Roster, UnknownColumn, find_unknown_column, read_roster
 from bot.commands.people.roster_renames import Rename, find_renames
+from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
     ADMINISTRATORS,
@@ -22,8 +22,6 @@ from bot.core.command import (
     BadValue,
     Card,
     Choice,
-    Command,
-    Conversation,
     Part,
     Values,
 )
@@ -38,142 +36,133 @@ Renames = Sequence[Sequence[str]]
 _COLUMNS_EXAMPLE = N_("Type the columns like this: username: Login, name: Person")
 
 
-class RosterImport:
-    def __init__(self, client: LmsClient) -> None:
-        self._client = client
+async def _next_column(chat: Chat, values: Values) -> Part | None:
+    unknown = await _unknown_column(chat, values)
+    if unknown is None:
+        return None
+    chosen = "".join(f"{meaning}: {name}, " for meaning, name in (values["columns"] or {}).items())
 
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "importusers",
-                N_("import users from a CSV file or workbook"),
-                "/importusers",
-                self.run,
-                ADMINISTRATORS,
-                (
-                    Arg(
-                        "file",
-                        N_(
-                            "Please send the list of people, as a CSV file or Excel workbook. It needs "
-                            "names, and user names or e-mail addresses. Roles and student numbers are "
-                            "optional."
-                        ),
-                        files=True,
-                        files_max=1,
-                    ),
-                    Arg(
-                        "columns",
-                        N_("Which columns? For example username: Login, name: Person"),
-                        parse=lambda words: parse_columns(words, ("username", "name"), _COLUMNS_EXAMPLE),
-                        required=False,
-                        named=True,
-                        after_files=True,
-                        parts=self._next_column,
-                        choices=self._column_choices,
-                    ),
-                ),
-                confirm=self._card,
-            ),
-        )
+    def keep(answer: str) -> str:
+        typed = answer.strip().casefold()
+        name = next((name for name in unknown.candidates if name.casefold() == typed), None)
+        if name is None:
+            raise BadValue(unknown_column(answer, unknown.candidates))
+        return f"{chosen}{unknown.meaning}: {name}"
 
-    async def _next_column(self, conversation: Conversation, values: Values) -> Part | None:
-        unknown = await self._unknown_column(conversation, values)
-        if unknown is None:
-            return None
-        chosen = "".join(f"{meaning}: {name}, " for meaning, name in (values["columns"] or {}).items())
+    return Part(unknown.question, keep)
 
-        def keep(answer: str) -> str:
-            typed = answer.strip().casefold()
-            name = next((name for name in unknown.candidates if name.casefold() == typed), None)
-            if name is None:
-                raise BadValue(unknown_column(answer, unknown.candidates))
-            return f"{chosen}{unknown.meaning}: {name}"
 
-        return Part(unknown.question, keep)
+async def _column_choices(chat: Chat, values: Values) -> list[Choice]:
+    unknown = await _unknown_column(chat, values)
+    if unknown is None:
+        return []
+    candidates = [*unknown.candidates.items()][:CHOICES_MAX]
+    return [Choice(name, f"{name} ({cell})" if cell else name) for name, cell in candidates]
 
-    async def _column_choices(self, conversation: Conversation, values: Values) -> list[Choice]:
-        unknown = await self._unknown_column(conversation, values)
-        if unknown is None:
-            return []
-        candidates = [*unknown.candidates.items()][:CHOICES_MAX]
-        return [Choice(name, f"{name} ({cell})" if cell else name) for name, cell in candidates]
 
-    async def _unknown_column(self, conversation: Conversation, values: Values) -> UnknownColumn | None:
-        if not values["file"]:
-            return None
-        return find_unknown_column(await conversation.fetch(values["file"][0]), values["columns"] or {})
+async def _unknown_column(chat: Chat, values: Values) -> UnknownColumn | None:
+    if not values["file"]:
+        return None
+    return find_unknown_column(await chat.fetch(values["file"][0]), values["columns"] or {})
 
-    async def _card(self, conversation: Conversation, values: Values) -> Card:
-        """The basis has the old and the new user names of those who are renamed."""
-        roster = await self._roster(conversation, values)
-        people = [each for row in roster.rows if row.sourced_id for each in (row.username, row.sourced_id)]
-        renames = find_renames(roster, await self._client.users_among(conversation.token, people))
-        names = [(each.user.username, each.row.username) for each in renames]
-        roster = await self._with_roles(conversation, roster, names)
-        # A new request id each time, so that the dry run is not answered from the first one.
-        counts = (await self._import(conversation, secrets.token_hex(16), roster, names, dry_run=True)).item
-        if not counts.added and not counts.changed:
-            raise BadValue(
-                ngettext(
-                    "Nothing to import: the user is up to date.",
-                    "Nothing to import: all {count} users are up to date.",
-                    counts.unchanged,
-                )
+
+async def _card(chat: Chat, values: Values) -> Card:
+    """The basis has the old and the new user names of those who are renamed."""
+    roster = await _roster(chat, values)
+    people = [each for row in roster.rows if row.sourced_id for each in (row.username, row.sourced_id)]
+    renames = find_renames(roster, await chat.lms.users_among(people))
+    names = [(each.user.username, each.row.username) for each in renames]
+    roster = await _with_roles(chat, roster, names)
+    counts = (await _import(chat, roster, names)).item
+    if not counts.added and not counts.changed:
+        raise BadValue(
+            ngettext(
+                "Nothing to import: the user is up to date.",
+                "Nothing to import: all {count} users are up to date.",
+                counts.unchanged,
             )
-        first = roster.rows[0]
-        details: list[AnyText] = [
-            _(
-                "First in the file: {user}, {role}",
-                user=phrases.name_and_username(first.display_name, first.username),
-                role=phrases.ROLES[first.role],
-            ),
-            *_renames_listed(renames, roster),
-            *_remarks(counts, roster),
-            _("Either all rows are imported or none. New users have no password: send them sign-in links."),
-        ]
-        return Card(card(_import_question(counts.added, counts.changed), *details), json.dumps(names))
-
-    async def run(self, conversation: Conversation, values: Values) -> Reply:
-        renames = json.loads(values.get(BASIS) or "[]")
-        roster = await self._with_roles(conversation, await self._roster(conversation, values), renames)
-        receipt = await self._import(conversation, conversation.request_id, roster, renames, dry_run=False)
-        links = [button(_("Create sign-in links"), "linkcode", "newcomers")] if receipt.item.added else []
-        return saved_card(
-            receipt,
-            _imported(receipt.item.added, receipt.item.changed),
-            *_remarks(receipt.item, roster),
-            buttons=[*links, menu_button("users")],
         )
+    first = roster.rows[0]
+    details: list[AnyText] = [
+        _(
+            "First in the file: {user}, {role}",
+            user=phrases.name_and_username(first.display_name, first.username),
+            role=phrases.ROLES[first.role],
+        ),
+        *_renames_listed(renames, roster),
+        *_remarks(counts, roster),
+        _("Either all rows are imported or none. New users have no password: send them sign-in links."),
+    ]
+    return Card(card(_import_question(counts.added, counts.changed), *details), json.dumps(names))
 
-    async def _roster(self, conversation: Conversation, values: Values) -> Roster:
-        return read_roster(await conversation.fetch(values["file"][0]), values["columns"] or {})
 
-    async def _with_roles(self, conversation: Conversation, roster: Roster, renames: Renames) -> Roster:
-        if roster.with_roles:
-            return roster
-        # Existing users keep their role. A retry must send the same request, also if an administrator has
-        # become an instructor meanwhile.
-        usernames = [*(row.username for row in roster.rows), *(old for old, _new in renames)]
-        users = await self._client.users_among(conversation.token, usernames)
-        roles = {user.username: Role.ADMINISTRATOR.value if user.administers else user.role for user in users}
-        roles |= {new: roles[old] for old, new in renames if old in roles}
-        rows = tuple(replace(row, role=roles.get(row.username, row.role)) for row in roster.rows)
-        return replace(roster, rows=rows)
+@router.command(
+    "importusers",
+    N_("import users from a CSV file or workbook"),
+    "/importusers",
+    ADMINISTRATORS,
+    Arg(
+        "file",
+        N_(
+            "Please send the list of people, as a CSV file or Excel workbook. It needs "
+            "names, and user names or e-mail addresses. Roles and student numbers are "
+            "optional."
+        ),
+        files=True,
+        files_max=1,
+    ),
+    Arg(
+        "columns",
+        N_("Which columns? For example username: Login, name: Person"),
+        parse=lambda words: parse_columns(words, ("username", "name"), _COLUMNS_EXAMPLE),
+        required=False,
+        named=True,
+        after_files=True,
+        parts=_next_column,
+        choices=_column_choices,
+    ),
+    confirm=_card,
+    label=N_("Import a roster"),
+)
+async def run(chat: Chat, values: Values) -> Reply:
+    renames = json.loads(values.get(BASIS) or "[]")
+    roster = await _with_roles(chat, await _roster(chat, values), renames)
+    receipt = await _import(chat, roster, renames)
+    links = [button(_("Create sign-in links"), "linkcode", "newcomers")] if receipt.item.added else []
+    return saved_card(
+        receipt,
+        _imported(receipt.item.added, receipt.item.changed),
+        *_remarks(receipt.item, roster),
+        buttons=[*links, menu_button("users")],
+    )
 
-    async def _import(
-        self, conversation: Conversation, request_id: str, roster: Roster, renames: Renames, *, dry_run: bool
-    ) -> Receipt[ImportCounts]:
-        """Raises BadSheet for errors in single rows, else LmsError."""
-        try:
-            return await self._client.import_roster(
-                conversation.token, request_id, roster.rows, dry_run, renames
-            )
-        except LmsError as error:
-            require_upgraded(error, "importusers")
-            problems = row_problems(error, roster.lines, roster.id_column)
-            if not problems:
-                raise
-            raise BadSheet(problems) from error
+
+async def _roster(chat: Chat, values: Values) -> Roster:
+    return read_roster(await chat.fetch(values["file"][0]), values["columns"] or {})
+
+
+async def _with_roles(chat: Chat, roster: Roster, renames: Renames) -> Roster:
+    if roster.with_roles:
+        return roster
+    # Existing users keep their role. A retry must send the same request, also if an administrator has
+    # become an instructor meanwhile.
+    usernames = [*(row.username for row in roster.rows), *(old for old, _new in renames)]
+    users = await chat.lms.users_among(usernames)
+    roles = {user.username: Role.ADMINISTRATOR.value if user.administers else user.role for user in users}
+    roles |= {new: roles[old] for old, new in renames if old in roles}
+    rows = tuple(replace(row, role=roles.get(row.username, row.role)) for row in roster.rows)
+    return replace(roster, rows=rows)
+
+
+async def _import(chat: Chat, roster: Roster, renames: Renames) -> Receipt[ImportCounts]:
+    """Raises BadSheet for errors in single rows, else LmsError."""
+    try:
+        return await chat.lms.import_roster(chat.request_id, roster.rows, chat.dry_run, renames)
+    except LmsError as error:
+        problems = row_problems(error, roster.lines, roster.id_column)
+        if not problems:
+            raise
+        raise BadSheet(problems) from error
 
 
 def _renames_listed(renames: Sequence[Rename], roster: Roster) -> list[str]:

@@ -6,10 +6,9 @@ import re
 from collections.abc import Sequence
 from dataclasses import replace
 
-from bot.client import LinkCode, LmsClient, LmsError, Receipt, has_unknown_field
+from bot.client import LinkCode, LmsError, Receipt
 from bot.commands.common import arguments, csv_files
-from bot.core.dates import Calendar
-from bot.commands.common.people import all_users, named_users, require_user, unknown_users, user_exists
+from bot.commands.common.people import all_users, named_users, require_user, unknown_users
 from bot.commands.common.replies import (
     all_pages,
     button,
@@ -17,8 +16,11 @@ from bot.commands.common.replies import (
     saved_card,
     saved_line,
 )
+from bot.commands.people import router
+from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import ADMINISTRATORS, BASIS, Arg, BadValue, Choice, Command, Conversation, Values
+from bot.core.command import ADMINISTRATORS, BASIS, Arg, BadValue, Choice, Values
+from bot.core.dates import Calendar
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply
 from bot.core.richtext import Text, code
@@ -31,217 +33,16 @@ PEOPLE_MAX = 1_000
 NAMES_SHOWN_MAX = 10
 
 
-class SignInLinks:
-    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
-        self._client = client
-        self._calendar = calendar
-
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "linkcode",
-                N_("create one-time sign-in links"),
-                "/linkcode barbara",
-                self.make,
-                ADMINISTRATORS,
-                (
-                    Arg(
-                        "who",
-                        _WHO_PROMPT,
-                        parse=_usernames,
-                        rest=True,
-                        choices=_newcomers,
-                        check=self._require_enabled,
-                    ),
-                ),
-            ),
-            Command(
-                "resetpassword",
-                N_("reset a password and create a sign-in link"),
-                "/resetpassword barbara",
-                self.reset,
-                ADMINISTRATORS,
-                (
-                    Arg(
-                        "username",
-                        N_("Which user? Their user name."),
-                        parse=arguments.username,
-                        check=user_exists(self._client),
-                    ),
-                ),
-                confirm=self._reset_card,
-            ),
-        )
-
-    async def make(self, conversation: Conversation, values: Values) -> Reply:
-        who: tuple[str, ...] = values["who"]
-        names = await self._names(conversation, who)
-        if BASIS in values:
-            receipt = await self._replace_links(conversation, values[BASIS].split())
-        elif who == (NEWCOMERS,):
-            try:
-                receipt = await self._client.make_links_for_newcomers(
-                    conversation.token, conversation.request_id
-                )
-            except LmsError as error:
-                if error.reason != "NOBODY_WITHOUT_ACCESS":
-                    raise
-                return await self._unused_links(conversation)
-        else:
-            receipt = await self._client.make_links(conversation.token, conversation.request_id, who)
-        if len(receipt.item) == 1:
-            (link,) = receipt.item
-            return saved_card(
-                receipt,
-                _("A sign-in link for {username}", username=link.username),
-                *one_link(conversation, self._calendar, link),
-                buttons=[button(_("Create a new link"), "linkcode", link.username)],
-            )
-        return self._many(conversation, receipt, names)
-
-    async def _unused_links(self, conversation: Conversation) -> Reply:
-        """Offers to replace them. That is not done at once, because they may have been sent already."""
-        try:
-            users = await all_pages(
-                lambda page: self._client.users_with_unused_links(conversation.token, page=page)
-            )
-        except LmsError as error:
-            if not has_unknown_field(error):
-                raise
-            users = []
-        if not users:
-            raise BadValue(_("Everyone can already sign in."))
-        basis = " ".join(user.username for user in users)
-        return card(
-            ngettext(
-                "{count} person has a sign-in link, but has not signed in yet",
-                "{count} people have a sign-in link, but have not signed in yet",
-                len(users),
-            ),
-            *(
-                phrases.name_and_username(user.display_name, user.username)
-                for user in users[:NAMES_SHOWN_MAX]
-            ),
-            *phrases.and_more(len(users) - NAMES_SHOWN_MAX),
-            _("If you create new links, the earlier ones no longer work."),
-            buttons=[conversation.again(_("Create new links for them"), basis)],
-        )
-
-    async def _replace_links(
-        self, conversation: Conversation, usernames: Sequence[str]
-    ) -> Receipt[tuple[LinkCode, ...]]:
-        links: list[LinkCode] = []
-        for first in range(0, len(usernames), PEOPLE_MAX):
-            request_id, part = f"{conversation.request_id}-{first}", usernames[first : first + PEOPLE_MAX]
-            receipt = await self._client.make_links(conversation.token, request_id, part)
-            links += receipt.item
-        return replace(receipt, item=tuple(links))
-
-    def _many(
-        self, conversation: Conversation, receipt: Receipt[tuple[LinkCode, ...]], names: dict[str, str]
-    ) -> Reply:
-        new = [link for link in receipt.item if link.code]
-        old = [link.username for link in receipt.item if not link.code]
-        details: list[Text | str] = []
-        if new:
-            details += [
-                _(
-                    "Each link works once, until {when}. Earlier links no longer work.",
-                    when=self._calendar.absolute(new[0].expires),
-                ),
-                _("Keep them private: anyone who opens a link is signed in as its user."),
-            ]
-        if old:
-            details.append(_not_shown_again(old))
-        files = [self._file(conversation, new, names)] if new else []
-        buttons = []
-        if len(receipt.item) == PEOPLE_MAX:
-            details.append(_("This is the maximum at once. Repeat the command for the others."))
-            buttons.append(button(_("Everyone who cannot sign in yet"), "linkcode", NEWCOMERS))
-        return card(
-            ngettext("{count} sign-in link", "{count} sign-in links", len(new)),
-            *details,
-            saved_line(receipt),
-            buttons=buttons,
-            files=files,
-        )
-
-    def _file(
-        self, conversation: Conversation, links: Sequence[LinkCode], names: dict[str, str]
-    ) -> OutgoingFile:
-        rows = [
-            (
-                link.username,
-                names.get(link.username, ""),
-                conversation.sign_in_link(link.code),
-                self._calendar.absolute(link.expires),
-            )
-            for link in links
-        ]
-        return OutgoingFile(_LINKS_FILE, "text/csv", csv_files.write([_LINK_COLUMNS, *rows]))
-
-    async def _reset_card(self, conversation: Conversation, values: Values) -> Reply:
-        user = await require_user(self._client, conversation, values["username"])
-        if user.username == conversation.username:
-            raise BadValue(
-                _(
-                    "You cannot reset your own password. Change it with /password, or ask another "
-                    "administrator to reset it."
-                )
-            )
-        if user.disabled:
-            raise BadValue(_are_disabled([user.username]))
-        return card(
-            _("Reset the password of {name} ({username})?", name=user.display_name, username=user.username),
-            _(
-                "The old password stops working, all sessions end, and you get a one-time sign-in link for "
-                "the user."
-            ),
-        )
-
-    async def reset(self, conversation: Conversation, values: Values) -> Reply:
-        receipt = await self._client.reset_password(
-            conversation.token, conversation.request_id, values["username"]
-        )
-        return saved_card(
-            receipt,
-            _("Reset the password of {username}", username=receipt.item.username),
-            *one_link(conversation, self._calendar, receipt.item),
-            buttons=[button(_("Create a new link"), "linkcode", receipt.item.username)],
-        )
-
-    async def _names(self, conversation: Conversation, who: tuple[str, ...]) -> dict[str, str]:
-        """Read before the write: an error afterwards would suggest that the write had failed."""
-        if who == (NEWCOMERS,):
-            people = await all_users(self._client, conversation.token)
-        else:
-            people = list((await named_users(self._client, conversation.token, who)).values())
-        return {user.username: user.display_name for user in people}
-
-    async def _require_enabled(self, conversation: Conversation, who: tuple[str, ...]) -> None:
-        if who == (NEWCOMERS,):
-            return
-        users = await named_users(self._client, conversation.token, who)
-        missing = [username for username in who if username not in users]
-        if missing:
-            raise BadValue(unknown_users(missing[:NAMES_SHOWN_MAX]))
-        disabled = [username for username in who if users[username].disabled]
-        if disabled:
-            raise BadValue(_are_disabled(disabled[:NAMES_SHOWN_MAX]))
-
-
-def one_link(conversation: Conversation, calendar: Calendar, link: LinkCode) -> list[Text | str]:
-    """The link with instructions. After a repeated request the code is unknown, and a text says so."""
-    if not link.code:
-        return [_not_shown_again([link.username])]
-    return [
-        code(conversation.sign_in_link(link.code)),
-        _(
-            "It works once, until {when}. Earlier links no longer work.",
-            when=calendar.absolute(link.expires),
-        ),
-        _("Keep it private: anyone who opens it is signed in as this user."),
-    ]
+async def _require_enabled(chat: Chat, who: tuple[str, ...]) -> None:
+    if who == (NEWCOMERS,):
+        return
+    users = await named_users(chat.lms, who)
+    missing = [username for username in who if username not in users]
+    if missing:
+        raise BadValue(unknown_users(missing[:NAMES_SHOWN_MAX]))
+    disabled = [username for username in who if users[username].disabled]
+    if disabled:
+        raise BadValue(_are_disabled(disabled[:NAMES_SHOWN_MAX]))
 
 
 def _usernames(words: str) -> tuple[str, ...]:
@@ -254,8 +55,187 @@ def _usernames(words: str) -> tuple[str, ...]:
     return found
 
 
-async def _newcomers(conversation: Conversation, values: Values) -> list[Choice]:
+async def _newcomers(chat: Chat, values: Values) -> list[Choice]:
     return [Choice(NEWCOMERS, _("Everyone who cannot sign in yet"))]
+
+
+@router.command(
+    "linkcode",
+    N_("create one-time sign-in links"),
+    "/linkcode barbara",
+    ADMINISTRATORS,
+    Arg(
+        "who",
+        _WHO_PROMPT,
+        parse=_usernames,
+        rest=True,
+        choices=_newcomers,
+        check=_require_enabled,
+    ),
+)
+async def make_links(chat: Chat, values: Values) -> Reply:
+    who: tuple[str, ...] = values["who"]
+    names = await _names(chat, who)
+    if BASIS in values:
+        receipt = await _replace_links(chat, values[BASIS].split())
+    elif who == (NEWCOMERS,):
+        try:
+            receipt = await chat.lms.make_links_for_newcomers(chat.request_id)
+        except LmsError as error:
+            if error.reason != "NOBODY_WITHOUT_ACCESS":
+                raise
+            return await _unused_links(chat)
+    else:
+        receipt = await chat.lms.make_links(chat.request_id, who)
+    if len(receipt.item) == 1:
+        (link,) = receipt.item
+        return saved_card(
+            receipt,
+            _("A sign-in link for {username}", username=link.username),
+            *one_link(chat, chat.calendar, link),
+            buttons=[button(_("Create a new link"), "linkcode", link.username)],
+        )
+    return _many(chat, receipt, names)
+
+
+async def _unused_links(chat: Chat) -> Reply:
+    """Offers to replace them. That is not done at once, because they may have been sent already."""
+    try:
+        users = await all_pages(lambda page: chat.lms.users_with_unused_links(page=page))
+    except LmsError as error:
+        if not error.needs_upgrade:
+            raise
+        users = []
+    if not users:
+        raise BadValue(_("Everyone can already sign in."))
+    basis = " ".join(user.username for user in users)
+    return card(
+        ngettext(
+            "{count} person has a sign-in link, but has not signed in yet",
+            "{count} people have a sign-in link, but have not signed in yet",
+            len(users),
+        ),
+        *(phrases.name_and_username(user.display_name, user.username) for user in users[:NAMES_SHOWN_MAX]),
+        *phrases.and_more(len(users) - NAMES_SHOWN_MAX),
+        _("If you create new links, the earlier ones no longer work."),
+        buttons=[chat.again(_("Create new links for them"), basis)],
+    )
+
+
+async def _replace_links(chat: Chat, usernames: Sequence[str]) -> Receipt[tuple[LinkCode, ...]]:
+    links: list[LinkCode] = []
+    for first in range(0, len(usernames), PEOPLE_MAX):
+        request_id, part = f"{chat.request_id}-{first}", usernames[first : first + PEOPLE_MAX]
+        receipt = await chat.lms.make_links(request_id, part)
+        links += receipt.item
+    return replace(receipt, item=tuple(links))
+
+
+def _many(chat: Chat, receipt: Receipt[tuple[LinkCode, ...]], names: dict[str, str]) -> Reply:
+    new = [link for link in receipt.item if link.code]
+    old = [link.username for link in receipt.item if not link.code]
+    details: list[Text | str] = []
+    if new:
+        details += [
+            _(
+                "Each link works once, until {when}. Earlier links no longer work.",
+                when=chat.calendar.absolute(new[0].expires),
+            ),
+            _("Keep them private: anyone who opens a link is signed in as its user."),
+        ]
+    if old:
+        details.append(_not_shown_again(old))
+    files = [_file(chat, new, names)] if new else []
+    buttons = []
+    if len(receipt.item) == PEOPLE_MAX:
+        details.append(_("This is the maximum at once. Repeat the command for the others."))
+        buttons.append(button(_("Everyone who cannot sign in yet"), "linkcode", NEWCOMERS))
+    return card(
+        ngettext("{count} sign-in link", "{count} sign-in links", len(new)),
+        *details,
+        saved_line(receipt),
+        buttons=buttons,
+        files=files,
+    )
+
+
+def _file(chat: Chat, links: Sequence[LinkCode], names: dict[str, str]) -> OutgoingFile:
+    rows = [
+        (
+            link.username,
+            names.get(link.username, ""),
+            chat.sign_in_link(link.code),
+            chat.calendar.absolute(link.expires),
+        )
+        for link in links
+    ]
+    return OutgoingFile(_LINKS_FILE, "text/csv", csv_files.write([_LINK_COLUMNS, *rows]))
+
+
+async def _reset_card(chat: Chat, values: Values) -> Reply:
+    user = await require_user(chat, values["username"])
+    if user.username == chat.username:
+        raise BadValue(
+            _(
+                "You cannot reset your own password. Change it with /password, or ask another "
+                "administrator to reset it."
+            )
+        )
+    if user.disabled:
+        raise BadValue(_are_disabled([user.username]))
+    return card(
+        _("Reset the password of {name} ({username})?", name=user.display_name, username=user.username),
+        _(
+            "The old password stops working, all sessions end, and you get a one-time sign-in link for "
+            "the user."
+        ),
+    )
+
+
+@router.command(
+    "resetpassword",
+    N_("reset a password and create a sign-in link"),
+    "/resetpassword barbara",
+    ADMINISTRATORS,
+    Arg(
+        "username",
+        N_("Which user? Their user name."),
+        parse=arguments.username,
+        check=require_user,
+    ),
+    confirm=_reset_card,
+)
+async def reset(chat: Chat, values: Values) -> Reply:
+    receipt = await chat.lms.reset_password(chat.request_id, values["username"])
+    return saved_card(
+        receipt,
+        _("Reset the password of {username}", username=receipt.item.username),
+        *one_link(chat, chat.calendar, receipt.item),
+        buttons=[button(_("Create a new link"), "linkcode", receipt.item.username)],
+    )
+
+
+async def _names(chat: Chat, who: tuple[str, ...]) -> dict[str, str]:
+    """Read before the write: an error afterwards would suggest that the write had failed."""
+    if who == (NEWCOMERS,):
+        people = await all_users(chat.lms)
+    else:
+        people = list((await named_users(chat.lms, who)).values())
+    return {user.username: user.display_name for user in people}
+
+
+def one_link(chat: Chat, calendar: Calendar, link: LinkCode) -> list[Text | str]:
+    """The link with instructions. After a repeated request the code is unknown, and a text says so."""
+    if not link.code:
+        return [_not_shown_again([link.username])]
+    return [
+        code(chat.sign_in_link(link.code)),
+        _(
+            "It works once, until {when}. Earlier links no longer work.",
+            when=calendar.absolute(link.expires),
+        ),
+        _("Keep it private: anyone who opens it is signed in as this user."),
+    ]
 
 
 def _are_disabled(usernames: Sequence[str]) -> str:

@@ -5,10 +5,9 @@ from __future__ import annotations
 import logging
 from collections.abc import Awaitable, Callable
 
-from bot.client import LinkCode, LmsClient, LmsError, User
+from bot.client import LinkCode, LmsError, User
 from bot.commands.common import arguments
-from bot.core.dates import Calendar
-from bot.commands.common.people import require_user, user_exists
+from bot.commands.common.people import require_user
 from bot.commands.common.replies import (
     PAGE,
     button,
@@ -17,243 +16,235 @@ from bot.commands.common.replies import (
     read_page,
     saved_card,
 )
+from bot.commands.people import router
 from bot.commands.people.sign_in_links import one_link
+from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import ADMINISTRATORS, Arg, BadValue, Choice, Command, Conversation, Values
-from bot.core.i18n import N_, LazyText, _, ngettext
+from bot.core.command import ADMINISTRATORS, Arg, BadValue, Choice, Values
+from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply
 from bot.core.richtext import Text
 
 log = logging.getLogger(__name__)
 
-Confirm = Callable[[Conversation, Values], Awaitable[Reply]]
+Confirm = Callable[[Chat, Values], Awaitable[Reply]]
 
 
-class Users:
-    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
-        self._client = client
-        self._calendar = calendar
+_USER = Arg("username", N_("Which user? Their user name."), parse=arguments.username, check=require_user)
 
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "adduser",
-                N_("add a user"),
-                "/adduser barbara student Barbara Liskov",
-                self.add,
-                ADMINISTRATORS,
-                (
-                    Arg(
-                        "username",
-                        N_("What is the new user name?"),
-                        parse=arguments.username,
-                        check=self._require_new,
-                    ),
-                    Arg("role", N_("Which role?"), parse=arguments.role, choices=_roles),
-                    Arg(
-                        "display_name",
-                        N_("What is their full name?"),
-                        parse=arguments.bounded(arguments.DISPLAY_NAME_CHARACTERS_MAX),
-                        rest=True,
-                    ),
-                    Arg(
-                        "password",
-                        N_("What is their first password? Type - for a sign-in link instead."),
-                        parse=arguments.new_password_or_none,
-                        secret=True,
-                        choices=_link_choice,
-                    ),
-                ),
-            ),
-            Command(
-                "users",
-                N_("list and search users"),
-                "/users student",
-                self.list,
-                ADMINISTRATORS,
-                (
-                    PAGE,
-                    Arg(
-                        "who",
-                        N_("Which users? A user name, part of a name, or a role."),
-                        parse=arguments.bounded(arguments.DISPLAY_NAME_CHARACTERS_MAX),
-                        required=False,
-                        rest=True,
-                    ),
-                ),
-                aside=True,
-            ),
-            self._switch("disable", N_("disable a user"), self.disable, self._disable_card),
-            self._switch("enable", N_("enable a disabled user"), self.enable, self._enable_card),
-        )
 
-    def _switch(self, name: str, summary: LazyText, run: Confirm, confirm: Confirm) -> Command:
-        who = Arg(
-            "username",
-            N_("Which user? Their user name."),
-            parse=arguments.username,
-            check=user_exists(self._client),
-        )
-        return Command(name, summary, f"/{name} barbara", run, ADMINISTRATORS, (who,), confirm=confirm)
-
-    async def _require_new(self, conversation: Conversation, username: str) -> None:
-        """Checks the user name before the bot asks for the other arguments."""
-        try:
-            user = await self._client.user(conversation.token, username)
-        except LmsError as error:
-            if error.code != "NOT_FOUND":
-                raise
-        else:
-            if user.left:
-                return  # They join the class again.
-            raise BadValue(
-                _(
-                    "There is already a user {username}: {name}.",
-                    username=user.username,
-                    name=user.display_name,
-                )
+async def _require_new(chat: Chat, username: str) -> None:
+    """Checks the user name before the bot asks for the other arguments."""
+    try:
+        user = await chat.lms.user(username)
+    except LmsError as error:
+        if error.code != "NOT_FOUND":
+            raise
+    else:
+        if user.left:
+            return  # They join the class again.
+        raise BadValue(
+            _(
+                "There is already a user {username}: {name}.",
+                username=user.username,
+                name=user.display_name,
             )
-
-    async def add(self, conversation: Conversation, values: Values) -> Reply:
-        receipt = await self._client.add_user(
-            conversation.token,
-            conversation.request_id,
-            values["username"],
-            values["display_name"],
-            values["role"],
-            values["password"],
-        )
-        user = receipt.item
-        way_in = await self._sign_in_link(conversation, user.username) if not values["password"] else []
-        return saved_card(
-            receipt,
-            _("Added {username} as {role}", username=user.username, role=phrases.role_name(user.role)),
-            _describe_user(user),
-            *way_in,
-            buttons=[
-                *(
-                    [button(_("Create a sign-in link"), "linkcode", user.username)]
-                    if not values["password"]
-                    else []
-                ),
-                button(_("Add another"), "adduser"),
-                menu_button("users"),
-            ],
         )
 
-    async def _sign_in_link(self, conversation: Conversation, username: str) -> list[Text | str]:
-        """A sign-in link for a new user. An error does not undo the creation of the user."""
-        try:
-            link = await self._new_link(conversation, username)
-        except LmsError as error:
-            log.info("no link for %s: %s %s", username, error.code, error.reason)
-            return [_("The sign-in link could not be created.")]
-        return one_link(conversation, self._calendar, link)
 
-    async def _new_link(self, conversation: Conversation, username: str) -> LinkCode:
-        request_id = f"{conversation.request_id}-link"
-        receipt = await self._client.make_links(conversation.token, request_id, [username])
-        return receipt.item[0]
+async def _roles(chat: Chat, values: Values) -> list[Choice]:
+    return [Choice(role, phrases.capitalize(phrases.role_name(role))) for role in phrases.ROLES]
 
-    async def list(self, conversation: Conversation, values: Values) -> Reply:
-        who = values["who"] or ""
-        if who and (user := await self._client.user_once_named(conversation.token, who.lower())):
-            return self._one(conversation, user)
-        shown = await read_page(
-            lambda part: self._client.users_part(conversation.token, part, who),
-            values["page"],
-            "users",
-            *([who] if who else []),
-        )
-        if not shown.total:
-            return card(
-                _("No user matches “{words}”.", words=phrases.shorten(who)),
-                buttons=[menu_button("users")],
-            )
-        return card(
-            _people_with(shown.total, who),
-            *(_describe_user(each) for each in shown.items),
-            *shown.place,
-            buttons=[
-                *(button(each.username, "users", each.username) for each in shown.items),
-                menu_button("adduser"),
-            ],
-            pager=shown.pager,
-        )
 
-    def _one(self, conversation: Conversation, user: User) -> Reply:
-        own = user.username == conversation.username
-        buttons: list[Button] = []
-        if not user.disabled:
-            buttons.append(button(_("Create a sign-in link"), "linkcode", user.username))
-        if not (user.disabled or user.without_password or own):
-            buttons.append(button(_("Reset the password"), "resetpassword", user.username))
-        if user.disabled:
-            buttons.append(button(_("Enable"), "enable", user.username))
-        elif not own:
-            buttons.append(button(_("Disable"), "disable", user.username))
-        return card(
-            user.display_name,
-            _describe_user(user),
-            *([_("School id: {id}", id=user.sourced_id)] if user.sourced_id else []),
+async def _link_choice(chat: Chat, values: Values) -> list[Choice]:
+    return [Choice(arguments.NONE, _("A sign-in link"))]
+
+
+@router.command(
+    "adduser",
+    N_("add a user"),
+    "/adduser barbara student Barbara Liskov",
+    ADMINISTRATORS,
+    Arg(
+        "username",
+        N_("What is the new user name?"),
+        parse=arguments.username,
+        check=_require_new,
+    ),
+    Arg("role", N_("Which role?"), parse=arguments.role, choices=_roles),
+    Arg(
+        "display_name",
+        N_("What is their full name?"),
+        parse=arguments.bounded(arguments.DISPLAY_NAME_CHARACTERS_MAX),
+        rest=True,
+    ),
+    Arg(
+        "password",
+        N_("What is their first password? Type - for a sign-in link instead."),
+        parse=arguments.new_password_or_none,
+        secret=True,
+        choices=_link_choice,
+    ),
+    label=N_("Add a user"),
+)
+async def add(chat: Chat, values: Values) -> Reply:
+    receipt = await chat.lms.add_user(
+        chat.request_id, values["username"], values["display_name"], values["role"], values["password"]
+    )
+    user = receipt.item
+    way_in = await _sign_in_link(chat, user.username) if not values["password"] else []
+    return saved_card(
+        receipt,
+        _("Added {username} as {role}", username=user.username, role=phrases.role_name(user.role)),
+        _describe_user(user),
+        *way_in,
+        buttons=[
             *(
-                [_("Earlier user names: {usernames}", usernames=", ".join(user.former_usernames))]
-                if user.former_usernames
+                [button(_("Create a sign-in link"), "linkcode", user.username)]
+                if not values["password"]
                 else []
             ),
-            buttons=[
-                *buttons,
-                button(_("Rename"), "rename", user.username),
-                menu_button("audit", user.username),
-            ],
-        )
+            button(_("Add another"), "adduser"),
+            menu_button("users"),
+        ],
+    )
 
-    async def _disable_card(self, conversation: Conversation, values: Values) -> Reply:
-        user = await require_user(self._client, conversation, values["username"])
-        if user.disabled:
-            raise BadValue(_("{username} is already disabled.", username=user.username))
-        if user.username == conversation.username:
-            raise BadValue(_("You cannot disable yourself; another administrator can."))
+
+async def _sign_in_link(chat: Chat, username: str) -> list[Text | str]:
+    """A sign-in link for a new user. An error does not undo the creation of the user."""
+    try:
+        link = await _new_link(chat, username)
+    except LmsError as error:
+        log.info("no link for %s: %s %s", username, error.code, error.reason)
+        return [_("The sign-in link could not be created.")]
+    return one_link(chat, chat.calendar, link)
+
+
+async def _new_link(chat: Chat, username: str) -> LinkCode:
+    request_id = f"{chat.request_id}-link"
+    receipt = await chat.lms.make_links(request_id, [username])
+    return receipt.item[0]
+
+
+@router.command(
+    "users",
+    N_("list and search users"),
+    "/users student",
+    ADMINISTRATORS,
+    PAGE,
+    Arg(
+        "who",
+        N_("Which users? A user name, part of a name, or a role."),
+        parse=arguments.bounded(arguments.DISPLAY_NAME_CHARACTERS_MAX),
+        required=False,
+        rest=True,
+    ),
+    aside=True,
+    label=N_("Users"),
+)
+async def list_users(chat: Chat, values: Values) -> Reply:
+    who = values["who"] or ""
+    if who and (user := await chat.lms.user_once_named(who.lower())):
+        return _one(chat, user)
+    shown = await read_page(
+        lambda part: chat.lms.users_part(part, who),
+        values["page"],
+        "users",
+        *([who] if who else []),
+    )
+    if not shown.total:
         return card(
-            _("Disable {name} ({username})?", name=user.display_name, username=user.username),
-            _(
-                "They are signed out immediately and cannot sign in. Their submissions and questions are "
-                "kept."
-            ),
+            _("No user matches “{words}”.", words=phrases.shorten(who)),
+            buttons=[menu_button("users")],
         )
+    return card(
+        _people_with(shown.total, who),
+        *(_describe_user(each) for each in shown.items),
+        *shown.place,
+        buttons=[
+            *(button(each.username, "users", each.username) for each in shown.items),
+            menu_button("adduser"),
+        ],
+        pager=shown.pager,
+    )
 
-    async def disable(self, conversation: Conversation, values: Values) -> Reply:
-        receipt = await self._client.set_disabled(
-            conversation.token, conversation.request_id, values["username"], True
-        )
-        again = button(_("Enable"), "enable", receipt.item.username)
-        return saved_card(
-            receipt,
-            _("Disabled {username}", username=receipt.item.username),
-            _describe_user(receipt.item),
-            buttons=[again],
-        )
 
-    async def _enable_card(self, conversation: Conversation, values: Values) -> Reply:
-        user = await require_user(self._client, conversation, values["username"])
-        if not user.disabled:
-            raise BadValue(_("{username} is not disabled.", username=user.username))
-        return card(
-            _("Enable {name} ({username}) again?", name=user.display_name, username=user.username),
-            _("They can sign in again with their password, or with a new sign-in link."),
-        )
+def _one(chat: Chat, user: User) -> Reply:
+    own = user.username == chat.username
+    buttons: list[Button] = []
+    if not user.disabled:
+        buttons.append(button(_("Create a sign-in link"), "linkcode", user.username))
+    if not (user.disabled or user.without_password or own):
+        buttons.append(button(_("Reset the password"), "resetpassword", user.username))
+    if user.disabled:
+        buttons.append(button(_("Enable"), "enable", user.username))
+    elif not own:
+        buttons.append(button(_("Disable"), "disable", user.username))
+    return card(
+        user.display_name,
+        _describe_user(user),
+        *([_("School id: {id}", id=user.sourced_id)] if user.sourced_id else []),
+        *(
+            [_("Earlier user names: {usernames}", usernames=", ".join(user.former_usernames))]
+            if user.former_usernames
+            else []
+        ),
+        buttons=[
+            *buttons,
+            button(_("Rename"), "rename", user.username),
+            menu_button("audit", user.username),
+        ],
+    )
 
-    async def enable(self, conversation: Conversation, values: Values) -> Reply:
-        receipt = await self._client.set_disabled(
-            conversation.token, conversation.request_id, values["username"], False
-        )
-        link = button(_("Create a sign-in link"), "linkcode", receipt.item.username)
-        return saved_card(
-            receipt,
-            _("Enabled {username}", username=receipt.item.username),
-            _describe_user(receipt.item),
-            buttons=[link],
-        )
+
+async def _disable_card(chat: Chat, values: Values) -> Reply:
+    user = await require_user(chat, values["username"])
+    if user.disabled:
+        raise BadValue(_("{username} is already disabled.", username=user.username))
+    if user.username == chat.username:
+        raise BadValue(_("You cannot disable yourself; another administrator can."))
+    return card(
+        _("Disable {name} ({username})?", name=user.display_name, username=user.username),
+        _("They are signed out immediately and cannot sign in. Their submissions and questions are kept."),
+    )
+
+
+@router.command(
+    "disable", N_("disable a user"), "/disable barbara", ADMINISTRATORS, _USER, confirm=_disable_card
+)
+async def disable(chat: Chat, values: Values) -> Reply:
+    receipt = await chat.lms.set_disabled(chat.request_id, values["username"], True)
+    again = button(_("Enable"), "enable", receipt.item.username)
+    return saved_card(
+        receipt,
+        _("Disabled {username}", username=receipt.item.username),
+        _describe_user(receipt.item),
+        buttons=[again],
+    )
+
+
+async def _enable_card(chat: Chat, values: Values) -> Reply:
+    user = await require_user(chat, values["username"])
+    if not user.disabled:
+        raise BadValue(_("{username} is not disabled.", username=user.username))
+    return card(
+        _("Enable {name} ({username}) again?", name=user.display_name, username=user.username),
+        _("They can sign in again with their password, or with a new sign-in link."),
+    )
+
+
+@router.command(
+    "enable", N_("enable a disabled user"), "/enable barbara", ADMINISTRATORS, _USER, confirm=_enable_card
+)
+async def enable(chat: Chat, values: Values) -> Reply:
+    receipt = await chat.lms.set_disabled(chat.request_id, values["username"], False)
+    link = button(_("Create a sign-in link"), "linkcode", receipt.item.username)
+    return saved_card(
+        receipt,
+        _("Enabled {username}", username=receipt.item.username),
+        _describe_user(receipt.item),
+        buttons=[link],
+    )
 
 
 def _describe_user(user: User) -> str:
@@ -268,14 +259,6 @@ def _describe_user(user: User) -> str:
     ]
     roles = phrases.role_names(user.role, administers=user.administers)
     return ", ".join([f"{user.username}: {user.display_name}", roles, *states])
-
-
-async def _roles(conversation: Conversation, values: Values) -> list[Choice]:
-    return [Choice(role, phrases.capitalize(phrases.role_name(role))) for role in phrases.ROLES]
-
-
-async def _link_choice(conversation: Conversation, values: Values) -> list[Choice]:
-    return [Choice(arguments.NONE, _("A sign-in link"))]
 
 
 def _people_with(count: int, words: str) -> str:

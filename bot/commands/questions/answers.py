@@ -7,14 +7,16 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import groupby, islice, pairwise
 
 from bot.client import Answer, Citation, LmsClient, LmsError, Outdated, Query
-from bot.commands.announcements.announcements import Announcements
-from bot.commands.assignments.assignments import Assignments
+from bot.commands.announcements.announcements import list_announcements
+from bot.commands.assignments.assignments import list_assignments
 from bot.commands.common import arguments
-from bot.core.dates import Calendar
 from bot.commands.common.replies import button, card
 from bot.commands.common.text_edits import describe_edits
+from bot.commands.questions import router
+from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import GROUP, SIGNED_IN, Arg, BadValue, Command, Conversation, Values
+from bot.core.command import GROUP, SIGNED_IN, Arg, BadValue, Values
+from bot.core.dates import Calendar
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, bold, italic, join, lines, plain, quote
@@ -34,75 +36,63 @@ QUESTION_CHARACTERS_MAX = 200
 """Above the answer to one of several questions."""
 
 
-class Sources:
-    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
-        self._client = client
-        self._assignments = Assignments(client, calendar)
-        self._announcements = Announcements(client, calendar)
-
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "source",
-                N_("open a source that an answer cites"),
-                "/source Q1",
-                self.open,
-                SIGNED_IN | GROUP,
-                (
-                    Arg("question", _WHICH_ANSWER, parse=arguments.item_id("Q"), required=False),
-                    Arg(
-                        "number",
-                        N_("Which source? Its number."),
-                        parse=arguments.whole_number(1, SOURCES_MAX),
-                        required=False,
-                    ),
-                ),
-                aside=True,
-            ),
-        )
-
-    async def open(self, conversation: Conversation, values: Values) -> Reply:
-        query_id, number = values["question"], values["number"] or 1
-        if query_id is None:
-            raise BadValue(_WHICH_ANSWER)
-        sources = cited_places(await self._answers(conversation, query_id))
-        if not sources:
-            raise BadValue(_("That answer has no sources."))
-        if number > len(sources):
-            raise BadValue(
-                ngettext(
-                    "The answer to {query} has one source.",
-                    "The answer to {query} has sources 1 to {count}.",
-                    len(sources),
-                    query=query_id,
-                )
+@router.command(
+    "source",
+    N_("open a source that an answer cites"),
+    "/source Q1",
+    SIGNED_IN | GROUP,
+    Arg("question", _WHICH_ANSWER, parse=arguments.item_id("Q"), required=False),
+    Arg(
+        "number",
+        N_("Which source? Its number."),
+        parse=arguments.whole_number(1, SOURCES_MAX),
+        required=False,
+    ),
+    aside=True,
+)
+async def open_source(chat: Chat, values: Values) -> Reply:
+    query_id, number = values["question"], values["number"] or 1
+    if query_id is None:
+        raise BadValue(_WHICH_ANSWER)
+    sources = cited_places(await _answers(chat, query_id))
+    if not sources:
+        raise BadValue(_("That answer has no sources."))
+    if number > len(sources):
+        raise BadValue(
+            ngettext(
+                "The answer to {query} has one source.",
+                "The answer to {query} has sources 1 to {count}.",
+                len(sources),
+                query=query_id,
             )
-        cited = sources[number - 1]
-        cited_id = cited[0].material_id
-        if arguments.is_item_id(cited_id, "A"):
-            # Without the options of /assignments.
-            opened: Values = defaultdict(lambda: None, assignment=cited_id)
-            return await self._assignments.read(conversation, opened)
-        if arguments.is_item_id(cited_id, "N"):
-            return await self._announcements.read(conversation, {"announcement": cited_id})
-        material = await self._client.material(conversation.token, cited_id)
-        heading = ", ".join(part for part in (cited[0].heading, _place(cited[0])) if part)
-        return card(
-            phrases.item_label(material.id, material.title),
-            *([italic(heading)] if heading else []),
-            _highlight(material.text, cited),
-            buttons=[button(_("All of {material}", material=material.id), "materials", material.id)],
         )
+    cited = sources[number - 1]
+    cited_id = cited[0].material_id
+    if arguments.is_item_id(cited_id, "A"):
+        # Without the options of /assignments.
+        opened: Values = defaultdict(lambda: None, assignment=cited_id)
+        return await list_assignments(chat, opened)
+    if arguments.is_item_id(cited_id, "N"):
+        return await list_announcements(chat, {"announcement": cited_id})
+    material = await chat.lms.material(cited_id)
+    heading = ", ".join(part for part in (cited[0].heading, _place(cited[0])) if part)
+    return card(
+        phrases.item_label(material.id, material.title),
+        *([italic(heading)] if heading else []),
+        _highlight(material.text, cited),
+        buttons=[button(_("All of {material}", material=material.id), "materials", material.id)],
+    )
 
-    async def _answers(self, conversation: Conversation, query_id: str) -> Sequence[Answer]:
-        """The answers of the question, or of its FAQ entry."""
-        if conversation.role is not Role.ADMINISTRATOR:
-            try:
-                return (await self._client.query(conversation.token, query_id)).answers
-            except LmsError as error:
-                if error.code != "NOT_FOUND":
-                    raise
-        return ((await self._client.known_answer(conversation.token, query_id)).answer,)
+
+async def _answers(chat: Chat, query_id: str) -> Sequence[Answer]:
+    """The answers of the question, or of its FAQ entry."""
+    if chat.role is not Role.ADMINISTRATOR:
+        try:
+            return (await chat.lms.query(query_id)).answers
+        except LmsError as error:
+            if error.code != "NOT_FOUND":
+                raise
+    return ((await chat.lms.known_answer(query_id)).answer,)
 
 
 def source(citation: Citation) -> str:
@@ -142,13 +132,13 @@ def cited_places(answers: Iterable[Answer]) -> list[list[Citation]]:
     return list(found.values())
 
 
-async def withdrawn_sources(client: LmsClient, token: str, answers: Sequence[Answer]) -> set[str]:
+async def withdrawn_sources(lms: LmsClient, answers: Sequence[Answer]) -> set[str]:
     """The ids of the cited materials that were withdrawn. An answer only says that one of them was."""
     outdated = [answer for answer in answers if answer.outdated is Outdated.WITHDRAWN]
     withdrawn = set()
     for id_ in dict.fromkeys(cited[0].material_id for cited in cited_places(outdated)):
         try:
-            if arguments.is_item_id(id_, "M") and (await client.material(token, id_)).withdrawn:
+            if arguments.is_item_id(id_, "M") and (await lms.material(id_)).withdrawn:
                 withdrawn.add(id_)
         except LmsError as error:
             if error.code != "NOT_FOUND":

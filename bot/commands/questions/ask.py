@@ -5,15 +5,15 @@ from __future__ import annotations
 import asyncio
 import logging
 import time
-from collections.abc import AsyncIterator, Collection, Iterable, Sequence
-from dataclasses import dataclass, field, replace
-from datetime import datetime
+from collections.abc import AsyncIterator, Collection, Sequence
+from dataclasses import dataclass, replace
 
-from bot.client import LmsClient, LmsError, Query, Rating, Receipt, Recipient, Spelling, TutorPolicy
-from bot.commands.questions.answers import FROM_CLASSROOM, answer_text, source_buttons
+from bot.client import LmsError, Query, Rating, Receipt, Recipient, Spelling, TutorPolicy
 from bot.commands.common import arguments, spelling
-from bot.core.dates import Calendar
 from bot.commands.common.replies import button, card, menu_button, saved_card, saved_line
+from bot.commands.questions import router
+from bot.commands.questions.answers import FROM_CLASSROOM, answer_text, source_buttons
+from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
     BASIS,
@@ -23,8 +23,6 @@ from bot.core.command import (
     BadValue,
     Card,
     Choice,
-    Command,
-    Conversation,
     NoCard,
     NotThisArgument,
     Values,
@@ -44,8 +42,6 @@ AWAY_SECONDS = 3.0
 """The tutor counts as offline if no node has reached it for so long."""
 READ_SECONDS_MAX = 15.0
 """The longest that reading the question can take, including the client's retries."""
-EVENT_SECONDS = 600.0
-"""How long after the reply the event of the answer may arrive."""
 PAUSE_SECONDS_MIN = 0.2
 PAUSE_SECONDS_MAX = 1.0
 ASKS_ON = "ask"
@@ -57,157 +53,107 @@ SIMILAR_MAX = 3
 EXCERPT_CHARACTERS = 160
 
 
-@dataclass(slots=True)
-class _Wait:
-    expires_at: float
-    is_over: asyncio.Event = field(default_factory=asyncio.Event)
-    shown: frozenset[datetime] = frozenset()
+def tutor_reply(
+    chat: Chat, receipt: Receipt[Query], read_as: Sequence[Text] = (), as_typed: Sequence[Button] = ()
+) -> StreamedReply:
+    """The receipt of the question, then the answer below it, or the reason why there is none yet.
 
-
-class ShownAnswers:
-    """The answers that a reply to /ask shows, so that the notifier skips their events.
-
-    An event can arrive before the reply is complete, so the notifier waits for the reply. Answers are
-    identified by their time. Entries expire, so that no question stays muted.
+    `read_as` shows the corrected spelling, and the buttons `as_typed` undo it.
     """
+    chat_id, query_id = chat.incoming.chat, receipt.item.id
+    in_group = chat.role is Role.GROUP
+    asked = lines(
+        bold(_("Asked the tutor: {query}", query=query_id)),
+        *read_as,
+        *((PRIVATE,) if receipt.item.private else ()),
+        *(() if in_group else (saved_line(receipt),)),
+    )
+    chat.shown_answers.begin(chat_id, query_id, ANSWER_SECONDS + READ_SECONDS_MAX)
 
-    def __init__(self) -> None:
-        self._waits: dict[tuple[str, str], _Wait] = {}
-
-    def begin(self, chat: str, query_id: str, seconds: float) -> None:
-        now = time.monotonic()
-        self._waits = {waited: wait for waited, wait in self._waits.items() if wait.expires_at > now}
-        self._waits[chat, query_id] = _Wait(now + seconds)
-
-    def end(self, chat: str, query_id: str, shown: Iterable[datetime]) -> None:
-        """`shown`: the times of the answers in the reply."""
-        wait = self._waits.get((chat, query_id))
-        if wait is not None:
-            wait.shown = frozenset(shown)
-            wait.expires_at = time.monotonic() + EVENT_SECONDS
-            wait.is_over.set()
-
-    async def is_shown(self, chat: str, query_id: str, answered_at: datetime) -> bool:
-        """Whether the reply contains this answer. Waits until the reply is complete."""
-        wait = self._waits.get((chat, query_id))
-        if wait is None:
-            return False
+    async def pieces() -> AsyncIterator[Text]:
+        query, away = receipt.item, False
         try:
-            async with asyncio.timeout(wait.expires_at - time.monotonic()):
-                await wait.is_over.wait()
-        except TimeoutError:
-            return False
-        return answered_at in wait.shown
-
-
-class TutorReplies:
-    def __init__(self, client: LmsClient, shown_answers: ShownAnswers, calendar: Calendar) -> None:
-        self._client = client
-        self._calendar = calendar
-        self._shown_answers = shown_answers
-
-    def reply(
-        self,
-        conversation: Conversation,
-        receipt: Receipt[Query],
-        read_as: Sequence[Text] = (),
-        as_typed: Sequence[Button] = (),
-    ) -> StreamedReply:
-        """The receipt of the question, then the answer below it, or the reason why there is none yet.
-
-        `read_as` shows the corrected spelling, and the buttons `as_typed` undo it.
-        """
-        token, chat, query_id = conversation.token, conversation.incoming.chat, receipt.item.id
-        in_group = conversation.role is Role.GROUP
-        asked = lines(
-            bold(_("Asked the tutor: {query}", query=query_id)),
-            *read_as,
-            *((PRIVATE,) if receipt.item.private else ()),
-            *(() if in_group else (saved_line(receipt),)),
-        )
-        self._shown_answers.begin(chat, query_id, ANSWER_SECONDS + READ_SECONDS_MAX)
-
-        async def pieces() -> AsyncIterator[Text]:
-            query, away = receipt.item, False
-            try:
-                yield asked
-                async for look in self._poll(token, receipt.item):
-                    query, away = look
-                    if not (query.answers or away):
-                        yield (
-                            lines(
-                                asked,
-                                "",
-                                ngettext(
-                                    "One question is ahead of yours.",
-                                    "{count} questions are ahead of yours.",
-                                    query.ahead,
-                                ),
-                            )
-                            if query.ahead
-                            else asked
+            yield asked
+            async for look in _poll(chat, receipt.item):
+                query, away = look
+                if not (query.answers or away):
+                    yield (
+                        lines(
+                            asked,
+                            "",
+                            ngettext(
+                                "One question is ahead of yours.",
+                                "{count} questions are ahead of yours.",
+                                query.ahead,
+                            ),
                         )
-            finally:
-                shown = [answer.answered_at for answer in query.answers if answer.answered_at]
-                self._shown_answers.end(chat, query_id, shown)
-            if query.answers:
-                outcome: Text | str = lines(
-                    answer_text(query.answers[-1], self._calendar),
-                    *instructors_offer(query, in_group=in_group),
-                )
-            else:
-                outcome = (
-                    _(
-                        "The tutor is offline. Your question {query} is saved and will be answered when it "
-                        "is back.",
-                        query=query_id,
+                        if query.ahead
+                        else asked
                     )
-                    if away
-                    else _(
-                        "The tutor is still working on {query}. You will be notified when it is answered.",
-                        query=query_id,
-                    )
+        finally:
+            shown = [answer.answered_at for answer in query.answers if answer.answered_at]
+            chat.shown_answers.end(chat_id, query_id, shown)
+        if query.answers:
+            outcome: Text | str = lines(
+                answer_text(query.answers[-1], chat.calendar),
+                *instructors_offer(query, in_group=in_group),
+            )
+        else:
+            outcome = (
+                _(
+                    "The tutor is offline. Your question {query} is saved and will be answered when it "
+                    "is back.",
+                    query=query_id,
                 )
-            if in_group:
-                sources = tuple((each,) for each in source_buttons(query.id, query.answers))
-                reply.final = Reply(lines(outcome), sources, on_reply=ASKS_ON, topic=Topic(query.id))
-                return
-            buttons = (*answer_buttons(query), *((button,) for button in as_typed))
-            reply.final = Reply(lines(asked, "", outcome), buttons, saved=True, on_reply=ASKS_ON)
+                if away
+                else _(
+                    "The tutor is still working on {query}. You will be notified when it is answered.",
+                    query=query_id,
+                )
+            )
+        if in_group:
+            sources = tuple((each,) for each in source_buttons(query.id, query.answers))
+            reply.final = Reply(lines(outcome), sources, on_reply=ASKS_ON, topic=Topic(query.id))
+            return
+        buttons = (*answer_buttons(query), *((button,) for button in as_typed))
+        reply.final = Reply(lines(asked, "", outcome), buttons, saved=True, on_reply=ASKS_ON)
 
-        reply = StreamedReply(pieces())
-        return reply
+    reply = StreamedReply(pieces())
+    return reply
 
-    async def _poll(self, token: str, query: Query) -> AsyncIterator[tuple[Query, bool]]:
-        """Polls the question until it has an answer, the time is up, or the tutor is offline (True)."""
-        began = reached_at = time.monotonic()
-        pause = PAUSE_SECONDS_MIN
-        while (now := time.monotonic()) < began + ANSWER_SECONDS:
-            seen = await self._read(token, query.id)
-            if seen is None:
-                return
-            there = bool(seen.answers) or await self._tutor_reachable()
-            if there:
-                reached_at = now
-            away = not there and now - reached_at >= AWAY_SECONDS
-            yield seen if there else replace(seen, ahead=0), away  # the queue does not move without a tutor
-            if seen.answers or away:
-                return
-            await asyncio.sleep(pause)
-            pause = min(2 * pause, PAUSE_SECONDS_MAX)
 
-    async def _tutor_reachable(self) -> bool:
-        """Whether any node reaches the tutor, or no node answers."""
-        nodes = [node for node in await self._client.status() if not node.error]
-        return not nodes or any(node.tutor_reachable for node in nodes)
+async def _poll(chat: Chat, query: Query) -> AsyncIterator[tuple[Query, bool]]:
+    """Polls the question until it has an answer, the time is up, or the tutor is offline (True)."""
+    began = reached_at = time.monotonic()
+    pause = PAUSE_SECONDS_MIN
+    while (now := time.monotonic()) < began + ANSWER_SECONDS:
+        seen = await _read(chat, query.id)
+        if seen is None:
+            return
+        there = bool(seen.answers) or await _tutor_reachable(chat)
+        if there:
+            reached_at = now
+        away = not there and now - reached_at >= AWAY_SECONDS
+        yield seen if there else replace(seen, ahead=0), away  # the queue does not move without a tutor
+        if seen.answers or away:
+            return
+        await asyncio.sleep(pause)
+        pause = min(2 * pause, PAUSE_SECONDS_MAX)
 
-    async def _read(self, token: str, query_id: str) -> Query | None:
-        """None if the question cannot be read now. It is saved anyway."""
-        try:
-            return await self._client.query(token, query_id)
-        except LmsError as error:
-            log.info("cannot look at %s: %s %s", query_id, error.code, error.reason)
-            return None
+
+async def _tutor_reachable(chat: Chat) -> bool:
+    """Whether any node reaches the tutor, or no node answers."""
+    nodes = [node for node in await chat.client.status() if not node.error]
+    return not nodes or any(node.tutor_reachable for node in nodes)
+
+
+async def _read(chat: Chat, query_id: str) -> Query | None:
+    """None if the question cannot be read now. It is saved anyway."""
+    try:
+        return await chat.lms.query(query_id)
+    except LmsError as error:
+        log.info("cannot look at %s: %s %s", query_id, error.code, error.reason)
+        return None
 
 
 def answer_buttons(query: Query, withdrawn: Collection[str] | None = None) -> tuple[tuple[Button, ...], ...]:
@@ -250,148 +196,136 @@ class Similar:
     """The command that opens it."""
 
 
-class AskCommand:
-    def __init__(self, client: LmsClient, replies: TutorReplies) -> None:
-        self._client = client
-        self._replies = replies
-
-    def commands(self) -> tuple[Command, ...]:
-        question = arguments.bounded(arguments.QUESTION_CHARACTERS_MAX)
-        return (
-            Command(
-                "ask",
-                N_("ask the tutor or an instructor"),
-                "/ask tutor What is a term in Raft?",
-                self.ask,
-                STUDENTS | GROUP,
-                (
-                    Arg(
-                        "to",
-                        N_(
-                            "Who should answer: the tutor (immediately, from the course materials) or an "
-                            "instructor? Nobody sees who asks. With /ask anon, classmates never see the "
-                            "question either."
-                        ),
-                        parse=arguments.recipient,
-                        choices=self._recipients,
-                        check=self._require_on,
-                        known=_known_recipient,
-                    ),
-                    Arg(
-                        "anon",
-                        N_("Type anon to hide the question from classmates."),
-                        parse=_anon,
-                        required=False,
-                    ),
-                    Arg("question", N_("What is your question?"), parse=question, rest=True),
-                ),
-                confirm=self.similar,
-                confirms=N_("Asks for confirmation if similar questions have been answered."),
-                confirm_label=N_("Send anyway"),
-                begun_by_question=True,
-            ),
-        )
-
-    async def _recipients(self, conversation: Conversation, values: Values) -> list[Choice]:
-        off = await self._is_off(conversation.token)
-        asked = [each for each in Recipient if not (off and each is Recipient.TUTOR)]
-        return [Choice(each.value, str(_RECIPIENTS[each.value])) for each in asked]
-
-    async def _require_on(self, conversation: Conversation, recipient: Recipient) -> None:
-        if recipient is Recipient.TUTOR and await self._is_off(conversation.token):
-            raise BadValue(_("The tutor is off in this course."))
-
-    async def _is_off(self, token: str) -> bool:
-        """False if the policy cannot be read now: the question then returns the error."""
-        try:
-            return (await self._client.tutoring(token)).policy is TutorPolicy.OFF
-        except LmsError as error:
-            if error.code == "UNAUTHENTICATED":
-                raise
-            log.info("cannot look for the tutor's policy: %s %s", error.code, error.reason)
-            return False
-
-    async def similar(self, conversation: Conversation, values: Values) -> Card | NoCard:
-        """A card with similar questions that have answers. No card if there are none, or if the search fails.
-        The basis is the corrected question."""
-        read = await spelling.corrected(self._client, conversation.token, values["question"])
-        basis = spelling.as_basis(read)
-        try:
-            found = await self._find(conversation.token, read.text)
-        except LmsError as error:
-            if error.code == "UNAUTHENTICATED":
-                raise
-            log.info("cannot look for similar questions: %s %s", error.code, error.reason)
-            return NoCard(basis)
-        if not found:
-            return NoCard(basis)
-        shown = card(
-            _("Similar questions have been answered:"),
-            *((f"{phrases.item_label(each.query_id, each.question)}\n    {each.answer}") for each in found),
-            *spelling.read_as(read),
-            buttons=[
-                button(phrases.open_item(each.query_id), each.opened_by, each.query_id) for each in found
-            ],
-        )
-        return Card(shown, basis)
-
-    async def ask(self, conversation: Conversation, values: Values) -> Reply | StreamedReply:
-        recipient: Recipient = values["to"]
-        private = bool(values["anon"])
-        if conversation.role is Role.GROUP and (private or recipient is Recipient.INSTRUCTOR):
-            raise BadValue(
-                _("In a group only the tutor answers. Ask an instructor in the private chat with me.")
-            )
-        basis = values.get(BASIS)
-        read = Spelling(values["question"]) if basis is None else spelling.from_basis(basis)
-        receipt = await self._client.ask(
-            conversation.token, conversation.request_id, read.text, recipient, private
-        )
-        read_as, as_typed = spelling.read_as(read), []
-        if read.words:
-            typed = spelling.as_basis(Spelling(values["question"]))
-            as_typed.append(conversation.again(_("Ask as typed"), typed))
-        if recipient is Recipient.TUTOR:
-            return self._replies.reply(conversation, receipt, read_as, as_typed)
-        asked = saved_card(
-            receipt,
-            _("Asked the instructors: {query}", query=receipt.item.id),
-            *read_as,
-            ANONYMOUS,
-            *((PRIVATE,) if private else ()),
-            buttons=[*as_typed, menu_button("questions")],
-        )
-        return replace(asked, on_reply=f"followup:{receipt.item.id}")
-
-    async def _find(self, token: str, question: str) -> list[Similar]:
-        """Similar questions from the FAQ, then the student's own, without duplicates."""
-        known, own = await asyncio.gather(
-            self._client.faq(token, question), self._client.queries(token, words=question)
-        )
-        found = [
-            Similar(each.id, each.question, _excerpt(each.answer.text), "faq")
-            for each in known.items[:SIMILAR_MAX]
-        ]
-        known_ids = {each.query_id for each in found}
-        found += [
-            Similar(each.id, each.text, _excerpt(answers[-1].text), "questions")
-            for each in reversed(own.items)
-            if each.id not in known_ids and (answers := [one for one in each.answers if one.is_complete])
-        ]
-        # An own question may have been answered together with the one in the FAQ.
-        in_faq = {each.answer for each in found if each.opened_by == "faq"}
-        return [each for each in found if each.opened_by == "faq" or each.answer not in in_faq][:SIMILAR_MAX]
+_QUESTION = arguments.bounded(arguments.QUESTION_CHARACTERS_MAX)
 
 
-async def _known_recipient(conversation: Conversation) -> str | None:
-    return Recipient.TUTOR.value if conversation.role is Role.GROUP else None
+async def _recipients(chat: Chat, values: Values) -> list[Choice]:
+    off = await _is_off(chat)
+    asked = [each for each in Recipient if not (off and each is Recipient.TUTOR)]
+    return [Choice(each.value, str(_RECIPIENTS[each.value])) for each in asked]
 
 
-def _excerpt(words: str) -> str:
-    return phrases.excerpt(" ".join(words.split()), EXCERPT_CHARACTERS)
+async def _require_on(chat: Chat, recipient: Recipient) -> None:
+    if recipient is Recipient.TUTOR and await _is_off(chat):
+        raise BadValue(_("The tutor is off in this course."))
+
+
+async def _is_off(chat: Chat) -> bool:
+    """False if the policy cannot be read now: the question then returns the error."""
+    try:
+        return (await chat.lms.tutoring()).policy is TutorPolicy.OFF
+    except LmsError as error:
+        if error.code == "UNAUTHENTICATED":
+            raise
+        log.info("cannot look for the tutor's policy: %s %s", error.code, error.reason)
+        return False
+
+
+async def similar(chat: Chat, values: Values) -> Card | NoCard:
+    """A card with similar questions that have answers. No card if there are none, or if the search fails.
+    The basis is the corrected question."""
+    read = await spelling.corrected(chat.lms, values["question"])
+    basis = spelling.as_basis(read)
+    try:
+        found = await _find(chat, read.text)
+    except LmsError as error:
+        if error.code == "UNAUTHENTICATED":
+            raise
+        log.info("cannot look for similar questions: %s %s", error.code, error.reason)
+        return NoCard(basis)
+    if not found:
+        return NoCard(basis)
+    shown = card(
+        _("Similar questions have been answered:"),
+        *((f"{phrases.item_label(each.query_id, each.question)}\n    {each.answer}") for each in found),
+        *spelling.read_as(read),
+        buttons=[button(phrases.open_item(each.query_id), each.opened_by, each.query_id) for each in found],
+    )
+    return Card(shown, basis)
+
+
+async def _known_recipient(chat: Chat) -> str | None:
+    return Recipient.TUTOR.value if chat.role is Role.GROUP else None
 
 
 def _anon(word: str) -> bool:
     if word.strip().lower() not in _ANON_WORDS:
         raise NotThisArgument(_("Type anon, or leave it out."))
     return True
+
+
+@router.command(
+    "ask",
+    N_("ask the tutor or an instructor"),
+    "/ask tutor What is a term in Raft?",
+    STUDENTS | GROUP,
+    Arg(
+        "to",
+        N_(
+            "Who should answer: the tutor (immediately, from the course materials) or an "
+            "instructor? Nobody sees who asks. With /ask anon, classmates never see the "
+            "question either."
+        ),
+        parse=arguments.recipient,
+        choices=_recipients,
+        check=_require_on,
+        known=_known_recipient,
+    ),
+    Arg(
+        "anon",
+        N_("Type anon to hide the question from classmates."),
+        parse=_anon,
+        required=False,
+    ),
+    Arg("question", N_("What is your question?"), parse=_QUESTION, rest=True),
+    confirm=similar,
+    confirms=N_("Asks for confirmation if similar questions have been answered."),
+    confirm_label=N_("Send anyway"),
+    begun_by_question=True,
+    label=N_("Ask a question"),
+)
+async def ask(chat: Chat, values: Values) -> Reply | StreamedReply:
+    recipient: Recipient = values["to"]
+    private = bool(values["anon"])
+    if chat.role is Role.GROUP and (private or recipient is Recipient.INSTRUCTOR):
+        raise BadValue(_("In a group only the tutor answers. Ask an instructor in the private chat with me."))
+    basis = values.get(BASIS)
+    read = Spelling(values["question"]) if basis is None else spelling.from_basis(basis)
+    receipt = await chat.lms.ask(chat.request_id, read.text, recipient, private)
+    read_as, as_typed = spelling.read_as(read), []
+    if read.words:
+        typed = spelling.as_basis(Spelling(values["question"]))
+        as_typed.append(chat.again(_("Ask as typed"), typed))
+    if recipient is Recipient.TUTOR:
+        return tutor_reply(chat, receipt, read_as, as_typed)
+    asked = saved_card(
+        receipt,
+        _("Asked the instructors: {query}", query=receipt.item.id),
+        *read_as,
+        ANONYMOUS,
+        *((PRIVATE,) if private else ()),
+        buttons=[*as_typed, menu_button("questions")],
+    )
+    return replace(asked, on_reply=f"followup:{receipt.item.id}")
+
+
+async def _find(chat: Chat, question: str) -> list[Similar]:
+    """Similar questions from the FAQ, then the student's own, without duplicates."""
+    known, own = await asyncio.gather(chat.lms.faq(question), chat.lms.queries(words=question))
+    found = [
+        Similar(each.id, each.question, _excerpt(each.answer.text), "faq")
+        for each in known.items[:SIMILAR_MAX]
+    ]
+    known_ids = {each.query_id for each in found}
+    found += [
+        Similar(each.id, each.text, _excerpt(answers[-1].text), "questions")
+        for each in reversed(own.items)
+        if each.id not in known_ids and (answers := [one for one in each.answers if one.is_complete])
+    ]
+    # An own question may have been answered together with the one in the FAQ.
+    in_faq = {each.answer for each in found if each.opened_by == "faq"}
+    return [each for each in found if each.opened_by == "faq" or each.answer not in in_faq][:SIMILAR_MAX]
+
+
+def _excerpt(words: str) -> str:
+    return phrases.excerpt(" ".join(words.split()), EXCERPT_CHARACTERS)

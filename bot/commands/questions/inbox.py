@@ -5,18 +5,24 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
-from functools import partial
 
-from bot.client import LmsClient, LmsError, Part, Query, Rating
-from bot.commands.questions.answers import answer_text, tutor_draft
-from bot.commands.common import arguments
-from bot.core.dates import Calendar
-from bot.commands.common.replies import PAGE, all_pages, button, card, menu_button, read_page, saved_card
+from bot.client import LmsError, Part, Query, Rating
 from bot.commands.announcements.corrections import names_card, names_warning, rephrase_button
+from bot.commands.common import arguments
+from bot.commands.common.replies import PAGE, all_pages, button, card, menu_button, read_page, saved_card
 from bot.commands.materials.gaps import GAPS_HINT
-from bot.commands.questions.questions import DRAFT, QUESTION_ID, WHICH_QUESTION, rating_remark, withdraw_button
+from bot.commands.questions import router
+from bot.commands.questions.answers import answer_text, tutor_draft
+from bot.commands.questions.questions import (
+    DRAFT,
+    QUESTION_ID,
+    WHICH_QUESTION,
+    rating_remark,
+    withdraw_button,
+)
+from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import ADMINISTRATORS, INSTRUCTORS, Arg, BadValue, Choice, Command, Conversation, Values
+from bot.core.command import ADMINISTRATORS, INSTRUCTORS, Arg, BadValue, Choice, Values
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import Button, Reply
 from bot.core.richtext import Text, italic, lines, quote
@@ -32,267 +38,255 @@ _REVEAL_RECORDED = N_(
 )
 
 REASON_CHARACTERS_MAX = 1_000
+_WORDS = arguments.bounded(arguments.TEXT_CHARACTERS_MAX)
+_QUESTION = Arg("question", WHICH_QUESTION, parse=QUESTION_ID)
+_INTO_FAQ = Arg(
+    "faq", N_("Add it to the FAQ: yes or no?"), parse=arguments.yes_or_no, required=False, named=True
+)
 
 
-class Inbox:
-    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
-        self._client = client
-        self._calendar = calendar
+@router.command(
+    "inbox",
+    N_("list questions that wait for an instructor"),
+    "/inbox",
+    INSTRUCTORS,
+    PAGE,
+    aside=True,
+    label=N_("Inbox"),
+)
+async def inbox(chat: Chat, values: Values) -> Reply:
+    """Sends each waiting question as a message, oldest first."""
+    waiting = chat.lms.waiting_queries
+    page = await read_page(waiting, values["page"], "inbox", size=INBOX_ITEMS)
+    if not page.total:
+        nothing = _("No questions are waiting for an answer.")
+        return card(nothing, GAPS_HINT, buttons=[menu_button("questions")])
+    for query in page.items:
+        await chat.send(_item(chat, query))
+    return card(
+        ngettext("{count} unanswered question", "{count} unanswered questions", page.total),
+        *page.place,
+        _("Reply to one of these messages to answer it."),
+        GAPS_HINT,
+        pager=page.pager,
+    )
 
-    def commands(self) -> tuple[Command, ...]:
-        words = arguments.bounded(arguments.TEXT_CHARACTERS_MAX)
-        question = Arg("question", WHICH_QUESTION, parse=QUESTION_ID)
-        into_faq = Arg(
-            "faq", N_("Add it to the FAQ: yes or no?"), parse=arguments.yes_or_no, required=False, named=True
-        )
-        return (
-            Command(
-                "inbox",
-                N_("list questions that wait for an instructor"),
-                "/inbox",
-                self.inbox,
-                INSTRUCTORS,
-                (PAGE,),
-                aside=True,
+
+async def draft_card(chat: Chat, values: Values) -> Reply | None:
+    if values["text"] != DRAFT:
+        return await (_names_card if values["faq"] else _confirm_without_file)(chat, values)
+    return card(_("Send the tutor's answer as yours?"), quote(await _draft(chat, values["question"])))
+
+
+async def _waiting_choices(chat: Chat, values: Values) -> list[Choice]:
+    waiting = await _waiting(chat)
+    if not waiting:
+        raise BadValue(_("No questions are waiting for an answer."))
+    return [Choice(query.id, phrases.item_label(query.id, query.text)) for query in waiting]
+
+
+async def _count_waiting(chat: Chat, values: Values) -> int:
+    return (await chat.lms.waiting_queries(Part(0, 1))).total
+
+
+async def _draft_choice(chat: Chat, values: Values) -> list[Choice]:
+    query = await chat.lms.query(values["question"])
+    return [Choice(DRAFT, _("Send the tutor's answer"))] if tutor_draft(query) else []
+
+
+@router.command(
+    "answer",
+    N_("answer a question"),
+    "/answer Q1 A term is a period with at most one leader.",
+    INSTRUCTORS,
+    replace(_QUESTION, choices=_waiting_choices, count_choices=_count_waiting),
+    _INTO_FAQ,
+    Arg("text", N_("What is your answer?"), parse=_WORDS, rest=True, choices=_draft_choice),
+    confirm=draft_card,
+    confirms=N_(
+        "Asks for confirmation before it sends the tutor's answer, or adds a question to the FAQ "
+        "that names a student."
+    ),
+    lists=("inbox",),
+)
+async def send_answer(chat: Chat, values: Values) -> Reply:
+    query_id, words = values["question"], values["text"]
+    if words == DRAFT:
+        # The tutor answers only once, so a retry sends the same text.
+        words = await _draft(chat, query_id)
+    receipt = await chat.lms.answer(chat.request_id, query_id, words, bool(values["faq"]))
+    query = receipt.item
+    return saved_card(
+        receipt,
+        _("Answered {query}", query=query.id),
+        quote(query.text),
+        # An older answer can already be in the FAQ. This one replaces it only if it is published.
+        _IN_FAQ if values["faq"] else _("The student is notified."),
+        buttons=[*([] if values["faq"] else _publish(query)), menu_button("inbox")],
+    )
+
+
+async def publish_card(chat: Chat, values: Values) -> Reply | None:
+    """Shows the entry before it is published, because a question can reveal its author. None if it cannot
+    be published, or is being removed."""
+    if values["faq"] is False:
+        return None
+    query = await chat.lms.query(values["question"])
+    by_instructors = [each for each in query.answers if not each.by_tutor]
+    if query.private or not by_instructors or by_instructors[-1].outdated:
+        return None
+    return card(
+        _("Add {query} to the FAQ? Everyone in the course will see this:", query=query.id),
+        quote(query.public_text),
+        answer_text(by_instructors[-1], chat.calendar),
+        *names_warning(query.named_students),
+        buttons=[rephrase_button(query)],
+    )
+
+
+async def _names_card(chat: Chat, values: Values) -> Reply | None:
+    """For commands that add the question to the FAQ."""
+    return await _confirm_without_file(chat, values) or await names_card(chat, values["question"])
+
+
+@router.command(
+    "publish",
+    N_("add an answered question to the FAQ, or remove it"),
+    "/publish Q1",
+    INSTRUCTORS,
+    _QUESTION,
+    _INTO_FAQ,
+    confirm=publish_card,
+    confirms=N_("Asks for confirmation before it adds a question."),
+    lists=("questions",),
+)
+async def publish(chat: Chat, values: Values) -> Reply:
+    if values["faq"] is False:
+        return await _withdraw(chat, values["question"])
+    receipt = await chat.lms.answer(chat.request_id, values["question"], "", publish=True)
+    return saved_card(
+        receipt,
+        _("{query} is in the FAQ", query=receipt.item.id),
+        _IN_FAQ,
+        buttons=[
+            button(phrases.open_item(receipt.item.id), "faq", receipt.item.id),
+            withdraw_button(receipt.item.id),
+        ],
+    )
+
+
+async def _withdraw(chat: Chat, query_id: str) -> Reply:
+    receipt = await chat.lms.withdraw(chat.request_id, query_id)
+    return saved_card(
+        receipt,
+        _("{query} is no longer in the FAQ", query=receipt.item.id),
+        _("The student keeps the answer; the tutor no longer uses it."),
+        buttons=[button(phrases.open_item(receipt.item.id), "questions", receipt.item.id)],
+    )
+
+
+@router.command(
+    "endorse",
+    N_("endorse an answer of the tutor"),
+    "/endorse Q1",
+    INSTRUCTORS,
+    _QUESTION,
+    confirm=_names_card,
+    confirms=N_("Asks for confirmation if the question names a student."),
+    lists=("questions",),
+)
+async def endorse(chat: Chat, values: Values) -> Reply:
+    receipt = await chat.lms.endorse(chat.request_id, values["question"])
+    return saved_card(
+        receipt,
+        _("Endorsed the tutor's answer to {query}", query=receipt.item.id),
+        _("The student is notified."),
+        *await _visibility(chat, receipt.item),
+        buttons=[menu_button("inbox")],
+    )
+
+
+@router.command(
+    "correct",
+    N_("correct an answer of the tutor"),
+    "/correct Q1 A candidate needs a majority of all voters.",
+    INSTRUCTORS,
+    _QUESTION,
+    Arg("text", N_("What is the correct answer?"), parse=_WORDS, rest=True),
+    confirm=_names_card,
+    confirms=N_(
+        "Adds your answer to the FAQ, unless the question is private. Asks for confirmation only "
+        "if the question names a student."
+    ),
+    lists=("questions",),
+)
+async def correct(chat: Chat, values: Values) -> Reply:
+    receipt = await chat.lms.correct(chat.request_id, values["question"], values["text"])
+    return saved_card(
+        receipt,
+        _("Corrected the tutor's answer to {query}", query=receipt.item.id),
+        quote(values["text"]),
+        _("The student is notified."),
+        _STAYS_PRIVATE if receipt.item.private else _IN_FAQ,
+        buttons=[
+            *([] if receipt.item.private else [withdraw_button(receipt.item.id)]),
+            menu_button("inbox"),
+        ],
+    )
+
+
+async def _visibility(chat: Chat, query: Query) -> list[AnyText]:
+    """Who can see the endorsed answer. In the FAQ it does not replace an instructor's answer. Empty if
+    that cannot be read now."""
+    if query.private:
+        return [_STAYS_PRIVATE]
+    try:
+        known = await chat.lms.known_answer(query.id)
+    except LmsError:
+        return []
+    return [_IN_FAQ if known.answer.by_tutor else _("The FAQ still shows the instructor's answer.")]
+
+
+def _item(chat: Chat, query: Query) -> Reply:
+    item = card(
+        _(
+            "{query}: {pseudonym}, {when}",
+            query=query.id,
+            pseudonym=query.pseudonym,
+            when=chat.calendar.relative(_waiting_since(query)),
+        ),
+        quote(phrases.excerpt(query.text, INBOX_EXCERPT_CHARACTERS)),
+        *_reasons(query),
+        buttons=[
+            button(_("Answer {query}", query=query.id), "answer", query.id),
+            *(
+                [button(_("Send the tutor's answer"), "answer", query.id, DRAFT)]
+                if tutor_draft(query)
+                else []
             ),
-            Command(
-                "answer",
-                N_("answer a question"),
-                "/answer Q1 A term is a period with at most one leader.",
-                self.answer,
-                INSTRUCTORS,
-                (
-                    replace(question, choices=self._waiting_choices, count_choices=self._count_waiting),
-                    into_faq,
-                    Arg(
-                        "text", N_("What is your answer?"), parse=words, rest=True, choices=self._draft_choice
-                    ),
-                ),
-                confirm=self.draft_card,
-                confirms=N_(
-                    "Asks for confirmation before it sends the tutor's answer, or adds a question to the FAQ "
-                    "that names a student."
-                ),
-                lists=("inbox",),
-            ),
-            Command(
-                "publish",
-                N_("add an answered question to the FAQ, or remove it"),
-                "/publish Q1",
-                self.publish,
-                INSTRUCTORS,
-                (question, into_faq),
-                confirm=self.publish_card,
-                confirms=N_("Asks for confirmation before it adds a question."),
-                lists=("questions",),
-            ),
-            Command(
-                "endorse",
-                N_("endorse an answer of the tutor"),
-                "/endorse Q1",
-                self.endorse,
-                INSTRUCTORS,
-                (question,),
-                confirm=self._names_card,
-                confirms=N_("Asks for confirmation if the question names a student."),
-                lists=("questions",),
-            ),
-            Command(
-                "correct",
-                N_("correct an answer of the tutor"),
-                "/correct Q1 A candidate needs a majority of all voters.",
-                self.correct,
-                INSTRUCTORS,
-                (question, Arg("text", N_("What is the correct answer?"), parse=words, rest=True)),
-                confirm=self._names_card,
-                confirms=N_(
-                    "Adds your answer to the FAQ, unless the question is private. Asks for confirmation only "
-                    "if the question names a student."
-                ),
-                lists=("questions",),
-            ),
-        )
-
-    async def inbox(self, conversation: Conversation, values: Values) -> Reply:
-        """Sends each waiting question as a message, oldest first."""
-        waiting = partial(self._client.waiting_queries, conversation.token)
-        page = await read_page(waiting, values["page"], "inbox", size=INBOX_ITEMS)
-        if not page.total:
-            nothing = _("No questions are waiting for an answer.")
-            return card(nothing, GAPS_HINT, buttons=[menu_button("questions")])
-        for query in page.items:
-            await conversation.send(self._item(query))
-        return card(
-            ngettext("{count} unanswered question", "{count} unanswered questions", page.total),
-            *page.place,
-            _("Reply to one of these messages to answer it."),
-            GAPS_HINT,
-            pager=page.pager,
-        )
-
-    async def answer(self, conversation: Conversation, values: Values) -> Reply:
-        query_id, words = values["question"], values["text"]
-        if words == DRAFT:
-            # The tutor answers only once, so a retry sends the same text.
-            words = await self._draft(conversation, query_id)
-        receipt = await self._client.answer(
-            conversation.token, conversation.request_id, query_id, words, bool(values["faq"])
-        )
-        query = receipt.item
-        return saved_card(
-            receipt,
-            _("Answered {query}", query=query.id),
-            quote(query.text),
-            # An older answer can already be in the FAQ. This one replaces it only if it is published.
-            _IN_FAQ if values["faq"] else _("The student is notified."),
-            buttons=[*([] if values["faq"] else _publish(query)), menu_button("inbox")],
-        )
-
-    async def draft_card(self, conversation: Conversation, values: Values) -> Reply | None:
-        if values["text"] != DRAFT:
-            return await (self._names_card if values["faq"] else _confirm_without_file)(conversation, values)
-        return card(
-            _("Send the tutor's answer as yours?"), quote(await self._draft(conversation, values["question"]))
-        )
-
-    async def publish_card(self, conversation: Conversation, values: Values) -> Reply | None:
-        """Shows the entry before it is published, because a question can reveal its author. None if it cannot
-        be published, or is being removed."""
-        if values["faq"] is False:
-            return None
-        query = await self._client.query(conversation.token, values["question"])
-        by_instructors = [each for each in query.answers if not each.by_tutor]
-        if query.private or not by_instructors or by_instructors[-1].outdated:
-            return None
-        return card(
-            _("Add {query} to the FAQ? Everyone in the course will see this:", query=query.id),
-            quote(query.public_text),
-            answer_text(by_instructors[-1], self._calendar),
-            *names_warning(query.named_students),
-            buttons=[rephrase_button(query)],
-        )
-
-    async def _names_card(self, conversation: Conversation, values: Values) -> Reply | None:
-        """For commands that add the question to the FAQ."""
-        return await _confirm_without_file(conversation, values) or await names_card(
-            self._client, conversation, values["question"]
-        )
-
-    async def publish(self, conversation: Conversation, values: Values) -> Reply:
-        if values["faq"] is False:
-            return await self._withdraw(conversation, values["question"])
-        receipt = await self._client.answer(
-            conversation.token, conversation.request_id, values["question"], "", publish=True
-        )
-        return saved_card(
-            receipt,
-            _("{query} is in the FAQ", query=receipt.item.id),
-            _IN_FAQ,
-            buttons=[
-                button(phrases.open_item(receipt.item.id), "faq", receipt.item.id),
-                withdraw_button(receipt.item.id),
-            ],
-        )
-
-    async def _withdraw(self, conversation: Conversation, query_id: str) -> Reply:
-        receipt = await self._client.withdraw(conversation.token, conversation.request_id, query_id)
-        return saved_card(
-            receipt,
-            _("{query} is no longer in the FAQ", query=receipt.item.id),
-            _("The student keeps the answer; the tutor no longer uses it."),
-            buttons=[button(phrases.open_item(receipt.item.id), "questions", receipt.item.id)],
-        )
-
-    async def endorse(self, conversation: Conversation, values: Values) -> Reply:
-        receipt = await self._client.endorse(conversation.token, conversation.request_id, values["question"])
-        return saved_card(
-            receipt,
-            _("Endorsed the tutor's answer to {query}", query=receipt.item.id),
-            _("The student is notified."),
-            *await self._visibility(conversation, receipt.item),
-            buttons=[menu_button("inbox")],
-        )
-
-    async def correct(self, conversation: Conversation, values: Values) -> Reply:
-        receipt = await self._client.correct(
-            conversation.token, conversation.request_id, values["question"], values["text"]
-        )
-        return saved_card(
-            receipt,
-            _("Corrected the tutor's answer to {query}", query=receipt.item.id),
-            quote(values["text"]),
-            _("The student is notified."),
-            _STAYS_PRIVATE if receipt.item.private else _IN_FAQ,
-            buttons=[
-                *([] if receipt.item.private else [withdraw_button(receipt.item.id)]),
-                menu_button("inbox"),
-            ],
-        )
-
-    async def _visibility(self, conversation: Conversation, query: Query) -> list[AnyText]:
-        """Who can see the endorsed answer. In the FAQ it does not replace an instructor's answer. Empty if
-        that cannot be read now."""
-        if query.private:
-            return [_STAYS_PRIVATE]
-        try:
-            known = await self._client.known_answer(conversation.token, query.id)
-        except LmsError:
-            return []
-        return [_IN_FAQ if known.answer.by_tutor else _("The FAQ still shows the instructor's answer.")]
-
-    def _item(self, query: Query) -> Reply:
-        item = card(
-            _(
-                "{query}: {pseudonym}, {when}",
-                query=query.id,
-                pseudonym=query.pseudonym,
-                when=self._calendar.relative(_waiting_since(query)),
-            ),
-            quote(phrases.excerpt(query.text, INBOX_EXCERPT_CHARACTERS)),
-            *_reasons(query),
-            buttons=[
-                button(_("Answer {query}", query=query.id), "answer", query.id),
-                *(
-                    [button(_("Send the tutor's answer"), "answer", query.id, DRAFT)]
-                    if tutor_draft(query)
-                    else []
-                ),
-                button(phrases.open_item(query.id), "questions", query.id),
-            ],
-        )
-        return replace(item, on_reply=f"answer:{query.id}")
-
-    async def _draft(self, conversation: Conversation, query_id: str) -> str:
-        answer = tutor_draft(await self._client.query(conversation.token, query_id))
-        if answer is None:
-            raise BadValue(_("The tutor has no answer to this question; please write one."))
-        return answer.text
-
-    async def _waiting(self, conversation: Conversation) -> list[Query]:
-        waiting = await all_pages(
-            lambda page: self._client.queries(conversation.token, pending=True, page=page)
-        )
-        return sorted(waiting, key=_waiting_since)
-
-    async def _waiting_choices(self, conversation: Conversation, values: Values) -> list[Choice]:
-        waiting = await self._waiting(conversation)
-        if not waiting:
-            raise BadValue(_("No questions are waiting for an answer."))
-        return [Choice(query.id, phrases.item_label(query.id, query.text)) for query in waiting]
-
-    async def _count_waiting(self, conversation: Conversation, values: Values) -> int:
-        return (await self._client.waiting_queries(conversation.token, Part(0, 1))).total
-
-    async def _draft_choice(self, conversation: Conversation, values: Values) -> list[Choice]:
-        query = await self._client.query(conversation.token, values["question"])
-        return [Choice(DRAFT, _("Send the tutor's answer"))] if tutor_draft(query) else []
+            button(phrases.open_item(query.id), "questions", query.id),
+        ],
+    )
+    return replace(item, on_reply=f"answer:{query.id}")
 
 
-async def _confirm_without_file(conversation: Conversation, values: Values) -> Reply | None:
+async def _draft(chat: Chat, query_id: str) -> str:
+    answer = tutor_draft(await chat.lms.query(query_id))
+    if answer is None:
+        raise BadValue(_("The tutor has no answer to this question; please write one."))
+    return answer.text
+
+
+async def _waiting(chat: Chat) -> list[Query]:
+    waiting = await all_pages(lambda page: chat.lms.queries(pending=True, page=page))
+    return sorted(waiting, key=_waiting_since)
+
+
+async def _confirm_without_file(chat: Chat, values: Values) -> Reply | None:
     """Asks for confirmation if a file was ignored, because the text may refer to it."""
     return (
         card(_("Send only this text, without the file?"), quote(values["text"]))
-        if conversation.incoming.files
+        if chat.incoming.files
         else None
     )
 
@@ -318,56 +312,46 @@ def _publish(query: Query) -> list[Button]:
     return [] if query.private else [button(_("Add to the FAQ"), "publish", query.id)]
 
 
-class RevealCommand:
-    def __init__(self, client: LmsClient) -> None:
-        self._client = client
+_REASON = arguments.bounded(REASON_CHARACTERS_MAX)
 
-    def commands(self) -> tuple[Command, ...]:
-        reason = arguments.bounded(REASON_CHARACTERS_MAX)
-        return (
-            Command(
-                "reveal",
-                N_("show who asked a question; the audit log records it"),
-                "/reveal Q1 A threat in the question; the dean asked.",
-                self.reveal,
-                ADMINISTRATORS,
-                (
-                    Arg("question", WHICH_QUESTION, parse=QUESTION_ID),
-                    Arg(
-                        "reason",
-                        N_("Why do you need to know who asked? The audit log records the reason."),
-                        parse=reason,
-                        rest=True,
-                    ),
-                ),
-                confirm=self.warn,
-            ),
-        )
 
-    async def warn(self, conversation: Conversation, values: Values) -> Reply:
-        return card(
-            _(
-                "Show who asked {query}? Reason: “{reason}”",
-                query=values["question"],
-                reason=values["reason"],
-            ),
-            _REVEAL_RECORDED,
-        )
-
-    async def reveal(self, conversation: Conversation, values: Values) -> Reply:
-        receipt = await self._client.reveal(
-            conversation.token, conversation.request_id, values["question"], values["reason"]
-        )
-        asker = receipt.item
-        headline = _(
-            "{query} was asked by {name} ({username})",
+async def warn(chat: Chat, values: Values) -> Reply:
+    return card(
+        _(
+            "Show who asked {query}? Reason: “{reason}”",
             query=values["question"],
-            name=asker.display_name,
-            username=asker.username,
-        )
-        return saved_card(
-            receipt,
-            headline,
-            _REVEAL_RECORDED,
-            buttons=[menu_button("audit", values["question"])],
-        )
+            reason=values["reason"],
+        ),
+        _REVEAL_RECORDED,
+    )
+
+
+@router.command(
+    "reveal",
+    N_("show who asked a question; the audit log records it"),
+    "/reveal Q1 A threat in the question; the dean asked.",
+    ADMINISTRATORS,
+    Arg("question", WHICH_QUESTION, parse=QUESTION_ID),
+    Arg(
+        "reason",
+        N_("Why do you need to know who asked? The audit log records the reason."),
+        parse=_REASON,
+        rest=True,
+    ),
+    confirm=warn,
+)
+async def reveal(chat: Chat, values: Values) -> Reply:
+    receipt = await chat.lms.reveal(chat.request_id, values["question"], values["reason"])
+    asker = receipt.item
+    headline = _(
+        "{query} was asked by {name} ({username})",
+        query=values["question"],
+        name=asker.display_name,
+        username=asker.username,
+    )
+    return saved_card(
+        receipt,
+        headline,
+        _REVEAL_RECORDED,
+        buttons=[menu_button("audit", values["question"])],
+    )

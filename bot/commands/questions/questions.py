@@ -4,13 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from dataclasses import replace
-from functools import partial
 
-from bot.client import KnownAnswer, LmsClient, LmsError, Query, QueryState, Rating, Recipient
-from bot.commands.questions.answers import answer_text, source_buttons, tutor_draft, withdrawn_sources
-from bot.commands.questions.ask import ANONYMOUS, PRIVATE, answer_buttons, handover_button
+from bot.client import KnownAnswer, LmsError, Query, QueryState, Rating, Recipient
 from bot.commands.common import arguments, spelling
-from bot.core.dates import Calendar
 from bot.commands.common.replies import (
     PAGE,
     ListPage,
@@ -23,6 +19,10 @@ from bot.commands.common.replies import (
     saved_card,
 )
 from bot.commands.grading.grades import reply_to_regrade
+from bot.commands.questions import router
+from bot.commands.questions.answers import answer_text, source_buttons, tutor_draft, withdrawn_sources
+from bot.commands.questions.ask import ANONYMOUS, PRIVATE, answer_buttons, handover_button
+from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
     GROUP,
@@ -32,10 +32,9 @@ from bot.core.command import (
     Arg,
     BadValue,
     Choice,
-    Command,
-    Conversation,
     Values,
 )
+from bot.core.dates import Calendar
 from bot.core.i18n import N_, AnyText, _, ngettext, words_in_all_languages
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, italic, lines, quote
@@ -68,177 +67,182 @@ DRAFT = "draft"
 """Typed as the text of an answer, it means the tutor's answer."""
 
 
-class Questions:
-    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
-        self._client = client
-        self._calendar = calendar
-
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "questions",
-                N_("list questions and answers"),
-                "/questions Q1",
-                self.read,
-                STUDENTS | INSTRUCTORS,
-                (Arg("question", WHICH_QUESTION, parse=QUESTION_ID, required=False), PAGE),
-                aside=True,
-                lists=("questions", "faq"),
-            ),
-            Command(
-                "followup",
-                N_("ask the instructors a follow-up question"),
-                "/followup Q1 And if two of them campaign at once?",
-                self.follow_up,
-                STUDENTS,
-                (
-                    Arg("question", WHICH_QUESTION, parse=QUESTION_ID, choices=self._own_choices),
-                    Arg("text", N_("What do you want to add?"), parse=_follow_up_text, rest=True),
-                ),
-                lists=("questions", "faq"),
-            ),
-            Command(
-                "rate",
-                N_("rate an answer of the tutor"),
-                "/rate Q1 helpful",
-                self.rate,
-                STUDENTS,
-                (
-                    Arg("question", WHICH_QUESTION, parse=QUESTION_ID, choices=self._rateable_choices),
-                    Arg(
-                        "rating",
-                        N_("Was the tutor's answer helpful or wrong?"),
-                        parse=_rating,
-                        choices=_ratings,
-                    ),
-                ),
-                lists=("questions",),
-            ),
-        )
-
-    async def read(self, conversation: Conversation, values: Values) -> Reply:
-        if values["question"]:
-            query = await self._client.query(conversation.token, values["question"])
-            withdrawn = await withdrawn_sources(self._client, conversation.token, query.answers)
-            return self._thread(conversation.role, query, withdrawn)
-        page = await read_page(
-            partial(self._client.queries_part, conversation.token),
-            values["page"],
-            "questions",
-            newest_first=True,
-        )
-        if not page.total:
-            return card(_("No questions yet."), buttons=[_empty_list_button(conversation.role)])
-        return card(
-            ngettext("{count} question", "{count} questions", page.total),
-            *(self._line(query) for query in page.items),
-            *page.place,
-            buttons=[button(phrases.open_item(query.id), "questions", query.id) for query in page.items],
-            pager=page.pager,
-        )
-
-    def _line(self, query: Query) -> str:
-        asked = self._calendar.relative(query.asked_at)
-        return f"{phrases.item_label(query.id, query.text)} ({asked}, {_state(query)})"
-
-    async def follow_up(self, conversation: Conversation, values: Values) -> Reply:
-        try:
-            receipt = await self._client.follow_up(
-                conversation.token, conversation.request_id, values["question"], values["text"]
-            )
-        except LmsError as error:
-            raise await _explain_not_own(self._client, conversation, values["question"], error) from error
-        sent = saved_card(
-            receipt,
-            _("Sent to the instructors: {query}", query=receipt.item.id),
-            *((quote(values["text"]),) if values["text"] else ()),
-            ANONYMOUS,
-            buttons=[button(phrases.open_item(receipt.item.id), "questions", receipt.item.id)],
-        )
-        return replace(sent, on_reply=f"followup:{receipt.item.id}")
-
-    async def rate(self, conversation: Conversation, values: Values) -> Reply:
-        try:
-            receipt = await self._client.rate(
-                conversation.token, conversation.request_id, values["question"], values["rating"]
-            )
-        except LmsError as error:
-            raise await _explain_not_own(self._client, conversation, values["question"], error) from error
-        wrong = values["rating"] is Rating.WRONG
-        return saved_card(
-            receipt,
-            _("Saved your rating of {query}", query=receipt.item.id),
-            _("The instructors are notified and will check it.")
-            if wrong
-            else _("Thank you for your feedback."),
-            buttons=[
-                *([handover_button(receipt.item)] if wrong and not receipt.item.with_instructors else []),
-                button(phrases.open_item(receipt.item.id), "questions", receipt.item.id),
-            ],
-        )
-
-    def _thread(self, role: Role, query: Query, withdrawn: set[str]) -> Reply:
-        when = self._calendar.absolute(query.asked_at)
-        to_whom = query.recipient.value
-        headline = (
-            _own_headline(query.id, to_whom, when)
-            if query.own
-            else _question_headline(query.id, query.pseudonym, to_whom, when)
-        )
-        shown = card(
-            headline,
-            quote(query.text),
-            *self._messages(query),
-            *([] if query.answers else [_("Not answered yet.")]),
-            *_remarks(query),
-        )
-        instructor = role is Role.INSTRUCTOR
-        buttons = _instructor_buttons(query, withdrawn) if instructor else _student_buttons(query, withdrawn)
-        begun = "answer" if instructor else "followup"
-        return replace(shown, buttons=buttons, on_reply=f"{begun}:{query.id}")
-
-    def _messages(self, query: Query) -> list[Text]:
-        """Answers and follow-ups in their order."""
-        found: list[Text] = []
-        for place, answer in enumerate((*query.answers, None)):
-            found += [self._followed_up(query, number) for number in _follow_ups_before(query, place)]
-            if answer is not None:
-                found.append(answer_text(answer, self._calendar))
-        return found
-
-    def _followed_up(self, query: Query, number: int) -> Text:
-        follow_up = query.follow_ups[number]
-        if not follow_up.text:
-            return italic(_("Forwarded to the instructors."))
-        return lines(
-            italic(_("Follow-up, {when}:", when=self._calendar.absolute(follow_up.asked_at))),
-            quote(follow_up.text),
-        )
-
-    async def _own_choices(self, conversation: Conversation, values: Values) -> list[Choice]:
-        queries = await all_pages(lambda page: self._client.queries(conversation.token, page=page))
-        if not queries:
-            raise BadValue(_("You have no questions yet. Ask one with /ask."))
-        return _choices(queries[::-1])
-
-    async def _rateable_choices(self, conversation: Conversation, values: Values) -> list[Choice]:
-        queries = await all_pages(lambda page: self._client.queries(conversation.token, page=page))
-        answered = [
-            query for query in reversed(queries) if query.tutor_answer and query.tutor_answer.can_be_rated
-        ]
-        if not answered:
-            raise BadValue(_("The tutor has not answered any of your questions yet."))
-        return _choices([query for query in answered if not query.rating] or answered)
+@router.command(
+    "questions",
+    N_("list questions and answers"),
+    "/questions Q1",
+    STUDENTS | INSTRUCTORS,
+    Arg("question", WHICH_QUESTION, parse=QUESTION_ID, required=False),
+    PAGE,
+    aside=True,
+    lists=("questions", "faq"),
+    label=N_("Questions"),
+)
+async def list_questions(chat: Chat, values: Values) -> Reply:
+    if values["question"]:
+        query = await chat.lms.query(values["question"])
+        withdrawn = await withdrawn_sources(chat.lms, query.answers)
+        return _thread(chat, chat.role, query, withdrawn)
+    page = await read_page(
+        chat.lms.queries_part,
+        values["page"],
+        "questions",
+        newest_first=True,
+    )
+    if not page.total:
+        return card(_("No questions yet."), buttons=[_empty_list_button(chat.role)])
+    return card(
+        ngettext("{count} question", "{count} questions", page.total),
+        *(_line(chat, query) for query in page.items),
+        *page.place,
+        buttons=[button(phrases.open_item(query.id), "questions", query.id) for query in page.items],
+        pager=page.pager,
+    )
 
 
-async def _explain_not_own(
-    client: LmsClient, conversation: Conversation, query_id: str, error: LmsError
-) -> LmsError:
+def _line(chat: Chat, query: Query) -> str:
+    asked = chat.calendar.relative(query.asked_at)
+    return f"{phrases.item_label(query.id, query.text)} ({asked}, {_state(query)})"
+
+
+async def _own_choices(chat: Chat, values: Values) -> list[Choice]:
+    queries = await all_pages(lambda page: chat.lms.queries(page=page))
+    if not queries:
+        raise BadValue(_("You have no questions yet. Ask one with /ask."))
+    return _choices(queries[::-1])
+
+
+def _follow_up_text(words: str) -> str:
+    """An empty text (`""`) hands the question to the instructors."""
+    return words and arguments.bounded(arguments.QUESTION_CHARACTERS_MAX)(words)
+
+
+@router.command(
+    "followup",
+    N_("ask the instructors a follow-up question"),
+    "/followup Q1 And if two of them campaign at once?",
+    STUDENTS,
+    Arg("question", WHICH_QUESTION, parse=QUESTION_ID, choices=_own_choices),
+    Arg("text", N_("What do you want to add?"), parse=_follow_up_text, rest=True),
+    lists=("questions", "faq"),
+)
+async def send_follow_up(chat: Chat, values: Values) -> Reply:
+    try:
+        receipt = await chat.lms.follow_up(chat.request_id, values["question"], values["text"])
+    except LmsError as error:
+        raise await _explain_not_own(chat, values["question"], error) from error
+    sent = saved_card(
+        receipt,
+        _("Sent to the instructors: {query}", query=receipt.item.id),
+        *((quote(values["text"]),) if values["text"] else ()),
+        ANONYMOUS,
+        buttons=[button(phrases.open_item(receipt.item.id), "questions", receipt.item.id)],
+    )
+    return replace(sent, on_reply=f"followup:{receipt.item.id}")
+
+
+async def _rateable_choices(chat: Chat, values: Values) -> list[Choice]:
+    queries = await all_pages(lambda page: chat.lms.queries(page=page))
+    answered = [
+        query for query in reversed(queries) if query.tutor_answer and query.tutor_answer.can_be_rated
+    ]
+    if not answered:
+        raise BadValue(_("The tutor has not answered any of your questions yet."))
+    return _choices([query for query in answered if not query.rating] or answered)
+
+
+def _rating(word: str) -> Rating:
+    answer = word.strip().lower()
+    if answer in _HELPFUL_WORDS:
+        return Rating.HELPFUL
+    if answer in _WRONG_WORDS:
+        return Rating.WRONG
+    raise BadValue(phrases.not_a_choice(word))
+
+
+async def _ratings(chat: Chat, values: Values) -> list[Choice]:
+    labels = {Rating.HELPFUL: _("Helpful"), Rating.WRONG: _("Wrong")}
+    return [Choice(rating.value, str(label)) for rating, label in labels.items()]
+
+
+@router.command(
+    "rate",
+    N_("rate an answer of the tutor"),
+    "/rate Q1 helpful",
+    STUDENTS,
+    Arg("question", WHICH_QUESTION, parse=QUESTION_ID, choices=_rateable_choices),
+    Arg(
+        "rating",
+        N_("Was the tutor's answer helpful or wrong?"),
+        parse=_rating,
+        choices=_ratings,
+    ),
+    lists=("questions",),
+)
+async def rate(chat: Chat, values: Values) -> Reply:
+    try:
+        receipt = await chat.lms.rate(chat.request_id, values["question"], values["rating"])
+    except LmsError as error:
+        raise await _explain_not_own(chat, values["question"], error) from error
+    wrong = values["rating"] is Rating.WRONG
+    return saved_card(
+        receipt,
+        _("Saved your rating of {query}", query=receipt.item.id),
+        _("The instructors are notified and will check it.") if wrong else _("Thank you for your feedback."),
+        buttons=[
+            *([handover_button(receipt.item)] if wrong and not receipt.item.with_instructors else []),
+            button(phrases.open_item(receipt.item.id), "questions", receipt.item.id),
+        ],
+    )
+
+
+def _thread(chat: Chat, role: Role, query: Query, withdrawn: set[str]) -> Reply:
+    when = chat.calendar.absolute(query.asked_at)
+    to_whom = query.recipient.value
+    headline = (
+        _own_headline(query.id, to_whom, when)
+        if query.own
+        else _question_headline(query.id, query.pseudonym, to_whom, when)
+    )
+    shown = card(
+        headline,
+        quote(query.text),
+        *_messages(chat, query),
+        *([] if query.answers else [_("Not answered yet.")]),
+        *_remarks(query),
+    )
+    instructor = role is Role.INSTRUCTOR
+    buttons = _instructor_buttons(query, withdrawn) if instructor else _student_buttons(query, withdrawn)
+    begun = "answer" if instructor else "followup"
+    return replace(shown, buttons=buttons, on_reply=f"{begun}:{query.id}")
+
+
+def _messages(chat: Chat, query: Query) -> list[Text]:
+    """Answers and follow-ups in their order."""
+    found: list[Text] = []
+    for place, answer in enumerate((*query.answers, None)):
+        found += [_followed_up(chat, query, number) for number in _follow_ups_before(query, place)]
+        if answer is not None:
+            found.append(answer_text(answer, chat.calendar))
+    return found
+
+
+def _followed_up(chat: Chat, query: Query, number: int) -> Text:
+    follow_up = query.follow_ups[number]
+    if not follow_up.text:
+        return italic(_("Forwarded to the instructors."))
+    return lines(
+        italic(_("Follow-up, {when}:", when=chat.calendar.absolute(follow_up.asked_at))),
+        quote(follow_up.text),
+    )
+
+
+async def _explain_not_own(chat: Chat, query_id: str, error: LmsError) -> LmsError:
     """The error to report instead of `error`, if a student can see the question in the FAQ."""
-    if error.code != "NOT_FOUND" or conversation.role is not Role.STUDENT:
+    if error.code != "NOT_FOUND" or chat.role is not Role.STUDENT:
         return error
     try:
-        await client.known_answer(conversation.token, query_id)
+        await chat.lms.known_answer(query_id)
     except LmsError:
         return error
     message = _(
@@ -318,25 +322,6 @@ def _empty_list_button(role: Role) -> Button:
     return menu_button("pending" if role is Role.INSTRUCTOR else "ask")
 
 
-def _follow_up_text(words: str) -> str:
-    """An empty text (`""`) hands the question to the instructors."""
-    return words and arguments.bounded(arguments.QUESTION_CHARACTERS_MAX)(words)
-
-
-def _rating(word: str) -> Rating:
-    answer = word.strip().lower()
-    if answer in _HELPFUL_WORDS:
-        return Rating.HELPFUL
-    if answer in _WRONG_WORDS:
-        return Rating.WRONG
-    raise BadValue(phrases.not_a_choice(word))
-
-
-async def _ratings(conversation: Conversation, values: Values) -> list[Choice]:
-    labels = {Rating.HELPFUL: _("Helpful"), Rating.WRONG: _("Wrong")}
-    return [Choice(rating.value, str(label)) for rating, label in labels.items()]
-
-
 def _question_headline(query_id: str, pseudonym: str, recipient: str, when: str) -> str:
     """`recipient` is "tutor" or "instructor"."""
     values = {"query": query_id, "pseudonym": pseudonym, "when": when}
@@ -352,63 +337,52 @@ def _own_headline(query_id: str, recipient: str, when: str) -> str:
     return _("{query}: you asked the instructors, {when}", query=query_id, when=when)
 
 
-class ResolveCommand:
-    def __init__(self, client: LmsClient) -> None:
-        self._client = client
-
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "resolve",
-                N_("close a question or a regrade request"),
-                "/resolve Q1",
-                self.resolve,
-                STUDENTS | INSTRUCTORS,
-                (
-                    Arg(
-                        "item",
-                        N_("Which question or regrade request?"),
-                        parse=arguments.item_id("Q", "R"),
-                    ),
-                    Arg(
-                        "close",
-                        N_("Close the request as well: yes or no?"),
-                        parse=arguments.yes_or_no,
-                        required=False,
-                        named=True,
-                    ),
-                    Arg(
-                        "text",
-                        N_("What is your reply?"),
-                        parse=arguments.bounded(arguments.TEXT_CHARACTERS_MAX),
-                        required=False,
-                        rest=True,
-                    ),
-                ),
-                lists=("questions", "regrades"),
-            ),
-        )
-
-    async def resolve(self, conversation: Conversation, values: Values) -> Reply:
-        if values["item"].startswith("R"):
-            if conversation.role is not Role.INSTRUCTOR:
-                raise BadValue(_("Only instructors can close regrade requests."))
-            return await reply_to_regrade(self._client, conversation, values)
-        instructor = conversation.role is Role.INSTRUCTOR
-        if values["text"] or values["close"] is not None:
-            instead = _answer_instead if instructor else _follow_up_instead
-            raise BadValue(instead(values["item"]))
-        try:
-            receipt = await self._client.resolve(conversation.token, conversation.request_id, values["item"])
-        except LmsError as error:
-            raise await _explain_not_own(self._client, conversation, values["item"], error) from error
-        where = "inbox" if instructor else "questions"
-        return saved_card(
-            receipt,
-            _("Resolved {query}", query=receipt.item.id),
-            *(() if instructor else (_("A follow-up reopens it."),)),
-            buttons=[menu_button(where)],
-        )
+@router.command(
+    "resolve",
+    N_("close a question or a regrade request"),
+    "/resolve Q1",
+    STUDENTS | INSTRUCTORS,
+    Arg(
+        "item",
+        N_("Which question or regrade request?"),
+        parse=arguments.item_id("Q", "R"),
+    ),
+    Arg(
+        "close",
+        N_("Close the request as well: yes or no?"),
+        parse=arguments.yes_or_no,
+        required=False,
+        named=True,
+    ),
+    Arg(
+        "text",
+        N_("What is your reply?"),
+        parse=arguments.bounded(arguments.TEXT_CHARACTERS_MAX),
+        required=False,
+        rest=True,
+    ),
+    lists=("questions", "regrades"),
+)
+async def resolve(chat: Chat, values: Values) -> Reply:
+    if values["item"].startswith("R"):
+        if chat.role is not Role.INSTRUCTOR:
+            raise BadValue(_("Only instructors can close regrade requests."))
+        return await reply_to_regrade(chat, values)
+    instructor = chat.role is Role.INSTRUCTOR
+    if values["text"] or values["close"] is not None:
+        instead = _answer_instead if instructor else _follow_up_instead
+        raise BadValue(instead(values["item"]))
+    try:
+        receipt = await chat.lms.resolve(chat.request_id, values["item"])
+    except LmsError as error:
+        raise await _explain_not_own(chat, values["item"], error) from error
+    where = "inbox" if instructor else "questions"
+    return saved_card(
+        receipt,
+        _("Resolved {query}", query=receipt.item.id),
+        *(() if instructor else (_("A follow-up reopens it."),)),
+        buttons=[menu_button(where)],
+    )
 
 
 def _answer_instead(query_id: str) -> str:
@@ -429,58 +403,48 @@ def _follow_up_instead(query_id: str) -> str:
     )
 
 
-class Faq:
-    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
-        self._client = client
-        self._calendar = calendar
+@router.command(
+    "faq",
+    N_("search the FAQ"),
+    "/faq leader election",
+    SIGNED_IN | GROUP,
+    PAGE,
+    Arg(
+        "which",
+        N_("What are you looking for?"),
+        parse=arguments.bounded(arguments.TITLE_CHARACTERS_MAX),
+        required=False,
+        rest=True,
+    ),
+    aside=True,
+    lists=("faq",),
+    label=N_("FAQ"),
+)
+async def show_faq(chat: Chat, values: Values) -> Reply:
+    which = values["which"] or ""
+    if arguments.is_item_id(question_id := arguments.plain_id(which), "Q"):
+        answered = await chat.lms.known_answer(question_id)
+        return _faq_entry(answered, chat.calendar)
 
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "faq",
-                N_("search the FAQ"),
-                "/faq leader election",
-                self.read,
-                SIGNED_IN | GROUP,
-                (
-                    PAGE,
-                    Arg(
-                        "which",
-                        N_("What are you looking for?"),
-                        parse=arguments.bounded(arguments.TITLE_CHARACTERS_MAX),
-                        required=False,
-                        rest=True,
-                    ),
-                ),
-                aside=True,
-                lists=("faq",),
-            ),
-        )
+    if not which:
+        return await _all(chat, values["page"])
 
-    async def read(self, conversation: Conversation, values: Values) -> Reply:
-        which = values["which"] or ""
-        if arguments.is_item_id(question_id := arguments.plain_id(which), "Q"):
-            answered = await self._client.known_answer(conversation.token, question_id)
-            return _faq_entry(answered, self._calendar)
+    async def find(words: str) -> list[KnownAnswer]:
+        return await all_pages(lambda page: chat.lms.faq(words, page=page))
 
-        if not which:
-            return await self._all(conversation, values["page"])
+    known = await spelling.search(chat, values, which, find)
+    if not known.items:
+        message = _("No FAQ entry matches “{words}”.", words=phrases.shorten(which))
+        return card(message, buttons=_empty_faq_buttons(chat.role, which))
+    page = paginate(known.items, values["page"], "faq", known.words)
+    return _faq_page(page, known.read_as, known.as_typed)
 
-        async def find(words: str) -> list[KnownAnswer]:
-            return await all_pages(lambda page: self._client.faq(conversation.token, words, page=page))
 
-        known = await spelling.search(self._client, conversation, values, which, find)
-        if not known.items:
-            message = _("No FAQ entry matches “{words}”.", words=phrases.shorten(which))
-            return card(message, buttons=_empty_faq_buttons(conversation.role, which))
-        page = paginate(known.items, values["page"], "faq", known.words)
-        return _faq_page(page, known.read_as, known.as_typed)
-
-    async def _all(self, conversation: Conversation, number: int | None) -> Reply:
-        page = await read_page(partial(self._client.faq_part, conversation.token), number, "faq")
-        if not page.total:
-            return card(_("The FAQ is empty."), buttons=_empty_faq_buttons(conversation.role, ""))
-        return _faq_page(page)
+async def _all(chat: Chat, number: int | None) -> Reply:
+    page = await read_page(chat.lms.faq_part, number, "faq")
+    if not page.total:
+        return card(_("The FAQ is empty."), buttons=_empty_faq_buttons(chat.role, ""))
+    return _faq_page(page)
 
 
 def _faq_page(

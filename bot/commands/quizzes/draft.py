@@ -11,12 +11,14 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from bot.client import LmsClient, QuizQuestion
+from bot.client import QuizQuestion
 from bot.commands.common import arguments
 from bot.commands.common.replies import all_pages, card, menu_button
+from bot.commands.quizzes import router
 from bot.commands.quizzes.quiz_text import source
+from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import INSTRUCTORS, Arg, BadValue, Choice, Command, Conversation, Values
+from bot.core.command import INSTRUCTORS, Arg, BadValue, Choice, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply
 
@@ -47,57 +49,45 @@ _TOO_GENERAL = frozenset(
 )
 
 
-class DraftQuizCommand:
-    def __init__(self, client: LmsClient) -> None:
-        self._client = client
+async def _choices(chat: Chat, values: Values) -> list[Choice]:
+    found = await all_pages(lambda page: chat.lms.materials(page=page))
+    if not found:
+        raise BadValue(_("There are no materials yet."))
+    return [Choice(each.id, phrases.item_label(each.id, each.title)) for each in found]
 
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "draftquiz",
-                N_("draft the questions of a quiz from a material"),
-                "/draftquiz M1",
-                self.draft,
-                INSTRUCTORS,
-                (
-                    Arg(
-                        "material",
-                        N_("Which material?"),
-                        parse=arguments.never_text(arguments.item_id("M")),
-                        choices=self._choices,
-                    ),
-                ),
-                lists=("materials",),
-            ),
-        )
 
-    async def draft(self, conversation: Conversation, values: Values) -> Reply:
-        material = await self._client.material(conversation.token, values["material"])
-        questions = draft_questions(material.id, material.text)
-        if not questions:
-            raise BadValue(
-                _("I found no sentences in {material} that make a question.", material=material.id)
-            )
-        text = source(questions)
-        return card(
-            ngettext(
-                "Draft: {count} question from {material}",
-                "Draft: {count} questions from {material}",
-                len(questions),
-                material=phrases.item_label(material.id, material.title),
-            ),
-            _("Nothing is published yet. Correct the questions, then send them with /newquiz."),
-            "",
-            text,
-            buttons=[menu_button("newquiz")],
-            files=[OutgoingFile(f"{material.id}-quiz.txt", "text/plain", text.encode())],
-        )
-
-    async def _choices(self, conversation: Conversation, values: Values) -> list[Choice]:
-        found = await all_pages(lambda page: self._client.materials(conversation.token, page=page))
-        if not found:
-            raise BadValue(_("There are no materials yet."))
-        return [Choice(each.id, phrases.item_label(each.id, each.title)) for each in found]
+@router.command(
+    "draftquiz",
+    N_("draft the questions of a quiz from a material"),
+    "/draftquiz M1",
+    INSTRUCTORS,
+    Arg(
+        "material",
+        N_("Which material?"),
+        parse=arguments.never_text(arguments.item_id("M")),
+        choices=_choices,
+    ),
+    lists=("materials",),
+)
+async def draft(chat: Chat, values: Values) -> Reply:
+    material = await chat.lms.material(values["material"])
+    questions = draft_questions(material.id, material.text)
+    if not questions:
+        raise BadValue(_("I found no sentences in {material} that make a question.", material=material.id))
+    text = source(questions)
+    return card(
+        ngettext(
+            "Draft: {count} question from {material}",
+            "Draft: {count} questions from {material}",
+            len(questions),
+            material=phrases.item_label(material.id, material.title),
+        ),
+        _("Nothing is published yet. Correct the questions, then send them with /newquiz."),
+        "",
+        text,
+        buttons=[menu_button("newquiz")],
+        files=[OutgoingFile(f"{material.id}-quiz.txt", "text/plain", text.encode())],
+    )
 
 
 def draft_questions(material_id: str, text: str) -> list[QuizQuestion]:

@@ -5,18 +5,19 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from bot.client import Assignment, LmsClient, QuizQuestion
+from bot.client import Assignment, QuizQuestion
 from bot.commands.assignments import assignment_rules
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.common import arguments
-from bot.core.dates import Calendar
 from bot.commands.common.replies import button, card
 from bot.commands.course.groups import instructor_in_group
-from bot.commands.quizzes.quiz import poll_of
+from bot.commands.quizzes import router
 from bot.commands.quizzes.display import asked, explained, lettered, right_answer
+from bot.commands.quizzes.quiz import poll_of
 from bot.commands.quizzes.quiz_text import QUESTIONS_MAX
+from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import INSTRUCTORS, Arg, BadValue, Command, Conversation, Values
+from bot.core.command import INSTRUCTORS, Arg, BadValue, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply, Role
 from bot.core.richtext import bold, join, lines, spoiler
@@ -25,51 +26,39 @@ AT_ONCE = 10
 """Telegram allows twenty messages per minute in a group."""
 
 
-class GroupQuizCommand:
-    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
-        self._client = client
-        self._calendar = calendar
-
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "groupquiz",
-                N_("ask a practice quiz in a group, as polls"),
-                "/groupquiz A1",
-                self.run,
-                INSTRUCTORS,
-                (
-                    replace(ASSIGNMENT, prompt=N_("Which practice quiz?")),
-                    Arg(
-                        "first",
-                        N_("With which question do you want to start? Its number."),
-                        parse=arguments.whole_number(1, QUESTIONS_MAX),
-                        required=False,
-                    ),
-                ),
-                for_sender=True,
-            ),
-        )
-
-    async def run(self, conversation: Conversation, values: Values) -> Reply:
-        if conversation.role is not Role.GROUP:
-            raise BadValue(_("Type /groupquiz in the group that is linked to the course."))
-        instructor = await instructor_in_group(self._client, conversation)
-        quiz = await find_assignment(self._client, self._calendar, conversation, values["assignment"])
-        if not quiz.questions:
-            raise BadValue(_("{assignment} is not a quiz.", assignment=quiz.id))
-        if assignment_rules.opens_later(quiz.rules, self._calendar.now()) is not None:
-            raise BadValue(_("{quiz} has not opened yet.", quiz=quiz.id))
-        content = await self._client.quiz(instructor.token, quiz.id)
-        if not content.practice:
-            raise BadValue(_("{quiz} is graded. In a group you can only ask practice quizzes.", quiz=quiz.id))
-        first = (values["first"] or 1) - 1
-        shown = content.questions[first : first + AT_ONCE]
-        if not shown:
-            raise BadValue(_("{assignment} has no such question.", assignment=quiz.id))
-        for place, question in enumerate(shown, start=first + 1):
-            await conversation.send_once(_ask(quiz, question, place, len(content.questions)))
-        return _end(quiz, content.questions[first + AT_ONCE :], first + AT_ONCE + 1)
+@router.command(
+    "groupquiz",
+    N_("ask a practice quiz in a group, as polls"),
+    "/groupquiz A1",
+    INSTRUCTORS,
+    replace(ASSIGNMENT, prompt=N_("Which practice quiz?")),
+    Arg(
+        "first",
+        N_("With which question do you want to start? Its number."),
+        parse=arguments.whole_number(1, QUESTIONS_MAX),
+        required=False,
+    ),
+    for_sender=True,
+)
+async def send_polls(chat: Chat, values: Values) -> Reply:
+    if chat.role is not Role.GROUP:
+        raise BadValue(_("Type /groupquiz in the group that is linked to the course."))
+    instructor = await instructor_in_group(chat)
+    quiz = await find_assignment(chat, values["assignment"])
+    if not quiz.questions:
+        raise BadValue(_("{assignment} is not a quiz.", assignment=quiz.id))
+    if assignment_rules.opens_later(quiz.rules, chat.calendar.now()) is not None:
+        raise BadValue(_("{quiz} has not opened yet.", quiz=quiz.id))
+    content = await chat.client.as_user(instructor.token).quiz(quiz.id)
+    if not content.practice:
+        raise BadValue(_("{quiz} is graded. In a group you can only ask practice quizzes.", quiz=quiz.id))
+    first = (values["first"] or 1) - 1
+    shown = content.questions[first : first + AT_ONCE]
+    if not shown:
+        raise BadValue(_("{assignment} has no such question.", assignment=quiz.id))
+    for place, question in enumerate(shown, start=first + 1):
+        await chat.send_once(_ask(quiz, question, place, len(content.questions)))
+    return _end(quiz, content.questions[first + AT_ONCE :], first + AT_ONCE + 1)
 
 
 def _ask(quiz: Assignment, question: QuizQuestion, place: int, count: int) -> Reply:

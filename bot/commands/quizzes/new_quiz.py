@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import secrets
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
@@ -11,22 +10,26 @@ from bot.client import (
     AssignmentEffects,
     AssignmentRules,
     ChangedAssignment,
-    LmsClient,
     LmsError,
     QuizQuestion,
     Receipt,
     quiz_change,
 )
-from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment, open_button, require_not_withdrawn
-from bot.commands.common import arguments
-from bot.core.dates import Calendar, date_arg
-from bot.commands.common.replies import button, card, saved_card
-from bot.commands.common.upgrades import require_upgraded
-from bot.commands.gradebook.course_total import new_in_no_group
+from bot.commands.assignments.assignments import (
+    ASSIGNMENT,
+    find_assignment,
+    open_button,
+    require_not_withdrawn,
+)
 from bot.commands.assignments.new_assignment import ATTEMPTS_MAX
-from bot.commands.quizzes.quiz import find_quizzes, quiz_choices
+from bot.commands.common import arguments
+from bot.commands.common.replies import button, card, saved_card
+from bot.commands.gradebook.course_total import new_in_no_group
+from bot.commands.quizzes import router
 from bot.commands.quizzes.display import describe
+from bot.commands.quizzes.quiz import find_quizzes, quiz_choices
 from bot.commands.quizzes.quiz_text import ReadQuiz, parse_questions, read_quiz, source
+from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
     BASIS,
@@ -36,11 +39,11 @@ from bot.core.command import (
     BadValue,
     Card,
     Choice,
-    Command,
-    Conversation,
     Part,
     Values,
 )
+from bot.core.dates import date_arg
+from bot.core.errors import BadArgument
 from bot.core.i18n import N_, AnyText, LazyTimeZone, _, ngettext
 from bot.core.messages import Reply, file_too_large
 from protos import text_files
@@ -61,219 +64,202 @@ _FORMAT = N_(
 )
 
 
-class NewQuizCommand:
-    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
-        self._client = client
-        self._calendar = calendar
+async def preview(chat: Chat, values: Values) -> Reply:
+    read = await _read(chat, values)
+    if values["opens"] is not None and values["opens"] >= values["closes"]:
+        why = _("must be before it closes ({when})", when=chat.calendar.absolute(values["closes"]))
+        raise BadArgument("opens", f"opens: {why}")
+    return card(
+        _("Publish the quiz “{title}”?", title=values["title"]),
+        *_described(chat, read.questions, values),
+        *_left_out(read),
+        *describe(read.questions),
+    )
 
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "newquiz",
-                N_("create a quiz"),
-                '/newquiz "Raft basics" fri 18:00',
-                self.create,
-                INSTRUCTORS,
-                (
-                    Arg(
-                        "title",
-                        N_("What is the title?"),
-                        parse=arguments.bounded(arguments.TITLE_CHARACTERS_MAX),
-                    ),
-                    date_arg(
-                        self._calendar,
-                        "closes",
-                        N_(
-                            "When does it close ({zone})? For example 30 nov 18:00, fri 18:00 or +2h.",
-                            zone=LazyTimeZone(self._calendar.course_zone),
-                        ),
-                    ),
-                    date_arg(
-                        self._calendar,
-                        "opens",
-                        N_("When does it open? Until then, students see only its dates."),
-                        named=True,
-                    ),
-                    Arg(
-                        "attempts",
-                        N_("How many attempts does a student have? One by default."),
-                        parse=arguments.whole_number(1, ATTEMPTS_MAX),
-                        required=False,
-                        named=True,
-                    ),
-                    Arg(
-                        "practice",
-                        N_(
-                            "Show the right answer after each question? Then attempts are unlimited by "
-                            "default."
-                        ),
-                        parse=arguments.yes_or_no,
-                        required=False,
-                        named=True,
-                    ),
-                    Arg(
-                        "questions",
-                        N_("What are the questions?"),
-                        parse=_checked_text,
-                        required=False,
-                        rest=True,
-                    ),
-                    Arg("files", _FORMAT, required=False, files=True, files_max=1),
-                ),
-                confirm=self.preview,
-            ),
-            Command(
-                "changequiz",
-                N_("correct the questions of a quiz"),
-                "/changequiz A1",
-                self.change,
-                INSTRUCTORS,
-                (
-                    replace(
-                        ASSIGNMENT,
-                        prompt=N_("Which quiz?"),
-                        parse=arguments.never_text(ASSIGNMENT.parse),
-                        choices=self._quizzes,
-                        check=self._require_quiz,
-                    ),
-                    Arg(
-                        "questions",
-                        N_("Send all questions again, with your corrections."),
-                        parse=_checked_text,
-                        required=False,
-                        rest=True,
-                        parts=self._current_questions,
-                        after_files=True,
-                    ),
-                    Arg(
-                        "files",
-                        N_("Send the questions as a text file."),
-                        required=False,
-                        files=True,
-                        files_max=1,
-                        unasked=True,
-                    ),
-                ),
-                confirm=self.preview_change,
-            ),
-        )
 
-    async def preview(self, conversation: Conversation, values: Values) -> Reply:
-        read = await _read(conversation, values)
-        if values["opens"] is not None and values["opens"] >= values["closes"]:
-            why = _("must be before it closes ({when})", when=self._calendar.absolute(values["closes"]))
-            raise LmsError("INVALID_ARGUMENT", "INVALID_FIELD", "", {"opens": why})
-        return card(
-            _("Publish the quiz “{title}”?", title=values["title"]),
-            *self._described(read.questions, values),
-            *_left_out(read),
-            *describe(read.questions),
-        )
+def _checked_text(words: str) -> str:
+    """Raises BadValue."""
+    parse_questions(words)
+    return words
 
-    async def create(self, conversation: Conversation, values: Values) -> Reply:
-        questions = (await _read(conversation, values)).questions
-        try:
-            receipt = await self._client.add_quiz(
-                conversation.token,
-                conversation.request_id,
-                values["title"],
-                "",
-                values["closes"],
-                AssignmentRules(
-                    opens=values["opens"], cutoff=values["closes"], attempts_max=_attempts(values)
-                ),
-                questions,
-                practice=bool(values["practice"]),
-            )
-        except LmsError as error:
-            require_upgraded(error, "newquiz")
+
+@router.command(
+    "newquiz",
+    N_("create a quiz"),
+    '/newquiz "Raft basics" fri 18:00',
+    INSTRUCTORS,
+    Arg(
+        "title",
+        N_("What is the title?"),
+        parse=arguments.bounded(arguments.TITLE_CHARACTERS_MAX),
+    ),
+    lambda calendar: date_arg(
+        calendar,
+        "closes",
+        N_(
+            "When does it close ({zone})? For example 30 nov 18:00, fri 18:00 or +2h.",
+            zone=LazyTimeZone(calendar.course_zone),
+        ),
+    ),
+    lambda calendar: date_arg(
+        calendar,
+        "opens",
+        N_("When does it open? Until then, students see only its dates."),
+        named=True,
+    ),
+    Arg(
+        "attempts",
+        N_("How many attempts does a student have? One by default."),
+        parse=arguments.whole_number(1, ATTEMPTS_MAX),
+        required=False,
+        named=True,
+    ),
+    Arg(
+        "practice",
+        N_("Show the right answer after each question? Then attempts are unlimited by default."),
+        parse=arguments.yes_or_no,
+        required=False,
+        named=True,
+    ),
+    Arg(
+        "questions",
+        N_("What are the questions?"),
+        parse=_checked_text,
+        required=False,
+        rest=True,
+    ),
+    Arg("files", _FORMAT, required=False, files=True, files_max=1),
+    confirm=preview,
+    label=N_("New quiz"),
+)
+async def create(chat: Chat, values: Values) -> Reply:
+    questions = (await _read(chat, values)).questions
+    receipt = await chat.lms.add_quiz(
+        chat.request_id,
+        values["title"],
+        "",
+        values["closes"],
+        AssignmentRules(opens=values["opens"], cutoff=values["closes"], attempts_max=_attempts(values)),
+        questions,
+        practice=bool(values["practice"]),
+    )
+    quiz = receipt.item
+    return saved_card(
+        receipt,
+        phrases.published(quiz.id, quiz.title),
+        *_described(chat, questions, values),
+        *await new_in_no_group(chat),
+        buttons=[open_button(quiz), button(_("Results"), "quiz", quiz.id)],
+    )
+
+
+async def preview_change(chat: Chat, values: Values) -> Card:
+    assignment = await find_assignment(chat, values["assignment"])
+    quiz = await chat.lms.quiz(assignment.id)
+    read = await _read(chat, values)
+    basis = quiz_change(assignment, read.questions, practice=quiz.practice)
+    changed = await _change(chat, basis)
+    reply = card(
+        _("Change {assignment}?", assignment=phrases.item_label(assignment.id, assignment.title)),
+        *_effects(changed.item.effects),
+        *_left_out(read),
+        *describe(read.questions, before=quiz.questions),
+    )
+    return Card(reply, basis)
+
+
+async def _quizzes(chat: Chat, values: Values) -> list[Choice]:
+    return quiz_choices(await find_quizzes(chat))
+
+
+async def _require_quiz(chat: Chat, assignment_id: str) -> None:
+    assignment = await find_assignment(chat, assignment_id)
+    require_not_withdrawn(assignment)
+    if not assignment.questions:
+        raise BadValue(_("{assignment} is not a quiz.", assignment=assignment.id))
+
+
+async def _current_questions(chat: Chat, values: Values) -> Part | None:
+    """The question for the new text contains the current one, to copy it."""
+    if values["questions"] is not None or values["files"]:
+        return None
+    quiz = await chat.lms.quiz(values["assignment"])
+    prompt = _("Copy the questions, correct them, and send all of them again, as text or as a file:")
+    return Part(f"{prompt}\n\n{source(quiz.questions)}", _checked_text, whole=True)
+
+
+@router.command(
+    "changequiz",
+    N_("correct the questions of a quiz"),
+    "/changequiz A1",
+    INSTRUCTORS,
+    replace(
+        ASSIGNMENT,
+        prompt=N_("Which quiz?"),
+        parse=arguments.never_text(ASSIGNMENT.parse),
+        choices=_quizzes,
+        check=_require_quiz,
+    ),
+    Arg(
+        "questions",
+        N_("Send all questions again, with your corrections."),
+        parse=_checked_text,
+        required=False,
+        rest=True,
+        parts=_current_questions,
+        after_files=True,
+    ),
+    Arg(
+        "files",
+        N_("Send the questions as a text file."),
+        required=False,
+        files=True,
+        files_max=1,
+        unasked=True,
+    ),
+    confirm=preview_change,
+)
+async def change_quiz(chat: Chat, values: Values) -> Reply:
+    receipt = await _change(chat, values[BASIS])
+    quiz = receipt.item.assignment
+    return saved_card(
+        receipt,
+        _("Changed {assignment}", assignment=phrases.item_label(quiz.id, quiz.title)),
+        *_effects(receipt.item.effects),
+        buttons=[open_button(quiz), button(_("Results"), "quiz", quiz.id)],
+    )
+
+
+async def _change(chat: Chat, change: str) -> Receipt[ChangedAssignment]:
+    try:
+        return await chat.lms.change_assignment(chat.request_id, change, dry_run=chat.dry_run)
+    except LmsError as error:
+        if error.code != "INVALID_ARGUMENT" or not error.violations:
             raise
-        quiz = receipt.item
-        return saved_card(
-            receipt,
-            phrases.published(quiz.id, quiz.title),
-            *self._described(questions, values),
-            *await new_in_no_group(self._client, conversation),
-            buttons=[open_button(quiz), button(_("Results"), "quiz", quiz.id)],
+        why = "\n".join(map(str, error.violations.values()))
+        raise BadArgument("questions", f"questions: {why}") from error
+
+
+def _described(chat: Chat, questions: Sequence[QuizQuestion], values: Values) -> list[AnyText]:
+    opens: datetime | None = values["opens"]
+    if values["practice"]:
+        right_answers = _("Practice: students see the right answer after each question, and can tell others.")
+    else:
+        right_answers = _(
+            "Students get their points at once, and the right answers when it has closed for everybody."
         )
-
-    async def preview_change(self, conversation: Conversation, values: Values) -> Card:
-        assignment = await find_assignment(self._client, self._calendar, conversation, values["assignment"])
-        quiz = await self._client.quiz(conversation.token, assignment.id)
-        read = await _read(conversation, values)
-        basis = quiz_change(assignment, read.questions, practice=quiz.practice)
-        # A new request id each time, so that the dry run is not answered from the first one.
-        changed = await self._change(conversation, secrets.token_hex(16), basis, dry_run=True)
-        reply = card(
-            _("Change {assignment}?", assignment=phrases.item_label(assignment.id, assignment.title)),
-            *_effects(changed.item.effects),
-            *_left_out(read),
-            *describe(read.questions, before=quiz.questions),
-        )
-        return Card(reply, basis)
-
-    async def change(self, conversation: Conversation, values: Values) -> Reply:
-        receipt = await self._change(conversation, conversation.request_id, values[BASIS])
-        quiz = receipt.item.assignment
-        return saved_card(
-            receipt,
-            _("Changed {assignment}", assignment=phrases.item_label(quiz.id, quiz.title)),
-            *_effects(receipt.item.effects),
-            buttons=[open_button(quiz), button(_("Results"), "quiz", quiz.id)],
-        )
-
-    async def _change(
-        self, conversation: Conversation, request_id: str, change: str, *, dry_run: bool = False
-    ) -> Receipt[ChangedAssignment]:
-        try:
-            return await self._client.change_assignment(
-                conversation.token, request_id, change, dry_run=dry_run
-            )
-        except LmsError as error:
-            if error.code != "INVALID_ARGUMENT" or not error.violations:
-                raise
-            why = "\n".join(map(str, error.violations.values()))
-            raise LmsError(error.code, error.reason, "", {"questions": why}) from error
-
-    async def _quizzes(self, conversation: Conversation, values: Values) -> list[Choice]:
-        return quiz_choices(await find_quizzes(self._client, conversation))
-
-    async def _require_quiz(self, conversation: Conversation, assignment_id: str) -> None:
-        assignment = await find_assignment(self._client, self._calendar, conversation, assignment_id)
-        require_not_withdrawn(assignment)
-        if not assignment.questions:
-            raise BadValue(_("{assignment} is not a quiz.", assignment=assignment.id))
-
-    async def _current_questions(self, conversation: Conversation, values: Values) -> Part | None:
-        """The question for the new text contains the current one, to copy it."""
-        if values["questions"] is not None or values["files"]:
-            return None
-        quiz = await self._client.quiz(conversation.token, values["assignment"])
-        prompt = _("Copy the questions, correct them, and send all of them again, as text or as a file:")
-        return Part(f"{prompt}\n\n{source(quiz.questions)}", _checked_text, whole=True)
-
-    def _described(self, questions: Sequence[QuizQuestion], values: Values) -> list[AnyText]:
-        opens: datetime | None = values["opens"]
-        if values["practice"]:
-            right_answers = _(
-                "Practice: students see the right answer after each question, and can tell others."
-            )
-        else:
-            right_answers = _(
-                "Students get their points at once, and the right answers when it has closed for everybody."
-            )
-        attempts = _attempts(values)
-        count = ngettext("{count} question", "{count} questions", len(questions))
-        points = ngettext("{count} point", "{count} points", sum(each.maximum for each in questions) / 100)
-        return [
-            f"{count}, {points}",
-            *([_("Opens {when}", when=self._calendar.due(opens))] if opens else []),
-            _("Closes {when}", when=self._calendar.due(values["closes"])),
-            ngettext("{count} attempt", "{count} attempts", attempts)
-            if attempts
-            else _("Any number of attempts"),
-            right_answers,
-        ]
+    attempts = _attempts(values)
+    count = ngettext("{count} question", "{count} questions", len(questions))
+    points = ngettext("{count} point", "{count} points", sum(each.maximum for each in questions) / 100)
+    return [
+        f"{count}, {points}",
+        *([_("Opens {when}", when=chat.calendar.due(opens))] if opens else []),
+        _("Closes {when}", when=chat.calendar.due(values["closes"])),
+        ngettext("{count} attempt", "{count} attempts", attempts)
+        if attempts
+        else _("Any number of attempts"),
+        right_answers,
+    ]
 
 
 def _effects(effects: AssignmentEffects) -> list[str]:
@@ -298,19 +284,13 @@ def _attempts(values: Values) -> int:
     return values["attempts"] or default
 
 
-def _checked_text(words: str) -> str:
-    """Raises BadValue."""
-    parse_questions(words)
-    return words
-
-
-async def _read(conversation: Conversation, values: Values) -> ReadQuiz:
+async def _read(chat: Chat, values: Values) -> ReadQuiz:
     """From the file, or else the text. Raises BadFiles."""
     if not values["files"]:
         if values["questions"] is None:
             raise BadFiles(_("Please send the questions."))
         return read_quiz(values["questions"])
-    content = await conversation.fetch(values["files"][0])
+    content = await chat.fetch(values["files"][0])
     try:
         if len(content) > FILE_BYTES_MAX:
             raise BadFiles(file_too_large(values["files"][0].name, FILE_BYTES_MAX))

@@ -7,13 +7,13 @@ from collections.abc import Sequence
 from dataclasses import replace
 from string import ascii_lowercase
 
-from bot.client import Assignment, LmsClient, LmsError, QuestionResults, Quiz, QuizAnswer, QuizQuestion
+from bot.client import Assignment, LmsError, QuestionResults, Quiz, QuizAnswer, QuizQuestion
 from bot.commands.assignments import assignment_rules
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.common import arguments
-from bot.core.dates import Calendar
 from bot.commands.common.replies import all_pages, button, card, menu_button
 from bot.commands.grading.grades import grade_points
+from bot.commands.quizzes import router
 from bot.commands.quizzes.display import (
     chosen,
     explained,
@@ -27,9 +27,10 @@ from bot.commands.quizzes.display import (
     short,
 )
 from bot.commands.quizzes.quiz_text import parse_choices, parse_number
+from bot.commands.routing import Chat
 from bot.commands.submissions.submissions import receipt_line
 from bot.core import phrases
-from bot.core.command import INSTRUCTORS, STUDENTS, Arg, BadValue, Choice, Command, Conversation, Values
+from bot.core.command import INSTRUCTORS, STUDENTS, Arg, BadValue, Choice, Values
 from bot.core.i18n import N_, AnyText, _, decimal, ngettext, percentage
 from bot.core.messages import Button, Poll, Reply, Role
 from bot.core.richtext import Text, bold, join, lines, plain, units
@@ -53,201 +54,174 @@ def _question_and_attempt(word: str) -> tuple[int, ...]:
     return int(match[1]) - 1, *(int(each) for each in match.groups()[1:] if each)
 
 
-class QuizCommand:
-    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
-        self._client = client
-        self._calendar = calendar
+async def _choices(chat: Chat, values: Values) -> list[Choice]:
+    return quiz_choices(await _quizzes(chat))
 
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "quiz",
-                N_("answer a quiz, or see its results"),
-                "/quiz A1",
-                self.run,
-                STUDENTS | INSTRUCTORS,
-                (
-                    replace(
-                        ASSIGNMENT,
-                        prompt=N_("Which quiz?"),
-                        parse=arguments.never_text(ASSIGNMENT.parse),
-                        choices=self._choices,
-                        known=self._only_one,
-                    ),
-                    Arg(
-                        "question",
-                        N_("Which question, and in which attempt? For example 2/1."),
-                        parse=_question_and_attempt,
-                        required=False,
-                        named=True,
-                    ),
-                    Arg(
-                        "answer",
-                        N_("What is your answer to that question?"),
-                        parse=arguments.bounded(arguments.QUESTION_CHARACTERS_MAX),
-                        required=False,
-                        rest=True,
-                    ),
-                ),
-                lists=("assignments",),
-            ),
+
+async def _only_one(chat: Chat) -> str | None:
+    quizzes = await _quizzes(chat)
+    return quizzes[0].id if len(quizzes) == 1 else None
+
+
+@router.command(
+    "quiz",
+    N_("answer a quiz, or see its results"),
+    "/quiz A1",
+    STUDENTS | INSTRUCTORS,
+    replace(
+        ASSIGNMENT,
+        prompt=N_("Which quiz?"),
+        parse=arguments.never_text(ASSIGNMENT.parse),
+        choices=_choices,
+        known=_only_one,
+    ),
+    Arg(
+        "question",
+        N_("Which question, and in which attempt? For example 2/1."),
+        parse=_question_and_attempt,
+        required=False,
+        named=True,
+    ),
+    Arg(
+        "answer",
+        N_("What is your answer to that question?"),
+        parse=arguments.bounded(arguments.QUESTION_CHARACTERS_MAX),
+        required=False,
+        rest=True,
+    ),
+    lists=("assignments",),
+)
+async def take_quiz(chat: Chat, values: Values) -> Reply:
+    assignment = await find_assignment(chat, values["assignment"])
+    if not assignment.questions:
+        raise BadValue(_("{assignment} is not a quiz.", assignment=assignment.id))
+    quiz = await chat.lms.quiz(assignment.id)
+    if chat.role is Role.INSTRUCTOR:
+        return _results(assignment, quiz)
+    if values["question"] is None:
+        return await _continue(chat, assignment, quiz)
+    asked = values["question"]
+    if values["answer"] is None:
+        # Begins another attempt.
+        return await _continue(chat, assignment, quiz, again=asked[1] == quiz.attempt)
+    return await _answer(chat, assignment, quiz, asked, values["answer"])
+
+
+# --- students ---
+async def _answer(chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequence[int], words: str) -> Reply:
+    place, attempt, *shown = asked
+    version = shown[0] if shown else None
+    if place >= len(quiz.questions):
+        why = assignment_rules.refusal(assignment, chat.calendar)
+        raise BadValue(why or _("{assignment} has no such question.", assignment=assignment.id))
+    question = quiz.questions[place]
+    try:
+        choices = parse_choices(question, words) if question.choices else ()
+        number = "" if question.choices else parse_number(words)
+    except BadValue:
+        if version in {None, assignment.version}:
+            raise
+        # The words may answer the question that had this place.
+        changed = _(ERRORS["QUESTION_CHANGED"][1], assignment=assignment.id)
+        return replace(await _continue(chat, assignment, quiz, [changed], again=True), refused=True)
+    try:
+        receipt = await chat.lms.answer_quiz(
+            chat.request_id, assignment.id, attempt, place, choices, number, version
         )
-
-    async def run(self, conversation: Conversation, values: Values) -> Reply:
-        assignment = await find_assignment(self._client, self._calendar, conversation, values["assignment"])
-        if not assignment.questions:
-            raise BadValue(_("{assignment} is not a quiz.", assignment=assignment.id))
-        quiz = await self._client.quiz(conversation.token, assignment.id)
-        if conversation.role is Role.INSTRUCTOR:
-            return _results(assignment, quiz)
-        if values["question"] is None:
-            return await self._continue(conversation, assignment, quiz)
-        asked = values["question"]
-        if values["answer"] is None:
-            # Begins another attempt.
-            return await self._continue(conversation, assignment, quiz, again=asked[1] == quiz.attempt)
-        return await self._answer(conversation, assignment, quiz, asked, values["answer"])
-
-    # --- students ---
-
-    async def _answer(
-        self,
-        conversation: Conversation,
-        assignment: Assignment,
-        quiz: Quiz,
-        asked: Sequence[int],
-        words: str,
-    ) -> Reply:
-        place, attempt, *shown = asked
-        version = shown[0] if shown else None
-        if place >= len(quiz.questions):
-            why = assignment_rules.refusal(assignment, self._calendar)
-            raise BadValue(why or _("{assignment} has no such question.", assignment=assignment.id))
-        question = quiz.questions[place]
-        try:
-            choices = parse_choices(question, words) if question.choices else ()
-            number = "" if question.choices else parse_number(words)
-        except BadValue:
-            if version in {None, assignment.version}:
-                raise
-            # The words may answer the question that had this place.
-            changed = _(ERRORS["QUESTION_CHANGED"][1], assignment=assignment.id)
-            return replace(
-                await self._continue(conversation, assignment, quiz, [changed], again=True), refused=True
-            )
-        try:
-            receipt = await self._client.answer_quiz(
-                conversation.token,
-                conversation.request_id,
-                assignment.id,
-                attempt,
-                place,
-                choices,
-                number,
-                version,
-            )
-        except LmsError as error:
-            if error.reason not in _ANSWERED | _CLOSED:
-                raise
-            closed = assignment_rules.refusal(assignment, self._calendar)
-            remarks = [error.message] if error.reason in _ANSWERED or not closed else []
-            again = error.reason == "QUESTION_CHANGED"
-            reply = await self._continue(conversation, assignment, quiz, remarks, again=again)
-            return replace(reply, refused=True)
-        quiz = await self._client.quiz(conversation.token, assignment.id)
-        answer = next((each for each in quiz.answers if each.question == place), None)
-        stored = [] if answer is None else [_remark(quiz, answer)]
-        if receipt.item is None:
-            return replace(await self._continue(conversation, assignment, quiz, stored), saved=True)
-        assignment = await self._client.assignment(conversation.token, assignment.id)
-        proof = [receipt_line(receipt.item)]
-        return replace(await self._result(conversation, assignment, quiz, [], proof), saved=True)
-
-    async def _continue(
-        self,
-        conversation: Conversation,
-        assignment: Assignment,
-        quiz: Quiz,
-        remarks: Sequence[Text | AnyText] = (),
-        *,
-        again: bool = False,
-    ) -> Reply:
-        """The next question, or the result. `again`: begin the next attempt."""
-        why_not = assignment_rules.refusal(assignment, self._calendar)
-        if again and quiz.finished and not why_not:
-            quiz = replace(quiz, answers=(), finished=False)
-        place = quiz.next_question
-        if place is None or why_not:
-            remarks = [*remarks, *([] if quiz.finished else [why_not])]
-            return await self._result(conversation, assignment, quiz, remarks)
-        if not quiz.answers:
-            remarks = [*remarks, *self._introduction(assignment, quiz)]
-        return _ask(assignment, quiz, place, remarks)
-
-    def _introduction(self, assignment: Assignment, quiz: Quiz) -> list[str]:
-        closes = self._calendar.until(assignment.closes or assignment.due)
-        return [
-            _("{quiz} closes {when}", quiz=phrases.item_label(assignment.id, assignment.title), when=closes),
-            _("Every answer counts as soon as you send it. You can stop, and continue later with /quiz."),
-            *(
-                [_("If you do not finish, your earlier grade stays unless this attempt is better.")]
-                if quiz.attempt > 1
-                else []
-            ),
-        ]
-
-    async def _result(
-        self,
-        conversation: Conversation,
-        assignment: Assignment,
-        quiz: Quiz,
-        remarks: Sequence[Text | AnyText],
-        receipts: Sequence[AnyText] = (),
-    ) -> Reply:
-        answers = {answer.question: answer for answer in quiz.answers}
-        headline = phrases.item_label(assignment.id, assignment.title)
-        if quiz.finished:
-            # An instructor may have changed it.
-            grade = await self._client.grade(conversation.token, quiz.submission_id)
-            headline = f"{headline}, {grade_points(grade)}"
-        shown = quiz.finished or quiz.right_answers
-        reviewed = [
-            _review(place, question, answers.get(place))
-            for place, question in enumerate(quiz.questions)
-            if shown
-        ]
-        hidden = (
-            []
-            if quiz.right_answers or not quiz.finished
-            else [_("The right answers follow when the quiz has closed for everybody.")]
-        )
-        buttons = [menu_button("grades"), menu_button("assignments")]
-        if quiz.finished and not assignment_rules.refusal(assignment, self._calendar):
-            buttons.insert(0, button(_("Try again"), "quiz", assignment.id, f"question=1/{quiz.attempt}"))
-        reply = card(headline, *remarks, *reviewed, *hidden, *receipts, buttons=buttons)
-        return replace(reply, next_message="")
-
-    # --- which quiz ---
-
-    async def _quizzes(self, conversation: Conversation) -> list[Assignment]:
-        """Those that a student can answer now, if there are any, and otherwise all."""
-        found = await find_quizzes(self._client, conversation)
-        if conversation.role is Role.STUDENT:
-            open_ = [each for each in found if not assignment_rules.refusal(each, self._calendar)]
-            return open_ or found
-        return found
-
-    async def _choices(self, conversation: Conversation, values: Values) -> list[Choice]:
-        return quiz_choices(await self._quizzes(conversation))
-
-    async def _only_one(self, conversation: Conversation) -> str | None:
-        quizzes = await self._quizzes(conversation)
-        return quizzes[0].id if len(quizzes) == 1 else None
+    except LmsError as error:
+        if error.reason not in _ANSWERED | _CLOSED:
+            raise
+        closed = assignment_rules.refusal(assignment, chat.calendar)
+        remarks = [error.message] if error.reason in _ANSWERED or not closed else []
+        again = error.reason == "QUESTION_CHANGED"
+        reply = await _continue(chat, assignment, quiz, remarks, again=again)
+        return replace(reply, refused=True)
+    quiz = await chat.lms.quiz(assignment.id)
+    answer = next((each for each in quiz.answers if each.question == place), None)
+    stored = [] if answer is None else [_remark(quiz, answer)]
+    if receipt.item is None:
+        return replace(await _continue(chat, assignment, quiz, stored), saved=True)
+    assignment = await chat.lms.assignment(assignment.id)
+    proof = [receipt_line(receipt.item)]
+    return replace(await _result(chat, assignment, quiz, [], proof), saved=True)
 
 
-async def find_quizzes(client: LmsClient, conversation: Conversation) -> list[Assignment]:
+async def _continue(
+    chat: Chat,
+    assignment: Assignment,
+    quiz: Quiz,
+    remarks: Sequence[Text | AnyText] = (),
+    *,
+    again: bool = False,
+) -> Reply:
+    """The next question, or the result. `again`: begin the next attempt."""
+    why_not = assignment_rules.refusal(assignment, chat.calendar)
+    if again and quiz.finished and not why_not:
+        quiz = replace(quiz, answers=(), finished=False)
+    place = quiz.next_question
+    if place is None or why_not:
+        remarks = [*remarks, *([] if quiz.finished else [why_not])]
+        return await _result(chat, assignment, quiz, remarks)
+    if not quiz.answers:
+        remarks = [*remarks, *_introduction(chat, assignment, quiz)]
+    return _ask(assignment, quiz, place, remarks)
+
+
+def _introduction(chat: Chat, assignment: Assignment, quiz: Quiz) -> list[str]:
+    closes = chat.calendar.until(assignment.closes or assignment.due)
+    return [
+        _("{quiz} closes {when}", quiz=phrases.item_label(assignment.id, assignment.title), when=closes),
+        _("Every answer counts as soon as you send it. You can stop, and continue later with /quiz."),
+        *(
+            [_("If you do not finish, your earlier grade stays unless this attempt is better.")]
+            if quiz.attempt > 1
+            else []
+        ),
+    ]
+
+
+async def _result(
+    chat: Chat,
+    assignment: Assignment,
+    quiz: Quiz,
+    remarks: Sequence[Text | AnyText],
+    receipts: Sequence[AnyText] = (),
+) -> Reply:
+    answers = {answer.question: answer for answer in quiz.answers}
+    headline = phrases.item_label(assignment.id, assignment.title)
+    if quiz.finished:
+        # An instructor may have changed it.
+        grade = await chat.lms.grade(quiz.submission_id)
+        headline = f"{headline}, {grade_points(grade)}"
+    shown = quiz.finished or quiz.right_answers
+    reviewed = [
+        _review(place, question, answers.get(place)) for place, question in enumerate(quiz.questions) if shown
+    ]
+    hidden = (
+        []
+        if quiz.right_answers or not quiz.finished
+        else [_("The right answers follow when the quiz has closed for everybody.")]
+    )
+    buttons = [menu_button("grades"), menu_button("assignments")]
+    if quiz.finished and not assignment_rules.refusal(assignment, chat.calendar):
+        buttons.insert(0, button(_("Try again"), "quiz", assignment.id, f"question=1/{quiz.attempt}"))
+    reply = card(headline, *remarks, *reviewed, *hidden, *receipts, buttons=buttons)
+    return replace(reply, next_message="")
+
+
+# --- which quiz ---
+async def _quizzes(chat: Chat) -> list[Assignment]:
+    """Those that a student can answer now, if there are any, and otherwise all."""
+    found = await find_quizzes(chat)
+    if chat.role is Role.STUDENT:
+        open_ = [each for each in found if not assignment_rules.refusal(each, chat.calendar)]
+        return open_ or found
+    return found
+
+
+async def find_quizzes(chat: Chat) -> list[Assignment]:
     """By due date, without withdrawn ones."""
-    found = await all_pages(lambda page: client.assignments(conversation.token, counts=False, page=page))
+    found = await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
     return sorted(
         (each for each in found if each.questions and not each.withdrawn), key=lambda each: each.due
     )

@@ -5,15 +5,22 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 
-from bot.client import LmsClient, User
+from bot.client import User
 from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment
 from bot.commands.common import csv_files, people
 from bot.commands.common.archives import ArchiveWriter, packed_size
-from bot.core.dates import Calendar
 from bot.commands.common.replies import all_pages, button, card
-from bot.commands.submissions.submission_folders import Folder, SubmittedFile, folders_of, sheet_rows, works_of
+from bot.commands.routing import Chat
+from bot.commands.submissions import router
+from bot.commands.submissions.submission_folders import (
+    Folder,
+    SubmittedFile,
+    folders_of,
+    sheet_rows,
+    works_of,
+)
 from bot.core import phrases
-from bot.core.command import INSTRUCTORS, Arg, BadValue, Command, Conversation, Values
+from bot.core.command import INSTRUCTORS, Arg, BadValue, Values
 from bot.core.i18n import N_, _, megabytes, ngettext
 from bot.core.messages import Button, OutgoingFile, Reply
 
@@ -26,146 +33,122 @@ ANNOUNCED_BYTES_MIN = 16 * 1024 * 1024
 ALL = "all"
 
 
-class DownloadCommand:
-    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
-        self._client = client
-        self._calendar = calendar
-
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "download",
-                N_("download all submissions of an assignment as a zip archive"),
-                "/download A1",
-                self.download,
-                INSTRUCTORS,
-                (
-                    replace(ASSIGNMENT, choices=assignment_choices(self._client)),
-                    Arg(
-                        "attempts",
-                        N_("Which attempts? Type all for earlier ones too; the default is the newest."),
-                        parse=_all,
-                        required=False,
-                    ),
-                    Arg(
-                        "after",
-                        N_("After which student? This continues a large download."),
-                        parse=people.person_name,
-                        required=False,
-                        named=True,
-                    ),
-                ),
-                lists=("assignments",),
-            ),
-        )
-
-    async def download(self, conversation: Conversation, values: Values) -> Reply:
-        """Sends several messages if there are several archives."""
-        assignment = await find_assignment(self._client, self._calendar, conversation, values["assignment"])
-        token = conversation.token
-        work = works_of(
-            await all_pages(lambda page: self._client.submissions(token, assignment.id, page=page))
-        )
-        if not work:
-            raise BadValue(_("Nobody has handed in {assignment} yet.", assignment=assignment.id))
-        folders = _after(folders_of(work), values["after"])
-        files = [list(folder.files(all_attempts=bool(values["attempts"]))) for folder in folders]
-        chosen = _count_within_limit(files)
-        students, left = _count_students(folders[:chosen]), _count_students(folders[chosen:])
-        missing = []
-        if not left and not assignment.past_term:
-            missing = await self._missing(conversation, {each.student for each in work})
-        sheets = await self._sheets(conversation, assignment.id, folders[:chosen], missing)
-        room = ARCHIVE_BYTES_MAX - sum(packed_size(name, len(sheet)) for name, sheet in sheets.items())
-        archives = _divided([file for each in files[:chosen] for file in each], room)
-        size = sum(file.size for part in archives for file in part)
-        headline = phrases.item_label(assignment.id, assignment.title)
-        summary = ngettext(
-            "{count} student, {size}",
-            "{count} students, {size}",
-            students,
-            size=phrases.format_size(size),
-        )
-        if size >= ANNOUNCED_BYTES_MIN:
-            await conversation.send(card(headline, summary, _coming(len(archives))))
-        last = await self._send_all_but_last(conversation, assignment.id, archives, sheets)
-        return card(
-            headline,
-            summary,
-            *([_limit_reached(left)] if left else []),
-            _(
-                "To return feedback, put your files into the students' folders, or enter points in {sheet}. "
-                "Then zip the folders, and send the archive with /importfeedback.",
-                sheet=next(iter(sheets)),
-            ),
-            buttons=[_continue(assignment.id, folders[chosen - 1], values)] if left else [],
-            files=[last],
-        )
-
-    async def _send_all_but_last(
-        self,
-        conversation: Conversation,
-        assignment_id: str,
-        archives: Sequence[Sequence[SubmittedFile]],
-        sheets: Mapping[str, bytes],
-    ) -> OutgoingFile:
-        """Returns the last archive, for the reply. Only one is in memory at a time."""
-        for number, files in enumerate(archives, start=1):
-            name = _numbered(f"{assignment_id}-submissions", ".zip", number, len(archives))
-            content = await self._archive(conversation, files, sheets if number == 1 else {})
-            archive = OutgoingFile(name, "application/zip", content)
-            if number < len(archives):
-                await conversation.send(card(name, files=[archive]))
-        return archive
-
-    async def _missing(self, conversation: Conversation, handed_in: Collection[str]) -> list[User]:
-        """The other students of the class."""
-        return [
-            user
-            for user in await people.all_users(self._client, conversation.token)
-            if user.role == "student" and not user.disabled and user.username not in handed_in
-        ]
-
-    async def _sheets(
-        self,
-        conversation: Conversation,
-        assignment_id: str,
-        folders: Sequence[Folder],
-        missing: Sequence[User],
-    ) -> Mapping[str, bytes]:
-        """The CSV files by name."""
-        token = conversation.token
-        grades = await all_pages(lambda page: self._client.grades(token, assignment_id, page=page))
-        by_submission = {grade.id: grade for grade in grades}
-        rows = sheet_rows(assignment_id, folders, missing, by_submission, self._calendar)
-        sheets = csv_files.write_in_parts(rows)
-        return {
-            _numbered(f"{assignment_id}-grades", ".csv", number, len(sheets)): sheet
-            for number, sheet in enumerate(sheets, start=1)
-        }
-
-    async def _archive(
-        self, conversation: Conversation, files: Sequence[SubmittedFile], sheets: Mapping[str, bytes]
-    ) -> bytes:
-        zone = self._calendar.zone
-        writer = ArchiveWriter()
-        for name, sheet in sheets.items():
-            writer.add(name, sheet, self._calendar.now().astimezone(zone))
-        for each in files:
-            submission = each.submission
-            content = submission.text.encode()
-            if each.file is not None:
-                _file, content = await self._client.download(
-                    conversation.token, submission.id, each.file.sha256
-                )
-            writer.add(each.path, content, submission.submitted_at.astimezone(zone))
-        return writer.finish()
-
-
 def _all(word: str) -> bool:
     if word.strip().lower() != ALL:
         raise BadValue(phrases.not_a_choice(word))
     return True
+
+
+@router.command(
+    "download",
+    N_("download all submissions of an assignment as a zip archive"),
+    "/download A1",
+    INSTRUCTORS,
+    replace(ASSIGNMENT, choices=assignment_choices),
+    Arg(
+        "attempts",
+        N_("Which attempts? Type all for earlier ones too; the default is the newest."),
+        parse=_all,
+        required=False,
+    ),
+    Arg(
+        "after",
+        N_("After which student? This continues a large download."),
+        parse=people.person_name,
+        required=False,
+        named=True,
+    ),
+    lists=("assignments",),
+)
+async def download(chat: Chat, values: Values) -> Reply:
+    """Sends several messages if there are several archives."""
+    assignment = await find_assignment(chat, values["assignment"])
+    work = works_of(await all_pages(lambda page: chat.lms.submissions(assignment.id, page=page)))
+    if not work:
+        raise BadValue(_("Nobody has handed in {assignment} yet.", assignment=assignment.id))
+    folders = _after(folders_of(work), values["after"])
+    files = [list(folder.files(all_attempts=bool(values["attempts"]))) for folder in folders]
+    chosen = _count_within_limit(files)
+    students, left = _count_students(folders[:chosen]), _count_students(folders[chosen:])
+    missing = []
+    if not left and not assignment.past_term:
+        missing = await _missing(chat, {each.student for each in work})
+    sheets = await _sheets(chat, assignment.id, folders[:chosen], missing)
+    room = ARCHIVE_BYTES_MAX - sum(packed_size(name, len(sheet)) for name, sheet in sheets.items())
+    archives = _divided([file for each in files[:chosen] for file in each], room)
+    size = sum(file.size for part in archives for file in part)
+    headline = phrases.item_label(assignment.id, assignment.title)
+    summary = ngettext(
+        "{count} student, {size}",
+        "{count} students, {size}",
+        students,
+        size=phrases.format_size(size),
+    )
+    if size >= ANNOUNCED_BYTES_MIN:
+        await chat.send(card(headline, summary, _coming(len(archives))))
+    last = await _send_all_but_last(chat, assignment.id, archives, sheets)
+    return card(
+        headline,
+        summary,
+        *([_limit_reached(left)] if left else []),
+        _(
+            "To return feedback, put your files into the students' folders, or enter points in {sheet}. "
+            "Then zip the folders, and send the archive with /importfeedback.",
+            sheet=next(iter(sheets)),
+        ),
+        buttons=[_continue(assignment.id, folders[chosen - 1], values)] if left else [],
+        files=[last],
+    )
+
+
+async def _send_all_but_last(
+    chat: Chat, assignment_id: str, archives: Sequence[Sequence[SubmittedFile]], sheets: Mapping[str, bytes]
+) -> OutgoingFile:
+    """Returns the last archive, for the reply. Only one is in memory at a time."""
+    for number, files in enumerate(archives, start=1):
+        name = _numbered(f"{assignment_id}-submissions", ".zip", number, len(archives))
+        content = await _archive(chat, files, sheets if number == 1 else {})
+        archive = OutgoingFile(name, "application/zip", content)
+        if number < len(archives):
+            await chat.send(card(name, files=[archive]))
+    return archive
+
+
+async def _missing(chat: Chat, handed_in: Collection[str]) -> list[User]:
+    """The other students of the class."""
+    return [
+        user
+        for user in await people.all_users(chat.lms)
+        if user.role == "student" and not user.disabled and user.username not in handed_in
+    ]
+
+
+async def _sheets(
+    chat: Chat, assignment_id: str, folders: Sequence[Folder], missing: Sequence[User]
+) -> Mapping[str, bytes]:
+    """The CSV files by name."""
+    grades = await all_pages(lambda page: chat.lms.grades(assignment_id, page=page))
+    by_submission = {grade.id: grade for grade in grades}
+    rows = sheet_rows(assignment_id, folders, missing, by_submission, chat.calendar)
+    sheets = csv_files.write_in_parts(rows)
+    return {
+        _numbered(f"{assignment_id}-grades", ".csv", number, len(sheets)): sheet
+        for number, sheet in enumerate(sheets, start=1)
+    }
+
+
+async def _archive(chat: Chat, files: Sequence[SubmittedFile], sheets: Mapping[str, bytes]) -> bytes:
+    zone = chat.calendar.zone
+    writer = ArchiveWriter()
+    for name, sheet in sheets.items():
+        writer.add(name, sheet, chat.calendar.now().astimezone(zone))
+    for each in files:
+        submission = each.submission
+        content = submission.text.encode()
+        if each.file is not None:
+            _file, content = await chat.lms.download(submission.id, each.file.sha256)
+        writer.add(each.path, content, submission.submitted_at.astimezone(zone))
+    return writer.finish()
 
 
 def _after(folders: Sequence[Folder], student: str | None) -> Sequence[Folder]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from bot.client import Assignment, ImportedGrade, LmsClient, LmsError
+from bot.client import Assignment, ImportedGrade, LmsError
 from bot.commands.assignments.assignments import (
     ASSIGNMENT,
     active_extensions,
@@ -13,13 +13,13 @@ from bot.commands.assignments.assignments import (
     find_assignment,
     require_not_withdrawn,
 )
-from bot.core.dates import Calendar
 from bot.commands.common.replies import all_pages, card, menu_button, saved_card
-from bot.commands.common.upgrades import require_upgraded
 from bot.commands.gradebook.grade_requests import import_all
 from bot.commands.grading.grading import count_drafts, release_button
+from bot.commands.routing import Chat
+from bot.commands.submissions import router
 from bot.core import phrases
-from bot.core.command import BASIS, INSTRUCTORS, BadValue, Card, Command, Conversation, Values
+from bot.core.command import BASIS, INSTRUCTORS, BadValue, Card, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
 
@@ -27,91 +27,79 @@ STUDENTS_SHOWN = 50
 _ARE_DRAFTS = N_("These grades are drafts: students see them after you release them.")
 
 
-class MissingWorkCommand:
-    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
-        self._client = client
-        self._calendar = calendar
-
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "missing",
-                N_("give 0 points to everybody who has handed in nothing"),
-                "/missing A1",
-                self.grade,
-                INSTRUCTORS,
-                (replace(ASSIGNMENT, choices=assignment_choices(self._client)),),
-                confirm=self.preview,
-                confirm_label=N_("Give 0 points"),
-            ),
-        )
-
-    async def preview(self, conversation: Conversation, values: Values) -> Card:
-        assignment = await find_assignment(self._client, self._calendar, conversation, values["assignment"])
-        require_not_withdrawn(assignment)
-        if self._calendar.now() <= assignment.everybodys_due:
-            when = self._calendar.absolute(assignment.everybodys_due)
-            raise BadValue(_("{assignment} is not due until {when}.", assignment=assignment.id, when=when))
-        names = await self._missing(conversation, assignment)
-        extensions = await active_extensions(self._client, conversation, assignment)
-        extended = {student for student, each in extensions.items() if each.due > self._calendar.now()}
-        students = [student for student in names if student not in extended]
-        if not students:
-            raise BadValue(
-                _(
-                    "Everybody has handed in {assignment}, has a grade for it, or still has time.",
-                    assignment=assignment.id,
-                )
+async def preview(chat: Chat, values: Values) -> Card:
+    assignment = await find_assignment(chat, values["assignment"])
+    require_not_withdrawn(assignment)
+    if chat.calendar.now() <= assignment.everybodys_due:
+        when = chat.calendar.absolute(assignment.everybodys_due)
+        raise BadValue(_("{assignment} is not due until {when}.", assignment=assignment.id, when=when))
+    names = await _missing(chat, assignment)
+    extensions = await active_extensions(chat, assignment)
+    extended = {student for student, each in extensions.items() if each.due > chat.calendar.now()}
+    students = [student for student in names if student not in extended]
+    if not students:
+        raise BadValue(
+            _(
+                "Everybody has handed in {assignment}, has a grade for it, or still has time.",
+                assignment=assignment.id,
             )
-        shown = [names[student] for student in students[:STUDENTS_SHOWN]]
-        reply = card(
-            ngettext(
-                "Give {count} student 0 points for {assignment}?",
-                "Give {count} students 0 points for {assignment}?",
-                len(students),
-                assignment=phrases.item_label(assignment.id, assignment.title),
-            ),
-            _("Handed in nothing: {students}", students=", ".join(shown)),
-            *phrases.and_more(len(students) - STUDENTS_SHOWN),
-            *_still_with_time([names[student] for student in names if student in extended]),
-            _ARE_DRAFTS,
         )
-        return Card(reply, ",".join(students))
+    shown = [names[student] for student in students[:STUDENTS_SHOWN]]
+    reply = card(
+        ngettext(
+            "Give {count} student 0 points for {assignment}?",
+            "Give {count} students 0 points for {assignment}?",
+            len(students),
+            assignment=phrases.item_label(assignment.id, assignment.title),
+        ),
+        _("Handed in nothing: {students}", students=", ".join(shown)),
+        *phrases.and_more(len(students) - STUDENTS_SHOWN),
+        *_still_with_time([names[student] for student in names if student in extended]),
+        _ARE_DRAFTS,
+    )
+    return Card(reply, ",".join(students))
 
-    async def grade(self, conversation: Conversation, values: Values) -> Reply:
-        assignment_id: str = values["assignment"]
-        zeros = [
-            ImportedGrade(assignment_id, student, version=0, earned=0, recorded=True)
-            for student in values[BASIS].split(",")
-        ]
-        try:
-            receipt = await import_all(self._client, conversation, zeros, missing_work=True)
-        except LmsError as error:
-            require_upgraded(error, "missing")
-            if error.code != "ABORTED":
-                raise
-            changed = _("Somebody now has a submission, a grade or more time. Nothing was saved.")
-            raise LmsError(error.code, error.reason, changed) from error
-        drafts = (await count_drafts(self._client, conversation, assignment_id)).get(assignment_id, 0)
-        return saved_card(
-            receipt,
-            ngettext(
-                "Gave {count} student 0 points for {assignment}",
-                "Gave {count} students 0 points for {assignment}",
-                len(zeros),
-                assignment=assignment_id,
-            ),
-            _ARE_DRAFTS,
-            buttons=[*([release_button(assignment_id, drafts)] if drafts else []), menu_button("pending")],
-        )
 
-    async def _missing(self, conversation: Conversation, assignment: Assignment) -> dict[str, str]:
-        """The students without a submission and a grade: by user name, as the card shows them."""
-        token = conversation.token
-        found = await all_pages(
-            lambda page: self._client.students_without_work(token, assignment.id, page=page)
-        )
-        return {user.username: phrases.name_and_username(user.display_name, user.username) for user in found}
+@router.command(
+    "missing",
+    N_("give 0 points to everybody who has handed in nothing"),
+    "/missing A1",
+    INSTRUCTORS,
+    replace(ASSIGNMENT, choices=assignment_choices),
+    confirm=preview,
+    confirm_label=N_("Give 0 points"),
+)
+async def grade_missing_work(chat: Chat, values: Values) -> Reply:
+    assignment_id: str = values["assignment"]
+    zeros = [
+        ImportedGrade(assignment_id, student, version=0, earned=0, recorded=True)
+        for student in values[BASIS].split(",")
+    ]
+    try:
+        receipt = await import_all(chat, zeros, missing_work=True)
+    except LmsError as error:
+        if error.code != "ABORTED":
+            raise
+        changed = _("Somebody now has a submission, a grade or more time. Nothing was saved.")
+        raise LmsError(error.code, error.reason, changed) from error
+    drafts = (await count_drafts(chat, assignment_id)).get(assignment_id, 0)
+    return saved_card(
+        receipt,
+        ngettext(
+            "Gave {count} student 0 points for {assignment}",
+            "Gave {count} students 0 points for {assignment}",
+            len(zeros),
+            assignment=assignment_id,
+        ),
+        _ARE_DRAFTS,
+        buttons=[*([release_button(assignment_id, drafts)] if drafts else []), menu_button("pending")],
+    )
+
+
+async def _missing(chat: Chat, assignment: Assignment) -> dict[str, str]:
+    """The students without a submission and a grade: by user name, as the card shows them."""
+    found = await all_pages(lambda page: chat.lms.students_without_work(assignment.id, page=page))
+    return {user.username: phrases.name_and_username(user.display_name, user.username) for user in found}
 
 
 def _still_with_time(students: Sequence[str]) -> list[str]:

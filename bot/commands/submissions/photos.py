@@ -8,9 +8,9 @@ from io import BytesIO
 
 from PIL import Image, ImageOps, UnidentifiedImageError
 
-from bot.client import File, LmsClient
+from bot.client import File
 from bot.commands.common.replies import upload_files
-from bot.core.command import Conversation
+from bot.commands.routing import Chat
 from bot.core.i18n import _, ngettext
 from bot.core.messages import FileRef
 from bot.core.phrases import file_line, format_size
@@ -41,18 +41,16 @@ def describe_files(files: Sequence[FileRef]) -> list[str]:
     return shown
 
 
-async def upload_work(
-    client: LmsClient, conversation: Conversation, files: Sequence[FileRef]
-) -> tuple[File, ...]:
+async def upload_work(chat: Chat, files: Sequence[FileRef]) -> tuple[File, ...]:
     """As `upload_files`, with the photos as one PDF. If one of them is damaged, they stay single files."""
     photos = joined_photos(files)
-    contents = [await conversation.fetch(photo) for photo in photos]
+    contents = [await chat.fetch(photo) for photo in photos]
     pdf = await asyncio.to_thread(_pdf, contents) if contents else b""
     if not pdf:
-        return await upload_files(client, conversation, files)
+        return await upload_files(chat, files)
     others = [file for file in files if file not in photos]
-    stored = await client.upload(conversation.token, PDF_NAME, "application/pdf", pdf)
-    return (*await upload_files(client, conversation, others), stored)
+    stored = await chat.lms.upload(PDF_NAME, "application/pdf", pdf)
+    return (*await upload_files(chat, others), stored)
 
 
 def _pdf(photos: Sequence[bytes]) -> bytes:

@@ -6,11 +6,11 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 
-from bot.client import Assignment, LmsClient, LmsError, Part, Submission, has_unknown_field
+from bot.client import Assignment, LmsError, Part, Submission
 from bot.commands.assignments import assignment_rules
-from bot.core.dates import Calendar
 from bot.commands.common.replies import button
-from bot.core.command import Conversation
+from bot.commands.routing import Chat
+from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext, percentage
 from bot.core.messages import Button, Role
 
@@ -101,15 +101,13 @@ def list_button() -> Button:
     return button(_("Sent earlier"), "submissions", "waiting=yes")
 
 
-async def waiting(
-    client: LmsClient, conversation: Conversation, assignment_id: str = ""
-) -> tuple[list[str], list[Button]]:
+async def waiting(chat: Chat, assignment_id: str = "") -> tuple[list[str], list[Button]]:
     """A line and a button for other lists, which do not contain work that arrived after the cut-off."""
-    part = Part(0, 1, one_per_team=conversation.role is Role.INSTRUCTOR)
+    part = Part(0, 1, one_per_team=chat.role is Role.INSTRUCTOR)
     try:
-        found = await client.submissions_part(conversation.token, part, assignment_id, sent_earlier=True)
+        found = await chat.lms.submissions_part(part, assignment_id, sent_earlier=True)
     except LmsError as error:
-        if not has_unknown_field(error):
+        if not error.needs_upgrade:
             raise
         return [], []
     return ([headline(found.total)], [list_button()]) if found.total else ([], [])

@@ -6,12 +6,12 @@ from collections.abc import Sequence
 from datetime import datetime, timedelta
 from zoneinfo import ZoneInfo
 
-from bot.client import Assignment, LmsClient, LmsError
-from bot.commands.submissions import sent_earlier
-from bot.core.dates import Calendar
+from bot.client import Assignment, LmsError
 from bot.commands.common.replies import button
+from bot.commands.routing import Chat
+from bot.commands.submissions import sent_earlier
 from bot.core.chat_state import Dialog
-from bot.core.command import Conversation
+from bot.core.dates import Calendar
 from bot.core.dialog import tag
 from bot.core.i18n import _, ngettext
 from bot.core.messages import NOTIFICATION_MARK, Button, Reply
@@ -31,20 +31,18 @@ def assignment_of(draft: Dialog) -> str:
     return draft.words.get("assignment", "") if draft.command == COMMAND else ""
 
 
-def first_sent(calendar: Calendar, conversation: Conversation, assignment_id: str) -> datetime | None:
+def first_sent(calendar: Calendar, chat: Chat, assignment_id: str) -> datetime | None:
     """When the student began to send work that is or can be for this assignment: in a draft, or else with
     the current message."""
-    drafts = (each for each in conversation.drafts if assignment_of(each) in {"", assignment_id})
-    seconds = [conversation.incoming.sent_at, *(at for draft in drafts for at in draft.sent.values())]
+    drafts = (each for each in chat.drafts if assignment_of(each) in {"", assignment_id})
+    seconds = [chat.incoming.sent_at, *(at for draft in drafts for at in draft.sent.values())]
     return min(filter(None, (sent_earlier.sent_time(each, calendar) for each in seconds)), default=None)
 
 
-async def describe_drafts(
-    client: LmsClient, calendar: Calendar, conversation: Conversation
-) -> tuple[list[str], list[Button]]:
+async def describe_drafts(chat: Chat) -> tuple[list[str], list[Button]]:
     """A line and a button for each draft. If the assignment accepts no work any more, they say so."""
     shown, buttons = [], []
-    for draft in conversation.drafts:
+    for draft in chat.drafts:
         if draft.command != COMMAND:
             continue
         assignment_id = assignment_of(draft)
@@ -53,14 +51,14 @@ async def describe_drafts(
             buttons.append(button(_("Hand in"), COMMAND))
             continue
         try:
-            assignment = await client.assignment(conversation.token, assignment_id)
+            assignment = await chat.lms.assignment(assignment_id)
         except LmsError as error:
             if error.code != "NOT_FOUND":
                 raise
             refusal = str(error.message)
         else:
             refusal = sent_earlier.refusal(
-                assignment, calendar, first_sent(calendar, conversation, assignment_id)
+                assignment, chat.calendar, first_sent(chat.calendar, chat, assignment_id)
             )
         line = _("Draft for {assignment}: {content}", assignment=assignment_id, content=contents(draft))
         if refusal:

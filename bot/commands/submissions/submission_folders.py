@@ -8,10 +8,10 @@ from dataclasses import dataclass
 from bot.client import File, Grade, Submission, User
 from bot.commands.common.archives import NamesInFolder, portable_name
 from bot.commands.common.arguments import number_of
-from bot.core.dates import Calendar
 from bot.commands.gradebook.gradebook import GRADE_COLUMNS, SUBMISSION_COLUMNS, grade_cells
 from bot.commands.submissions.submissions import original_id
 from bot.core import phrases
+from bot.core.dates import Calendar
 
 TEXT_NAME = "text.txt"
 """The file with the text of a submission."""

@@ -7,10 +7,8 @@ from dataclasses import replace
 
 from bot.client import Assignment, Grade, LmsClient, LmsError, Submission
 from bot.commands.assignments import assignment_rules
-from bot.commands.submissions import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, active_extensions, find_assignment
 from bot.commands.common import arguments
-from bot.core.dates import Calendar
 from bot.commands.common.people import STUDENT, find_student, require_instructor, student_names
 from bot.commands.common.replies import (
     PAGE,
@@ -23,8 +21,9 @@ from bot.commands.common.replies import (
     read_page,
     saved_card,
 )
-from bot.commands.common.upgrades import require_upgraded
 from bot.commands.grading.grades import grade_details, grade_points
+from bot.commands.routing import Chat
+from bot.commands.submissions import router, sent_earlier
 from bot.commands.submissions.submission_drafts import describe_drafts
 from bot.commands.teams.teams import member_names
 from bot.core import phrases
@@ -33,12 +32,11 @@ from bot.core.command import (
     STUDENTS,
     Arg,
     BadValue,
-    Command,
-    Conversation,
     NotThisArgument,
     Values,
     too_many_words,
 )
+from bot.core.dates import Calendar
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Button, OutgoingFile, Reply, Role
 from bot.core.richtext import quote
@@ -51,224 +49,211 @@ SUBMISSION_ID = arguments.never_text(arguments.item_id("S"))
 """Rejects anything but an id: feedback typed after a name must never reach another student."""
 
 
-class Submissions:
-    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
-        self._client = client
-        self._calendar = calendar
+def _submission_id(word: str) -> str:
+    """An assignment id is left to the next argument."""
+    if arguments.is_item_id(arguments.plain_id(word), "A"):
+        raise NotThisArgument(phrases.not_an_id(word, "S1"))
+    return arguments.item_id("S")(word)
 
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "submissions",
-                N_("list submissions"),
-                EXAMPLE,
-                self.read,
-                STUDENTS | INSTRUCTORS,
-                (
-                    PAGE,
-                    Arg("submission", N_("Which submission?"), parse=_submission_id, required=False),
-                    Arg(
-                        "file",
-                        N_("Which file? Its number."),
-                        parse=arguments.whole_number(1, arguments.FILES_MAX),
-                        required=False,
-                    ),
-                    replace(ASSIGNMENT, required=False),
-                    Arg(
-                        "waiting",
-                        N_("Only work that was sent earlier than it arrived: yes or no?"),
-                        parse=arguments.yes_or_no,
-                        required=False,
-                        named=True,
-                    ),
-                    Arg(
-                        "accept",
-                        N_("For instructors: the submission that counts as handed in when it was sent."),
-                        parse=SUBMISSION_ID,
-                        required=False,
-                        named=True,
-                    ),
-                    STUDENT,
-                ),
-                aside=True,
-                lists=("submissions",),
-            ),
-        )
 
-    async def read(self, conversation: Conversation, values: Values) -> Reply:
-        wanted, student = values["assignment"] or "", values["student"] or ""
-        if values["accept"]:
-            return await self._accept(conversation, values["accept"])
-        if values["submission"] and (wanted or student):
-            raise BadValue(too_many_words(wanted or student, EXAMPLE))
-        if values["submission"] and values["file"]:
-            return await self._one_file(conversation, values["submission"], values["file"])
-        if values["submission"]:
-            return await self._open(conversation, values["submission"])
-        if wanted:
-            await find_assignment(self._client, self._calendar, conversation, wanted)
-        if values["waiting"]:
-            if student:
-                raise BadValue(too_many_words(student, "/submissions waiting=yes"))
-            return await self._waiting(conversation, values["page"], wanted)
+@router.command(
+    "submissions",
+    N_("list submissions"),
+    EXAMPLE,
+    STUDENTS | INSTRUCTORS,
+    PAGE,
+    Arg("submission", N_("Which submission?"), parse=_submission_id, required=False),
+    Arg(
+        "file",
+        N_("Which file? Its number."),
+        parse=arguments.whole_number(1, arguments.FILES_MAX),
+        required=False,
+    ),
+    replace(ASSIGNMENT, required=False),
+    Arg(
+        "waiting",
+        N_("Only work that was sent earlier than it arrived: yes or no?"),
+        parse=arguments.yes_or_no,
+        required=False,
+        named=True,
+    ),
+    Arg(
+        "accept",
+        N_("For instructors: the submission that counts as handed in when it was sent."),
+        parse=SUBMISSION_ID,
+        required=False,
+        named=True,
+    ),
+    STUDENT,
+    aside=True,
+    lists=("submissions",),
+    label=N_("Submissions"),
+)
+async def list_submissions(chat: Chat, values: Values) -> Reply:
+    wanted, student = values["assignment"] or "", values["student"] or ""
+    if values["accept"]:
+        return await _accept(chat, values["accept"])
+    if values["submission"] and (wanted or student):
+        raise BadValue(too_many_words(wanted or student, EXAMPLE))
+    if values["submission"] and values["file"]:
+        return await _one_file(chat, values["submission"], values["file"])
+    if values["submission"]:
+        return await _open(chat, values["submission"])
+    if wanted:
+        await find_assignment(chat, wanted)
+    if values["waiting"]:
         if student:
-            require_instructor(conversation, student, EXAMPLE)
-            student = find_student(await student_names(self._client, conversation.token, [student]), student)
-        instructor = conversation.role is Role.INSTRUCTOR
-        of = [
-            *([f"assignment={wanted}"] if wanted else []),
-            *([f"student={student}"] if student else []),
-        ]
-        shown = await read_page(
-            lambda part: self._client.submissions_part(conversation.token, part, wanted, student),
-            values["page"],
-            "submissions",
-            *of,
-            newest_first=True,
-            one_per_team=instructor and not student,
+            raise BadValue(too_many_words(student, "/submissions waiting=yes"))
+        return await _waiting(chat, values["page"], wanted)
+    if student:
+        require_instructor(chat, student, EXAMPLE)
+        student = find_student(await student_names(chat.lms, [student]), student)
+    instructor = chat.role is Role.INSTRUCTOR
+    of = [
+        *([f"assignment={wanted}"] if wanted else []),
+        *([f"student={student}"] if student else []),
+    ]
+    shown = await read_page(
+        lambda part: chat.lms.submissions_part(part, wanted, student),
+        values["page"],
+        "submissions",
+        *of,
+        newest_first=True,
+        one_per_team=instructor and not student,
+    )
+    drafts, draft_buttons = await describe_drafts(chat)
+    waiting, waiting_buttons = await sent_earlier.waiting(chat, wanted)
+    if not shown.total:
+        buttons = [*waiting_buttons, *draft_buttons, menu_button("assignments")]
+        return card(_("No submissions yet."), *waiting, *drafts, buttons=buttons)
+    return card(
+        ngettext("{count} submission", "{count} submissions", shown.total),
+        *(submission_line(each, chat.calendar, instructor) for each in shown.items),
+        *shown.place,
+        *waiting,
+        *drafts,
+        buttons=[
+            *(button(phrases.open_item(each.id), "submissions", each.id) for each in shown.items),
+            *waiting_buttons,
+            *draft_buttons,
+        ],
+        pager=shown.pager,
+    )
+
+
+async def _waiting(chat: Chat, page: int | None, assignment_id: str) -> Reply:
+    instructor = chat.role is Role.INSTRUCTOR
+    shown = await read_page(
+        lambda part: chat.lms.submissions_part(part, assignment_id, sent_earlier=True),
+        page,
+        "submissions",
+        "waiting=yes",
+        *([f"assignment={assignment_id}"] if assignment_id else []),
+        one_per_team=instructor,
+    )
+    if not shown.total:
+        return card(_("No work waits to be accepted."), buttons=[menu_button("submissions")])
+    lines, buttons = [], []
+    for each in shown.items:
+        when = chat.calendar.absolute(each.sent_at or each.submitted_at)
+        lines.append(", ".join([submission_headline(each, instructor), *sent_earlier.mark(each), when]))
+        opening = button(phrases.open_item(each.id), "submissions", each.id)
+        buttons += sent_earlier.accept_buttons(each) if instructor else [opening]
+    return card(sent_earlier.headline(shown.total), *lines, *shown.place, buttons=buttons, pager=shown.pager)
+
+
+async def _accept(chat: Chat, submission_id: str) -> Reply:
+    if chat.role is not Role.INSTRUCTOR:
+        raise BadValue(_("Only instructors can accept the time at which work was sent."))
+    receipt = await chat.lms.accept_sent_time(chat.request_id, submission_id)
+    accepted = receipt.item
+    return saved_card(
+        receipt,
+        _("Accepted {submission}", submission=submission_headline(accepted, instructor=True)),
+        when_handed_in(accepted, chat.calendar),
+        buttons=[
+            button(phrases.open_item(accepted.id), "submissions", accepted.id),
+            sent_earlier.list_button(),
+        ],
+    )
+
+
+async def _open(chat: Chat, submission_id: str) -> Reply:
+    submission = await chat.lms.submission(submission_id)
+    assignment = await chat.lms.assignment(submission.assignment_id)
+    grade = await grade_of(chat, submission_id)
+    instructor = chat.role is Role.INSTRUCTOR
+    files = await attached_files(chat, submission.id, submission.files)
+    if len(submission.text) > SHOWN_CHARACTERS:
+        files.insert(0, OutgoingFile(f"{submission.id}.txt", "text/plain", submission.text.encode()))
+    same = submission.same_files_as
+    return card(
+        submission_headline(submission, instructor),
+        when_handed_in(submission, chat.calendar),
+        *await _lateness(chat, submission, assignment),
+        *sent_earlier.details(submission, chat.calendar),
+        *(phrases.file_line(file.name, file.size) for file in submission.files),
+        *([_("The same file is in {submissions}", submissions=", ".join(same))] if same else []),
+        *([quote(phrases.excerpt(submission.text, SHOWN_CHARACTERS))] if submission.text else []),
+        *([_grade_detail(grade, instructor)] if grade else []),
+        *(await _different_grades(chat, submission, grade) if instructor else []),
+        *(grade_details(grade) if grade and instructor else []),
+        # Submissions from before there were receipts have no hash.
+        *([receipt_line(submission)] if submission.sha256 and not instructor else []),
+        buttons=[
+            *file_buttons("submissions", submission.id, submission.files),
+            *(
+                _instructor_buttons(submission, assignment)
+                if instructor
+                else _student_buttons(chat, submission, assignment)
+            ),
+        ],
+        files=files,
+    )
+
+
+async def _different_grades(chat: Chat, submission: Submission, grade: Grade | None) -> list[str]:
+    """Of the other members of the team."""
+    points = grade and grade_points(grade)
+    lines = []
+    for member in submission.team:
+        other = await grade_of(chat, member.submission_id)
+        if other is not None and grade_points(other) != points:
+            lines.append(f"{member.display_name}: {grade_points(other)}")
+    return lines
+
+
+async def _lateness(chat: Chat, submission: Submission, assignment: Assignment) -> list[str]:
+    """The late penalty and its explanation."""
+    if submission.held or not submission.late_percent or assignment.rules.late is None:
+        return []
+    due = assignment.due
+    if chat.role is Role.INSTRUCTOR:
+        extensions = await active_extensions(chat, assignment)
+        due = extensions[submission.student].due if submission.student in extensions else due
+    how_late = assignment_rules.explain_penalty(assignment.rules.late, submission.submitted_at - due)
+    return [
+        _(
+            "{how_late}: up to {percent} of the points off",
+            how_late=how_late,
+            percent=percentage(submission.late_percent),
         )
-        drafts, draft_buttons = await describe_drafts(self._client, self._calendar, conversation)
-        waiting, waiting_buttons = await sent_earlier.waiting(self._client, conversation, wanted)
-        if not shown.total:
-            buttons = [*waiting_buttons, *draft_buttons, menu_button("assignments")]
-            return card(_("No submissions yet."), *waiting, *drafts, buttons=buttons)
-        return card(
-            ngettext("{count} submission", "{count} submissions", shown.total),
-            *(submission_line(each, self._calendar, instructor) for each in shown.items),
-            *shown.place,
-            *waiting,
-            *drafts,
-            buttons=[
-                *(button(phrases.open_item(each.id), "submissions", each.id) for each in shown.items),
-                *waiting_buttons,
-                *draft_buttons,
-            ],
-            pager=shown.pager,
-        )
+    ]
 
-    async def _waiting(self, conversation: Conversation, page: int | None, assignment_id: str) -> Reply:
-        instructor, token = conversation.role is Role.INSTRUCTOR, conversation.token
-        try:
-            shown = await read_page(
-                lambda part: self._client.submissions_part(token, part, assignment_id, sent_earlier=True),
-                page,
-                "submissions",
-                "waiting=yes",
-                *([f"assignment={assignment_id}"] if assignment_id else []),
-                one_per_team=instructor,
-            )
-        except LmsError as error:
-            require_upgraded(error, "submissions")
-            raise
-        if not shown.total:
-            return card(_("No work waits to be accepted."), buttons=[menu_button("submissions")])
-        lines, buttons = [], []
-        for each in shown.items:
-            when = self._calendar.absolute(each.sent_at or each.submitted_at)
-            lines.append(", ".join([submission_headline(each, instructor), *sent_earlier.mark(each), when]))
-            opening = button(phrases.open_item(each.id), "submissions", each.id)
-            buttons += sent_earlier.accept_buttons(each) if instructor else [opening]
-        return card(
-            sent_earlier.headline(shown.total), *lines, *shown.place, buttons=buttons, pager=shown.pager
-        )
 
-    async def _accept(self, conversation: Conversation, submission_id: str) -> Reply:
-        if conversation.role is not Role.INSTRUCTOR:
-            raise BadValue(_("Only instructors can accept the time at which work was sent."))
-        try:
-            receipt = await self._client.accept_sent_time(
-                conversation.token, conversation.request_id, submission_id
-            )
-        except LmsError as error:
-            require_upgraded(error, "submissions")
-            raise
-        accepted = receipt.item
-        return saved_card(
-            receipt,
-            _("Accepted {submission}", submission=submission_headline(accepted, instructor=True)),
-            when_handed_in(accepted, self._calendar),
-            buttons=[
-                button(phrases.open_item(accepted.id), "submissions", accepted.id),
-                sent_earlier.list_button(),
-            ],
-        )
+def _student_buttons(chat: Chat, submission: Submission, assignment: Assignment) -> list[Button]:
+    if assignment_rules.refusal(assignment, chat.calendar):
+        return [menu_button("assignments")]
+    if assignment.questions:
+        return [button(_("Open the quiz"), "quiz", assignment.id)]
+    label = _("Hand in") if submission.recorded else _("Hand in again")
+    return [button(label, "submit", assignment.id)]
 
-    async def _open(self, conversation: Conversation, submission_id: str) -> Reply:
-        submission = await self._client.submission(conversation.token, submission_id)
-        assignment = await self._client.assignment(conversation.token, submission.assignment_id)
-        grade = await grade_of(self._client, conversation, submission_id)
-        instructor = conversation.role is Role.INSTRUCTOR
-        files = await attached_files(self._client, conversation, submission.id, submission.files)
-        if len(submission.text) > SHOWN_CHARACTERS:
-            files.insert(0, OutgoingFile(f"{submission.id}.txt", "text/plain", submission.text.encode()))
-        same = submission.same_files_as
-        return card(
-            submission_headline(submission, instructor),
-            when_handed_in(submission, self._calendar),
-            *await self._lateness(conversation, submission, assignment),
-            *sent_earlier.details(submission, self._calendar),
-            *(phrases.file_line(file.name, file.size) for file in submission.files),
-            *([_("The same file is in {submissions}", submissions=", ".join(same))] if same else []),
-            *([quote(phrases.excerpt(submission.text, SHOWN_CHARACTERS))] if submission.text else []),
-            *([_grade_detail(grade, instructor)] if grade else []),
-            *(await self._different_grades(conversation, submission, grade) if instructor else []),
-            *(grade_details(grade) if grade and instructor else []),
-            # Submissions from before there were receipts have no hash.
-            *([receipt_line(submission)] if submission.sha256 and not instructor else []),
-            buttons=[
-                *file_buttons("submissions", submission.id, submission.files),
-                *(
-                    _instructor_buttons(submission, assignment)
-                    if instructor
-                    else self._student_buttons(submission, assignment)
-                ),
-            ],
-            files=files,
-        )
 
-    async def _different_grades(
-        self, conversation: Conversation, submission: Submission, grade: Grade | None
-    ) -> list[str]:
-        """Of the other members of the team."""
-        points = grade and grade_points(grade)
-        lines = []
-        for member in submission.team:
-            other = await grade_of(self._client, conversation, member.submission_id)
-            if other is not None and grade_points(other) != points:
-                lines.append(f"{member.display_name}: {grade_points(other)}")
-        return lines
-
-    async def _lateness(
-        self, conversation: Conversation, submission: Submission, assignment: Assignment
-    ) -> list[str]:
-        """The late penalty and its explanation."""
-        if submission.held or not submission.late_percent or assignment.rules.late is None:
-            return []
-        due = assignment.due
-        if conversation.role is Role.INSTRUCTOR:
-            extensions = await active_extensions(self._client, conversation, assignment)
-            due = extensions[submission.student].due if submission.student in extensions else due
-        how_late = assignment_rules.explain_penalty(assignment.rules.late, submission.submitted_at - due)
-        return [
-            _(
-                "{how_late}: up to {percent} of the points off",
-                how_late=how_late,
-                percent=percentage(submission.late_percent),
-            )
-        ]
-
-    def _student_buttons(self, submission: Submission, assignment: Assignment) -> list[Button]:
-        if assignment_rules.refusal(assignment, self._calendar):
-            return [menu_button("assignments")]
-        if assignment.questions:
-            return [button(_("Open the quiz"), "quiz", assignment.id)]
-        label = _("Hand in") if submission.recorded else _("Hand in again")
-        return [button(label, "submit", assignment.id)]
-
-    async def _one_file(self, conversation: Conversation, submission_id: str, number: int) -> Reply:
-        submission = await self._client.submission(conversation.token, submission_id)
-        back = button(phrases.open_item(submission_id), "submissions", submission_id)
-        return await file_card(self._client, conversation, submission_id, submission.files, number, back)
+async def _one_file(chat: Chat, submission_id: str, number: int) -> Reply:
+    submission = await chat.lms.submission(submission_id)
+    back = button(phrases.open_item(submission_id), "submissions", submission_id)
+    return await file_card(chat, submission_id, submission.files, number, back)
 
 
 def one_for_each_team(submissions: Iterable[Submission]) -> list[Submission]:
@@ -299,28 +284,21 @@ def student_names_of(submission: Submission, *, usernames: bool = False) -> str:
 
 
 async def newest_attempts(
-    client: LmsClient, token: str, assignment_id: str, students: Iterable[str]
+    lms: LmsClient, assignment_id: str, students: Iterable[str]
 ) -> Mapping[str, Submission]:
     """By user name."""
     # Sorted by time: the newest attempt overwrites the others.
-    return {each.student: each for each in await client.submissions_of(token, assignment_id, students)}
+    return {each.student: each for each in await lms.submissions_of(assignment_id, students)}
 
 
-async def grade_of(client: LmsClient, conversation: Conversation, submission_id: str) -> Grade | None:
+async def grade_of(chat: Chat, submission_id: str) -> Grade | None:
     """The grade, or None if this user has no access to one."""
     try:
-        return await client.grade(conversation.token, submission_id)
+        return await chat.lms.grade(submission_id)
     except LmsError as error:
         if error.code != "NOT_FOUND":
             raise
         return None
-
-
-def _submission_id(word: str) -> str:
-    """An assignment id is left to the next argument."""
-    if arguments.is_item_id(arguments.plain_id(word), "A"):
-        raise NotThisArgument(phrases.not_an_id(word, "S1"))
-    return arguments.item_id("S")(word)
 
 
 def submission_headline(submission: Submission, instructor: bool) -> str:

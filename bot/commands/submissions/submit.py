@@ -7,14 +7,14 @@ from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
 
-from bot.client import Assignment, Lateness, LmsClient, LmsError, Submission, Team
+from bot.client import Assignment, Lateness, LmsError, Submission, Team
 from bot.commands.assignments import assignment_rules
-from bot.commands.submissions import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.common import arguments
-from bot.core.dates import Calendar
 from bot.commands.common.replies import all_pages, card, menu_button
 from bot.commands.grading.grades import grade_points
+from bot.commands.routing import Chat
+from bot.commands.submissions import router, sent_earlier
 from bot.commands.submissions.photos import describe_files, upload_work
 from bot.commands.submissions.submission_drafts import first_sent
 from bot.commands.submissions.submissions import grade_of, receipt_line, when_handed_in
@@ -29,8 +29,6 @@ from bot.core.command import (
     BadValue,
     Card,
     Choice,
-    Command,
-    Conversation,
     Values,
 )
 from bot.core.i18n import N_, AnyText, _, percentage
@@ -48,7 +46,7 @@ _CLOSED_REASONS = frozenset({"NOT_OPEN", "CLOSED", "ATTEMPTS_USED"})
 
 
 async def same_file_warnings(
-    conversation: Conversation,
+    chat: Chat,
     references: Sequence[FileRef],
     earlier: Sequence[Submission],
     assignment_id: str,
@@ -65,7 +63,7 @@ async def same_file_warnings(
         if not holders or (reference.size and reference.size not in sizes):
             continue
         try:
-            content = await conversation.fetch(reference)
+            content = await chat.fetch(reference)
         except FileUnavailable:
             continue  # reported when the work is handed in
         holder = holders.get(hashlib.sha256(content).hexdigest())
@@ -90,9 +88,7 @@ def _same_file_warning(name: str, holder: Submission, assignment_id: str) -> str
     )
 
 
-async def replaced_attempt(
-    client: LmsClient, conversation: Conversation, earlier: Sequence[Submission], assignment_id: str
-) -> list[str]:
+async def replaced_attempt(chat: Chat, earlier: Sequence[Submission], assignment_id: str) -> list[str]:
     """The content and the grade of the previous attempt, which no longer counts. `earlier` are all
     submissions of the student, oldest first."""
     attempts = [each for each in earlier if each.assignment_id == assignment_id]
@@ -100,7 +96,7 @@ async def replaced_attempt(
         return []
     replaced = attempts[-1]
     content = [file.name for file in replaced.files] + ([_("text")] if replaced.text else [])
-    grade = await grade_of(client, conversation, replaced.id)
+    grade = await grade_of(chat, replaced.id)
     return [
         _(
             "This replaces your attempt {attempt} ({content}): only the newest attempt is graded.",
@@ -122,201 +118,197 @@ async def replaced_attempt(
     ]
 
 
-class SubmitCommand:
-    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
-        self._client = client
-        self._calendar = calendar
+async def preview(chat: Chat, values: Values) -> Card:
+    """The basis is the late penalty, and who gets the work. If the penalty has increased or the team has
+    changed on confirmation, a new card is shown."""
+    words, files = values["text"], values["files"]
+    if not words and not files:
+        raise BadFiles(_("Please send your work as text or files."))
+    assignment = await _open_assignment(chat, values["assignment"])
+    earlier = await all_pages(lambda page: chat.lms.submissions(page=page))
+    now = chat.calendar.now()
+    lateness = assignment_rules.lateness(assignment, now, chat.calendar.course_zone)
+    teams = await own_teams(chat, assignment.id)
+    team = next((each for each in teams if not each.invited), None)
+    if team is not None and assignment.closes is not None and now > assignment.closes:
+        # It is for those who could hand in when it was sent.
+        team = replace(team, members=tuple(replace(each, closed=False) for each in team.members))
+    headline = _hand_in_card(
+        assignment.id, assignment.title, assignment.submissions + 1, assignment.rules.attempts_max
+    )
+    first = first_sent(chat.calendar, chat, assignment.id)
+    advice = sent_earlier.advice(assignment, chat.calendar, first, _sent_at(chat, values))
+    content: list[Text | AnyText] = [
+        *describe_files(files),
+        *await same_file_warnings(chat, files, earlier, assignment.id),
+        *([quote(phrases.excerpt(words, SHOWN_CHARACTERS))] if words else []),
+    ]
+    shown = card(
+        headline,
+        *(_for_team(team) if team else _invitations(teams)),
+        *_due(chat, assignment, lateness, now),
+        *([advice] if advice else []),
+        *await replaced_attempt(chat, earlier, assignment.id),
+        *content,
+    )
+    shown = replace(shown, brief=card(headline, *content).text)
+    members = [] if team is None else [each.username for each in team.joined if not each.closed]
+    return Card(shown, " ".join([str(lateness.percent) if lateness.late else IN_TIME, *members]))
 
-    def commands(self) -> tuple[Command, ...]:
-        return (
-            Command(
-                "submit",
-                N_("hand in your work"),
-                "/submit A1 A leader is elected by a majority.",
-                self.submit,
-                STUDENTS,
-                (
-                    replace(ASSIGNMENT, choices=self._open_choices, check=self._check_open),
-                    Arg(
-                        "text",
-                        N_("Your work, as text."),
-                        parse=arguments.bounded(arguments.TEXT_CHARACTERS_MAX),
-                        required=False,
-                        rest=True,
-                        check=self._check_not_title,
-                    ),
-                    Arg(
-                        "files",
-                        N_("Send your work: photos, files or text."),
-                        required=False,
-                        files=True,
-                    ),
-                ),
-                confirm=self.preview,
-                confirm_label=N_("Hand in"),
-                collects=True,
-            ),
-        )
 
-    async def preview(self, conversation: Conversation, values: Values) -> Card:
-        """The basis is the late penalty, and who gets the work. If the penalty has increased or the team has
-        changed on confirmation, a new card is shown."""
-        words, files = values["text"], values["files"]
-        if not words and not files:
-            raise BadFiles(_("Please send your work as text or files."))
-        assignment = await self._open_assignment(conversation, values["assignment"])
-        earlier = await all_pages(lambda page: self._client.submissions(conversation.token, page=page))
-        now = self._calendar.now()
-        lateness = assignment_rules.lateness(assignment, now, self._calendar.course_zone)
-        teams = await own_teams(self._client, conversation, assignment.id)
-        team = next((each for each in teams if not each.invited), None)
-        if team is not None and assignment.closes is not None and now > assignment.closes:
-            # It is for those who could hand in when it was sent.
-            team = replace(team, members=tuple(replace(each, closed=False) for each in team.members))
-        headline = _hand_in_card(
-            assignment.id, assignment.title, assignment.submissions + 1, assignment.rules.attempts_max
-        )
-        first = first_sent(self._calendar, conversation, assignment.id)
-        advice = sent_earlier.advice(assignment, self._calendar, first, self._sent_at(values))
-        content: list[Text | AnyText] = [
-            *describe_files(files),
-            *await same_file_warnings(conversation, files, earlier, assignment.id),
-            *([quote(phrases.excerpt(words, SHOWN_CHARACTERS))] if words else []),
-        ]
-        shown = card(
-            headline,
-            *(_for_team(team) if team else _invitations(teams)),
-            *self._due(assignment, lateness, now),
-            *([advice] if advice else []),
-            *await replaced_attempt(self._client, conversation, earlier, assignment.id),
-            *content,
-        )
-        shown = replace(shown, brief=card(headline, *content).text)
-        members = [] if team is None else [each.username for each in team.joined if not each.closed]
-        return Card(shown, " ".join([str(lateness.percent) if lateness.late else IN_TIME, *members]))
+async def _check_open(chat: Chat, assignment_id: str) -> None:
+    await _open_assignment(chat, assignment_id)
 
-    async def submit(self, conversation: Conversation, values: Values) -> Reply:
-        files = await upload_work(self._client, conversation, values["files"])
-        shown, _space, members = (values.get(BASIS) or "").partition(" ")
-        try:
-            receipt = await self._client.submit(
-                conversation.token,
-                conversation.request_id,
-                values["assignment"],
-                values["text"] or "",
-                files,
-                _shown_lateness(shown),
-                members.split(),
-                self._sent_at(values),
-            )
-        except LmsError as error:
-            if error.reason in _CLOSED_REASONS:
-                raise await self._with_local_dates(conversation, values["assignment"], error) from error
-            raise
-        submission = receipt.item
-        handed_in = card(
-            _receipt_headline(submission, await self._label(conversation, submission.assignment_id)),
-            *([_("For {names}", names=member_names(submission.team))] if submission.team else []),
-            when_handed_in(submission, self._calendar),
-            *(
-                [
-                    _(
-                        "Late penalty: up to {percent} of the points",
-                        percent=percentage(submission.late_percent),
-                    )
-                ]
-                if submission.late_percent and not submission.held
-                else []
-            ),
-            *sent_earlier.details(submission, self._calendar),
-            *(phrases.file_line(file.name, file.size) for file in submission.files),
-            *([phrases.file_line(_("text"), len(submission.text.encode()))] if submission.text else []),
-            receipt_line(submission),
-            buttons=[menu_button("submissions"), menu_button("assignments")],
-        )
-        return replace(handed_in, saved=True)
 
-    def _sent_at(self, values: Values) -> datetime | None:
-        return sent_earlier.sent_time(values.get(SENT_AT), self._calendar)
-
-    def _refusal(self, conversation: Conversation, assignment: Assignment) -> str:
-        sent = first_sent(self._calendar, conversation, assignment.id)
-        return sent_earlier.refusal(assignment, self._calendar, sent)
-
-    async def _label(self, conversation: Conversation, assignment_id: str) -> str:
-        """Without the title if that cannot be read now: the work is saved anyway."""
-        try:
-            assignment = await self._client.assignment(conversation.token, assignment_id)
-        except LmsError:
-            return assignment_id
-        return phrases.item_label(assignment_id, assignment.title)
-
-    def _due(self, assignment: Assignment, lateness: Lateness, now: datetime) -> list[str]:
-        """The due date, and the late penalty after it."""
-        lines = [_due_or_late(self._calendar.due(assignment.due), lateness.late)]
-        if lateness.percent and assignment.rules.late:
-            how_late = assignment_rules.explain_penalty(assignment.rules.late, now - assignment.due)
-            lines.append(
-                _(
-                    "{how_late}: up to {points} of {points_max} points off ({percent})",
-                    how_late=how_late,
-                    points=phrases.format_points(lateness.percent * assignment.points),
-                    points_max=assignment.points,
-                    percent=percentage(lateness.percent),
-                )
-            )
-        return lines
-
-    async def _open_assignment(self, conversation: Conversation, assignment_id: str) -> Assignment:
-        """Raises BadValue if this student cannot hand in work."""
-        assignment = await find_assignment(self._client, self._calendar, conversation, assignment_id)
-        if assignment.questions:
+async def _check_not_title(chat: Chat, words: str) -> None:
+    """Rejects the title of an assignment as the text of a submission."""
+    for assignment in await _assignments(chat):
+        if assignment.title.casefold().split() == words.casefold().split():
             raise BadValue(
-                _("{assignment} is a quiz. Answer it with /quiz {assignment}.", assignment=assignment.id)
-            )
-        why_not = self._refusal(conversation, assignment)
-        if why_not:
-            raise BadValue(why_not)
-        return assignment
-
-    async def _check_open(self, conversation: Conversation, assignment_id: str) -> None:
-        await self._open_assignment(conversation, assignment_id)
-
-    async def _check_not_title(self, conversation: Conversation, words: str) -> None:
-        """Rejects the title of an assignment as the text of a submission."""
-        for assignment in await self._assignments(conversation):
-            if assignment.title.casefold().split() == words.casefold().split():
-                raise BadValue(
-                    _(
-                        "“{words}” is the title of {assignment}. Please send your work.",
-                        words=phrases.shorten(words),
-                        assignment=assignment.id,
-                    )
+                _(
+                    "“{words}” is the title of {assignment}. Please send your work.",
+                    words=phrases.shorten(words),
+                    assignment=assignment.id,
                 )
+            )
 
-    async def _assignments(self, conversation: Conversation) -> list[Assignment]:
-        return await all_pages(lambda page: self._client.assignments(conversation.token, page=page))
 
-    async def _open_choices(self, conversation: Conversation, values: Values) -> list[Choice]:
-        """The assignments that accept work from this student, by due date."""
-        found = await self._assignments(conversation)
-        written = [each for each in found if not each.questions]
-        taken = [each for each in written if not self._refusal(conversation, each)]
-        if not taken:
-            raise BadValue(_("You have no open assignments."))
-        taken.sort(key=lambda each: each.due)
-        return [Choice(each.id, phrases.item_label(each.id, each.title)) for each in taken]
+async def _open_choices(chat: Chat, values: Values) -> list[Choice]:
+    """The assignments that accept work from this student, by due date."""
+    found = await _assignments(chat)
+    written = [each for each in found if not each.questions]
+    taken = [each for each in written if not _refusal(chat, each)]
+    if not taken:
+        raise BadValue(_("You have no open assignments."))
+    taken.sort(key=lambda each: each.due)
+    return [Choice(each.id, phrases.item_label(each.id, each.title)) for each in taken]
 
-    async def _with_local_dates(
-        self, conversation: Conversation, assignment_id: str, error: LmsError
-    ) -> LmsError:
-        """The error with dates in the time zone of the chat, if the assignment can be read."""
-        try:
-            assignment = await self._client.assignment(conversation.token, assignment_id)
-        except LmsError:
-            return error
-        reason = assignment_rules.refusal(assignment, self._calendar)
-        return LmsError(error.code, error.reason, reason) if reason else error
+
+@router.command(
+    "submit",
+    N_("hand in your work"),
+    "/submit A1 A leader is elected by a majority.",
+    STUDENTS,
+    replace(ASSIGNMENT, choices=_open_choices, check=_check_open),
+    Arg(
+        "text",
+        N_("Your work, as text."),
+        parse=arguments.bounded(arguments.TEXT_CHARACTERS_MAX),
+        required=False,
+        rest=True,
+        check=_check_not_title,
+    ),
+    Arg(
+        "files",
+        N_("Send your work: photos, files or text."),
+        required=False,
+        files=True,
+    ),
+    confirm=preview,
+    confirm_label=N_("Hand in"),
+    collects=True,
+)
+async def submit(chat: Chat, values: Values) -> Reply:
+    files = await upload_work(chat, values["files"])
+    shown, _space, members = (values.get(BASIS) or "").partition(" ")
+    try:
+        receipt = await chat.lms.submit(
+            chat.request_id,
+            values["assignment"],
+            values["text"] or "",
+            files,
+            _shown_lateness(shown),
+            members.split(),
+            _sent_at(chat, values),
+        )
+    except LmsError as error:
+        if error.reason in _CLOSED_REASONS:
+            raise await _with_local_dates(chat, values["assignment"], error) from error
+        raise
+    submission = receipt.item
+    handed_in = card(
+        _receipt_headline(submission, await _label(chat, submission.assignment_id)),
+        *([_("For {names}", names=member_names(submission.team))] if submission.team else []),
+        when_handed_in(submission, chat.calendar),
+        *(
+            [
+                _(
+                    "Late penalty: up to {percent} of the points",
+                    percent=percentage(submission.late_percent),
+                )
+            ]
+            if submission.late_percent and not submission.held
+            else []
+        ),
+        *sent_earlier.details(submission, chat.calendar),
+        *(phrases.file_line(file.name, file.size) for file in submission.files),
+        *([phrases.file_line(_("text"), len(submission.text.encode()))] if submission.text else []),
+        receipt_line(submission),
+        buttons=[menu_button("submissions"), menu_button("assignments")],
+    )
+    return replace(handed_in, saved=True)
+
+
+def _sent_at(chat: Chat, values: Values) -> datetime | None:
+    return sent_earlier.sent_time(values.get(SENT_AT), chat.calendar)
+
+
+def _refusal(chat: Chat, assignment: Assignment) -> str:
+    sent = first_sent(chat.calendar, chat, assignment.id)
+    return sent_earlier.refusal(assignment, chat.calendar, sent)
+
+
+async def _label(chat: Chat, assignment_id: str) -> str:
+    """Without the title if that cannot be read now: the work is saved anyway."""
+    try:
+        assignment = await chat.lms.assignment(assignment_id)
+    except LmsError:
+        return assignment_id
+    return phrases.item_label(assignment_id, assignment.title)
+
+
+def _due(chat: Chat, assignment: Assignment, lateness: Lateness, now: datetime) -> list[str]:
+    """The due date, and the late penalty after it."""
+    lines = [_due_or_late(chat.calendar.due(assignment.due), lateness.late)]
+    if lateness.percent and assignment.rules.late:
+        how_late = assignment_rules.explain_penalty(assignment.rules.late, now - assignment.due)
+        lines.append(
+            _(
+                "{how_late}: up to {points} of {points_max} points off ({percent})",
+                how_late=how_late,
+                points=phrases.format_points(lateness.percent * assignment.points),
+                points_max=assignment.points,
+                percent=percentage(lateness.percent),
+            )
+        )
+    return lines
+
+
+async def _open_assignment(chat: Chat, assignment_id: str) -> Assignment:
+    """Raises BadValue if this student cannot hand in work."""
+    assignment = await find_assignment(chat, assignment_id)
+    if assignment.questions:
+        raise BadValue(
+            _("{assignment} is a quiz. Answer it with /quiz {assignment}.", assignment=assignment.id)
+        )
+    why_not = _refusal(chat, assignment)
+    if why_not:
+        raise BadValue(why_not)
+    return assignment
+
+
+async def _assignments(chat: Chat) -> list[Assignment]:
+    return await all_pages(lambda page: chat.lms.assignments(page=page))
+
+
+async def _with_local_dates(chat: Chat, assignment_id: str, error: LmsError) -> LmsError:
+    """The error with dates in the time zone of the chat, if the assignment can be read."""
+    try:
+        assignment = await chat.lms.assignment(assignment_id)
+    except LmsError:
+        return error
+    reason = assignment_rules.refusal(assignment, chat.calendar)
+    return LmsError(error.code, error.reason, reason) if reason else error
 
 
 def _receipt_headline(submission: Submission, assignment: str) -> str:

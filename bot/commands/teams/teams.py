@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 import re
-import secrets
 import unicodedata
 from collections.abc import Sequence, Set
 from dataclasses import replace
 from functools import partial
 
-from bot.client import PAGE_SIZE, LmsClient, LmsError, Part, Receipt, Team, TeamMember, team_change
+from bot.client import PAGE_SIZE, LmsError, Part, Receipt, Team, TeamMember, team_change
 from bot.commands.assignments.assignments import (
     ASSIGNMENT,
     assignment_choices,
@@ -21,11 +20,11 @@ from bot.commands.assignments.assignments import (
 from bot.commands.common import arguments, csv_files
 from bot.commands.common.columns import PERSON_COLUMNS, find_columns
 from bot.commands.common.csv_files import BadSheet, Problem, Sheet
-from bot.core.dates import Calendar
 from bot.commands.common.people import find_student, student_names
 from bot.commands.common.replies import PAGE, all_pages, button, card, menu_button, read_page, saved_card
 from bot.commands.common.student_rows import StudentRows, users_in_rows
-from bot.commands.common.upgrades import require_upgraded
+from bot.commands.routing import Chat
+from bot.commands.teams import router
 from bot.core import phrases
 from bot.core.command import (
     BASIS,
@@ -36,10 +35,9 @@ from bot.core.command import (
     BadValue,
     Card,
     Choice,
-    Command,
-    Conversation,
     Values,
 )
+from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Button, Reply, Role
 
@@ -53,258 +51,235 @@ _SIZE = re.compile(r"(?:\D*\s)?(\d{1,2})")
 """Reads "3" and "up to 3"."""
 _SEPARATOR = re.compile(r"\s*[,;\n]\s*")
 _TEAM_COLUMNS = ("team", "group", "teamname", "groupname", "gruppe", "gruppenname", "groups", "gruppen")
+_ASSIGNMENT = replace(ASSIGNMENT, parse=arguments.never_text(ASSIGNMENT.parse))
 
 
-class Teams:
-    def __init__(self, client: LmsClient, calendar: Calendar) -> None:
-        self._client = client
-        self._calendar = calendar
+@router.command(
+    "teams",
+    N_("list teams"),
+    "/teams A1",
+    STUDENTS | INSTRUCTORS,
+    replace(ASSIGNMENT, required=False),
+    PAGE,
+    aside=True,
+    label=N_("Teams"),
+)
+async def list_teams(chat: Chat, values: Values) -> Reply:
+    wanted = values["assignment"] or ""
+    details = []
+    if wanted:
+        assignment = await find_assignment(chat, wanted)
+        details = [phrases.item_label(assignment.id, assignment.title), *team_size(assignment)]
+    fetch = partial(chat.lms.teams_part, wanted)
+    shown = await read_page(fetch, values["page"], "teams", *([wanted] if wanted else []))
+    instructor = chat.role is Role.INSTRUCTOR
+    if instructor and wanted and shown.total:
+        alone = await chat.lms.enabled_users(Role.STUDENT.value, Part(0, NAMES_SHOWN), wanted)
+        details += _without_team([user.name for user in alone.items], alone.total)
+    return card(
+        ngettext("{count} team", "{count} teams", shown.total)
+        if shown.total
+        else _("There are no teams yet."),
+        *details,
+        *(_team_line(team, instructor=instructor) for team in shown.items),
+        *shown.place,
+        buttons=[
+            *([] if instructor else [each for team in shown.items for each in team_buttons(team)]),
+            *([menu_button("setteams", *([wanted] if wanted else []))] if instructor else []),
+            menu_button("assignments"),
+        ],
+        pager=shown.pager,
+    )
 
-    def commands(self) -> tuple[Command, ...]:
-        assignment = replace(ASSIGNMENT, parse=arguments.never_text(ASSIGNMENT.parse))
-        return (
-            Command(
-                "team",
-                N_("hand in an assignment together with others"),
-                "/team A1 linus",
-                self.change,
-                STUDENTS,
-                (
-                    Arg(
-                        "assignment",
-                        N_("Which assignment?"),
-                        parse=arguments.never_text(arguments.item_id("A", "T")),
-                        choices=self._for_teams,
-                    ),
-                    Arg(
-                        "partners",
-                        N_(
-                            "Who hands in with you? Type their names or user names, with commas between them."
-                        ),
-                        parse=arguments.bounded(arguments.QUESTION_CHARACTERS_MAX),
-                        rest=True,
-                    ),
-                ),
-                lists=("assignments",),
-            ),
-            Command(
-                "teams",
-                N_("list teams"),
-                "/teams A1",
-                self.read,
-                STUDENTS | INSTRUCTORS,
-                (replace(ASSIGNMENT, required=False), PAGE),
-                aside=True,
-            ),
-            Command(
-                "setteams",
-                N_("set the teams for an assignment, or let students form them"),
-                "/setteams A1 ada linus, edsger barbara",
-                self.set_teams,
-                INSTRUCTORS,
-                (
-                    replace(assignment, choices=assignment_choices(self._client)),
-                    Arg(
-                        "teams",
-                        N_("Who are the teams?"),
-                        parse=arguments.bounded(arguments.TEXT_CHARACTERS_MAX),
-                        required=False,
-                        rest=True,
-                    ),
-                    Arg(
-                        "file",
-                        N_(
-                            "Type the teams, such as: ada linus, edsger barbara. Or send a CSV file with the "
-                            "columns team and username. “up to 3” lets the students form teams, “alone” "
-                            "allows none, and A1 takes the teams of A1."
-                        ),
-                        required=False,
-                        files=True,
-                        files_max=1,
-                    ),
-                ),
-                confirm=self.preview,
-            ),
+
+async def _for_teams(chat: Chat, values: Values) -> list[Choice]:
+    """The assignments for which students can form teams."""
+    found = await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
+    allowed = [each for each in found if each.team_max > 1]
+    if not allowed:
+        raise BadValue(_("There is no assignment for which students can form teams."))
+    return [Choice(each.id, phrases.item_label(each.id, each.title)) for each in allowed]
+
+
+@router.command(
+    "team",
+    N_("hand in an assignment together with others"),
+    "/team A1 linus",
+    STUDENTS,
+    Arg(
+        "assignment",
+        N_("Which assignment?"),
+        parse=arguments.never_text(arguments.item_id("A", "T")),
+        choices=_for_teams,
+    ),
+    Arg(
+        "partners",
+        N_("Who hands in with you? Type their names or user names, with commas between them."),
+        parse=arguments.bounded(arguments.QUESTION_CHARACTERS_MAX),
+        rest=True,
+    ),
+    lists=("assignments",),
+    label=N_("Form a team"),
+)
+async def change_team(chat: Chat, values: Values) -> Reply:
+    """`/team A1 linus` invites; the buttons `/team T1 join` and `/team T1 leave` answer an invitation."""
+    item, words = values["assignment"], values["partners"]
+    request_id = chat.request_id
+    try:
+        if item.startswith("A"):
+            invited = [name for name in _SEPARATOR.split(words) if name]
+            return _invited(await chat.lms.invite(request_id, item, invited))
+        if words.strip().lower() == JOIN:
+            return _joined(await chat.lms.join_team(request_id, item), chat.username)
+        if words.strip().lower() == LEAVE:
+            return _left(await chat.lms.leave_team(request_id, item))
+    except LmsError as error:
+        if "invited" in error.violations:
+            why = f"{phrases.capitalize(error.violations['invited'])}."
+            raise BadArgument("partners", why) from error
+        raise
+    why = _("Type {join} or {leave} after {team}.", join=JOIN, leave=LEAVE, team=item)
+    raise BadArgument("partners", why)
+
+
+async def preview(chat: Chat, values: Values) -> Card:
+    assignment = await find_assignment(chat, values["assignment"])
+    require_not_withdrawn(assignment)
+    teams, team_max = await _wanted(chat, values)
+    basis = team_change(assignment.id, teams, team_max)
+    changed = (await _set(chat, basis)).item
+    title = phrases.item_label(assignment.id, assignment.title)
+    if team_max is None:
+        headline = ngettext(
+            "Set {count} team for {assignment}?",
+            "Set {count} teams for {assignment}?",
+            len(changed),
+            assignment=title,
         )
+        without = await _left_without_team(chat, assignment.id, changed)
+        details = [*_describe(changed), *without]
+    elif team_max > 1:
+        headline = _("Let students form teams for {assignment}?", assignment=title)
+        details = team_size(replace(assignment, team_max=team_max))
+    else:
+        headline = _("Let every student hand in {assignment} alone?", assignment=title)
+        details = [_("Existing teams end. What they have handed in stays.")]
+    return Card(card(headline, *details, _("The students are notified.")), basis)
 
-    async def read(self, conversation: Conversation, values: Values) -> Reply:
-        wanted = values["assignment"] or ""
-        details = []
-        if wanted:
-            assignment = await find_assignment(self._client, self._calendar, conversation, wanted)
-            details = [phrases.item_label(assignment.id, assignment.title), *team_size(assignment)]
-        fetch = partial(self._client.teams_part, conversation.token, wanted)
-        shown = await read_page(fetch, values["page"], "teams", *([wanted] if wanted else []))
-        instructor = conversation.role is Role.INSTRUCTOR
-        if instructor and wanted and shown.total:
-            alone = await self._client.enabled_users(
-                conversation.token, Role.STUDENT.value, Part(0, NAMES_SHOWN), wanted
-            )
-            details += _without_team([user.name for user in alone.items], alone.total)
-        return card(
-            ngettext("{count} team", "{count} teams", shown.total)
-            if shown.total
-            else _("There are no teams yet."),
-            *details,
-            *(_team_line(team, instructor=instructor) for team in shown.items),
-            *shown.place,
-            buttons=[
-                *([] if instructor else [each for team in shown.items for each in team_buttons(team)]),
-                *([menu_button("setteams", *([wanted] if wanted else []))] if instructor else []),
-                menu_button("assignments"),
-            ],
-            pager=shown.pager,
-        )
 
-    async def change(self, conversation: Conversation, values: Values) -> Reply:
-        """`/team A1 linus` invites; the buttons `/team T1 join` and `/team T1 leave` answer an invitation."""
-        item, words = values["assignment"], values["partners"]
-        token, request_id = conversation.token, conversation.request_id
-        try:
-            if item.startswith("A"):
-                invited = [name for name in _SEPARATOR.split(words) if name]
-                return _invited(await self._client.invite(token, request_id, item, invited))
-            if words.strip().lower() == JOIN:
-                return _joined(await self._client.join_team(token, request_id, item), conversation.username)
-            if words.strip().lower() == LEAVE:
-                return _left(await self._client.leave_team(token, request_id, item))
-        except LmsError as error:
-            require_upgraded(error, "team")
-            if "invited" in error.violations:
-                why = f"{phrases.capitalize(error.violations['invited'])}."
-                raise LmsError("INVALID_ARGUMENT", error.reason, why, {"partners": why}) from error
+@router.command(
+    "setteams",
+    N_("set the teams for an assignment, or let students form them"),
+    "/setteams A1 ada linus, edsger barbara",
+    INSTRUCTORS,
+    replace(_ASSIGNMENT, choices=assignment_choices),
+    Arg(
+        "teams",
+        N_("Who are the teams?"),
+        parse=arguments.bounded(arguments.TEXT_CHARACTERS_MAX),
+        required=False,
+        rest=True,
+    ),
+    Arg(
+        "file",
+        N_(
+            "Type the teams, such as: ada linus, edsger barbara. Or send a CSV file with the "
+            "columns team and username. “up to 3” lets the students form teams, “alone” "
+            "allows none, and A1 takes the teams of A1."
+        ),
+        required=False,
+        files=True,
+        files_max=1,
+    ),
+    confirm=preview,
+    label=N_("Set teams"),
+)
+async def set_teams(chat: Chat, values: Values) -> Reply:
+    receipt = await _set(chat, values[BASIS])
+    assignment_id = values["assignment"]
+    assignment = await chat.lms.assignment(assignment_id)
+    headline = _("Changed the teams for {assignment}", assignment=assignment_id)
+    details = _describe(receipt.item) or team_size(assignment) or [_("Every student hands in alone.")]
+    return saved_card(
+        receipt,
+        headline,
+        *details,
+        buttons=[menu_button("teams", assignment_id), open_button(assignment)],
+    )
+
+
+async def _set(chat: Chat, change: str) -> Receipt[tuple[Team, ...]]:
+    try:
+        return await chat.lms.set_teams(chat.request_id, change, dry_run=chat.dry_run)
+    except LmsError as error:
+        if not error.violations:
             raise
-        why = _("Type {join} or {leave} after {team}.", join=JOIN, leave=LEAVE, team=item)
-        raise LmsError("INVALID_ARGUMENT", "INVALID_FIELD", why, {"partners": why})
+        reasons = map(phrases.capitalize, error.violations.values())
+        raise BadArgument("teams", "\n".join(f"{why}." for why in reasons)) from error
 
-    async def preview(self, conversation: Conversation, values: Values) -> Card:
-        assignment = await find_assignment(self._client, self._calendar, conversation, values["assignment"])
-        require_not_withdrawn(assignment)
-        teams, team_max = await self._wanted(conversation, values)
-        basis = team_change(assignment.id, teams, team_max)
-        # A new request id each time, so that the dry run is not answered from the first one.
-        changed = (await self._set(conversation, secrets.token_hex(16), basis, dry_run=True)).item
-        title = phrases.item_label(assignment.id, assignment.title)
-        if team_max is None:
-            headline = ngettext(
-                "Set {count} team for {assignment}?",
-                "Set {count} teams for {assignment}?",
-                len(changed),
-                assignment=title,
-            )
-            without = await self._left_without_team(conversation, assignment.id, changed)
-            details = [*_describe(changed), *without]
-        elif team_max > 1:
-            headline = _("Let students form teams for {assignment}?", assignment=title)
-            details = team_size(replace(assignment, team_max=team_max))
-        else:
-            headline = _("Let every student hand in {assignment} alone?", assignment=title)
-            details = [_("Existing teams end. What they have handed in stays.")]
-        return Card(card(headline, *details, _("The students are notified.")), basis)
 
-    async def set_teams(self, conversation: Conversation, values: Values) -> Reply:
-        receipt = await self._set(conversation, conversation.request_id, values[BASIS])
-        assignment_id = values["assignment"]
-        assignment = await self._client.assignment(conversation.token, assignment_id)
-        headline = _("Changed the teams for {assignment}", assignment=assignment_id)
-        details = _describe(receipt.item) or team_size(assignment) or [_("Every student hands in alone.")]
-        return saved_card(
-            receipt,
-            headline,
-            *details,
-            buttons=[menu_button("teams", assignment_id), open_button(assignment)],
-        )
+async def _wanted(chat: Chat, values: Values) -> tuple[Sequence[Sequence[str]], int | None]:
+    """The members of each team, or the size up to which students can form teams. Raises LmsError, so that
+    the bot asks for the teams again, and BadFiles."""
+    if values["file"]:
+        content = await chat.fetch(values["file"][0])
+        sheet = csv_files.read(content)
+        columns = find_columns(sheet.columns, PERSON_COLUMNS)
+        users = await users_in_rows(chat.lms, sheet.rows, columns)
+        students = [user for user in users if user.role == Role.STUDENT.value]
+        return _teams_from_file(sheet, StudentRows(columns, students)), None
+    words = (values["teams"] or "").strip()
+    if not words:
+        raise BadFiles(_("Please type the teams, or send a CSV file."))
+    if words.lower() in _ALONE_WORDS:
+        return (), 1
+    if size := _SIZE.fullmatch(words):
+        return (), int(size[1])
+    if arguments.is_item_id(assignment_id := arguments.plain_id(words), "A"):
+        return await _like(chat, assignment_id)
+    teams = [_members(team) for team in _SEPARATOR.split(words) if team]
+    names = await student_names(chat.lms, [each for team in teams for each in team])
+    try:
+        # Both words of a full name lead to the same student.
+        return [list(dict.fromkeys(find_student(names, each) for each in team)) for team in teams], None
+    except BadValue as bad:
+        raise BadArgument("teams", str(bad)) from bad
 
-    async def _set(
-        self, conversation: Conversation, request_id: str, change: str, *, dry_run: bool = False
-    ) -> Receipt[tuple[Team, ...]]:
-        try:
-            return await self._client.set_teams(conversation.token, request_id, change, dry_run=dry_run)
-        except LmsError as error:
-            require_upgraded(error, "setteams")
-            if not error.violations:
-                raise
-            reasons = map(phrases.capitalize, error.violations.values())
-            raise _wrong("\n".join(f"{why}." for why in reasons)) from error
 
-    async def _wanted(
-        self, conversation: Conversation, values: Values
-    ) -> tuple[Sequence[Sequence[str]], int | None]:
-        """The members of each team, or the size up to which students can form teams. Raises LmsError, so that
-        the bot asks for the teams again, and BadFiles."""
-        if values["file"]:
-            content = await conversation.fetch(values["file"][0])
-            sheet = csv_files.read(content)
-            columns = find_columns(sheet.columns, PERSON_COLUMNS)
-            users = await users_in_rows(self._client, conversation.token, sheet.rows, columns)
-            students = [user for user in users if user.role == Role.STUDENT.value]
-            return _teams_from_file(sheet, StudentRows(columns, students)), None
-        words = (values["teams"] or "").strip()
-        if not words:
-            raise BadFiles(_("Please type the teams, or send a CSV file."))
-        if words.lower() in _ALONE_WORDS:
-            return (), 1
-        if size := _SIZE.fullmatch(words):
-            return (), int(size[1])
-        if arguments.is_item_id(assignment_id := arguments.plain_id(words), "A"):
-            return await self._like(conversation, assignment_id)
-        teams = [_members(team) for team in _SEPARATOR.split(words) if team]
-        names = await student_names(
-            self._client, conversation.token, [each for team in teams for each in team]
-        )
-        try:
-            # Both words of a full name lead to the same student.
-            return [list(dict.fromkeys(find_student(names, each) for each in team)) for team in teams], None
-        except BadValue as bad:
-            raise _wrong(str(bad)) from bad
+async def _like(chat: Chat, assignment_id: str) -> tuple[Sequence[Sequence[str]], int | None]:
+    """The teams of another assignment or, if there are none, the size that students can form."""
+    teams = await all_pages(lambda page: chat.lms.teams(assignment_id, page=page))
+    if teams:
+        return [[member.username for member in team.joined] for team in teams], None
+    other = await find_assignment(chat, assignment_id)
+    if other.team_max < 2:
+        raise BadArgument("teams", _("{assignment} has no teams.", assignment=assignment_id))
+    return (), other.team_max
 
-    async def _like(
-        self, conversation: Conversation, assignment_id: str
-    ) -> tuple[Sequence[Sequence[str]], int | None]:
-        """The teams of another assignment or, if there are none, the size that students can form."""
-        teams = await all_pages(lambda page: self._client.teams(conversation.token, assignment_id, page=page))
-        if teams:
-            return [[member.username for member in team.joined] for team in teams], None
-        other = await find_assignment(self._client, self._calendar, conversation, assignment_id)
-        if other.team_max < 2:
-            raise _wrong(_("{assignment} has no teams.", assignment=assignment_id))
-        return (), other.team_max
 
-    async def _left_without_team(
-        self, conversation: Conversation, assignment_id: str, changed: Sequence[Team]
-    ) -> list[str]:
-        """A line with the students who would be in no team, or none. `changed` are the new teams."""
-        token = conversation.token
-        members = {member.username for team in changed for member in team.joined}
-        found = await self._client.teams_of(token, assignment_id, members)
-        old_teams = [team.joined for team in found if len(team.joined) > 1]
-        staying = [[each for each in team if each.username not in members] for team in old_teams]
-        abandoned = {team[0].username: team[0].display_name for team in staying if len(team) == 1}
-        newcomers = members - {each.username for team in old_teams for each in team}
-        names, count = await self._alone(token, assignment_id, newcomers)
-        names |= abandoned
-        return _without_team([names[username] for username in sorted(names)], count + len(abandoned))
+async def _left_without_team(chat: Chat, assignment_id: str, changed: Sequence[Team]) -> list[str]:
+    """A line with the students who would be in no team, or none. `changed` are the new teams."""
+    members = {member.username for team in changed for member in team.joined}
+    found = await chat.lms.teams_of(assignment_id, members)
+    old_teams = [team.joined for team in found if len(team.joined) > 1]
+    staying = [[each for each in team if each.username not in members] for team in old_teams]
+    abandoned = {team[0].username: team[0].display_name for team in staying if len(team) == 1}
+    newcomers = members - {each.username for team in old_teams for each in team}
+    names, count = await _alone(chat, assignment_id, newcomers)
+    names |= abandoned
+    return _without_team([names[username] for username in sorted(names)], count + len(abandoned))
 
-    async def _alone(self, token: str, assignment_id: str, excluded: Set[str]) -> tuple[dict[str, str], int]:
-        """The names of at least the first NAMES_SHOWN students without a partner, by user name, and the
-        number of all. `excluded`: students without a partner who do not count."""
-        names: dict[str, str] = {}
-        needed = NAMES_SHOWN + len(excluded)
-        for skip in range(0, needed, PAGE_SIZE):
-            part = Part(skip, min(PAGE_SIZE, needed - skip))
-            alone = await self._client.enabled_users(token, Role.STUDENT.value, part, assignment_id)
-            names |= {user.username: user.name for user in alone.items if user.username not in excluded}
-        return names, alone.total - len(excluded)
 
-    async def _for_teams(self, conversation: Conversation, values: Values) -> list[Choice]:
-        """The assignments for which students can form teams."""
-        found = await all_pages(
-            lambda page: self._client.assignments(conversation.token, counts=False, page=page)
-        )
-        allowed = [each for each in found if each.team_max > 1]
-        if not allowed:
-            raise BadValue(_("There is no assignment for which students can form teams."))
-        return [Choice(each.id, phrases.item_label(each.id, each.title)) for each in allowed]
+async def _alone(chat: Chat, assignment_id: str, excluded: Set[str]) -> tuple[dict[str, str], int]:
+    """The names of at least the first NAMES_SHOWN students without a partner, by user name, and the
+    number of all. `excluded`: students without a partner who do not count."""
+    names: dict[str, str] = {}
+    needed = NAMES_SHOWN + len(excluded)
+    for skip in range(0, needed, PAGE_SIZE):
+        part = Part(skip, min(PAGE_SIZE, needed - skip))
+        alone = await chat.lms.enabled_users(Role.STUDENT.value, part, assignment_id)
+        names |= {user.username: user.name for user in alone.items if user.username not in excluded}
+    return names, alone.total - len(excluded)
 
 
 def names_together(names: Sequence[str]) -> str:
@@ -336,18 +311,14 @@ def team_buttons(team: Team) -> list[Button]:
     ]
 
 
-async def own_teams(client: LmsClient, conversation: Conversation, assignment_id: str) -> list[Team]:
+async def own_teams(chat: Chat, assignment_id: str) -> list[Team]:
     """The team of a student, and those that they are invited to. Empty if the nodes do not know teams yet."""
     try:
-        return await all_pages(lambda page: client.teams(conversation.token, assignment_id, page=page))
+        return await all_pages(lambda page: chat.lms.teams(assignment_id, page=page))
     except LmsError as error:
-        if error.reason != "UNKNOWN_KIND":
+        if not error.needs_upgrade:
             raise
         return []
-
-
-def _wrong(why: str) -> LmsError:
-    return LmsError("INVALID_ARGUMENT", "INVALID_FIELD", why, {"teams": why})
 
 
 def _members(words: str) -> list[str]:

@@ -30,11 +30,13 @@ class CourseworkContract:
             rubric=(RubricLine("clarity", 10), RubricLine("proof", 20)),
             files=(await upload(client, grace, "tables.md", b"1 2 3"),),
         )
-        made = (await client.add_assignment(grace, fresh_id(), "Clocks", "Draw.", 30, due, rules)).item
-        seen = await client.assignment(ada, made.id)
+        made = (
+            await client.as_user(grace).add_assignment(fresh_id(), "Clocks", "Draw.", 30, due, rules)
+        ).item
+        seen = await client.as_user(ada).assignment(made.id)
         assert made.rules == seen.rules == rules
         assert (seen.due, seen.extended_due, seen.closes) == (due, None, due + timedelta(days=3))
-        assert (await client.download(ada, made.id))[1] == b"1 2 3"
+        assert (await client.as_user(ada).download(made.id))[1] == b"1 2 3"
 
     async def test_a_quiz_hides_its_right_answers_from_students(self, client: LmsClient) -> None:
         grace, ada = await sign_in(client, "grace"), await sign_in(client, "ada")
@@ -44,67 +46,71 @@ class CourseworkContract:
             QuizQuestion("g?", 1, number="9.81", tolerance="0.01"),
         )
         rules = AssignmentRules(cutoff=closes, attempts_max=1)
-        made = (await client.add_quiz(grace, fresh_id(), "Raft", "", closes, rules, questions)).item
+        made = (await client.as_user(grace).add_quiz(fresh_id(), "Raft", "", closes, rules, questions)).item
         assert (made.points, made.questions) == (3, 2)
-        assert (await client.quiz(grace, made.id)).questions == questions
-        seen = await client.quiz(ada, made.id)
+        assert (await client.as_user(grace).quiz(made.id)).questions == questions
+        seen = await client.as_user(ada).quiz(made.id)
         assert seen.questions == (QuizQuestion("Who?", 2, ("nobody", "a majority")), QuizQuestion("g?", 1))
-        assert (await client.answer_quiz(ada, fresh_id(), made.id, seen.attempt, 0, (1,))).item is None
-        assert (await client.quiz(ada, made.id)).next_question == 1
-        receipt = await client.answer_quiz(ada, fresh_id(), made.id, seen.attempt, 1, number="9.8")
+        assert (
+            await client.as_user(ada).answer_quiz(fresh_id(), made.id, seen.attempt, 0, (1,))
+        ).item is None
+        assert (await client.as_user(ada).quiz(made.id)).next_question == 1
+        receipt = await client.as_user(ada).answer_quiz(fresh_id(), made.id, seen.attempt, 1, number="9.8")
         assert receipt.item is not None
-        assert (await client.grade(ada, receipt.item.id)).points == 3
+        assert (await client.as_user(ada).grade(receipt.item.id)).points == 3
 
     async def test_before_it_opens_only_its_dates_are_told(self, client: LmsClient) -> None:
         grace, ada = await sign_in(client, "grace"), await sign_in(client, "ada")
         opens = datetime(2198, 1, 1, tzinfo=UTC)
         rules = AssignmentRules(opens=opens, files=(await upload(client, grace, "exam.md", b"?"),))
         due = opens + timedelta(days=1)
-        made = (await client.add_assignment(grace, fresh_id(), "Exam", "Why?", 5, due, rules)).item
-        seen = await client.assignment(ada, made.id)
+        made = (await client.as_user(grace).add_assignment(fresh_id(), "Exam", "Why?", 5, due, rules)).item
+        seen = await client.as_user(ada).assignment(made.id)
         assert (seen.title, seen.instructions, seen.rules) == ("Exam", "", AssignmentRules(opens=opens))
-        assert (await refusal(client.download(ada, made.id))).code == "NOT_FOUND"
-        refused = await refusal(client.submit(ada, fresh_id(), made.id, "Because.", ()))
+        assert (await refusal(client.as_user(ada).download(made.id))).code == "NOT_FOUND"
+        refused = await refusal(client.as_user(ada).submit(fresh_id(), made.id, "Because.", ()))
         assert (refused.code, refused.reason) == ("FAILED_PRECONDITION", "NOT_OPEN")
 
     async def test_an_extension_moves_one_students_due_date_and_cut_off(self, client: LmsClient) -> None:
         grace, ada = await sign_in(client, "grace"), await sign_in(client, "ada")
         due = datetime(2199, 1, 2, 3, 4, tzinfo=UTC)
         rules = AssignmentRules(cutoff=due)
-        made = (await client.add_assignment(grace, fresh_id(), "Clocks", "", 30, due, rules)).item
+        made = (await client.as_user(grace).add_assignment(fresh_id(), "Clocks", "", 30, due, rules)).item
         later = due + timedelta(days=2)
-        extension = (await client.extend(grace, fresh_id(), made.id, "ada", later)).item
+        extension = (await client.as_user(grace).extend(fresh_id(), made.id, "ada", later)).item
         assert (extension.student_name, extension.due, extension.author) == ("Ada", later, "Grace")
-        seen = await client.assignment(ada, made.id)
+        seen = await client.as_user(ada).assignment(made.id)
         assert (seen.due, seen.everybodys_due, seen.closes) == (later, due, later)
-        assert (await client.assignment(await sign_in(client, "linus"), made.id)).due == due
-        assert [each.id for each in (await client.extensions(grace, made.id)).items] == [extension.id]
+        assert (await client.as_user(await sign_in(client, "linus")).assignment(made.id)).due == due
+        assert [each.id for each in (await client.as_user(grace).extensions(made.id)).items] == [extension.id]
 
     async def test_a_repeated_change_has_one_effect_and_the_first_result(self, client: LmsClient) -> None:
         grace, ada = await sign_in(client, "grace"), await sign_in(client, "ada")
         due = datetime(2199, 1, 2, 3, 4, tzinfo=UTC)
-        made = (await client.add_assignment(grace, fresh_id(), "Clocks", "Draw.", 30, due)).item
+        made = (await client.as_user(grace).add_assignment(fresh_id(), "Clocks", "Draw.", 30, due)).item
         content = AssignmentContent("Leaders", "Draw.", 30, due, made.rules)
         change, request_id = assignment_change(made.id, made.version, content), fresh_id()
-        assert (await client.change_assignment(grace, fresh_id(), change, dry_run=True)).item.effects.notified
-        assert (await client.assignment(ada, made.id)).title == "Clocks"
-        first = await client.change_assignment(grace, request_id, change)
-        assert await client.change_assignment(grace, request_id, change) == first
-        assert (await refusal(client.change_assignment(grace, fresh_id(), change))).code == "ABORTED"
-        seen = await client.assignment(ada, made.id)
+        assert (
+            await client.as_user(grace).change_assignment(fresh_id(), change, dry_run=True)
+        ).item.effects.notified
+        assert (await client.as_user(ada).assignment(made.id)).title == "Clocks"
+        first = await client.as_user(grace).change_assignment(request_id, change)
+        assert await client.as_user(grace).change_assignment(request_id, change) == first
+        assert (await refusal(client.as_user(grace).change_assignment(fresh_id(), change))).code == "ABORTED"
+        seen = await client.as_user(ada).assignment(made.id)
         assert (seen.title, seen.version, [each.fields for each in seen.changes]) == (
             "Leaders",
             1,
             [("title",)],
         )
-        withdrawn = (await client.withdraw_assignment(grace, fresh_id(), made.id)).item
+        withdrawn = (await client.as_user(grace).withdraw_assignment(fresh_id(), made.id)).item
         assert withdrawn.withdrawn
-        assert made.id not in [each.id for each in (await client.assignments(ada)).items]
+        assert made.id not in [each.id for each in (await client.as_user(ada).assignments()).items]
 
     async def test_a_submission_bears_its_receipt(self, client: LmsClient) -> None:
         assignment_id, ada = await new_assignment(client), await sign_in(client, "ada")
-        receipt = await client.submit(ada, fresh_id(), assignment_id, "They meet.", ())
-        seen = await client.submission(ada, receipt.item.id)
+        receipt = await client.as_user(ada).submit(fresh_id(), assignment_id, "They meet.", ())
+        seen = await client.as_user(ada).submission(receipt.item.id)
         assert (seen.index, seen.term) == (receipt.index, receipt.term)
         assert len(seen.sha256) == 64
         assert seen == receipt.item
@@ -112,6 +118,6 @@ class CourseworkContract:
     async def test_the_same_file_is_pointed_out(self, client: LmsClient) -> None:
         assignment_id, ada = await new_assignment(client), await sign_in(client, "ada")
         files = (await upload(client, ada, "work.md", secrets.token_bytes(64)),)
-        first = (await client.submit(ada, fresh_id(), assignment_id, "", files)).item
-        again = (await client.submit(ada, fresh_id(), assignment_id, "", files)).item
-        assert (await client.submission(ada, again.id)).same_files_as == (first.id,)
+        first = (await client.as_user(ada).submit(fresh_id(), assignment_id, "", files)).item
+        again = (await client.as_user(ada).submit(fresh_id(), assignment_id, "", files)).item
+        assert (await client.as_user(ada).submission(again.id)).same_files_as == (first.id,)

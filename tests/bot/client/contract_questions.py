@@ -11,7 +11,6 @@ import pytest
 
 from bot.client import (
     CorrectedWord,
-    EventKind,
     LmsClient,
     LmsError,
     Query,
@@ -19,6 +18,7 @@ from bot.client import (
     Recipient,
     Spelling,
 )
+from protos import lms_pb2
 from tests.world import sign_in
 
 
@@ -34,16 +34,16 @@ async def refusal(act: Awaitable[object]) -> LmsError:
 
 async def asked(client: LmsClient, text: str = "Why odd?", private: bool = False) -> str:
     ada = await sign_in(client, "ada")
-    receipt = await client.ask(ada, fresh_id(), text, Recipient.INSTRUCTOR, private)
+    receipt = await client.as_user(ada).ask(fresh_id(), text, Recipient.INSTRUCTOR, private)
     assert receipt.item.private == private
     return receipt.item.id
 
 
 async def waits(client: LmsClient, token: str, query_id: str) -> bool:
-    page = await client.queries(token, pending=True)
+    page = await client.as_user(token).queries(pending=True)
     found = list(page.items)
     while page.next_page:
-        page = await client.queries(token, pending=True, page=page.next_page)
+        page = await client.as_user(token).queries(pending=True, page=page.next_page)
         found += page.items
     return query_id in {query.id for query in found}
 
@@ -53,17 +53,17 @@ class QuestionsContract:
         ada, grace = await sign_in(client, "ada"), await sign_in(client, "grace")
         query_id = await asked(client)
         assert await waits(client, grace, query_id)
-        await client.answer(grace, fresh_id(), query_id, "To overlap.")
+        await client.as_user(grace).answer(fresh_id(), query_id, "To overlap.")
         assert not await waits(client, grace, query_id)
-        followed = (await client.follow_up(ada, fresh_id(), query_id, "Overlap with what?")).item
+        followed = (await client.as_user(ada).follow_up(fresh_id(), query_id, "Overlap with what?")).item
         assert [(each.text, each.after_answers) for each in followed.follow_ups] == [
             ("Overlap with what?", 1)
         ]
         assert (followed.state, followed.own) == (QueryState.PENDING, True)
-        resolved = (await client.resolve(grace, fresh_id(), query_id)).item
+        resolved = (await client.as_user(grace).resolve(fresh_id(), query_id)).item
         assert (resolved.state, resolved.own) == (QueryState.RESOLVED, False)
         assert not await waits(client, grace, query_id)
-        await client.follow_up(ada, fresh_id(), query_id, "Still: with what?")
+        await client.as_user(ada).follow_up(fresh_id(), query_id, "Still: with what?")
         assert await waits(client, grace, query_id)
 
     async def test_what_is_published_is_found_by_everybody_and_says_nothing_of_who_asked(
@@ -72,31 +72,31 @@ class QuestionsContract:
         grace = await sign_in(client, "grace")
         word = "word" + secrets.token_hex(8)
         query_id = await asked(client, f"What is {word}?")
-        answered = await client.answer(grace, fresh_id(), query_id, "A word.", publish=True)
+        answered = await client.as_user(grace).answer(fresh_id(), query_id, "A word.", publish=True)
         assert answered.item.published
         for username in ("linus", "root", "grace"):
             token = await sign_in(client, username)
-            (found,) = (await client.faq(token, word)).items
+            (found,) = (await client.as_user(token).faq(word)).items
             assert (found.id, found.question) == (query_id, f"What is {word}?")
-            assert await client.known_answer(token, query_id) == found
+            assert await client.as_user(token).known_answer(query_id) == found
             assert (found.answer.text, found.answer.author) == ("A word.", "Grace")
         linus = await sign_in(client, "linus")
-        assert (await refusal(client.query(linus, query_id))).code == "NOT_FOUND"
+        assert (await refusal(client.as_user(linus).query(query_id))).code == "NOT_FOUND"
 
     async def test_an_answer_is_published_later_without_being_given_twice(self, client: LmsClient) -> None:
         grace = await sign_in(client, "grace")
         query_id = await asked(client)
-        await client.answer(grace, fresh_id(), query_id, "To overlap.")
-        published = (await client.answer(grace, fresh_id(), query_id, "", publish=True)).item
+        await client.as_user(grace).answer(fresh_id(), query_id, "To overlap.")
+        published = (await client.as_user(grace).answer(fresh_id(), query_id, "", publish=True)).item
         assert published.published
         assert len(published.answers) == 1
-        withdrawn = (await client.withdraw(grace, fresh_id(), query_id)).item
+        withdrawn = (await client.as_user(grace).withdraw(fresh_id(), query_id)).item
         assert (withdrawn.published, len(withdrawn.answers)) == (False, 1)
 
     async def test_what_was_asked_privately_cannot_be_published(self, client: LmsClient) -> None:
         grace = await sign_in(client, "grace")
         query_id = await asked(client, private=True)
-        error = await refusal(client.answer(grace, fresh_id(), query_id, "No.", publish=True))
+        error = await refusal(client.as_user(grace).answer(fresh_id(), query_id, "No.", publish=True))
         assert (error.code, "privately" in str(error.message)) == ("FAILED_PRECONDITION", True)
         assert await waits(client, grace, query_id)
 
@@ -106,8 +106,8 @@ class QuestionsContract:
         grace = await sign_in(client, "grace")
         query_id = await asked(client)
         for act in (
-            client.endorse(grace, fresh_id(), query_id),
-            client.correct(grace, fresh_id(), query_id, "No."),
+            client.as_user(grace).endorse(fresh_id(), query_id),
+            client.as_user(grace).correct(fresh_id(), query_id, "No."),
         ):
             assert (await refusal(act)).code == "FAILED_PRECONDITION"
 
@@ -115,46 +115,48 @@ class QuestionsContract:
         ada, linus = await sign_in(client, "ada"), await sign_in(client, "linus")
         word = "word" + secrets.token_hex(8)
         query_id = await asked(client, f"What is {word}?")
-        assert [query.id for query in (await client.queries(ada, words=f"Is {word} known?")).items] == [
-            query_id
-        ]
-        assert (await client.queries(linus, words=word)).items == ()
+        assert [
+            query.id for query in (await client.as_user(ada).queries(words=f"Is {word} known?")).items
+        ] == [query_id]
+        assert (await client.as_user(linus).queries(words=word)).items == ()
 
     async def test_a_question_is_corrected_by_the_words_of_the_course(self, client: LmsClient) -> None:
         ada, grace = await sign_in(client, "ada"), await sign_in(client, "grace")
         word = "".join(random.choices(string.ascii_lowercase, k=12))
-        await client.announce(grace, fresh_id(), f"Today: the {word}.")
+        await client.as_user(grace).announce(fresh_id(), f"Today: the {word}.")
         typed = f"{word[:6]}q{word[6:]}"
-        while not (read := await client.correct_spelling(ada, f"What is a {typed}?")).words:
+        while not (read := await client.as_user(ada).correct_spelling(f"What is a {typed}?")).words:
             """A busy node may not have the time."""
         assert read == Spelling(f"What is a {word}?", (CorrectedWord(10, 22, typed),))
-        assert await client.correct_spelling(ada, "What is a clock?") == Spelling("What is a clock?")
+        assert await client.as_user(ada).correct_spelling("What is a clock?") == Spelling("What is a clock?")
         as_long_as_it_may_be = "the " * 497 + " " + word[:-1]
-        assert await client.correct_spelling(ada, as_long_as_it_may_be) == Spelling(as_long_as_it_may_be)
+        assert await client.as_user(ada).correct_spelling(as_long_as_it_may_be) == Spelling(
+            as_long_as_it_may_be
+        )
 
     async def test_only_a_text_of_a_question_length_is_corrected_and_only_for_members(
         self, client: LmsClient
     ) -> None:
         ada = await sign_in(client, "ada")
-        assert "text" in (await refusal(client.correct_spelling(ada, "clokc " * 400))).violations
-        assert (await refusal(client.correct_spelling("", "clokc"))).code == "UNAUTHENTICATED"
+        assert "text" in (await refusal(client.as_user(ada).correct_spelling("clokc " * 400))).violations
+        assert (await refusal(client.as_user("").correct_spelling("clokc"))).code == "UNAUTHENTICATED"
 
     async def test_an_administrator_learns_who_asked_and_nobody_else_does(self, client: LmsClient) -> None:
         root, grace = await sign_in(client, "root"), await sign_in(client, "grace")
         query_id = await asked(client)
-        asker = (await client.reveal(root, fresh_id(), query_id, "The dean asked.")).item
+        asker = (await client.as_user(root).reveal(fresh_id(), query_id, "The dean asked.")).item
         assert (asker.username, asker.display_name) == ("ada", "Ada")
-        error = await refusal(client.reveal(grace, fresh_id(), query_id, "Curious."))
+        error = await refusal(client.as_user(grace).reveal(fresh_id(), query_id, "Curious."))
         assert error.code == "PERMISSION_DENIED"
 
     async def test_instructors_are_told_of_a_follow_up(self, client: LmsClient) -> None:
         ada, grace = await sign_in(client, "ada"), await sign_in(client, "grace")
         query_id = await asked(client)
-        watch = client.watch(grace, "")
-        assert (await anext(watch)).kind is None
-        await client.follow_up(ada, fresh_id(), query_id, "And why not even?")
+        watch = client.as_user(grace).watch("")
+        assert (await anext(watch)).kind == 0
+        await client.as_user(ada).follow_up(fresh_id(), query_id, "And why not even?")
         async for event in watch:
             if isinstance(event.item, Query) and event.item.id == query_id:
-                assert event.kind is EventKind.QUERY_FOLLOWED_UP
+                assert event.kind == lms_pb2.EVENT_KIND_QUERY_FOLLOWED_UP
                 assert not event.item.own
                 break

@@ -46,11 +46,11 @@ class TestLmsClient(
     ) -> None:
         root, grace = await sign_in(client, "root"), await sign_in(client, "grace")
         for node_id in ("n1", "n2", "n3"):
-            assert await client.transfer_leadership(root, node_id) == node_id
-        assert await client.transfer_leadership(root) in {"n1", "n2", "n3"}
+            assert await client.as_user(root).transfer_leadership(node_id) == node_id
+        assert await client.as_user(root).transfer_leadership() in {"n1", "n2", "n3"}
         with pytest.raises(LmsError) as unknown:
-            await client.transfer_leadership(root, "n9")
+            await client.as_user(root).transfer_leadership("n9")
         assert descriptions(unknown.value) == {"node_id": "must be a voter of the cluster"}
         with pytest.raises(LmsError) as refused:
-            await client.transfer_leadership(grace, "n1")
+            await client.as_user(grace).transfer_leadership("n1")
         assert refused.value.reason == "WRONG_ROLE"

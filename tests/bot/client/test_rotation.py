@@ -9,7 +9,7 @@ import grpc
 import pytest
 import pytest_asyncio
 
-from bot.client import EventKind, LmsClient, LmsError, connection, events
+from bot.client import LmsClient, LmsError, connection, events
 from protos import lms_pb2
 from tests.bot.client.scripted_node import (
     ScriptedNode,
@@ -55,7 +55,7 @@ def requests(nodes: list[ScriptedNode]) -> list[object]:
 
 async def refusal_of_a_write(client: LmsClient) -> LmsError:
     with pytest.raises(LmsError) as caught:
-        await client.announce("token", ID, "Hello.")
+        await client.as_user("token").announce(ID, "Hello.")
     return caught.value
 
 
@@ -65,7 +65,7 @@ async def test_a_write_goes_on_to_the_next_node_with_the_same_request(
     for node in nodes[:2]:
         node.script = [broken_off]
     nodes[2].script = [broken_off, well]
-    receipt = await client.announce("token", ID, "Hello.")
+    receipt = await client.as_user("token").announce(ID, "Hello.")
     assert (receipt.item.id, receipt.index, receipt.term) == ("N1", 7, 2)
     made = requests(nodes)
     assert len(made) >= 2
@@ -76,7 +76,7 @@ async def test_a_dead_node_is_passed_over(nodes: list[ScriptedNode], client: Lms
     await nodes[0].stop()
     await nodes[1].stop()
     for _ in range(3):
-        assert (await client.announce("token", ID, "Hello.")).index == 7
+        assert (await client.as_user("token").announce(ID, "Hello.")).index == 7
 
 
 async def test_the_node_that_answered_last_is_asked_first(
@@ -84,7 +84,7 @@ async def test_the_node_that_answered_last_is_asked_first(
 ) -> None:
     nodes[0].script = nodes[1].script = [no_quorum]
     for _ in range(5):
-        await client.announce("token", ID, "Hello.")
+        await client.as_user("token").announce(ID, "Hello.")
     assert len(nodes[2].requests) == 5
     assert len(nodes[0].requests) <= 1
     assert len(nodes[1].requests) <= 1
@@ -93,7 +93,7 @@ async def test_the_node_that_answered_last_is_asked_first(
 async def test_a_node_that_came_back_is_found_again(
     nodes: list[ScriptedNode], client: LmsClient, impatient: None
 ) -> None:
-    await client.announce("token", ID, "Hello.")
+    await client.as_user("token").announce(ID, "Hello.")
     for node in nodes:
         await node.stop()
     await refusal_of_a_write(client)
@@ -101,7 +101,7 @@ async def test_a_node_that_came_back_is_found_again(
     async with asyncio.timeout(30):
         while True:
             try:
-                await client.announce("token", ID, "Hello.")
+                await client.as_user("token").announce(ID, "Hello.")
             except LmsError:
                 continue
             break
@@ -169,11 +169,11 @@ async def test_a_logout_whose_answer_was_lost_is_found_done_by_the_next_try(
     ended = refused(grpc.StatusCode.UNAUTHENTICATED, "SESSION_ENDED", "Log in.")
     for node in nodes:
         node.script = [broken_off, ended]
-    await client.logout("token")
+    await client.as_user("token").logout()
     for node in nodes:
         node.script = [ended]
     with pytest.raises(LmsError):
-        await client.logout("token")
+        await client.as_user("token").logout()
 
 
 async def test_a_read_that_was_not_answered_did_no_harm(
@@ -182,7 +182,7 @@ async def test_a_read_that_was_not_answered_did_no_harm(
     for node in nodes:
         node.script = [silent]
     with pytest.raises(LmsError) as caught:
-        await client.materials("token")
+        await client.as_user("token").materials()
     assert (caught.value.code, caught.value.reason) == ("UNAVAILABLE", "NO_QUORUM")
 
 
@@ -207,7 +207,7 @@ async def test_a_short_wait_asked_for_is_waited_and_a_long_one_reported(
     exhausted = grpc.StatusCode.RESOURCE_EXHAUSTED
     for node in nodes:
         node.script = [refused(exhausted, "OVERLOADED", "Busy.", retry_seconds=0.05), well]
-    assert (await client.announce("token", ID, "Hello.")).index == 7
+    assert (await client.as_user("token").announce(ID, "Hello.")).index == 7
     for node in nodes:
         node.script = [refused(exhausted, "LOCKED", "Locked.", retry_seconds=360.5)]
     error = await refusal_of_a_write(client)
@@ -226,7 +226,7 @@ async def test_a_file_that_is_still_being_read_is_waited_for(
     )
     for node in nodes:
         node.script = [reading, reading, reading, well]
-    assert (await client.announce("token", ID, "Hello.")).index == 7
+    assert (await client.as_user("token").announce(ID, "Hello.")).index == 7
     monkeypatch.setattr(connection, "READING_SECONDS", 0.15)
     for node in nodes:
         node.script = [reading, reading, reading]
@@ -253,15 +253,15 @@ async def test_a_node_without_room_is_left_for_one_that_has_some(
     monkeypatch.setattr(connection, "WRITE_SECONDS", 5.0)
     full = refused(grpc.StatusCode.RESOURCE_EXHAUSTED, "DISK_ALMOST_FULL", "Full.", retry_seconds=0.9)
     nodes[0].script = nodes[1].script = [full]
-    assert (await client.announce("token", ID, "Hello.")).index == 7
+    assert (await client.as_user("token").announce(ID, "Hello.")).index == 7
     nodes[2].script = [full]
     error = await refusal_of_a_write(client)
     assert (error.code, error.reason) == ("RESOURCE_EXHAUSTED", "DISK_ALMOST_FULL")
 
 
 async def test_every_call_carries_a_deadline(nodes: list[ScriptedNode], client: LmsClient) -> None:
-    await client.announce("token", ID, "Hello.")
-    await client.materials("token")
+    await client.as_user("token").announce(ID, "Hello.")
+    await client.as_user("token").materials()
     write_seconds, read_seconds = [timeout for node in nodes for timeout in node.timeouts]
     assert 0 < read_seconds < write_seconds
     # gRPC rounds what it sends.
@@ -284,11 +284,11 @@ async def test_a_watch_goes_on_from_its_cursor_on_whichever_node_answers(
     for node in nodes:
         node.watches = remaining
     seen = []
-    async for event in client.watch("token", ""):
+    async for event in client.as_user("token").watch(""):
         seen.append((event.cursor, event.kind))
         if event.cursor == "4":
             break
-    announcement = EventKind.ANNOUNCEMENT
+    announcement = lms_pb2.EVENT_KIND_ANNOUNCEMENT
     assert seen == [("1", None), ("2", announcement), ("3", announcement), ("4", announcement)]
     asked_from = sorted(cursor for node in nodes for cursor in node.watched)
     assert asked_from == ["", "2", "3", "3"]
@@ -311,7 +311,7 @@ async def test_a_quiet_watch_is_opened_anew_before_long(
     await node.start()
     client = LmsClient({"n1": node.address})
     cursors = []
-    async for event in client.watch("token", ""):
+    async for event in client.as_user("token").watch(""):
         cursors.append(event.cursor)
         if len(cursors) == 3:
             break
@@ -327,7 +327,7 @@ async def test_a_download_that_arrives_damaged_is_not_kept(
     for node in nodes:
         node.download = [lms_pb2.DownloadResponse(file=described), lms_pb2.DownloadResponse(chunk=b"abc")]
     with pytest.raises(LmsError) as caught:
-        await client.download("token", "M1")
+        await client.as_user("token").download("M1")
     assert caught.value.code == "DATA_LOSS"
 
 

@@ -11,11 +11,11 @@ import pytest
 import pytest_asyncio
 
 from bot.client import LmsClient
-from bot.core.dates import Calendar
-from bot.commands import build_registry
-from bot.commands.questions.ask import ShownAnswers
+from bot.commands.registry import build_registry
 from bot.core.command import Registry
-from tests.bot.commands.chat import Chat, chat_of
+from bot.core.dates import Calendar
+from bot.core.shown_answers import ShownAnswers
+from tests.bot.commands.chatting import Chat, chat_of
 from tests.solo.classroom import SoloClassroom, seated
 
 

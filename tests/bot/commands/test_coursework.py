@@ -12,7 +12,7 @@ from bot.commands.common import replies
 from bot.commands.grading.rubric_input import Marks
 from bot.core.command import BadValue
 from bot.core.messages import FileUnavailable
-from tests.bot.commands.chat import Chat, labels
+from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
 
 Chats = Callable[[str], Awaitable[Chat]]
@@ -152,7 +152,7 @@ async def test_a_page_can_be_read_even_when_that_cannot_be_noted(
     grace, ada = await chat("grace"), await chat("ada")
     await grace.run("upload", file=(grace.attach("logical_clocks.md", b"# Clocks\n"),))
 
-    async def no_quorum(token: str, request_id: str, material_id: str) -> None:
+    async def no_quorum(request_id: str, material_id: str) -> None:
         raise LmsError("UNAVAILABLE", "NO_QUORUM", "Electing a leader.")
 
     monkeypatch.setattr(client, "mark_read", no_quorum)

@@ -6,10 +6,9 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from bot.core.dates import Calendar
-from bot.core.dates import continues_date
 from bot.core import parser
 from bot.core.command import Arg, BadValue
+from bot.core.dates import Calendar, continues_date
 from bot.core.i18n import LANGUAGES, N_, using_language
 from tests.bot.commands.conftest import Clock
 

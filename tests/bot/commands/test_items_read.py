@@ -9,12 +9,12 @@ from typing import Any
 import pytest
 
 from bot.client import ImportedGrade, LmsClient, LmsError, Recipient, RosterRow, connection, team_change
-from bot.commands.teams import teams
 from bot.commands.grading.rubric_input import Marks
+from bot.commands.teams import teams
 from bot.core.command import BASIS, Card
-from tests.bot.commands.chat import Chat
+from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
-from tests.bot.commands.test_feedback_import import packed
+from tests.bot.commands.grading.test_feedback_import import packed
 from tests.solo.classroom import SoloClassroom
 
 Chats = Callable[[str], Awaitable[Chat]]
@@ -31,16 +31,16 @@ async def grace(classroom: SoloClassroom, client: LmsClient, chat: Chats, clock:
     for name in OTHERS:
         classroom.seat(name, f"Student {name}", "student", PASSWORD)
     pairs = [("ada", "linus"), *zip(OTHERS[::2], OTHERS[1::2], strict=True)]
-    await client.set_teams(grace.token, "teams-for-all", team_change("A1", pairs, None))
+    await client.as_user(grace.token).set_teams("teams-for-all", team_change("A1", pairs, None))
     tokens = {"ada": (await chat("ada")).token}
     tokens |= {name: (await client.login(name, PASSWORD)).token for name in OTHERS[::2]}
     for name, token in tokens.items():
-        await client.submit(token, f"handed-in-{name}", "A1", f"Ticks of {name}.", ())
+        await client.as_user(token).submit(f"handed-in-{name}", "A1", f"Ticks of {name}.", ())
     grades = [ImportedGrade("A1", name, version=0, earned=700) for name in ("ada", "linus", *OTHERS)]
-    await client.import_grades(grace.token, "grades-for-all", grades, dry_run=False)
+    await client.as_user(grace.token).import_grades("grades-for-all", grades, dry_run=False)
     await grace.run("release", item="A1")
     for name, token in tokens.items():
-        await client.request_regrade(token, f"regrade-{name}", "A1", "See page 2.")
+        await client.as_user(token).request_regrade(f"regrade-{name}", "A1", "See page 2.")
     clock.pass_by(timedelta(days=2))
     return grace
 
@@ -49,14 +49,14 @@ async def grace(classroom: SoloClassroom, client: LmsClient, chat: Chats, clock:
 def read(grace: Chat, client: LmsClient, monkeypatch: pytest.MonkeyPatch) -> set[tuple[int, str]]:
     """The kinds and ids of the items that the bot reads."""
     items: set[tuple[int, str]] = set()
-    get = client._get
+    get = LmsClient._get
 
-    async def recording(token, request):
-        response = await get(token, request)
+    async def recording(lms, request):
+        response = await get(lms, request)
         items.update((request.kind, item.id) for item in response.items)
         return response
 
-    monkeypatch.setattr(client, "_get", recording)
+    monkeypatch.setattr(LmsClient, "_get", recording)
     return items
 
 
@@ -65,8 +65,8 @@ async def confirmed(chat: Chat, command: str, **values: Any) -> str:
     for key in ("file", "files"):
         if key in values:
             values[key] = (chat.attach(*values[key]),)
-    confirm = chat.command(command).confirm
-    shown = await confirm(chat, chat._complete(command, values)) if confirm else None
+    confirm = chat.preview(command)
+    shown = await confirm(chat._complete(command, values)) if confirm else None
     if not isinstance(shown, Card):
         return (await chat.run(command, **values)).text.plain
     reply = await chat.run(command, **values, **{BASIS: shown.basis})
@@ -118,12 +118,12 @@ async def test_a_row_finds_its_student_by_any_name(
 ) -> None:
     grace, root = await chat("grace"), await chat("root")
     await grace.run("newassignment", title="Clocks", points=10, due=clock() + timedelta(days=1))
-    await client.import_roster(
-        root.token, "with-school-id", [RosterRow("ada", "Ada", "student", "1815")], False
+    await client.as_user(root.token).import_roster(
+        "with-school-id", [RosterRow("ada", "Ada", "student", "1815")], False
     )
-    await client.rename(root.token, "new-username", "ada", "lovelace")
+    await client.as_user(root.token).rename("new-username", "ada", "lovelace")
     await confirmed(grace, "importgrades", file=("grades.csv", table))
-    assert [(each.student, each.earned) for each in (await client.grades(grace.token)).items] == [
+    assert [(each.student, each.earned) for each in (await client.as_user(grace.token).grades()).items] == [
         ("lovelace", 800)
     ]
 
@@ -131,7 +131,7 @@ async def test_a_row_finds_its_student_by_any_name(
 async def test_feedback_finds_a_student_who_was_renamed_after_the_download(
     grace: Chat, client: LmsClient, chat: Chats
 ) -> None:
-    await client.rename((await chat("root")).token, "new-username", "ada", "lovelace")
+    await client.as_user((await chat("root")).token).rename("new-username", "ada", "lovelace")
     archive = packed({"Ada (ada) S1/remarks.md": "Good."})
     assert "Ada (lovelace): remarks.md" in await confirmed(grace, "importfeedback", files=("a.zip", archive))
 
@@ -142,10 +142,10 @@ async def test_feedback_reaches_the_new_partner_of_a_renamed_student(
     grace = await chat("grace")
     await grace.run("newassignment", title="Clocks", points=10, due=clock() + timedelta(days=1))
     for team in (("ada", "linus"), ("linus", "edsger")):
-        await client.set_teams(grace.token, f"team-of-{team[0]}", team_change("A1", [team], None))
-        last = await client.submit((await chat(team[0])).token, "handed-in", "A1", f"By {team}.", ())
+        await client.as_user(grace.token).set_teams(f"team-of-{team[0]}", team_change("A1", [team], None))
+        last = await client.as_user((await chat(team[0])).token).submit("handed-in", "A1", f"By {team}.", ())
     await confirmed(grace, "importgrades", file=("a.csv", b"username,A1\nada,7\nlinus,7\nedsger,7"))
-    await client.rename((await chat("root")).token, "new-username", "linus", "torvalds")
+    await client.as_user((await chat("root")).token).rename("new-username", "linus", "torvalds")
     archive = packed({"Ada (ada) S1/a.md": "Good.", f"Linus (linus) {last.item.id}/b.md": "Better."})
     assert "Edsger (edsger): b.md" in await confirmed(grace, "importfeedback", files=("a.zip", archive))
 
@@ -155,9 +155,11 @@ async def test_more_students_than_fit_into_one_request(
 ) -> None:
     monkeypatch.setattr(connection, "FILTER_PEOPLE_MAX", 7)
     monkeypatch.setattr(connection, "PAGE_SIZE", 3)
-    assert sorted(each.student for each in await client.grades_of(grace.token, "A1", OTHERS)) == OTHERS
+    assert (
+        sorted(each.student for each in await client.as_user(grace.token).grades_of("A1", OTHERS)) == OTHERS
+    )
     # The members of one team are in two requests.
-    assert len(await client.teams_of(grace.token, "A1", OTHERS)) == len(OTHERS) // 2
+    assert len(await client.as_user(grace.token).teams_of("A1", OTHERS)) == len(OTHERS) // 2
 
 
 async def test_the_students_without_a_team_are_counted_beyond_those_shown(
@@ -175,7 +177,7 @@ async def test_only_the_counts_of_the_class_can_be_left_out(
     grace: Chat, client: LmsClient, chat: Chats
 ) -> None:
     async def counted(person: Chat, counts: bool) -> tuple[int, int]:
-        (assignment,) = (await client.assignments(person.token, counts=counts)).items
+        (assignment,) = (await client.as_user(person.token).assignments(counts=counts)).items
         return assignment.submissions, assignment.graded
 
     assert [await counted(grace, True), await counted(grace, False)] == [(42, 42), (0, 0)]
@@ -193,7 +195,7 @@ async def test_choices_are_counted_as_they_are_listed(
     for student in map(chat, ("ada", "linus", "edsger")):
         person = await student
         await person.run("submit", assignment="A1", text="Ticks.")
-        await client.ask(person.token, "own-question", "What is a tick?", Recipient.INSTRUCTOR)
+        await client.as_user(person.token).ask("own-question", "What is a tick?", Recipient.INSTRUCTOR)
     arg = next(each for each in grace.command(command).args if each.name == name)
     values = {name: None}
     assert await arg.count_choices(grace, values) == len(await arg.choices(grace, values)) == 3

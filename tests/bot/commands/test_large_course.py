@@ -9,7 +9,7 @@ import pytest
 
 from bot.client import LmsClient, connection
 from bot.core.command import BadValue
-from tests.bot.commands.chat import Chat, labels
+from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
 from tests.solo.classroom import SoloClassroom
 
@@ -66,7 +66,7 @@ async def test_an_announcement_says_beforehand_to_how_many_it_goes(
     for number in range(STUDENTS):
         classroom.seat(f"s{number:02}", f"Student {number}", "student", "correct horse")
     grace, root = await chat("grace"), await chat("root")
-    await client.set_disabled(root.token, "keep-out-s00", "s00", True)
+    await client.as_user(root.token).set_disabled("keep-out-s00", "s00", True)
     card = await grace.card("announce", text="No class on Friday.")
     # Another instructor is told too; neither its author, nor who is disabled, nor an administrator.
     assert f"It goes to {STUDENTS + 3} people (students: {STUDENTS + 2})" in card.text.plain
@@ -84,7 +84,7 @@ async def test_the_newest_of_very_many_submissions_are_listed_first(
     await grace.run("newassignment", title="Clocks", points=10, due=due)
     for number in range(ATTEMPTS):
         clock.pass_by(timedelta(minutes=3))
-        await client.submit(ada.token, f"attempt-{number:04}", "A1", "Ticks.", ())
+        await client.as_user(ada.token).submit(f"attempt-{number:04}", "A1", "Ticks.", ())
     listed = await grace.run("submissions")
     assert f"{ATTEMPTS} submissions" in listed.text.plain
     assert labels(listed)[0] == f"Open S{ATTEMPTS}"

@@ -10,8 +10,8 @@ from bot.client import Rating, Recipient
 from bot.core import parser
 from bot.core.command import BadValue, Registry
 from bot.core.messages import Reply
-from tests.bot.commands.chat import Chat, labels
-from tests.bot.commands.test_questions import tutor
+from tests.bot.commands.chatting import Chat, labels
+from tests.bot.commands.questions.test_questions import tutor
 from tests.solo.classroom import SoloClassroom
 
 Chats = Callable[[str], Awaitable[Chat]]
@@ -100,21 +100,3 @@ def test_whatever_takes_an_item_by_its_id_says_which_list_it_is_in(registry: Reg
         for name in command.lists:
             assert name in registry.commands
             assert not any(arg.required for arg in registry.commands[name].args), name
-    named = {command.name for command in registry.commands.values() if command.lists}
-    assert named == {
-        *("edit", "rephrase", "quiz", "draftquiz", "download", "team", "gaps"),
-        *(
-            "announcements",
-            "materials",
-            "submissions",
-            "grade",
-            "grades",
-            "feedback",
-            "release",
-            "regrade",
-            "regrades",
-            "resolve",
-        ),
-        *("questions", "followup", "rate", "faq", "answer", "publish", "endorse", "correct"),
-        "withdrawmaterial",
-    }

@@ -8,7 +8,8 @@ import pytest
 
 from bot import generate
 from bot.app import menus
-from bot.commands.chat.help import TOPICS, usage
+from bot.commands.chat.help import usage
+from bot.commands.routing import labels, notifications, topics
 from bot.core import parser, phrases
 from bot.core.chat_state import ChatState, Session
 from bot.core.command import Registry
@@ -16,64 +17,12 @@ from bot.core.completion import Completer
 from bot.core.conversation import ChatConversation
 from bot.core.i18n import LANGUAGES, using_language
 from bot.core.messages import Incoming, Reply, Role
-from tests.bot.commands.chat import Chat
+from protos import lms_pb2
+from tests.bot.commands.chatting import Chat
 from tests.bot.place import Place
 
-COMMANDS = {
-    Role.ANYONE: {"start", "help", "login", "whoami", "settings", "cancel", "status"},
-    Role.GROUP: {
-        *("start", "help", "materials", "assignments", "ask", "source", "faq", "announcements"),
-    },
-    Role.STUDENT: {
-        *("start", "help", "login", "logout", "password", "whoami", "settings", "cancel", "status"),
-        *("materials", "assignments", "submit", "submissions", "grades", "progress", "ask", "questions"),
-        *("followup", "rate", "resolve", "faq", "source", "tutor"),
-        *("regrade", "regrades", "announcements", "quiz", "term", "team", "teams"),
-    },
-    Role.INSTRUCTOR: {
-        *("start", "help", "login", "logout", "password", "whoami", "settings", "cancel", "status"),
-        *(
-            "materials",
-            "assignments",
-            "upload",
-            "withdrawmaterial",
-            "newassignment",
-            "copyassignment",
-            "changeassignment",
-            "withdrawassignment",
-            "extend",
-            "setteams",
-            "teams",
-            "submissions",
-            "pending",
-            "grade",
-            "release",
-        ),
-        *("progress", "questions", "inbox", "answer", "announce", "announcements"),
-        *("faq", "publish", "endorse", "correct", "resolve", "source", "tutor"),
-        *("gaps", "answergap", "dismissgap"),
-        *("feedback", "regrades", "gradebook", "importgrades", "stats", "term", "newterm"),
-        *("download", "importfeedback", "allowattempt"),
-        *("quiz", "newquiz", "changequiz", "draftquiz"),
-        *("missing", "weights"),
-        *("quiz", "newquiz", "changequiz", "edit", "rephrase"),
-        *("linkgroup", "unlinkgroup", "groupquiz"),
-    },
-    Role.ADMINISTRATOR: {
-        *("start", "help", "login", "logout", "password", "whoami", "settings", "cancel", "status"),
-        *("materials", "assignments", "adduser", "users", "importusers", "linkcode", "resetpassword"),
-        *("disable", "enable", "audit", "cluster", "backup", "faq", "reveal", "source", "tutor"),
-        *("teach", "term", "newterm", "rename"),
-    },
-}
 INSTRUCTOR_AND_ADMINISTRATOR = frozenset({Role.INSTRUCTOR, Role.ADMINISTRATOR})
 ROLES = [*(frozenset({role}) for role in Role), INSTRUCTOR_AND_ADMINISTRATOR]
-
-
-@pytest.mark.parametrize("roles", ROLES)
-def test_each_role_has_its_commands(registry: Registry, roles: frozenset[Role]) -> None:
-    expected = set().union(*(COMMANDS[role] for role in roles))
-    assert {command.name for command in registry.for_roles(roles)} == expected
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
@@ -132,7 +81,7 @@ async def test_help_menus_and_completion_offer_the_same(
         assert [(f"/{name}", summary) for name, summary in menus(registry)(roles)] == expected
         session = Session("", "ada", role, administers=administers)
         state = ChatState(session=session if role is not Role.ANYONE else None)
-        conversation = ChatConversation(Place(), Incoming("place", "chat", "1"), state)
+        conversation = ChatConversation(registry, Place(), Incoming("place", "chat", "1"), state)
         suggested = await Completer(registry, lambda: 0.0).suggestions(conversation, "/")
         assert [(each.text, each.meaning) for each in suggested] == expected
         to_explain = await Completer(registry, lambda: 0.0).suggestions(conversation, "/help ")
@@ -145,10 +94,12 @@ def _listed(reply: Reply) -> list[tuple[str, str]]:
     return [(name, summary) for name, _space, summary in lines]
 
 
-def test_every_command_is_in_one_topic_of_the_help(registry: Registry) -> None:
-    """A new command belongs in TOPICS of bot/commands/chat/help.py."""
-    listed = [name for _label, names in TOPICS.values() for name in names]
-    assert sorted(listed) == sorted(registry.commands)
+def test_the_topics_of_the_help_name_only_commands_that_exist(registry: Registry) -> None:
+    assert {name for topic in topics() for name in topic.commands} <= registry.commands.keys()
+
+
+def test_every_kind_of_event_has_a_notification() -> None:
+    assert notifications().keys() == set(lms_pb2.EventKind.values()) - {0}
 
 
 def test_help_explains_each_command_as_the_reference_does(registry: Registry) -> None:
@@ -180,6 +131,7 @@ def test_the_reference_has_each_command_once_and_no_other(registry: Registry) ->
 
 
 def test_the_reference_in_the_tree_is_current() -> None:
+    """So a change of who may use a command shows on that page."""
     current = generate.commands_page(generate.full_registry())
     assert generate.COMMANDS_PAGE.read_text("utf-8") == current, "run `python -m bot.generate`"
 
@@ -199,10 +151,6 @@ def test_telegram_can_show_every_menu(registry: Registry, language: str) -> None
 # --- buttons, usage, passwords ---
 
 
-def test_every_button_leads_to_a_command(registry: Registry) -> None:
-    assert set(phrases.BUTTONS) <= set(registry.commands)
-
-
 def test_what_files_alone_can_be_for_has_a_button(registry: Registry) -> None:
     meant = {
         role: [
@@ -213,7 +161,7 @@ def test_what_files_alone_can_be_for_has_a_button(registry: Registry) -> None:
         for role in Role
     }
     assert (meant[Role.ANYONE], meant[Role.STUDENT]) == ([], ["submit"])
-    assert set(meant[Role.INSTRUCTOR]) | set(meant[Role.ADMINISTRATOR]) <= set(phrases.BUTTONS)
+    assert set(meant[Role.INSTRUCTOR]) | set(meant[Role.ADMINISTRATOR]) <= set(labels())
 
 
 def test_the_usage_shows_what_is_needed_and_never_a_password(registry: Registry) -> None:

@@ -9,8 +9,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.core.dates import Calendar
 from bot.core.chat_state import ChatState, Settings, using_locale
+from bot.core.dates import Calendar
 from tests.bot.commands.conftest import Clock
 
 FORWARD = datetime(2027, 3, 28, 1, 0, tzinfo=UTC)

@@ -86,7 +86,7 @@ async def test_nothing_is_sent_until_the_instructor_has_decided(grace: Chatting,
     await grace.press("Confirm")
     await grace.say("/announce pin=yes Never sent.")
     assert await grace.say("cancel") == ["Cancelled /announce. Nothing was saved."]
-    sent = (await client.announcements(await sign_in(client, "ada"))).items
+    sent = (await client.as_user(await sign_in(client, "ada")).announcements()).items
     assert [each.text for each in sent] == ['at="mon 9:00" Lab moves.']
 
 
@@ -98,7 +98,7 @@ async def test_options_next_to_one_that_is_left_out_apply(
     assert "The options of /newassignment are opens=, cutoff=" in asked
     await grace.press("Leave it out")
     await grace.press("Confirm")
-    published = await client.assignment(await sign_in(client, "ada"), "A1")
+    published = await client.as_user(await sign_in(client, "ada")).assignment("A1")
     assert (published.instructions, published.rules.attempts_max) == ("Write it.", 2)
 
 

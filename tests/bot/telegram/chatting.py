@@ -11,10 +11,10 @@ from bot.adapters.telegram import Inbox, Receiver, TelegramAdapter
 from bot.adapters.telegram.absences import AbsenceWatch
 from bot.app import Classroom, menus, run_adapter
 from bot.client import LmsClient
+from bot.commands.registry import build_registry
 from bot.core.dates import Calendar
-from bot.commands import build_registry
-from bot.commands.questions.ask import ShownAnswers
 from bot.core.messages import Handler, Incoming
+from bot.core.shown_answers import ShownAnswers
 from bot.store import BotStore
 from tests.bot.telegram.protocol import Json
 from tests.bot.telegram.running import Remembered

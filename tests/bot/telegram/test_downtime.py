@@ -185,10 +185,10 @@ async def test_work_that_was_sent_in_time_is_late_until_an_instructor_accepts_it
         assert "Sent in time" in card.text
         await bot.handled(ada.say("/submissions accept=S1"))
         await ada.hears("Only instructors")
-        assert (await client.submission(token, "S1")).late_percent == 10
+        assert (await client.as_user(token).submission("S1")).late_percent == 10
         await bot.handled(grace.tap(await grace.hears("Sent in time"), "Accept S1 as in time"))
         await ada.hears("counts as handed in when it was sent")
-    accepted = await client.submission(token, "S1")
+    accepted = await client.as_user(token).submission("S1")
     assert (accepted.late, accepted.late_percent) == (False, 0)
     assert accepted.submitted_at.timestamp() == sent["message"]["date"]
 
@@ -229,5 +229,5 @@ async def test_an_edit_after_the_due_date_was_not_sent_in_time(
     async with world.bot(client) as bot:
         await bot.handled(edit)
         await bot.handled(ada.tap(await ada.hears("A majority."), "Hand in"))
-    late = await client.submission(await sign_in(client, "grace"), "S1")
+    late = await client.as_user(await sign_in(client, "grace")).submission("S1")
     assert (late.text, late.late, late.if_accepted) == ("A majority.", True, None)

@@ -115,7 +115,7 @@ async def test_a_group_that_becomes_a_supergroup_stays_linked_until_its_instruct
     grace.tap(await grace.hears("Send this announcement"), "Confirm")
     await moved.hears("We have moved.")
     root = await sign_in(client, "root")
-    await client.set_disabled(root, "0" * 32, "grace", True)
+    await client.as_user(root).set_disabled("0" * 32, "grace", True)
     await moved.hears("This group is no longer linked to the course. An instructor can link it again")
 
 

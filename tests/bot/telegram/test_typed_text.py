@@ -133,7 +133,9 @@ async def test_a_password_with_markers_is_the_same_everywhere(client: LmsClient,
 async def test_a_password_that_was_stored_without_its_markers_still_works(
     client: LmsClient, ada: Person
 ) -> None:
-    await client.set_password(await sign_in(client, "ada"), "0" * 32, PEOPLE["ada"].password, "mylongsecret")
+    await client.as_user(await sign_in(client, "ada")).set_password(
+        "0" * 32, PEOPLE["ada"].password, "mylongsecret"
+    )
     ada.say("/login `ada`")
     ada.say("my__wrong__secret")
     await ada.hears("Wrong user name or password")

@@ -1,0 +1,28 @@
+"""Notifications with announcements."""
+
+from __future__ import annotations
+
+from bot.client import (
+    Announcement,
+    Event,
+)
+from bot.commands.announcements import router
+from bot.commands.common.notices import new_sentences, open_item_button
+from bot.commands.routing import Notice
+from bot.core.dates import Calendar
+from bot.core.i18n import _
+from protos import lms_pb2 as lms
+
+
+@router.notification(
+    Announcement, lms.EVENT_KIND_ANNOUNCEMENT, lms.EVENT_KIND_ANNOUNCEMENT_EDITED, muted_with="announcements"
+)
+def announced(event: Event, announcement: Announcement, calendar: Calendar) -> Notice:
+    if event.kind == lms.EVENT_KIND_ANNOUNCEMENT:
+        headline = _("Announcement by {author}", author=announcement.author)
+        return Notice(headline, announcement.text)
+    headline = _(
+        "{announcement} by {author} was corrected", announcement=announcement.id, author=announcement.author
+    )
+    words = new_sentences(event, announcement.edits, announcement.text)
+    return Notice(headline, words, open_item_button("announcements", announcement.id))

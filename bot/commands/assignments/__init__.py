@@ -1,0 +1,11 @@
+"""Assignments: their dates and rules, changes, and exceptions for one student."""
+
+from bot.commands.routing import Router, Topic
+from bot.core.i18n import N_
+
+_COMMANDS = (
+    *("assignments", "newassignment", "copyassignment", "changeassignment", "withdrawassignment"),
+    *("extend", "allowattempt", "quiz", "newquiz", "changequiz", "draftquiz"),
+)
+TOPIC = Topic(2, "assignments", N_("Assignments"), _COMMANDS)
+router = Router(TOPIC)

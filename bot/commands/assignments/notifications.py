@@ -1,0 +1,103 @@
+"""Notifications about assignments and quizzes."""
+
+from __future__ import annotations
+
+from bot.client import (
+    Assignment,
+    Event,
+    Extension,
+)
+from bot.commands.assignments import router
+from bot.commands.assignments.differences import describe_change
+from bot.commands.common.notices import of_event, open_item_button
+from bot.commands.common.replies import menu_button
+from bot.commands.routing import Notice
+from bot.core.dates import Calendar
+from bot.core.i18n import _, ngettext
+from bot.core.messages import Button
+from bot.core.richtext import lines
+from protos import lms_pb2 as lms
+
+
+@router.notification(Assignment, lms.EVENT_KIND_ASSIGNMENT_PUBLISHED, muted_with="assignments")
+def published(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
+    if assignment.questions:
+        return _quiz(_("New quiz {quiz}", quiz=assignment.id), assignment, calendar)
+    headline = _("New assignment {assignment}", assignment=assignment.id)
+    return _assignment(headline, assignment, calendar)
+
+
+@router.notification(Assignment, lms.EVENT_KIND_ASSIGNMENT_OPENED, muted_with="assignments")
+def opened(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
+    if assignment.questions:
+        return _quiz(_("Quiz {quiz} is open", quiz=assignment.id), assignment, calendar)
+    headline = _("Assignment {assignment} is open", assignment=assignment.id)
+    return _assignment(headline, assignment, calendar)
+
+
+@router.notification(Assignment, lms.EVENT_KIND_ASSIGNMENT_CHANGED, muted_with="assignments")
+def changed(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
+    headline = _("{assignment} has changed: {title}", assignment=assignment.id, title=assignment.title)
+    change = of_event(event, assignment.changes, lambda each: each.changed_at)
+    details = describe_change(change, calendar) if change else []
+    if change and "due" in change.fields and assignment.extended_due is not None:
+        when = calendar.absolute(assignment.extended_due)
+        details.append(_("Your own due date stays the same: {when}", when=when))
+    return Notice(headline, lines(*details), open_item_button("assignments", assignment.id))
+
+
+@router.notification(Assignment, lms.EVENT_KIND_ASSIGNMENT_WITHDRAWN, muted_with="assignments")
+def withdrawn(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
+    headline = _("{assignment} was withdrawn", assignment=assignment.id)
+    details = _(
+        "{title}: nobody can hand it in any more. Your work and your grade stay readable, but count "
+        "in no total.",
+        title=assignment.title,
+    )
+    return Notice(headline, details, menu_button("assignments"))
+
+
+@router.notification(Extension, lms.EVENT_KIND_EXTENSION_GRANTED, muted_with="assignments")
+def extended(event: Event, extension: Extension, calendar: Calendar) -> Notice:
+    headline = _("Your due date for {assignment} has changed", assignment=extension.assignment_id)
+    details = _("Due {when}", when=calendar.due(extension.due))
+    return Notice(headline, details, open_item_button("assignments", extension.assignment_id))
+
+
+@router.notification(Assignment, lms.EVENT_KIND_ATTEMPT_ALLOWED, muted_with="assignments")
+def attempt_allowed(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
+    if assignment.questions:
+        return _quiz(_("You can take quiz {quiz} again", quiz=assignment.id), assignment, calendar)
+    headline = _("You can hand in {assignment} again", assignment=assignment.id)
+    due = _("Due {when}", when=calendar.due(assignment.due))
+    hand_in = Button(_("Hand in"), f"submit:{assignment.id}")
+    return Notice(headline, lines(assignment.title, due), hand_in)
+
+
+@router.notification(Assignment, lms.EVENT_KIND_DUE_SOON, muted_with="reminders")
+def due_soon(event: Event, assignment: Assignment, calendar: Calendar) -> Notice | None:
+    # The notification may be late, if the user has just signed in again.
+    if assignment.submissions or assignment.due <= calendar.now():
+        return None
+    if assignment.questions:
+        return _quiz(_("Quiz {quiz} closes within a day", quiz=assignment.id), assignment, calendar)
+    headline = _("{assignment} is due within a day", assignment=assignment.id)
+    details = _("{title}: you have not handed it in yet.", title=assignment.title)
+    due = _("Due {when}", when=calendar.due(assignment.due))
+    return Notice(headline, lines(details, due), Button(_("Hand in"), f"submit:{assignment.id}"))
+
+
+def _assignment(headline: str, assignment: Assignment, calendar: Calendar) -> Notice:
+    due = _("Due {when}", when=calendar.due(assignment.due))
+    return Notice(headline, lines(_worth(assignment), due), open_item_button("assignments", assignment.id))
+
+
+def _quiz(headline: str, quiz: Assignment, calendar: Calendar) -> Notice:
+    closes = _("Closes {when}", when=calendar.due(quiz.closes or quiz.due))
+    return Notice(headline, lines(_worth(quiz), closes), Button(_("Start"), f"quiz:{quiz.id}"))
+
+
+def _worth(assignment: Assignment) -> str:
+    return ngettext(
+        "{title}, {count} point", "{title}, {count} points", assignment.maximum / 100, title=assignment.title
+    )

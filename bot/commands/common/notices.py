@@ -1,0 +1,43 @@
+"""The parts of a notification: what the event was about, an excerpt, and a button."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from datetime import datetime
+from typing import TypeVar
+
+from bot.client import Event, TextEdit
+from bot.core.messages import Button
+from bot.core.phrases import open_item
+from bot.core.richtext import Text, quote
+
+T = TypeVar("T")
+
+EXCERPT_CHARACTERS_MAX = 300
+
+
+def of_event(event: Event, messages: Sequence[T], when: Callable[[T], datetime | None]) -> T | None:
+    """The message that the event is about, not a later one; None if something was closed without a
+    message."""
+    found = [
+        each for each in messages if event.happened_at is None or when(each) in {None, event.happened_at}
+    ]
+    return found[-1] if found else None
+
+
+def edit_of_event(event: Event, edits: Sequence[TextEdit]) -> TextEdit | None:
+    return of_event(event, edits, lambda each: each.edited_at)
+
+
+def new_sentences(event: Event, edits: Sequence[TextEdit], text: str) -> Text:
+    """What the correction has added; the whole text if it only removed something."""
+    edit = edit_of_event(event, edits)
+    return excerpt_of(" … ".join(edit.added) if edit and edit.added else text)
+
+
+def open_item_button(command: str, item: str) -> Button:
+    return Button(open_item(item), f"{command}:{item}")
+
+
+def excerpt_of(words: str) -> Text:
+    return quote(words if len(words) <= EXCERPT_CHARACTERS_MAX else words[: EXCERPT_CHARACTERS_MAX - 1] + "…")

@@ -1,0 +1,73 @@
+"""Notifications about grades and regrade requests."""
+
+from __future__ import annotations
+
+from bot.client import (
+    Event,
+    Grade,
+    Regrade,
+)
+from bot.commands.common.notices import excerpt_of, of_event, open_item_button
+from bot.commands.grading import router
+from bot.commands.routing import Notice
+from bot.core.dates import Calendar
+from bot.core.i18n import _
+from bot.core.messages import Button
+from bot.core.phrases import format_points
+from protos import lms_pb2 as lms
+
+
+@router.notification(Grade, lms.EVENT_KIND_GRADE_RELEASED, muted_with="grades")
+def released(event: Event, grade: Grade, calendar: Calendar) -> Notice:
+    if grade.excused:
+        headline = _("You are excused from {title}", title=grade.assignment_title)
+        button = Button(_("Grades"), f"grades:{grade.assignment_id}")
+        return Notice(headline, excerpt_of(grade.feedback), button)
+    headline = _(
+        "{title} was graded: {points} of {points_max}",
+        title=grade.assignment_title,
+        points=format_points(grade.score_hundredths),
+        points_max=format_points(grade.maximum),
+    )
+    button = Button(_("Grades"), f"grades:{grade.assignment_id}")
+    return Notice(headline, excerpt_of(grade.feedback), button)
+
+
+@router.notification(Grade, lms.EVENT_KIND_GRADE_RECALCULATED, muted_with="grades")
+def recalculated(event: Event, grade: Grade, calendar: Calendar) -> Notice:
+    headline = _(
+        "Your score for {title} is now {points} of {points_max}",
+        title=grade.assignment_title,
+        points=format_points(grade.score_hundredths),
+        points_max=format_points(grade.maximum),
+    )
+    details = _("The late penalty was recalculated.")
+    return Notice(headline, details, Button(_("Grades"), f"grades:{grade.assignment_id}"))
+
+
+@router.notification(Regrade, lms.EVENT_KIND_REGRADE_REQUESTED, muted_with="submissions")
+def regrade_requested(event: Event, regrade: Regrade, calendar: Calendar) -> Notice:
+    message = of_event(
+        event, [each for each in regrade.messages if each.by_student], lambda each: each.written_at
+    )
+    headline = _(
+        "{student} requests a regrade of {assignment}",
+        student=regrade.student_name,
+        assignment=regrade.assignment_id,
+    )
+    words = excerpt_of(message.text) if message else ""
+    return Notice(headline, words, open_item_button("regrades", regrade.id), f"resolve:{regrade.id}:close=no")
+
+
+@router.notification(Regrade, lms.EVENT_KIND_REGRADE_REPLIED, muted_with="grades")
+def regrade_replied(event: Event, regrade: Regrade, calendar: Calendar) -> Notice:
+    replies = [each for each in regrade.messages if not each.by_student]
+    message = of_event(event, replies, lambda each: each.written_at)
+    about = {"regrade": regrade.id, "title": regrade.assignment_title}
+    if regrade.resolved and (message is None or message is regrade.messages[-1]):
+        headline = _("{regrade} about {title} was closed", **about)
+    else:
+        headline = _("{regrade} about {title} was answered", **about)
+    on_reply = "" if regrade.resolved else f"regrade:{regrade.assignment_id}"
+    words = excerpt_of(message.text) if message else ""
+    return Notice(headline, words, open_item_button("regrades", regrade.id), on_reply)

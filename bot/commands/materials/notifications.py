@@ -1,0 +1,31 @@
+"""Notifications about materials."""
+
+from __future__ import annotations
+
+from bot.client import (
+    Event,
+    Material,
+)
+from bot.commands.common.notices import open_item_button
+from bot.commands.materials import router
+from bot.commands.routing import Notice
+from bot.core.dates import Calendar
+from bot.core.i18n import _
+from protos import lms_pb2 as lms
+
+
+@router.notification(Material, lms.EVENT_KIND_MATERIAL_PUBLISHED, muted_with="materials")
+def published(event: Event, material: Material, calendar: Calendar) -> Notice:
+    headline = _("New material {material}", material=material.id)
+    return Notice(headline, material.title, open_item_button("materials", material.id))
+
+
+@router.notification(Material, lms.EVENT_KIND_MATERIAL_WITHDRAWN, muted_with="materials")
+def withdrawn(event: Event, material: Material, calendar: Calendar) -> Notice:
+    return Notice(_("{material} was withdrawn", material=material.id), material.title)
+
+
+@router.notification(Material, lms.EVENT_KIND_MATERIAL_UPDATED, muted_with="materials")
+def updated(event: Event, material: Material, calendar: Calendar) -> Notice:
+    headline = _("{material} was updated", material=material.id)
+    return Notice(headline, material.title, open_item_button("materials", material.id))

@@ -1,0 +1,20 @@
+"""Notifications about the own account."""
+
+from __future__ import annotations
+
+from bot.client import (
+    Event,
+    User,
+)
+from bot.commands.people import router
+from bot.commands.routing import Notice
+from bot.core.dates import Calendar
+from bot.core.i18n import _
+from protos import lms_pb2 as lms
+
+
+@router.notification(User, lms.EVENT_KIND_USER_RENAMED, muted_with="")
+def renamed(event: Event, user: User, calendar: Calendar) -> Notice:
+    headline = _("Your name in this course is now {name}", name=user.display_name)
+    details = _("Your user name is {username}. Use it when you sign in.", username=user.username)
+    return Notice(headline, details)

@@ -1,0 +1,11 @@
+"""Questions to the tutor and the instructors, their answers, and the FAQ."""
+
+from bot.commands.routing import Router, Topic
+from bot.core.i18n import N_
+
+_COMMANDS = (
+    *("ask", "questions", "followup", "rate", "inbox", "answer", "resolve", "reveal", "faq", "publish"),
+    *("rephrase", "source", "endorse", "correct", "tutor"),
+)
+TOPIC = Topic(5, "questions", N_("Questions"), _COMMANDS)
+router = Router(TOPIC)

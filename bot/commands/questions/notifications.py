@@ -1,0 +1,116 @@
+"""Notifications about questions and answers."""
+
+from __future__ import annotations
+
+from bot.client import (
+    Event,
+    Query,
+)
+from bot.commands.common.notices import edit_of_event, excerpt_of, new_sentences, of_event, open_item_button
+from bot.commands.questions import router
+from bot.commands.questions.answers import answer_text
+from bot.commands.questions.ask import ASKS_ON, answer_buttons, handover_button, instructors_offer
+from bot.commands.routing import Notice
+from bot.core.dates import Calendar
+from bot.core.i18n import _
+from bot.core.messages import Button
+from bot.core.richtext import lines
+from protos import lms_pb2 as lms
+
+
+@router.notification(Query, lms.EVENT_KIND_QUERY_ASKED, muted_with="questions")
+def asked(event: Event, query: Query, calendar: Calendar) -> Notice:
+    button = Button(_("Answer"), f"answer:{query.id}")
+    return Notice(
+        _("{pseudonym} asks {query}", pseudonym=query.pseudonym, query=query.id),
+        excerpt_of(query.text),
+        button,
+        f"answer:{query.id}",
+    )
+
+
+@router.notification(Query, lms.EVENT_KIND_QUERY_FOLLOWED_UP, muted_with="questions")
+def followed_up(event: Event, query: Query, calendar: Calendar) -> Notice:
+    follow_ups = of_event(event, query.follow_ups, lambda each: each.asked_at)
+    words = follow_ups.text if follow_ups else ""
+    if words:
+        headline = _("{pseudonym} has a follow-up to {query}", pseudonym=query.pseudonym, query=query.id)
+    else:
+        headline = _(
+            "{pseudonym} asks for an instructor in {query}", pseudonym=query.pseudonym, query=query.id
+        )
+    return Notice(
+        headline,
+        excerpt_of(words or query.text),
+        open_item_button("questions", query.id),
+        f"answer:{query.id}",
+    )
+
+
+@router.notification(Query, lms.EVENT_KIND_ANSWER_DOUBTED, muted_with="questions")
+def doubted(event: Event, query: Query, calendar: Calendar) -> Notice:
+    return Notice(
+        _doubted(query), excerpt_of(query.text), open_item_button("questions", query.id), f"answer:{query.id}"
+    )
+
+
+def _doubted(query: Query) -> str:
+    if query.tutor_answer is not None and query.tutor_answer.abstained:
+        return _("The tutor's passages did not help with {query}", query=query.id)
+    return _("A student rated the tutor's answer to {query} as wrong", query=query.id)
+
+
+@router.notification(Query, lms.EVENT_KIND_QUERY_ANSWERED, muted_with="answers")
+def answered(event: Event, query: Query, calendar: Calendar) -> Notice:
+    answer = of_event(event, query.answers, lambda each: each.answered_at)
+    headline = _("Your question {query} was answered", query=query.id)
+    if answer is None or not answer.by_tutor:
+        excerpt = excerpt_of(answer.text if answer else "")
+        return Notice(headline, excerpt, open_item_button("questions", query.id), f"followup:{query.id}")
+    if answer.abstained and answer.citations:
+        headline = _("The tutor is not sure about {query}", query=query.id)
+    elif answer.abstained:
+        headline = _("The tutor has no answer to {query}", query=query.id)
+    details = lines(answer_text(answer, calendar), *instructors_offer(query))
+    return Notice(headline, details, on_reply=ASKS_ON, buttons=answer_buttons(query))
+
+
+@router.notification(Query, lms.EVENT_KIND_ANSWER_EDITED, muted_with="answers")
+def edited(event: Event, query: Query, calendar: Calendar) -> Notice:
+    headline = _("An answer to your question {query} was corrected", query=query.id)
+    edited = next((each for each in query.answers if edit_of_event(event, each.edits)), None)
+    words = new_sentences(event, edited.edits, edited.text) if edited else ""
+    return Notice(headline, words, open_item_button("questions", query.id), f"followup:{query.id}")
+
+
+@router.notification(Query, lms.EVENT_KIND_ANSWER_REVIEWED, muted_with="answers")
+def reviewed(event: Event, query: Query, calendar: Calendar) -> Notice:
+    corrections = [each for each in query.answers if each.correction]
+    valid = corrections[-1] if corrections else query.tutor_answer
+    headline = _("Your question {query} was reviewed by an instructor", query=query.id)
+    return Notice(
+        headline,
+        excerpt_of(valid.text if valid else ""),
+        open_item_button("questions", query.id),
+        f"followup:{query.id}",
+    )
+
+
+@router.notification(Query, lms.EVENT_KIND_TUTOR_DELAYED, muted_with="answers")
+def tutor_delayed(event: Event, query: Query, calendar: Calendar) -> Notice | None:
+    if query.answers:
+        return None  # The answer has its own notification.
+    headline = _("The tutor is offline and has not answered {query}", query=query.id)
+    details = _("Your question is saved and will be answered. You can also ask an instructor.")
+    return Notice(headline, details, handover_button(query))
+
+
+@router.notification(Query, lms.EVENT_KIND_TUTOR_OFF, muted_with="answers")
+def tutor_off(event: Event, query: Query, calendar: Calendar) -> Notice | None:
+    if query.answers:
+        return None  # The answer has its own notification.
+    headline = _("The tutor was turned off before it answered {query}", query=query.id)
+    details = _(
+        "Your question is saved, in case the tutor is turned on again. You can also ask an instructor."
+    )
+    return Notice(headline, details, handover_button(query))

@@ -1,0 +1,34 @@
+"""Collects the commands of all packages, in the order of the help and the menus."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from bot.client import LmsClient
+from bot.commands.chat.exposed_secrets import revoke_secret
+from bot.commands.chat.help import ESSENTIALS
+from bot.commands.chat.session import FIRST_STEPS
+from bot.commands.questions import plain_questions
+from bot.commands.routing import routers, topics
+from bot.core.command import Registry, Services
+from bot.core.dates import Calendar
+from bot.core.shown_answers import ShownAnswers
+
+
+def build_registry(client: LmsClient, calendar: Calendar, shown_answers: ShownAnswers) -> Registry:
+    """`calendar` is the course's clock and time zone; the chats' Notifier shares `shown_answers`."""
+    registry = Registry(
+        first_steps=FIRST_STEPS,
+        essentials=ESSENTIALS,
+        items={"A": "assignments", "M": "materials", "Q": "questions", "S": "submissions"},
+        answers=plain_questions.command_for,
+        revoke_secret=revoke_secret,
+        services=Services(client, calendar, shown_answers),
+    )
+    commands = [command for router in routers() for command in router.commands(calendar)]
+    named = {name for topic in topics() for name in topic.commands}
+    for topic in topics():
+        for name in topic.commands:
+            registry.add(replace(each, topic=topic.key) for each in commands if each.name == name)
+        registry.add(each for each in commands if each.topic == topic.key and each.name not in named)
+    return registry

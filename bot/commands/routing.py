@@ -1,0 +1,144 @@
+"""How a package of `bot.commands` declares its commands and notifications, and how they are found."""
+
+from __future__ import annotations
+
+import pkgutil
+from collections.abc import Callable
+from dataclasses import dataclass, field, replace
+from functools import cache
+from importlib import import_module
+from typing import Any, TypedDict, TypeVar, Unpack
+
+from bot.client import Event, LmsClient
+from bot.core.command import Arg, Command, Confirm, Conversation, Run
+from bot.core.dates import Calendar
+from bot.core.i18n import LazyText
+from bot.core.messages import Button, Role
+from bot.core.richtext import Text
+from protos.lms_pb2 import EventKind
+
+Chat = Conversation[LmsClient]
+"""What a command gets: the user, the classroom (`lms`) and the calendar."""
+
+Handler = TypeVar("Handler", bound=Run)
+Item = TypeVar("Item")
+AnyArg = Arg | Callable[[Calendar], Arg]
+"""An argument with a date is a function of the course's calendar."""
+
+
+@dataclass(frozen=True, slots=True)
+class Topic:
+    """A page of the help."""
+
+    place: int
+    """Among the topics."""
+    key: str
+    title: LazyText
+    commands: tuple[str, ...]
+    """Their names, in the order of the help and the menu. A command that no topic names comes last in the
+    topic of its package."""
+
+
+@dataclass(frozen=True, slots=True)
+class Notice:
+    """The content of a notification."""
+
+    headline: str
+    details: Text | str = ""
+    buttons: tuple[tuple[Button, ...], ...] | Button = ()
+    on_reply: str = ""
+    """As Reply.on_reply."""
+
+
+Notify = Callable[[Event, Item, Calendar], Notice | None]
+"""Gets the event, its item, and the calendar when it is read. Returns None if the user needs no message."""
+
+
+@dataclass(frozen=True, slots=True)
+class Notification:
+    item: type
+    write: Notify[Any]
+    muted_with: str
+    """What users turn off in /settings to get none; empty if they cannot."""
+
+
+class Options(TypedDict, total=False):
+    """The optional fields of Command, which describes them."""
+
+    confirm: Confirm
+    confirms: LazyText
+    confirm_label: LazyText
+    for_sender: bool
+    collects: bool
+    aside: bool
+    begun_by_question: bool
+    lists: tuple[str, ...]
+    label: LazyText
+
+
+@dataclass(slots=True)
+class Router:
+    """Each package has one, named `router`, in its `__init__.py`."""
+
+    topic: Topic
+    notifications: dict[EventKind.ValueType, Notification] = field(default_factory=dict)
+    _declared: list[tuple[Command, tuple[AnyArg, ...]]] = field(default_factory=list)
+
+    def command(
+        self,
+        name: str,
+        summary: LazyText,
+        example: str,
+        roles: frozenset[Role],
+        *args: AnyArg,
+        **options: Unpack[Options],
+    ) -> Callable[[Handler], Handler]:
+        """Makes the function the handler of `/name`."""
+
+        def declare(handler: Handler) -> Handler:
+            command = Command(name, summary, example, handler, roles, topic=self.topic.key, **options)
+            self._declared.append((command, args))
+            return handler
+
+        return declare
+
+    def notification(
+        self, item: type[Item], *kinds: EventKind.ValueType, muted_with: str
+    ) -> Callable[[Notify[Item]], Notify[Item]]:
+        """Makes the function write the notification for these kinds of events, which are about an `item`."""
+
+        def declare(write: Notify[Item]) -> Notify[Item]:
+            self.notifications |= dict.fromkeys(kinds, Notification(item, write, muted_with))
+            return write
+
+        return declare
+
+    def commands(self, calendar: Calendar) -> list[Command]:
+        return [
+            replace(command, args=tuple(arg if isinstance(arg, Arg) else arg(calendar) for arg in args))
+            for command, args in self._declared
+        ]
+
+
+@cache
+def routers() -> tuple[Router, ...]:
+    """Imports every module of `bot.commands`, so a new one needs no entry in a list."""
+    root = import_module("bot.commands")
+    modules = [import_module(each.name) for each in pkgutil.walk_packages(root.__path__, "bot.commands.")]
+    return tuple(each.router for each in modules if hasattr(each, "__path__") and hasattr(each, "router"))
+
+
+def topics() -> list[Topic]:
+    return sorted({router.topic for router in routers()}, key=lambda topic: topic.place)
+
+
+@cache
+def labels() -> dict[str, LazyText]:
+    """Command.label by the name of the command."""
+    declared = (command for router in routers() for command, _args in router._declared)
+    return {command.name: command.label for command in declared if command.label}
+
+
+@cache
+def notifications() -> dict[EventKind.ValueType, Notification]:
+    return {kind: each for router in routers() for kind, each in router.notifications.items()}

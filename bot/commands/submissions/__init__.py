@@ -1,0 +1,8 @@
+"""Submissions: hand in work, look at it, and download it."""
+
+from bot.commands.routing import Router, Topic
+from bot.core.i18n import N_
+
+_COMMANDS = ("submit", "submissions", "download", "missing", "team", "teams", "setteams")
+TOPIC = Topic(3, "submissions", N_("Submissions"), _COMMANDS)
+router = Router(TOPIC)

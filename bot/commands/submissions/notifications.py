@@ -1,0 +1,67 @@
+"""Notifications about submissions."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from bot.client import (
+    Event,
+    Submission,
+)
+from bot.commands.common.notices import open_item_button
+from bot.commands.common.replies import menu_button
+from bot.commands.routing import Notice
+from bot.commands.submissions import router, sent_earlier
+from bot.commands.submissions.submissions import student_names_of
+from bot.core.dates import Calendar
+from bot.core.i18n import _, ngettext
+from bot.core.messages import Button
+from bot.core.phrases import excerpt
+from bot.core.richtext import lines
+from protos import lms_pb2 as lms
+
+ASSIGNMENTS_MAX = 10
+
+
+@router.notification(Submission, lms.EVENT_KIND_SUBMISSION_RECEIVED, muted_with="submissions")
+def received(event: Event, submission: Submission, calendar: Calendar) -> Notice:
+    headline = _(
+        "{student} handed in {submission}", student=student_names_of(submission), submission=submission.id
+    )
+    attempt = {"assignment": submission.assignment_id, "attempt": submission.attempt}
+    if submission.held:
+        details = _("{assignment}, after the cut-off", assignment=submission.assignment_id)
+    elif submission.late:
+        details = _("{assignment}, attempt {attempt}, late", **attempt)
+    else:
+        details = _("{assignment}, attempt {attempt}", **attempt)
+    if submission.if_accepted is not None:
+        buttons = (*sent_earlier.accept_buttons(submission), open_item_button("submissions", submission.id))
+        text = lines(details, *sent_earlier.details(submission, calendar))
+        return Notice(headline, text, buttons=tuple((each,) for each in buttons))
+    # It shows the work, with a button for the grade.
+    return Notice(headline, details, Button(_("Grade"), f"submissions:{submission.id}"))
+
+
+@router.notification(Submission, lms.EVENT_KIND_SENT_TIME_ACCEPTED, muted_with="assignments")
+def sent_time_accepted(event: Event, submission: Submission, calendar: Calendar) -> Notice:
+    headline = _(
+        "Your work for {assignment} counts as handed in when it was sent",
+        assignment=submission.assignment_id,
+    )
+    details = calendar.absolute(submission.submitted_at)
+    return Notice(headline, details, open_item_button("submissions", submission.id))
+
+
+def many_received(submissions: Sequence[Submission]) -> Notice:
+    """One notification for many submissions."""
+    count = ngettext("{count} new submission", "{count} new submissions", len(submissions))
+    students: dict[str, dict[str, None]] = {}
+    for submission in submissions:
+        students.setdefault(submission.assignment_id, {})[student_names_of(submission)] = None
+    details = [excerpt(f"{assignment}: {', '.join(names)}", 100) for assignment, names in students.items()]
+    shown, buttons = details[:ASSIGNMENTS_MAX], [menu_button("pending")]
+    if waiting := sum(each.if_accepted is not None for each in submissions):
+        shown.append(sent_earlier.headline(waiting))
+        buttons.append(sent_earlier.list_button())
+    return Notice(count, lines(*shown), tuple((each,) for each in buttons))

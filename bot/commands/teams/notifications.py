@@ -1,0 +1,59 @@
+"""Notifications about teams."""
+
+from __future__ import annotations
+
+from bot.client import (
+    Assignment,
+    Event,
+    Submission,
+    Team,
+)
+from bot.commands.common.notices import open_item_button
+from bot.commands.common.replies import menu_button
+from bot.commands.routing import Notice
+from bot.commands.teams import router
+from bot.commands.teams.teams import member_names, own_members, team_buttons
+from bot.core.dates import Calendar
+from bot.core.i18n import _, ngettext
+from bot.core.phrases import item_label
+from protos import lms_pb2 as lms
+
+
+@router.notification(Team, lms.EVENT_KIND_TEAM_CHANGED, muted_with="assignments")
+def team_changed(event: Event, team: Team, calendar: Calendar) -> Notice:
+    title = item_label(team.assignment_id, team.assignment_title)
+    names = member_names(team.joined)
+    if team.invited:
+        headline = ngettext(
+            "{names} invites you to a team for {assignment}",
+            "{names} invite you to a team for {assignment}",
+            len(team.joined),
+            names=names,
+            assignment=title,
+        )
+    else:
+        headline = own_members(team)
+    shared = len(team.joined) > 1 or team.invited
+    details = _("What one of you hands in counts for all.") if shared else ""
+    return Notice(headline, details, buttons=tuple((each,) for each in team_buttons(team)))
+
+
+@router.notification(Assignment, lms.EVENT_KIND_TEAM_SIZE_CHANGED, muted_with="assignments")
+def size_changed(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
+    title = item_label(assignment.id, assignment.title)
+    if assignment.team_max < 2:
+        return Notice(_("Everybody hands in {assignment} alone", assignment=title))
+    headline = _("You can hand in {assignment} as a team", assignment=title)
+    details = _("Up to {count} students can work together.", count=assignment.team_max)
+    return Notice(headline, details, menu_button("team", assignment.id))
+
+
+@router.notification(Submission, lms.EVENT_KIND_TEAM_SUBMITTED, muted_with="assignments")
+def submitted(event: Event, submission: Submission, calendar: Calendar) -> Notice:
+    headline = _(
+        "{student} handed in {assignment} for your team",
+        student=submission.team[0].display_name if submission.team else submission.student_name,
+        assignment=submission.assignment_id,
+    )
+    details = _("It is your attempt {attempt}.", attempt=submission.attempt)
+    return Notice(headline, details, open_item_button("submissions", submission.id))

@@ -1,0 +1,55 @@
+"""Keeps an answer from being shown twice: in the reply to a question, and as a notification."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from collections.abc import Iterable
+from dataclasses import dataclass, field
+from datetime import datetime
+
+EVENT_SECONDS = 600.0
+"""How long after the reply the event of the answer may arrive."""
+
+
+@dataclass(slots=True)
+class _Wait:
+    expires_at: float
+    is_over: asyncio.Event = field(default_factory=asyncio.Event)
+    shown: frozenset[datetime] = frozenset()
+
+
+class ShownAnswers:
+    """The answers that a reply to /ask shows, so that the notifier skips their events.
+
+    An event can arrive before the reply is complete, so the notifier waits for the reply. Answers are
+    identified by their time. Entries expire, so that no question stays muted.
+    """
+
+    def __init__(self) -> None:
+        self._waits: dict[tuple[str, str], _Wait] = {}
+
+    def begin(self, chat: str, query_id: str, seconds: float) -> None:
+        now = time.monotonic()
+        self._waits = {waited: wait for waited, wait in self._waits.items() if wait.expires_at > now}
+        self._waits[chat, query_id] = _Wait(now + seconds)
+
+    def end(self, chat: str, query_id: str, shown: Iterable[datetime]) -> None:
+        """`shown`: the times of the answers in the reply."""
+        wait = self._waits.get((chat, query_id))
+        if wait is not None:
+            wait.shown = frozenset(shown)
+            wait.expires_at = time.monotonic() + EVENT_SECONDS
+            wait.is_over.set()
+
+    async def is_shown(self, chat: str, query_id: str, answered_at: datetime) -> bool:
+        """Whether the reply contains this answer. Waits until the reply is complete."""
+        wait = self._waits.get((chat, query_id))
+        if wait is None:
+            return False
+        try:
+            async with asyncio.timeout(wait.expires_at - time.monotonic()):
+                await wait.is_over.wait()
+        except TimeoutError:
+            return False
+        return answered_at in wait.shown

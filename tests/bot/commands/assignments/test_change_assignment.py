@@ -1,0 +1,128 @@
+"""/changeassignment and /withdrawassignment."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable
+from dataclasses import replace
+from datetime import UTC, datetime, timedelta
+from zoneinfo import ZoneInfo
+
+import grpc
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from bot.client import LmsClient
+from bot.commands.assignments import assignment_rules
+from bot.commands.assignments.change_assignment import FIELDS, ChangeAssignment
+from bot.commands.assignments.differences import late_words
+from bot.core.command import BASIS, BadFiles, BadValue, Card, Registry
+from bot.core.dates import Calendar
+from bot.core.messages import Role
+from lms_cluster.node.replication import Proposer
+from tests.bot.client.scripted_node import ScriptedNode, refused
+from tests.bot.commands.chatting import Chat
+from tests.bot.commands.conftest import Clock
+
+Chats = Callable[[str], Awaitable[Chat]]
+VALUES = {
+    "due": "+9d",
+    "title": "Leaders",
+    "instructions": "Why odd?",
+    "files": "new",
+    "points": "30",
+    "cutoff": "+12d",
+    "late": "10%/day min=40%",
+    "rubric": "clarity:8,proof:12",
+    "opens": "-1d",
+    "attempts": "2",
+}
+
+
+async def assign(chat: Chats, **values: object) -> str:
+    """Due on Friday, 6 November, 18:00 in Berlin."""
+    due = datetime(2026, 11, 6, 17, 0, tzinfo=UTC)
+    reply = await (await chat("grace")).run("newassignment", title="Clocks", points=10, due=due, **values)
+    return reply.buttons[0][0].data.split(":")[1]
+
+
+async def card(chat: Chat, assignment: str, field: str, value: str, *names: str) -> Card:
+    files = tuple(chat.attach(name, name.encode()) for name in names)
+    values = {"assignment": assignment, "field": field, "value": value, "files": files}
+    confirm = chat.preview("changeassignment")
+    shown = await confirm(values)
+    assert isinstance(shown, Card)
+    return shown
+
+
+async def test_every_field_can_be_changed_as_the_card_says(chat: Chats) -> None:
+    grace, assignment = await chat("grace"), await assign(chat)
+    for field in FIELDS:
+        shown = await card(grace, assignment, field, VALUES[field], *(["a.csv"] if field == "files" else []))
+        changes = [line for line in shown.reply.text.plain.splitlines() if "→" in line]
+        assert changes, field
+        reply = await grace.run("changeassignment", **{BASIS: shown.basis})
+        assert set(changes) <= set(reply.text.plain.splitlines())
+
+
+async def test_a_relative_date_means_what_the_card_shows(chat: Chats, clock: Clock) -> None:
+    grace, assignment = await chat("grace"), await assign(chat)
+    shown = await card(grace, assignment, "due", "+7d")
+    clock.pass_by(timedelta(days=1))
+    reply = await grace.run("changeassignment", **{BASIS: shown.basis})
+    assert "→ Tue 10 Nov 2026 23:59 CET" in reply.text.plain
+
+
+async def test_the_cutoff_keeps_its_time_of_day_when_summer_time_begins(chat: Chats) -> None:
+    cutoff = datetime(2026, 11, 7, 17, 0, tzinfo=UTC)
+    grace, assignment = await chat("grace"), await assign(chat, cutoff=cutoff)
+    shown = await card(grace, assignment, "due", "2027-04-02 18:00")
+    assert "Late work accepted until: Sat 7 Nov 2026 18:00 CET → Sat 3 Apr 2027 18:00 CEST" in (
+        shown.reply.text.plain
+    )
+
+
+async def test_a_file_for_another_field_is_not_ignored(chat: Chats) -> None:
+    grace, assignment = await chat("grace"), await assign(chat)
+    with pytest.raises(BadFiles, match="Only files and instructions"):
+        await card(grace, assignment, "title", "Leaders", "a.csv")
+
+
+async def test_both_commands_wait_until_all_nodes_know_them(
+    chat: Chats, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    grace, assignment = await chat("grace"), await assign(chat)
+    monkeypatch.setattr(Proposer, "outdated_nodes", lambda proposer: ["n2"])
+    with pytest.raises(BadValue, match="then type /changeassignment again"):
+        await card(grace, assignment, "title", "Leaders")
+    with pytest.raises(BadValue, match="then type /withdrawassignment again"):
+        await grace.run("withdrawassignment", assignment=assignment)
+    monkeypatch.undo()
+    assert "1 assignment" in (await (await chat("ada")).run("assignments")).text.plain
+
+
+async def test_a_node_of_the_first_release_refuses_in_the_same_words(registry: Registry) -> None:
+    unknown = {"field 32": "is unknown in PostRequest"}
+    node = ScriptedNode([refused(grpc.StatusCode.INVALID_ARGUMENT, "INVALID_FIELD", "field 32", unknown)])
+    await node.start()
+    client = LmsClient({"n1": node.address})
+    grace = Chat(registry)
+    grace.sign_in("token", "grace", Role.INSTRUCTOR)
+    try:
+        command = ChangeAssignment(client, Calendar(lambda: datetime.now(UTC), ZoneInfo("UTC")))
+        with pytest.raises(BadValue, match="some course servers run an older release"):
+            await command.withdraw(grace, {"assignment": "A1"})
+    finally:
+        await client.close()
+        await node.stop()
+
+
+@given(
+    st.integers(1, 100),
+    st.sampled_from(["hour", "day", "week", "5h", "36h"]),
+    st.integers(0, 100),
+)
+def test_late_penalties_are_shown_as_they_are_typed(percent: int, interval: str, minimum: int) -> None:
+    typed = f"{percent}%/{interval}"
+    policy = replace(assignment_rules.late(typed), minimum_percent=minimum)
+    assert late_words(policy) == (f"{typed} min={minimum}%" if minimum else typed)

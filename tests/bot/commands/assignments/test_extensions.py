@@ -1,0 +1,69 @@
+"""/allowattempt asks for a new due date if the old one has passed."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable
+from datetime import timedelta
+
+import pytest
+
+from bot.client import AssignmentRules, LmsClient, LmsError, team_change
+from tests.bot.commands.chatting import Chat
+from tests.bot.commands.conftest import Clock
+
+Chats = Callable[[str], Awaitable[Chat]]
+
+
+@pytest.fixture
+async def grace(chat: Chats, clock: Clock, client: LmsClient) -> Chat:
+    """Ada has handed in A1, which can be done once. It is due in a day, and closes a day later."""
+    grace, due = await chat("grace"), clock() + timedelta(days=1)
+    rules = AssignmentRules(cutoff=due + timedelta(days=1), attempts_max=1)
+    await client.as_user(grace.token).add_assignment("0" * 32, "Clocks", "", 10, due, rules)
+    await (await chat("ada")).run("submit", assignment="A1", text="Ticks.")
+    return grace
+
+
+async def question(chat: Chat) -> tuple[str, list[str]]:
+    """What the bot asks about the due date, and the labels of its buttons."""
+    arg = next(arg for arg in chat.command("allowattempt").args if arg.name == "due")
+    assert arg.parts is not None
+    assert arg.choices is not None
+    values = {"assignment": "A1", "student": "ada", "due": None}
+    part = await arg.parts(chat, values)
+    if part is None:
+        return "", []
+    return str(part.prompt), [choice.label for choice in await arg.choices(chat, values)]
+
+
+async def test_a_date_is_asked_for_once_the_old_one_has_passed(grace: Chat, clock: Clock) -> None:
+    assert await question(grace) == ("", [])
+    clock.pass_by(timedelta(days=1, hours=1))
+    asked = "A1 was due Wed 4 Nov 2026 13:00 CET. Until when can Ada hand in? For example +2d."
+    assert await question(grace) == (asked, ["No new date: it will be late"])
+    card = await grace.card("allowattempt", assignment="A1", student="ada", due="")
+    assert "Due 60 minutes ago (Wed 4 Nov 2026 13:00 CET): it will be late" in card.text.plain
+    clock.pass_by(timedelta(days=1))
+    assert await question(grace) == (asked, [])
+
+
+async def test_after_the_cut_off_there_is_no_attempt_without_a_date(
+    grace: Chat, clock: Clock, chat: Chats
+) -> None:
+    clock.pass_by(timedelta(days=3))
+    with pytest.raises(LmsError) as caught:
+        await grace.card("allowattempt", assignment="A1", student="ada", due="")
+    assert caught.value.violations["due"] == "A1 closed on Thu 5 Nov 2026 13:00 CET."
+    due = clock() + timedelta(days=1)
+    card = await grace.card("allowattempt", assignment="A1", student="ada", due=due)
+    assert "Due in 24 hours" in card.text.plain
+    await grace.run("allowattempt", assignment="A1", student="ada", due=due)
+    reply = await (await chat("ada")).run("submit", assignment="A1", text="Tocks.")
+    assert "attempt 2 of A1" in reply.text.plain
+    assert "LATE" not in reply.text.plain
+
+
+async def test_the_card_names_the_team_that_gets_the_attempt(grace: Chat, client: LmsClient) -> None:
+    await client.as_user(grace.token).set_teams("1" * 32, team_change("A1", [["ada", "linus"]], None))
+    card = await grace.card("allowattempt", assignment="A1", student="ada")
+    assert card.text.plain.startswith("Allow Ada and Linus another attempt at A1: Clocks?")

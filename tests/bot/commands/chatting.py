@@ -1,0 +1,162 @@
+"""A Conversation for tests: one person, signed in or not, saying one thing after another."""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Awaitable, Callable
+from typing import Any
+
+from bot.client import LmsClient
+from bot.core.chat_state import Dialog, Settings
+from bot.core.command import PAST_TERM, Card, Command, NoCard, Registry, Values
+from bot.core.errors import NotSignedIn
+from bot.core.i18n import AnyText
+from bot.core.messages import Button, FileRef, Incoming, Reply, Role, StreamedReply
+from tests.world import PEOPLE
+
+
+class Chat:
+    def __init__(self, registry: Registry) -> None:
+        self.registry = registry
+        self.incoming = Incoming("test", "chat", "1")
+        self._request_id = secrets.token_hex(16)
+        self.contents: dict[str, bytes] = {}
+        """By file handle."""
+        self.role = Role.ANYONE
+        self.administers = False
+        self.settings = Settings()
+        self.bases: dict[str, str] = {}
+        """Of the buttons that do a command again, by label."""
+        self.said: list[Reply | StreamedReply] = []
+        self.drafts: list[Dialog] = []
+        self._token = ""
+        self.pages_read: dict[str, int] = {}
+        self._username = ""
+        self.dry_run = False
+        self.client = registry.services.client
+        self.calendar = registry.services.calendar
+        self.shown_answers = registry.services.shown_answers
+
+    @property
+    def lms(self) -> LmsClient:
+        return self.client.as_user(self.token)
+
+    @property
+    def request_id(self) -> str:
+        return secrets.token_hex(16) if self.dry_run else self._request_id
+
+    @property
+    def token(self) -> str:
+        if not self._token:
+            raise NotSignedIn
+        return self._token
+
+    @property
+    def username(self) -> str:
+        return self._username
+
+    def change_settings(self, settings: Settings) -> None:
+        self.settings = settings
+
+    async def fetch(self, file: FileRef) -> bytes:
+        return self.contents[file.handle]
+
+    def again(self, label: AnyText, basis: str) -> Button:
+        self.bases[str(label)] = basis
+        return Button(str(label), "repeat:")
+
+    def sign_in_link(self, code: str) -> str:
+        return f"/start {code}"
+
+    async def send(self, reply: Reply | StreamedReply) -> None:
+        self.said.append(reply)
+
+    @property
+    def roles(self) -> frozenset[Role]:
+        return frozenset({self.role, Role.ADMINISTRATOR} if self.administers else {self.role})
+
+    def sign_in(
+        self,
+        token: str,
+        username: str,
+        role: Role,
+        since: str = "",
+        *,
+        administers: bool = False,
+        former_usernames: tuple[str, ...] = (),
+    ) -> None:
+        self._token, self._username = token, username
+        self.change_role(role, administers=administers)
+
+    def change_role(self, role: Role, *, administers: bool) -> None:
+        self.role, self.administers = role, administers
+
+    def sign_out(self) -> None:
+        self._token, self._username = "", ""
+        self.change_role(Role.ANYONE, administers=False)
+
+    def page_read(self, material_id: str) -> int:
+        return self.pages_read.get(material_id, 1)
+
+    def keep_page_read(self, material_id: str, page: int) -> None:
+        self.pages_read[material_id] = page
+
+    def show_term(self, number: int, name: str) -> None:
+        PAST_TERM.set(number)
+
+    # --- for tests ---
+
+    def attach(self, name: str, content: bytes) -> FileRef:
+        self.contents[name] = content
+        return FileRef(name, "application/octet-stream", len(content), name)
+
+    def command(self, name: str) -> Command:
+        return self.registry.commands[name]
+
+    async def run(self, name: str, **values: Any) -> Reply:
+        """Run a command with these values, the others missing; a growing reply is read to its end."""
+        self._request_id = secrets.token_hex(16)
+        return await self.run_again(name, **values)
+
+    async def run_again(self, name: str, **values: Any) -> Reply:
+        """Run a command with the request id of the one before."""
+        reply = await self.command(name).run(self, self._complete(name, values))
+        if isinstance(reply, StreamedReply):
+            async for _ in reply.pieces:
+                pass
+            return reply.final
+        return reply
+
+    def preview(self, name: str) -> Callable[[Values], Awaitable[Reply | Card | NoCard | None]]:
+        """The command's `confirm`, called as the core calls it."""
+
+        async def confirm(values: Values) -> Reply | Card | NoCard | None:
+            self.dry_run = True
+            try:
+                return await self.command(name).confirm(self, values)
+            finally:
+                self.dry_run = False
+
+        return confirm
+
+    async def card(self, name: str, **values: Any) -> Reply:
+        shown = await self.preview(name)(self._complete(name, values))
+        if isinstance(shown, Card):
+            return shown.reply
+        assert isinstance(shown, Reply)
+        return shown
+
+    def _complete(self, name: str, values: dict[str, Any]) -> dict[str, Any]:
+        empty = {arg.name: () if arg.files else None for arg in self.command(name).args}
+        return {**empty, **values}
+
+
+async def chat_of(client: LmsClient, registry: Registry, username: str) -> Chat:
+    chat = Chat(registry)
+    session = await client.login(username, PEOPLE[username].password)
+    chat.sign_in(session.token, username, Role(session.user.role))
+    return chat
+
+
+def labels(reply: Reply) -> list[str]:
+    return [button.label for row in reply.buttons for button in row]

@@ -1,0 +1,48 @@
+"""No part of a material's file is left out or unreadable without a word."""
+
+from __future__ import annotations
+
+import io
+import zipfile
+from collections.abc import Awaitable, Callable
+
+import pytest
+
+from tests.bot.commands.chatting import Chat
+
+Chats = Callable[[str], Awaitable[Chat]]
+
+
+def archive(*names: str) -> bytes:
+    content = io.BytesIO()
+    with zipfile.ZipFile(content, "w") as written:
+        for name in names:
+            written.writestr(name, "Clocks drift.")
+    return content.getvalue()
+
+
+async def test_the_files_of_an_archive_that_were_not_read_are_named(chat: Chats) -> None:
+    grace = await chat("grace")
+    file = grace.attach("lab.zip", archive("notes.md", "lab/sort.py", "broken.pdf"))
+    reply = await grace.run("upload", notify=False, file=(file,))
+    assert "do not use them:\nbroken.pdf\nlab/sort.py\n" in reply.text.plain
+    material = reply.text.plain.split()[1].rstrip(":")
+
+    file = grace.attach("lab.zip", archive("notes.md", *(f"{number}.png" for number in range(70))))
+    reply = await grace.run("upload", notify=False, file=(file,), replaces=material)
+    assert reply.text.plain.count(".png") == 20
+    assert "… and 50 more." in reply.text.plain
+
+
+@pytest.mark.parametrize(
+    ("text", "is_typeset"), [("Übung, λ, урок", True), ("A tree: 树", False), ("A tree: شجرة", False)]
+)
+async def test_the_original_replaces_a_pdf_that_cannot_show_the_text(
+    chat: Chats, text: str, is_typeset: bool
+) -> None:
+    grace = await chat("grace")
+    reply = await grace.run("upload", notify=False, file=(grace.attach("words.md", text.encode()),))
+    material = reply.text.plain.split()[1].rstrip(":")
+    reply = await grace.run("materials", which=material, pdf=True)
+    assert [file.name for file in reply.files] == [f"{material}.pdf" if is_typeset else "words.md"]
+    assert ("original file" in reply.text.plain) is not is_typeset

@@ -1,0 +1,171 @@
+"""Waiting for the tutor: the answer appears in the reply, or later as one notification."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Awaitable, Callable, Sequence
+from dataclasses import replace
+from datetime import timedelta
+
+import pytest
+
+from bot.client import Answer, Citation, LmsError, Query, Recipient
+from bot.commands.questions import ask
+from bot.commands.questions.answers import answer_text
+from bot.commands.questions.ask import TutorReplies
+from bot.core.dates import Calendar
+from bot.core.messages import Reply, StreamedReply
+from bot.core.shown_answers import ShownAnswers
+from protos.tutor_pb2 import Passage
+from tests.bot.commands.chatting import Chat, labels
+from tests.bot.commands.conftest import Clock
+from tests.solo.classroom import SoloClassroom
+
+Chats = Callable[[str], Awaitable[Chat]]
+
+QUOTATION = Answer(
+    text="Clocks drift. They are set anew.",
+    author="",
+    by_tutor=True,
+    citations=(
+        Citation("M1", "Clocks", "page 1", "Clocks drift."),
+        Citation("M2", "Time", "section 3", "They are set anew."),
+    ),
+    model="small",
+    abstained=False,
+    generated=False,
+)
+
+
+def tutor(question: str, materials: Sequence[Passage]) -> Answer:
+    return QUOTATION
+
+
+async def _ask(chat: Chat) -> Reply:
+    return await chat.run("ask", to=Recipient.TUTOR, question="Why do clocks drift?")
+
+
+async def test_each_sentence_of_the_tutor_stands_with_its_source(
+    chat: Chats, classroom: SoloClassroom
+) -> None:
+    classroom.set_tutor(tutor)
+    reply = await _ask(await chat("ada"))
+    assert (
+        "Clocks (M1, page 1)\nClocks drift.\n\nTime (M2, section 3)\nThey are set anew." in reply.text.plain
+    )
+    assert "From the tutor" in reply.text.plain
+    sources = ["Open M1, page 1", "Open M2, section 3"]
+    assert labels(reply) == [*sources, "Helpful", "Wrong", "Ask the instructor"]
+
+
+@pytest.mark.parametrize(
+    ("line", "shown"),
+    [
+        ("Yes, they drift.", "In short: Yes, they drift.\nFrom the tutor, a program that quotes"),
+        (
+            "The course says otherwise:",
+            "course materials:\nThe course says otherwise:\nClocks (M1, page 1)\nClocks drift.",
+        ),
+    ],
+)
+async def test_a_line_above_the_quotes_is_a_short_answer_or_says_that_they_contradict(
+    chat: Chats, classroom: SoloClassroom, line: str, shown: str
+) -> None:
+    classroom.set_tutor(lambda question, materials: replace(QUOTATION, text=f"{line}\n\n{QUOTATION.text}"))
+    assert shown in (await _ask(await chat("ada"))).text.plain
+
+
+async def test_the_answer_grows_under_the_receipt(chat: Chats, classroom: SoloClassroom) -> None:
+    classroom.set_tutor(tutor)
+    ada = await chat("ada")
+    values = {"to": Recipient.TUTOR, "anon": None, "question": "Why do clocks drift?"}
+    reply = await ada.command("ask").run(ada, values)
+    assert isinstance(reply, StreamedReply)
+    pieces = [piece.plain async for piece in reply.pieces]
+    assert "Q1" in pieces[0]
+    assert reply.final.text.plain.startswith(pieces[-1])
+
+
+async def test_an_answer_that_comes_while_it_is_waited_for_is_shown_and_needs_no_notice(
+    chat: Chats, classroom: SoloClassroom, shown_answers: ShownAnswers, clock: Clock
+) -> None:
+    ada = await chat("ada")
+    reply = await ada.command("ask").run(
+        ada, {"to": Recipient.TUTOR, "anon": None, "question": "Why do clocks drift?"}
+    )
+    assert isinstance(reply, StreamedReply)
+    await anext(reply.pieces)
+    heard_before = asyncio.create_task(shown_answers.is_shown("chat", "Q1", clock()))
+    classroom.set_tutor(tutor)
+    async for _ in reply.pieces:
+        assert not heard_before.done()
+    assert "Clocks drift." in reply.final.text.plain
+    assert await heard_before
+    assert await shown_answers.is_shown("chat", "Q1", clock())
+    assert not await shown_answers.is_shown("chat", "Q1", clock() + timedelta(seconds=1))
+    assert not await shown_answers.is_shown("another chat", "Q1", clock())
+
+
+async def test_who_waits_behind_others_is_told_how_many(
+    chat: Chats, classroom: SoloClassroom, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def there(_: TutorReplies) -> bool:
+        return True
+
+    monkeypatch.setattr(TutorReplies, "_tutor_reachable", there)
+    values = {"to": Recipient.TUTOR, "anon": None, "question": "Why do clocks drift?"}
+    replies = []
+    for name in ("linus", "ada"):
+        asking = await chat(name)
+        reply = await asking.command("ask").run(asking, values)
+        assert isinstance(reply, StreamedReply)
+        await anext(reply.pieces)
+        replies.append(reply)
+    assert "One question is ahead of yours." in (await anext(replies[1].pieces)).plain
+    classroom.set_tutor(tutor)
+    for reply in replies:
+        async for _ in reply.pieces:
+            pass
+        assert "ahead of yours" not in reply.final.text.plain
+        assert "Clocks drift." in reply.final.text.plain
+
+
+async def test_with_the_tutor_away_the_question_is_kept(
+    chat: Chats, shown_answers: ShownAnswers, clock: Clock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(ask, "AWAY_SECONDS", 0.0)
+    reply = await _ask(await chat("ada"))
+    assert "The tutor is offline. Your question Q1 is saved" in reply.text.plain
+    assert not await shown_answers.is_shown("chat", "Q1", clock())
+
+
+async def test_a_slow_tutor_is_not_waited_for_without_end(
+    chat: Chats, classroom: SoloClassroom, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(ask, "ANSWER_SECONDS", 0.0)
+    reply = await _ask(await chat("ada"))
+    assert "You will be notified when it is answered" in reply.text.plain
+
+
+async def test_a_question_is_never_lost_to_a_failure_of_looking(
+    chat: Chats, classroom: SoloClassroom, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def no_quorum(query_id: str) -> Query:
+        raise LmsError("UNAVAILABLE", "NO_QUORUM", "Electing a leader.")
+
+    monkeypatch.setattr(classroom.client, "query", no_quorum)
+    reply = await _ask(await chat("ada"))
+    assert "You will be notified when it is answered" in reply.text.plain
+
+
+def test_what_the_tutor_made_up_is_labelled_as_such(calendar: Calendar) -> None:
+    made_up = Answer("Clocks sing.", "", True, QUOTATION.citations, "small", False, generated=True)
+    shown = answer_text(made_up, calendar).plain
+    assert "may be wrong" in shown
+    assert "Sources: M1, page 1; M2, section 3" in shown
+
+
+async def test_a_lapsed_wait_mutes_nothing(clock: Clock) -> None:
+    shown_answers = ShownAnswers()
+    shown_answers.begin("chat", "Q1", seconds=0.0)
+    assert not await shown_answers.is_shown("chat", "Q1", clock())

@@ -1,0 +1,129 @@
+"""/newquiz, /changequiz and /quiz."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable
+from datetime import UTC, datetime, timedelta
+
+import pytest
+
+from bot.client import LmsClient
+from bot.core.command import BASIS, BadFiles, BadValue, Card
+from bot.core.messages import Reply
+from lms_cluster.node.replication import Proposer
+from tests.bot.commands.chatting import Chat, labels
+from tests.bot.commands.conftest import Clock
+
+Chats = Callable[[str], Awaitable[Chat]]
+QUESTIONS = """Who elects a leader?
+- the client
+* a majority
+How many of 5 servers can fail?
+= 2"""
+CLOSES = datetime(2026, 11, 3, 14, 0, tzinfo=UTC)
+
+
+async def publish(chat: Chats, **values: object) -> Reply:
+    grace = await chat("grace")
+    return await grace.run("newquiz", **{"title": "Raft", "closes": CLOSES, "questions": QUESTIONS, **values})
+
+
+async def answer(chat: Chat, question: int, words: str, attempt: int = 1) -> str:
+    place = (question - 1, attempt)
+    return (await chat.run("quiz", assignment="A1", question=place, answer=words)).text.plain
+
+
+async def test_a_repeated_answer_goes_on_with_the_same_question(chat: Chats) -> None:
+    await publish(chat)
+    ada = await chat("ada")
+    first = await ada.run("quiz", assignment="A1", question=(0, 1), answer="b")
+    again = await ada.run_again("quiz", assignment="A1", question=(0, 1), answer="b")
+    assert first.text == again.text
+    assert "Question 2 of 2" in first.text.plain
+
+
+async def test_right_answers_are_shown_after_the_quiz_has_closed(
+    chat: Chats, client: LmsClient, clock: Clock
+) -> None:
+    await publish(chat)
+    ada, linus = await chat("ada"), await chat("linus")
+    await answer(ada, 1, "a")
+    result = await answer(ada, 2, "2")
+    assert "✗ 1. Who elects a leader? – the client\n" in result
+    assert "The right answers follow" in result
+    clock.pass_by(timedelta(hours=3))
+    for student, line in ((ada, "the client (right: a majority)"), (linus, "no answer (right: a majority)")):
+        shown = await student.run("quiz", assignment="A1")
+        assert line in shown.text.plain
+
+
+async def test_answers_to_a_closed_quiz_are_refused_with_the_local_time(chat: Chats, clock: Clock) -> None:
+    await publish(chat)
+    ada = await chat("ada")
+    await answer(ada, 1, "a")
+    clock.pass_by(timedelta(hours=3))
+    closed = "A1 closed on Tue 3 Nov 2026 15:00 CET."
+    assert closed in (await ada.run("quiz", assignment="A1")).text.plain
+    assert closed in await answer(ada, 2, "2")
+
+
+async def test_a_quiz_shows_no_questions_before_it_opens(chat: Chats) -> None:
+    await publish(chat, opens=CLOSES - timedelta(hours=1))
+    ada = await chat("ada")
+    shown = (await ada.run("quiz", assignment="A1")).text.plain
+    assert "A1 opens on Tue 3 Nov 2026 14:00 CET." in shown
+    assert "leader" not in shown
+    with pytest.raises(BadValue, match="A1 opens on"):
+        await answer(ada, 1, "a")
+
+
+async def test_a_question_with_long_choices_is_no_poll(chat: Chats) -> None:
+    await publish(chat, questions=f"Which?\n- a\n* {'b' * 101}")
+    shown = await (await chat("ada")).run("quiz", assignment="A1")
+    assert shown.poll is None
+    assert labels(shown) == ["a", "b"]
+
+
+async def test_questions_come_as_text_or_as_a_file(chat: Chats) -> None:
+    grace = await chat("grace")
+    values = {"title": "Raft", "closes": CLOSES}
+    for encoding in ("utf-8-sig", "utf-16"):
+        file = grace.attach("quiz.txt", QUESTIONS.replace(" ", "\xa0").encode(encoding))
+        assert "2 questions, 2 points" in (await grace.card("newquiz", **values, files=(file,))).text.plain
+    for content, why in ((b"PK\x03\x04\xff", "a plain text file"), (b"Why?", "has no answers")):
+        with pytest.raises(BadFiles, match=why):
+            await grace.card("newquiz", **values, files=(grace.attach("quiz.txt", content),))
+    with pytest.raises(BadFiles, match="Please send the questions"):
+        await grace.card("newquiz", **values)
+
+
+async def test_a_correction_shows_what_changes_before_it_is_confirmed(chat: Chats) -> None:
+    await publish(chat)
+    ada, grace = await chat("ada"), await chat("grace")
+    await answer(ada, 1, "a")
+    await answer(ada, 2, "2")
+    confirm = grace.preview("changequiz")
+    corrected = QUESTIONS.replace("- the client", "* the client")
+    shown = await confirm({"assignment": "A1", "questions": corrected, "files": ()})
+    assert isinstance(shown, Card)
+    assert "1 grade changes." in shown.reply.text.plain
+    assert "How many" not in shown.reply.text.plain
+    assert "A1: Raft, 1 / 2" in (await ada.run("quiz", assignment="A1")).text.plain
+    await grace.run("changequiz", **{BASIS: shown.basis})
+    assert "A1: Raft, 2 / 2" in (await ada.run("quiz", assignment="A1")).text.plain
+
+
+async def test_a_moved_quiz_has_one_new_date(chat: Chats) -> None:
+    await publish(chat)
+    grace = await chat("grace")
+    confirm = grace.preview("changeassignment")
+    shown = await confirm({"assignment": "A1", "field": "due", "value": "+5h", "files": ()})
+    assert isinstance(shown, Card)
+    (moved,) = [line for line in shown.reply.text.plain.splitlines() if "→" in line]
+    assert moved == "Due: Tue 3 Nov 2026 15:00 CET → Tue 3 Nov 2026 18:00 CET"
+
+
+async def test_a_quiz_waits_until_all_nodes_know_it(chat: Chats, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(Proposer, "outdated_nodes", lambda proposer: ["n2"])
+    with pytest.raises(BadValue, match="then type /newquiz again"):
+        await publish(chat)

@@ -1,0 +1,51 @@
+"""Photos of a text on paper reach the grader as one PDF."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable
+from dataclasses import replace
+from datetime import timedelta
+from io import BytesIO
+
+from PIL import Image
+from pypdfium2 import PdfDocument
+
+from bot.client import LmsClient
+from bot.core.messages import FileRef
+from tests.bot.commands.chatting import Chat
+from tests.bot.commands.conftest import Clock
+
+
+def jpeg(width: int, height: int) -> bytes:
+    photo = BytesIO()
+    Image.new("RGB", (width, height), "white").save(photo, "JPEG")
+    return photo.getvalue()
+
+
+async def test_photos_become_one_pdf_with_a_page_for_each(
+    chat: Callable[[str], Awaitable[Chat]], client: LmsClient, clock: Clock
+) -> None:
+    grace, ada = await chat("grace"), await chat("ada")
+    published = await grace.run(
+        "newassignment", title="Elections", points=20, due=clock.time + timedelta(days=7)
+    )
+    assert published.saved
+
+    def photo(number: int, content: bytes) -> FileRef:
+        return replace(ada.attach(f"photo-{number}.jpg", content), photo=True)
+
+    files = (photo(1, jpeg(300, 400)), ada.attach("data.csv", b"a,b\n"), photo(2, jpeg(400, 300)))
+    card = await ada.card("submit", assignment="A1", files=files)
+    assert "2 photos" in card.text.plain
+    assert "handed in as one PDF, a page for each" in card.text.plain
+    await ada.run("submit", assignment="A1", files=files)
+    (submission,) = (await client.as_user(ada.token).submissions()).items
+    assert [file.name for file in submission.files] == ["data.csv", "photos.pdf"]
+    _, content = await client.as_user(ada.token).download(submission.id, submission.files[1].sha256)
+    pages = [page.get_size() for page in PdfDocument(content)]
+    assert [width < height for width, height in pages] == [True, False]
+
+    for unusable in (b"no picture", b"P6 20000 20000 255\n"):
+        await ada.run("submit", assignment="A1", files=(photo(1, jpeg(300, 400)), photo(2, unusable)))
+        newest = (await client.as_user(ada.token).submissions()).items[-1]
+        assert [file.name for file in newest.files] == ["photo-1.jpg", "photo-2.jpg"]

@@ -1,0 +1,160 @@
+"""/setteams, /team and the grade of a team."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable
+from datetime import timedelta
+
+import pytest
+
+from bot.client import LmsError
+from bot.commands.common.csv_files import BadSheet
+from bot.commands.grading.team_grades import parse_versions
+from bot.core.command import BASIS, BadFiles, BadValue, Card
+from lms_cluster.node.replication import Proposer
+from tests.bot.commands.chatting import Chat, labels
+from tests.bot.commands.conftest import Clock
+
+Chats = Callable[[str], Awaitable[Chat]]
+
+
+async def assign(chat: Chats, clock: Clock) -> str:
+    due = clock() + timedelta(hours=1)
+    reply = await (await chat("grace")).run("newassignment", title="Clocks", points=10, due=due)
+    return reply.buttons[0][0].data.split(":")[1]
+
+
+async def card(chat: Chat, command: str, **values: object) -> Card:
+    confirm = chat.preview(command)
+    every = {arg.name: () if arg.files else None for arg in chat.command(command).args}
+    shown = await confirm({**every, **values})
+    assert isinstance(shown, Card)
+    return shown
+
+
+async def set_teams(chat: Chats, assignment: str, teams: str) -> str:
+    grace = await chat("grace")
+    shown = await card(grace, "setteams", assignment=assignment, teams=teams)
+    await grace.run("setteams", assignment=assignment, **{BASIS: shown.basis})
+    return shown.reply.text.plain
+
+
+async def hand_in(chat: Chat, assignment: str) -> str:
+    shown = await card(chat, "submit", assignment=assignment, text="Ticks.")
+    return (await chat.run("submit", assignment=assignment, text="Ticks.", **{BASIS: shown.basis})).text.plain
+
+
+@pytest.mark.parametrize("typed", ["ada linus, edsger", "Ada + Linus; Edsger", "linus ada\nEdsger"])
+async def test_teams_are_typed_by_name_or_user_name(chat: Chats, clock: Clock, typed: str) -> None:
+    shown = await set_teams(chat, await assign(chat, clock), typed)
+    assert "Ada (ada) and Linus (linus)\nEdsger (edsger)" in shown
+
+
+async def test_the_students_without_a_team_are_named(chat: Chats, clock: Clock) -> None:
+    assignment = await assign(chat, clock)
+    assert "Without a team: Edsger" in await set_teams(chat, assignment, "ada linus")
+    assert "Without a team: Linus" in await set_teams(chat, assignment, "ada edsger")
+    assert (
+        "Without a team: Linus"
+        in (await (await chat("grace")).run("teams", assignment=assignment)).text.plain
+    )
+
+
+async def test_nobody_is_in_two_teams(chat: Chats, clock: Clock) -> None:
+    with pytest.raises(LmsError, match="inus must not come twice"):
+        await set_teams(chat, await assign(chat, clock), "ada linus, edsger linus")
+
+
+async def test_a_name_that_nobody_has_comes_with_a_suggestion(chat: Chats, clock: Clock) -> None:
+    with pytest.raises(LmsError, match=r"There is no student linis\. Did you mean linus") as refused:
+        await set_teams(chat, await assign(chat, clock), "ada linis")
+    assert set(refused.value.violations) == {"teams"}
+
+
+async def test_the_teams_of_another_assignment_can_be_used_again(chat: Chats, clock: Clock) -> None:
+    first, second = await assign(chat, clock), await assign(chat, clock)
+    with pytest.raises(LmsError, match=f"{first} has no teams"):
+        await set_teams(chat, second, first)
+    await set_teams(chat, first, "ada linus")
+    assert "Ada (ada) and Linus (linus)" in await set_teams(chat, second, first.lower())
+
+
+async def test_teams_come_from_a_csv_file(chat: Chats, clock: Clock) -> None:
+    assignment, grace = await assign(chat, clock), await chat("grace")
+    teams = grace.attach(
+        "teams.csv", b"Gruppe;E-Mail;Name\nRed;ada@uni.example;\nblue;;Edsger\nred;linus;\n;barbara;\n"
+    )
+    shown = await card(grace, "setteams", assignment=assignment, file=(teams,))
+    assert "Set 2 teams" in shown.reply.text.plain
+    assert "Ada (ada) and Linus (linus)" in shown.reply.text.plain
+    wrong = grace.attach("wrong.csv", b"team,username\nred,ada\nred,linis\n")
+    with pytest.raises(BadSheet, match="line 3: there is no student linis"):
+        await card(grace, "setteams", assignment=assignment, file=(wrong,))
+    with pytest.raises(BadFiles, match="columns team and username"):
+        await card(grace, "setteams", assignment=assignment, file=(grace.attach("a.csv", b"a,b\n1,2\n"),))
+
+
+async def test_a_changed_team_gets_a_new_card(chat: Chats, clock: Clock) -> None:
+    assignment, ada = await assign(chat, clock), await chat("ada")
+    await set_teams(chat, assignment, "ada linus")
+    shown = await card(ada, "submit", assignment=assignment, text="Ticks.")
+    await set_teams(chat, assignment, "ada edsger")
+    with pytest.raises(LmsError) as refused:
+        await ada.run("submit", assignment=assignment, text="Ticks.", **{BASIS: shown.basis})
+    assert (refused.value.code, refused.value.reason) == ("ABORTED", "MEMBERS_CHANGED")
+    assert "For Ada and Edsger" in await hand_in(ada, assignment)
+
+
+async def test_a_repeated_grade_of_a_team_is_saved_once(chat: Chats, clock: Clock) -> None:
+    assignment, grace = await assign(chat, clock), await chat("grace")
+    await set_teams(chat, assignment, "ada linus")
+    await hand_in(await chat("ada"), assignment)
+    pending = await grace.run("pending", assignment=assignment)
+    submission = pending.buttons[0][0].data.split(":")[1]
+    grade = {"submission": submission, "points": grace.command("grade").args[1].parse("8")}
+    first = await grace.run("grade", **grade)
+    assert "of Ada and Linus: 8 / 10" in first.text.plain
+    assert (await grace.run_again("grade", **grade)).text.plain == first.text.plain
+
+
+async def test_a_disabled_member_does_not_hinder_the_grade_of_the_team(chat: Chats, clock: Clock) -> None:
+    assignment, grace, root = await assign(chat, clock), await chat("grace"), await chat("root")
+    await set_teams(chat, assignment, "ada linus")
+    await hand_in(await chat("ada"), assignment)
+    submission = (await grace.run("pending", assignment=assignment)).buttons[0][0].data.split(":")[1]
+    await root.run("disable", username="linus")
+    try:
+        grade = {"submission": submission, "points": grace.command("grade").args[1].parse("8")}
+        assert "of Ada and Linus: 8 / 10" in (await grace.run("grade", **grade)).text.plain
+    finally:
+        await root.run("enable", username="linus")
+
+
+async def test_without_teams_students_hand_in_during_an_upgrade(
+    chat: Chats, clock: Clock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    assignment = await assign(chat, clock)
+    monkeypatch.setattr(Proposer, "outdated_nodes", lambda proposer: ["n2"])
+    assert "Handed in" in await hand_in(await chat("ada"), assignment)
+    with pytest.raises(BadValue, match="then type /setteams again"):
+        await set_teams(chat, assignment, "up to 2")
+    with pytest.raises(BadValue, match="then type /team again"):
+        await (await chat("ada")).run("team", assignment=assignment, partners="linus")
+
+
+async def test_instructors_see_the_work_of_a_team_once(chat: Chats, clock: Clock) -> None:
+    assignment, grace = await assign(chat, clock), await chat("grace")
+    await set_teams(chat, assignment, "ada linus")
+    await hand_in(await chat("linus"), assignment)
+    for command in ("pending", "submissions"):
+        reply = await grace.run(command, assignment=assignment)
+        assert reply.text.plain.startswith("1 submission")
+        assert "Linus (linus) and Ada (ada)" in reply.text.plain
+    assert len(labels(await grace.run("submissions", assignment=assignment, student="ada"))) == 1
+
+
+def test_versions_of_a_team() -> None:
+    assert (parse_versions("v2"), parse_versions("V1.0.-")) == (2, (1, 0, None))
+    for wrong in ("v0", "2", "v1.", "v1.x"):
+        with pytest.raises(BadValue):
+            parse_versions(wrong)
