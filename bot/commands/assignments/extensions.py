@@ -49,17 +49,34 @@ class _Standing:
         return not self.is_closed(now) and not (self.attempts_max and self.used >= self.attempts_max)
 
 
-def _of_one_student() -> tuple[Arg, Arg]:
-    assignment = replace(ASSIGNMENT, choices=assignment_choices, check=_require_assignment)
-    student = Arg(
-        "student",
-        N_("Which student? Their user name."),
-        parse=people.person_name,
-        choices=_students_as_choices,
-        count_choices=_count_students,
-        check=_require_student,
-    )
-    return assignment, student
+async def _require_assignment(chat: Chat, assignment_id: str) -> None:
+    require_not_withdrawn(await _assignment(chat, assignment_id))
+
+
+async def _require_student(chat: Chat, username: str) -> None:
+    await _student(chat, username)
+
+
+async def _count_students(chat: Chat, values: Values) -> int:
+    return (await chat.lms.enabled_users(Role.STUDENT.value, ListPart(0, 1))).total
+
+
+async def _students_as_choices(chat: Chat, values: Values) -> list[Choice]:
+    students = await people.student_names(chat.lms)
+    if not students:
+        raise BadValue(_("There are no students yet."))
+    return [Choice(username, phrases.shorten(name)) for username, name in students.items()]
+
+
+_ASSIGNMENT = replace(ASSIGNMENT, choices=assignment_choices, check=_require_assignment)
+_STUDENT = Arg(
+    "student",
+    N_("Which student? Their user name."),
+    parse=people.person_name,
+    choices=_students_as_choices,
+    count_choices=_count_students,
+    check=_require_student,
+)
 
 
 async def preview(chat: Chat, values: Values) -> Reply:
@@ -121,7 +138,8 @@ def _before_everybodys(chat: Chat, assignment: Assignment, given: datetime) -> L
     N_("extend a due date for one student"),
     '/extend A1 ada "fri 18:00"',
     INSTRUCTORS,
-    *_of_one_student(),
+    _ASSIGNMENT,
+    _STUDENT,
     lambda calendar: Arg(
         "due",
         due_question(calendar),
@@ -236,7 +254,8 @@ async def _keep_due_date(chat: Chat, values: Values) -> list[Choice]:
     N_("allow one student another attempt"),
     "/allowattempt A1 ada",
     INSTRUCTORS,
-    *_of_one_student(),
+    _ASSIGNMENT,
+    _STUDENT,
     lambda calendar: Arg(
         "due",
         N_("A new due date for the student? Give one if the old one has passed."),
@@ -341,31 +360,12 @@ async def _reduced_grade(chat: Chat, extension: Extension) -> Grade | None:
     return grade if newest.late_percent < grade.late_percent else None
 
 
-async def _require_assignment(chat: Chat, assignment_id: str) -> None:
-    require_not_withdrawn(await _assignment(chat, assignment_id))
-
-
-async def _require_student(chat: Chat, username: str) -> None:
-    await _student(chat, username)
-
-
 async def _student(chat: Chat, username: str) -> str:
     """The student's name. Raises BadValue with suggestions if there is no such student."""
     students = await people.student_names(chat.lms, [username])
     if username not in students:
         raise people.unknown_student(students, username)
     return students[username]
-
-
-async def _count_students(chat: Chat, values: Values) -> int:
-    return (await chat.lms.enabled_users(Role.STUDENT.value, ListPart(0, 1))).total
-
-
-async def _students_as_choices(chat: Chat, values: Values) -> list[Choice]:
-    students = await people.student_names(chat.lms)
-    if not students:
-        raise BadValue(_("There are no students yet."))
-    return [Choice(username, phrases.shorten(name)) for username, name in students.items()]
 
 
 def _closed(assignment: Assignment, when: str) -> LmsError:
