@@ -15,10 +15,8 @@ from bot.client import (
     AssignmentChange,
     AssignmentContent,
     Event,
-    EventKind,
     FollowUp,
     Grade,
-    Item,
     Material,
     Query,
     QueryState,
@@ -207,7 +205,7 @@ OF_TUTOR = Answer("Of old.", "", True, (), "small", False, False)
         ),
     ],
 )
-def test_each_kind_of_event_has_its_words(kind: EventKind, item: Item, shown: str) -> None:
+def test_each_kind_of_event_has_its_words(kind: int, item: object, shown: str) -> None:
     told = notification(Event("1", kind, item), CALENDAR)
     assert told is not None
     assert as_shown([told]) == [shown]
@@ -224,13 +222,13 @@ def test_each_kind_of_event_has_its_words(kind: EventKind, item: Item, shown: st
         (lms_pb2.EVENT_KIND_TUTOR_DELAYED, ""),
     ],
 )
-def test_a_notice_says_what_a_reply_to_it_begins(kind: EventKind, begun: str) -> None:
+def test_a_notice_says_what_a_reply_to_it_begins(kind: int, begun: str) -> None:
     told = notification(Event("1", kind, QUERY), CALENDAR)
     assert told is not None
     assert told.on_reply == begun
 
 
-def told_at(kind: EventKind, item: Item, minute: int) -> str:
+def told_at(kind: int, item: object, minute: int) -> str:
     told = notification(Event("1", kind, item, at(minute)), CALENDAR)
     assert told is not None
     return as_shown([told])[0]

@@ -17,8 +17,6 @@ from bot import notifier
 from bot.client import (
     Announcement,
     Event,
-    EventKind,
-    Item,
     LmsClient,
     LmsError,
     Submission,
@@ -55,7 +53,7 @@ class Feed:
         item = Announcement(f"N{len(self.events) + 1}", text, "grace", NOW)
         self.happen(lms_pb2.EVENT_KIND_ANNOUNCEMENT, item)
 
-    def happen(self, kind: EventKind, item: Item, at: datetime | None = None) -> None:
+    def happen(self, kind: int, item: object, at: datetime | None = None) -> None:
         self.events.append(Event(str(len(self.events) + 1), kind, item, at))
         self._changed.set()
 

@@ -17,7 +17,6 @@ import pytest
 from bot.client import (
     UPLOAD_BYTES_MAX,
     File,
-    Item,
     LmsClient,
     LmsError,
     Page,
@@ -392,7 +391,7 @@ class LmsClientContract(GradingContract):
         await events.aclose()  # type: ignore[attr-defined]
         made = [(await client.as_user(grace).announce(fresh_id(), f"Number {n}.")).item for n in range(3)]
         again = client.as_user(ada).watch(cursor)
-        told: list[Item | None] = []
+        told: list[object] = []
         while len(told) < len(made):
             event = await anext(again)
             if event.kind is not None:

@@ -5,22 +5,17 @@ from __future__ import annotations
 from collections.abc import Awaitable, Callable
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
-from zoneinfo import ZoneInfo
 
-import grpc
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.client import LmsClient
+from bot.client import LmsError
 from bot.commands.assignments import assignment_rules
-from bot.commands.assignments.change_assignment import FIELDS, ChangeAssignment
+from bot.commands.assignments.change_assignment import FIELDS
 from bot.commands.assignments.differences import late_words
-from bot.core.command import BASIS, BadFiles, BadValue, Card, Registry
-from bot.core.dates import Calendar
-from bot.core.messages import Role
+from bot.core.command import BASIS, BadFiles, Card
 from lms_cluster.node.replication import Proposer
-from tests.bot.client.scripted_node import ScriptedNode, refused
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 
@@ -93,28 +88,12 @@ async def test_both_commands_wait_until_all_nodes_know_them(
 ) -> None:
     grace, assignment = await chat("grace"), await assign(chat)
     monkeypatch.setattr(Proposer, "outdated_nodes", lambda proposer: ["n2"])
-    with pytest.raises(BadValue, match="then type /changeassignment again"):
+    with pytest.raises(LmsError, check=lambda error: error.needs_upgrade):
         await card(grace, assignment, "title", "Leaders")
-    with pytest.raises(BadValue, match="then type /withdrawassignment again"):
+    with pytest.raises(LmsError, check=lambda error: error.needs_upgrade):
         await grace.run("withdrawassignment", assignment=assignment)
     monkeypatch.undo()
     assert "1 assignment" in (await (await chat("ada")).run("assignments")).text.plain
-
-
-async def test_a_node_of_the_first_release_refuses_in_the_same_words(registry: Registry) -> None:
-    unknown = {"field 32": "is unknown in PostRequest"}
-    node = ScriptedNode([refused(grpc.StatusCode.INVALID_ARGUMENT, "INVALID_FIELD", "field 32", unknown)])
-    await node.start()
-    client = LmsClient({"n1": node.address})
-    grace = Chat(registry)
-    grace.sign_in("token", "grace", Role.INSTRUCTOR)
-    try:
-        command = ChangeAssignment(client, Calendar(lambda: datetime.now(UTC), ZoneInfo("UTC")))
-        with pytest.raises(BadValue, match="some course servers run an older release"):
-            await command.withdraw(grace, {"assignment": "A1"})
-    finally:
-        await client.close()
-        await node.stop()
 
 
 @given(

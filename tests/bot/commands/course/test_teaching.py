@@ -11,8 +11,7 @@ import pytest
 import pytest_asyncio
 
 from bot.client import LmsClient, LmsError
-from bot.commands.course.teaching import TeachCommand
-from bot.core.command import BadValue, Registry
+from bot.core.command import Registry
 from bot.core.engine import Engine
 from bot.core.messages import Incoming, Reply, Role
 from bot.store import BotStore
@@ -112,7 +111,7 @@ async def test_it_waits_until_all_nodes_know_the_command(
 ) -> None:
     root = await chat("root")
     monkeypatch.setattr(Proposer, "outdated_nodes", lambda proposer: ["n2"])
-    with pytest.raises(BadValue, match="some course servers run an older release"):
+    with pytest.raises(LmsError, check=lambda error: error.needs_upgrade):
         await root.run("teach")
     assert not classroom.kinds["start_teaching"]
     monkeypatch.undo()
@@ -126,10 +125,11 @@ async def test_a_node_of_the_first_release_refuses_in_the_same_words(registry: R
     await node.start()
     client = LmsClient({"n1": node.address})
     root = Chat(registry)
+    root.client = client
     root.sign_in("token", "root", Role.ADMINISTRATOR)
     try:
-        with pytest.raises(BadValue, match="some course servers run an older release"):
-            await TeachCommand(client).teach(root, {})
+        with pytest.raises(LmsError, check=lambda error: error.needs_upgrade):
+            await root.run("teach")
     finally:
         await client.close()
         await node.stop()

@@ -6,8 +6,7 @@ from collections.abc import Awaitable, Callable
 
 import pytest
 
-from bot.client import LmsClient, Material
-from bot.core.command import BadValue
+from bot.client import LmsClient, LmsError, Material
 from lms_cluster.node.replication import Proposer
 from tests.bot.commands.chatting import Chat, labels
 
@@ -54,7 +53,7 @@ async def test_it_waits_until_all_nodes_know_the_request(
     grace = await chat("grace")
     material = await published(grace, "Solutions")
     monkeypatch.setattr(Proposer, "outdated_nodes", lambda proposer: ["n2"])
-    with pytest.raises(BadValue, match="then type /upload again"):
+    with pytest.raises(LmsError, check=lambda error: error.needs_upgrade):
         await replaced(grace, client, material)
     assert (await client.as_user(grace.token).material(material)).text.endswith("The answer is 42.")
 

@@ -7,7 +7,6 @@ from collections.abc import Awaitable, Callable
 import pytest
 
 from bot.client import LmsClient, LmsError
-from bot.core.command import BadValue
 from lms_cluster.node.replication import Proposer
 from tests.bot.client.contract import fresh_id, upload
 from tests.bot.commands.chatting import Chat
@@ -22,7 +21,7 @@ async def test_it_waits_until_all_nodes_know_the_command(
     file = await upload(client, grace.token, "raft.md", b"A leader leads.")
     material = (await client.as_user(grace.token).add_material(fresh_id(), "Raft", "", file)).item.id
     monkeypatch.setattr(Proposer, "outdated_nodes", lambda proposer: ["n2"])
-    with pytest.raises(BadValue, match="then type /withdrawmaterial again"):
+    with pytest.raises(LmsError, check=lambda error: error.needs_upgrade):
         await grace.run("withdrawmaterial", material=material)
     assert (await client.as_user(ada.token).material(material)).id == material
     monkeypatch.undo()

@@ -12,7 +12,6 @@ import pytest
 from bot.client import Answer, Citation, LmsError, Query, Recipient
 from bot.commands.questions import ask
 from bot.commands.questions.answers import answer_text
-from bot.commands.questions.ask import TutorReplies
 from bot.core.dates import Calendar
 from bot.core.messages import Reply, StreamedReply
 from bot.core.shown_answers import ShownAnswers
@@ -109,10 +108,10 @@ async def test_an_answer_that_comes_while_it_is_waited_for_is_shown_and_needs_no
 async def test_who_waits_behind_others_is_told_how_many(
     chat: Chats, classroom: SoloClassroom, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    async def there(_: TutorReplies) -> bool:
+    async def there(_: Chat) -> bool:
         return True
 
-    monkeypatch.setattr(TutorReplies, "_tutor_reachable", there)
+    monkeypatch.setattr("bot.commands.questions.ask._tutor_reachable", there)
     values = {"to": Recipient.TUTOR, "anon": None, "question": "Why do clocks drift?"}
     replies = []
     for name in ("linus", "ada"):

@@ -7,7 +7,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from bot.client import LmsClient
+from bot.client import LmsClient, LmsError
 from bot.core.command import BASIS, BadFiles, BadValue, Card
 from bot.core.messages import Reply
 from lms_cluster.node.replication import Proposer
@@ -125,5 +125,5 @@ async def test_a_moved_quiz_has_one_new_date(chat: Chats) -> None:
 
 async def test_a_quiz_waits_until_all_nodes_know_it(chat: Chats, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(Proposer, "outdated_nodes", lambda proposer: ["n2"])
-    with pytest.raises(BadValue, match="then type /newquiz again"):
+    with pytest.raises(LmsError, check=lambda error: error.needs_upgrade):
         await publish(chat)
