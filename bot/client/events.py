@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import AsyncIterator
-from dataclasses import dataclass, field
-from datetime import datetime
+from dataclasses import dataclass
+from datetime import UTC, datetime
 
 import grpc
 
 from bot.client.connection import Backoff, Calls, Unreachable, is_transient, item_of, lms_error
-from bot.client.types import ITEMS, from_message
+from bot.client.types import ITEMS
 from protos import lms_pb2
 
 # A stream is reopened after this time, because a partitioned node or a dead connection looks like a quiet
@@ -26,7 +26,7 @@ class Event:
     kind: lms_pb2.EventKind.ValueType
     item: object
     """None if this release does not know its type."""
-    happened_at: datetime | None = field(default=None, metadata={"message": "time"})
+    happened_at: datetime | None = None
 
 
 class EventCalls(Calls):
@@ -69,4 +69,5 @@ class EventCalls(Calls):
 def _event(message: lms_pb2.WatchResponse) -> Event:
     data = message.item.WhichOneof("data")
     kind = ITEMS.get(getattr(message.item, data).DESCRIPTOR.name) if data else None
-    return from_message(Event, message, kind=message.kind, item=item_of(kind, message.item) if kind else None)
+    happened_at = message.time.ToDatetime(UTC) if message.HasField("time") else None
+    return Event(message.cursor, message.kind, item_of(kind, message.item) if kind else None, happened_at)

@@ -107,7 +107,7 @@ def event_item(kind: type[T]) -> type[T]:
     return kind
 
 
-def from_message(kind: type[T], message: Message, /, **values: object) -> T:
+def from_message(kind: type[T], message: Message, **values: object) -> T:
     """Convert a protobuf message into the dataclass `kind`.
 
     Fields correspond by name, or by the name in their metadata ("message"). A nested dataclass that the

@@ -474,11 +474,8 @@ class DialogRunner:
 
 def buttons_for(registry: Registry, names: Iterable[str], roles: frozenset[Role]) -> list[Button]:
     """A button for each of these commands that one of the roles may use."""
-    return [
-        Button(str(registry.commands[name].label), name)
-        for name in names
-        if roles & registry.commands[name].roles
-    ]
+    offered = [registry.commands[name] for name in names]
+    return [Button(str(each.label or f"/{each.name}"), each.name) for each in offered if roles & each.roles]
 
 
 def _upgrade_first(command: Command) -> str:

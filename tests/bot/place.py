@@ -238,7 +238,7 @@ def registry(classroom: Classroom) -> Registry:
                 (Arg("code", N_("Which code?"), parse=code, required=False, secret=True, inline=True),),
             ),
             Command("logout", N_("sign out"), "/logout", logout, EVERYONE),
-            Command("help", N_("help"), "/help", does("help"), EVERYONE, aside=True),
+            Command("help", N_("help"), "/help", does("help"), EVERYONE, aside=True, label=N_("Help")),
             Command("cancel", N_("leave"), "/cancel", does("cancel"), EVERYONE),
             Command(
                 "grade",

@@ -65,7 +65,10 @@ class Feed:
         watches = len(self.cursors)
         await until(lambda: len(self.cursors) > watches)
 
-    async def watch(self, token: str, cursor: str) -> AsyncIterator[Event]:
+    def as_user(self, token: str) -> Feed:
+        return self
+
+    async def watch(self, cursor: str) -> AsyncIterator[Event]:
         self.cursors.append(cursor)
         if cursor == "foreign":
             raise LmsError("INVALID_ARGUMENT", "INVALID_FIELD", "no such cursor")

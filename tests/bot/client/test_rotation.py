@@ -289,7 +289,7 @@ async def test_a_watch_goes_on_from_its_cursor_on_whichever_node_answers(
         if event.cursor == "4":
             break
     announcement = lms_pb2.EVENT_KIND_ANNOUNCEMENT
-    assert seen == [("1", None), ("2", announcement), ("3", announcement), ("4", announcement)]
+    assert seen == [("1", 0), ("2", announcement), ("3", announcement), ("4", announcement)]
     asked_from = sorted(cursor for node in nodes for cursor in node.watched)
     assert asked_from == ["", "2", "3", "3"]
 

@@ -66,7 +66,7 @@ async def confirmed(chat: Chat, command: str, **values: Any) -> str:
         if key in values:
             values[key] = (chat.attach(*values[key]),)
     confirm = chat.preview(command)
-    shown = await confirm(chat._complete(command, values)) if confirm else None
+    shown = await confirm(chat._complete(command, values)) if chat.command(command).confirm else None
     if not isinstance(shown, Card):
         return (await chat.run(command, **values)).text.plain
     reply = await chat.run(command, **values, **{BASIS: shown.basis})

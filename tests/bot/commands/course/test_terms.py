@@ -124,4 +124,4 @@ async def test_a_past_term_lists_its_own_class_but_changes_go_to_the_current_one
     with pytest.raises(BadValue, match="There is no student barbara"):
         await grace.run("submissions", student="barbara")
     assert "(students: 1)" in (await grace.card("announce", text="Welcome.")).text.plain
-    assert (await named_users(client, root.token, ["ada"]))["ada"].disabled
+    assert (await named_users(root.lms, ["ada"]))["ada"].disabled

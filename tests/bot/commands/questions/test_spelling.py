@@ -165,7 +165,7 @@ async def test_whatever_goes_wrong_the_text_stays_as_typed(
     await node.start()
     client = LmsClient({"n1": node.address})
     try:
-        assert await spelling.corrected(client, "token", QUESTION) == Spelling(QUESTION)
+        assert await spelling.corrected(client.as_user("token"), QUESTION) == Spelling(QUESTION)
     finally:
         await client.close()
         await node.stop()
