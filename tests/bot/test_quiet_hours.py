@@ -313,10 +313,10 @@ async def test_who_mutes_assignments_is_told_of_no_opening(bot: Bot, feed: Feed)
 async def test_what_has_been_done_before_it_is_read_is_not_told(
     bot: Bot, feed: Feed, clock: Clock, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    async def handed_in(token: str, assignment_id: str) -> Assignment:
+    async def handed_in(assignment_id: str) -> Assignment:
         return replace(ASSIGNMENT, submissions=1)
 
-    async def answered(token: str, query_id: str) -> Query:
+    async def answered(query_id: str) -> Query:
         return replace(QUERY, answers=(ANSWER,))
 
     monkeypatch.setattr(feed, "assignment", handed_in, raising=False)

@@ -7,7 +7,7 @@ import os
 
 import pytest
 
-from bot.commands import ask
+from bot.commands.questions import ask
 from tests.solo.extraction import short_texts_in_process  # noqa: F401 -- a fixture
 from tests.transcripts.played import Played
 

@@ -150,7 +150,7 @@ async def test_a_search_that_finds_nothing_is_repeated_as_it_was_meant(
 @pytest.mark.parametrize(
     "answer",
     [
-        None,  # a node of the first release
+        None,  # a node of 0.1.0
         silent,
         broken_off,
         refused(grpc.StatusCode.UNAUTHENTICATED, "SESSION_ENDED", "Your session ended."),
