@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from typing import Final, NamedTuple
 
-from protos.lms_pb2 import NODE_ROLE_LEADER, GetClusterStatusResponse, Problem, Text
+from protos.lms_pb2 import NODE_ROLE_LEADER, GetClusterStatusResponse, Membership, Problem, Text
 from protos.texts import TEXTS
 
 DAY_SECONDS: Final = 86_400
@@ -115,8 +115,8 @@ def leader_of(views: Views) -> GetClusterStatusResponse | None:
 class Survey:
     problems: tuple[Problem, ...]
     """One for each kind and subject, the critical ones first."""
-    has_leader: bool
-    """Whether the leader has answered."""
+    members: frozenset[str]
+    """As the leader knows them; empty if it has not answered."""
 
     def has(self, kind: str, subject: str = "") -> bool:
         return any((each.kind, each.subject) == (kind, subject) for each in self.problems)
@@ -126,20 +126,19 @@ class Survey:
         if self.has(kind, subject):
             return False
         is_silent = self.has(NODE_DOWN, subject) or self.has(TUTOR_DOWN, subject)
-        return kind == NO_MAJORITY or (self.has_leader and not is_silent)
+        return kind == NO_MAJORITY or (bool(self.members) and not is_silent)
 
 
 def survey(views: Views, failures: Mapping[str, str], own: Iterable[Problem] = ()) -> Survey:
     """`failures`: the details of the gRPC errors of nodes that did not answer. `own`: of the client."""
     leader = leader_of(views)
     answers = [view for view in views.values() if view]
-    members: Iterable[str] = views
-    if leader:
-        members = {*leader.membership.voters, *leader.membership.outgoing, *leader.membership.learners}
+    membership = leader.membership if leader else Membership()
+    members = frozenset({*membership.voters, *membership.outgoing, *membership.learners})
     found = list(own)
     if not (leader or _majority_follows(answers)):
         found.append(problem(NO_MAJORITY, "", _text("NO_LEADER" if answers else "NO_NODE_ANSWERS")))
-    for node_id in sorted(members):
+    for node_id in sorted(members or views):
         if node_id in views and views[node_id] is None:
             found.append(problem(NODE_DOWN, node_id, no_answer(failures.get(node_id, ""))))
     found += (each for view in answers for each in view.problems)
@@ -152,7 +151,7 @@ def survey(views: Views, failures: Mapping[str, str], own: Iterable[Problem] = (
     distinct: dict[tuple[str, str], Problem] = {}
     for each in found:
         distinct.setdefault((each.kind, each.subject), each)
-    return Survey(tuple(sorted(distinct.values(), key=lambda each: not each.critical)), leader is not None)
+    return Survey(tuple(sorted(distinct.values(), key=lambda each: not each.critical)), members)
 
 
 def _majority_follows(answers: list[GetClusterStatusResponse]) -> bool:
