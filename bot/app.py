@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import logging
 import shutil
 import sys
 import time
@@ -15,6 +16,7 @@ from pathlib import Path
 
 from bot.adapters.console import ConsoleAdapter, JsonPrinter, Output, PipedLines, PromptLines, TextPrinter
 from bot.after_absence import Absences, after_absence
+from bot.alerts import Alerts
 from bot.client import LmsClient, LmsError
 from bot.commands.registry import build_registry
 from bot.config import Config, TelegramSettings
@@ -31,6 +33,8 @@ from bot.notifier import Notifier
 from bot.store import BotStore
 from bot.transcript_player import ScriptAdapter, Transcript
 from bot.weekly_overview import WeeklyOverview
+
+log = logging.getLogger(__name__)
 
 STORE_FILE = "bot.db"
 INBOX_FILE = "inbox.db"
@@ -50,11 +54,14 @@ class Classroom:
 @asynccontextmanager
 async def open_classroom(config: Config) -> AsyncIterator[Classroom]:
     client = LmsClient(config.nodes, config.certificate)
+    watching = asyncio.create_task(config.certificate.watch(log)) if config.certificate else None
     try:
         calendar = Calendar(lambda: datetime.now(UTC), config.time_zone)
         shown_answers = ShownAnswers()
         yield Classroom(client, build_registry(client, calendar, shown_answers), shown_answers, calendar)
     finally:
+        if watching:
+            watching.cancel()
         await client.close()
 
 
@@ -64,6 +71,7 @@ async def run_adapter(
     store: BotStore,
     *,
     active_only: bool = False,
+    with_alerts: bool = False,
     absences: Absences | None = None,
     clock: Callable[[], float] = time.time,
 ) -> None:
@@ -71,13 +79,18 @@ async def run_adapter(
 
     With `active_only`, only chats that send a message get notifications: on a console, the other users who
     once signed in would never see theirs. `absences` are those of a service that loses presses of buttons.
+    `with_alerts` notifies administrators of problems of the cluster.
     """
     notifier = Notifier(classroom.client, adapter, store, classroom.shown_answers, classroom.calendar)
     engine = Engine(adapter, classroom.registry, store, clock, notifier.session_changed)
     notifier.listeners.renamed = engine.rename_user
     notifier.listeners.unlinked = engine.end_session
 
+    active: set[str] = set()
+
     async def handle(incoming: Incoming) -> None:
+        if active_only:
+            active.add(incoming.chat)
         notifier.ensure_stream(incoming.chat)
         await engine.handle(incoming)
 
@@ -87,6 +100,9 @@ async def run_adapter(
     if not active_only:
         notifier.start()
         background = [asyncio.create_task(reminders.run()), asyncio.create_task(overview.run())]
+    if with_alerts:
+        alerts = Alerts(classroom.client, adapter, store, classroom.calendar, active if active_only else None)
+        background.append(asyncio.create_task(alerts.run()))
     if absences is not None:
         ask = partial(
             after_absence, adapter=adapter.name, store=store, engine=engine, calendar=classroom.calendar
@@ -166,7 +182,7 @@ async def run_console(config: Config, state: Path, options: ConsoleOptions) -> i
                 language=language,
                 languages=languages,
             )
-            await run_adapter(adapter, classroom, store, active_only=True)
+            await run_adapter(adapter, classroom, store, active_only=True, with_alerts=True)
             return 1 if output.gone or (options.strict and adapter.refused) else 0
     finally:
         store.close()
@@ -211,7 +227,7 @@ async def run_telegram(config: Config, state: Path, settings: TelegramSettings) 
                 receiver,
                 settings.file_bytes_max,
             )
-            await run_adapter(adapter, classroom, store, absences=adapter.absences.report)
+            await run_adapter(adapter, classroom, store, with_alerts=True, absences=adapter.absences.report)
     finally:
         store.close()
 

@@ -18,6 +18,7 @@ from typing import Any
 
 from bot.core.chat_state import ChatState, Dialog, Session, Settings, TextPart
 from bot.core.messages import FileRef, Role
+from protos.lms_pb2 import Problem
 
 REPLIES_KEPT_MAX = 200
 """For each chat."""
@@ -90,8 +91,10 @@ CREATE TABLE overview (
     PRIMARY KEY (adapter, chat)
 ) WITHOUT ROWID;
 """,
-    # Only the documents have new fields, which earlier releases cannot read.
-    "",
+    # The documents also have new fields, which earlier releases cannot read.
+    """
+CREATE TABLE alert (adapter TEXT NOT NULL, chat TEXT NOT NULL, problem BLOB NOT NULL);
+""",
 )
 """The first one upgrades a file from _SCHEMA_VERSION to the next version, and so on."""
 
@@ -339,6 +342,23 @@ class BotStore:
             "INSERT OR REPLACE INTO overview (adapter, chat, week) VALUES (?, ?, ?)",
             (self._adapter, chat, week),
         )
+
+    def alerts(self, chat: str) -> list[Problem]:
+        """The problems of the cluster whose beginning was sent to the chat, and whose end was not."""
+        rows = self._database.execute(
+            "SELECT problem FROM alert WHERE adapter = ? AND chat = ? ORDER BY rowid", (self._adapter, chat)
+        ).fetchall()
+        return [Problem.FromString(problem) for (problem,) in rows]
+
+    def save_alerts(self, chat: str, problems: Iterable[Problem]) -> None:
+        self._database.execute("BEGIN IMMEDIATE")
+        self._database.execute("DELETE FROM alert WHERE adapter = ? AND chat = ?", (self._adapter, chat))
+        for problem in problems:
+            self._database.execute(
+                "INSERT INTO alert (adapter, chat, problem) VALUES (?, ?, ?)",
+                (self._adapter, chat, problem.SerializeToString()),
+            )
+        self._database.execute("COMMIT")
 
     def notified(self, chat: str, username: str) -> Notified:
         row = self._database.execute(

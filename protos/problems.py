@@ -44,6 +44,7 @@ KINDS: Final[Mapping[str, Kind]] = {
     DISK_LOW: Kind(False, 30),
     "unsynced": Kind(False, 600),
     "clock_wrong": Kind(False, 30),
+    "diverged": Kind(True, 0),
 }
 OTHER_ALARM: Final = Kind(True, 30)
 """All other alarms of a node."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from enum import Enum
 from typing import TYPE_CHECKING, TypeVar
@@ -20,9 +20,10 @@ from bot.client.connection import (
     leader_of,
     lms_error,
 )
-from bot.client.types import from_message
+from bot.client.types import from_message, text_from
 from bot.core.i18n import LazyText, _
 from protos import lms_pb2
+from protos.problems import Survey, sentences, survey
 
 if TYPE_CHECKING:
     from protos.lms_pb2_grpc import AdminServiceAsyncStub
@@ -100,6 +101,11 @@ class SavedBackup:
     """In hexadecimal."""
 
 
+def problem_lines(problems: Iterable[lms_pb2.Problem]) -> list[str]:
+    """In the current language."""
+    return sentences((each.subject, str(text_from(each.text))) for each in problems)
+
+
 class ClusterCalls(Calls):
     async def status(self) -> tuple[NodeStatus, ...]:
         """Asks every node. A node that does not answer is reported with its `error`."""
@@ -124,6 +130,22 @@ class ClusterCalls(Calls):
             )
 
         return tuple(await asyncio.gather(*(ask(*node) for node in self._nodes.addresses.items())))
+
+    async def survey(self) -> Survey:
+        """The problems of the cluster, and of the bot's certificate. It needs no majority."""
+        failures: dict[str, str] = {}
+
+        async def ask(node_id: str) -> lms_pb2.GetClusterStatusResponse | None:
+            try:
+                request = lms_pb2.GetClusterStatusRequest()
+                return await self._nodes.admin(node_id).GetClusterStatus(request, timeout=STATUS_SECONDS)
+            except grpc.aio.AioRpcError as failure:
+                failures[node_id] = failure.details() or ""
+                return None
+
+        nodes, own = self._nodes.addresses, self._nodes.certificate
+        views = dict(zip(nodes, await asyncio.gather(*map(ask, nodes)), strict=True))
+        return survey(views, failures, own.problems() if own else ())
 
     async def transfer_leadership(self, node_id: str = "") -> str:
         """Returns the new leader's id: `node_id` or, if empty, the most up-to-date node."""

@@ -163,7 +163,7 @@ class Nodes:
             raise ValueError("a client needs at least one node")
         self.addresses = dict(addresses)
         self.random = random
-        self._certificate = certificate
+        self.certificate = certificate
         self._channels: dict[str, grpc.aio.Channel] = {}
         self._stubs: dict[str, LmsServiceAsyncStub] = {}
         self._order = list(addresses)
@@ -237,7 +237,7 @@ class Nodes:
         # Not in __init__: a channel binds to the running event loop.
         if node_id not in self._channels:
             self._channels[node_id] = open_channel(
-                self.addresses[node_id], self._certificate, _CHANNEL_OPTIONS
+                self.addresses[node_id], self.certificate, _CHANNEL_OPTIONS
             )
             self._stubs[node_id] = LmsServiceStub(self._channels[node_id])
         return self._channels[node_id]

@@ -143,7 +143,7 @@ def translation(message: str, english: str, metadata: Mapping[str, str], suffix:
     return LazyText(message, **values) if message else english
 
 
-def _text_from(message: lms_pb2.Text) -> LazyText:
+def text_from(message: lms_pb2.Text) -> LazyText:
     text = translation(TEXTS.get(message.reason, ""), message.english, message.metadata)
     return text if isinstance(text, LazyText) else LazyText("{text}", text=text)
 
@@ -226,7 +226,7 @@ _CONVERSIONS: Mapping[type, Callable[[Any], object]] = {
     datetime: lambda value: value.ToDatetime(UTC),
     timedelta: lambda value: timedelta(seconds=value),
     File: file_from,
-    LazyText: _text_from,
+    LazyText: text_from,
 }
 
 

@@ -82,8 +82,8 @@ async def live(cluster: LocalCluster, client: LmsClient, operators: Path) -> Non
         if day in RESTART_DAYS:
             await restart(cluster, "n3")
         grace, ada = await sign_in(client, "grace"), await sign_in(client, "ada")
-        made = await client.announce(grace, f"announcement {day}", f"It is day {day}.")
-        assert made.item in (await client.announcements(ada)).items
+        made = await client.as_user(grace).announce(f"announcement {day}", f"It is day {day}.")
+        assert made.item in (await client.as_user(ada).announcements()).items
         await asyncio.to_thread(run, "--config", config, "backup", "--keep", 2, backups)
         _, line = await asyncio.to_thread(check, config)
         print(day, line, flush=True)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from bot.client import NodeStatus
+from bot.client.cluster import problem_lines
 from bot.commands.chat import router
 from bot.commands.common.replies import button, card, menu_button
 from bot.commands.routing import Chat
@@ -13,6 +14,7 @@ from bot.core.command import ADMINISTRATORS, EVERYONE, Arg, BadValue, Values
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import code
+from protos.problems import NO_MAJORITY
 
 _NODE_ROLES = {
     "leader": N_("leader"),
@@ -46,7 +48,10 @@ async def status(chat: Chat, values: Values) -> Reply:
     refresh = button(_("Refresh"), "status")
     if Role.ADMINISTRATOR not in chat.roles:
         return card(_headline(nodes), *_tutor(nodes, in_brief=True), buttons=[refresh])
-    details = [*map(_line, nodes), *_tutor(nodes)]
+    problems = (await chat.client.survey()).problems
+    # The other lines already show who does not answer.
+    further = (each for each in problems if each.kind != NO_MAJORITY and each.text.reason != "NO_ANSWER")
+    details = [*map(_line, nodes), *_tutor(nodes), *(f"⚠ {line}" for line in problem_lines(further))]
     return card(_headline(nodes), *details, buttons=[refresh, menu_button("cluster")])
 
 

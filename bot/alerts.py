@@ -1,0 +1,179 @@
+"""Notifies administrators when a problem of the cluster begins, and when it ends.
+
+The bot asks the nodes instead of waiting for events, which need a majority. It stores what each chat was
+told, and sends the difference.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+import time
+from collections.abc import Callable, Container, Iterable, Sequence
+
+from bot.client import LmsClient, LmsError
+from bot.client.cluster import problem_lines
+from bot.client.types import text_from
+from bot.commands.common.replies import menu_button
+from bot.core.chat_state import Session, using_locale
+from bot.core.dates import Calendar
+from bot.core.i18n import N_, _
+from bot.core.messages import NOTIFICATION_MARK, Adapter, ChatGone, Reply, Role
+from bot.core.richtext import bold, join, lines
+from bot.store import BotStore
+from protos import problems
+from protos.lms_pb2 import Problem
+from protos.problems import Survey, kind_of, sentences
+from protos.tls import CLIENT, TUTOR
+
+log = logging.getLogger(__name__)
+
+CHECK_SECONDS = 5.0
+ENDED_SECONDS = 20.0
+"""A node that has just started has not found its problems again yet."""
+_ENDINGS = {
+    problems.NO_MAJORITY: N_("the classroom has a majority again, and works"),
+    problems.NODE_DOWN: N_("answers again"),
+    problems.TUTOR_DOWN: N_("answers again"),
+    problems.NO_BACKUP: N_("a backup was made"),
+    problems.CERTIFICATE: N_("the certificate was renewed"),
+    problems.DISK_LOW: N_("the disk has room again"),
+    "clock_wrong": N_("the clock is right again"),
+}
+
+Key = tuple[str, str]
+"""The kind and the subject of a problem."""
+
+
+class Alerts:
+    def __init__(
+        self,
+        client: LmsClient,
+        adapter: Adapter,
+        store: BotStore,
+        calendar: Calendar,
+        chats: Container[str] | None = None,
+        steady: Callable[[], float] = time.monotonic,
+    ) -> None:
+        """With `chats`, only these are notified. `steady` returns seconds."""
+        self._client = client
+        self._adapter = adapter
+        self._store = store
+        self._calendar = calendar
+        self._chats = chats
+        self._steady = steady
+        self._present = _Durations()
+        self._absent = _Durations()
+        self._ended_sessions: set[str] = set()
+        """Their tokens."""
+
+    async def run(self) -> None:
+        """Until it is cancelled."""
+        while True:
+            await asyncio.sleep(CHECK_SECONDS)
+            try:
+                await self.check()
+            except Exception:
+                log.exception("the check of the cluster failed")
+
+    async def check(self) -> None:
+        sessions = {chat: each for chat, each in self._store.sessions() if self._is_notified(chat, each)}
+        found = await self._client.survey() if sessions else Survey((), frozenset())
+        told = {chat: {_key(each): each for each in self._store.alerts(chat)} for chat in sessions}
+        now = self._steady()
+        present = self._present.update(map(_key, found.problems), now)
+        absent = self._absent.update(
+            {key for each in told.values() for key in each if found.rules_out(*key)}, now
+        )
+        lasting = [each for each in found.problems if present[_key(each)] >= kind_of(each.kind).alert_seconds]
+        for chat, session in sessions.items():
+            known = told[chat]
+            begun = [each for each in lasting if _is_news(each, known.get(_key(each)))]
+            ended = [each for key, each in known.items() if absent.get(key, 0) >= ENDED_SECONDS]
+            if self._is_quiet(chat):
+                begun, ended = ([each for each in both if each.critical] for both in (begun, ended))
+            try:
+                if (begun or ended) and await self._administers(session, found):
+                    await self._notify(chat, begun, ended, found)
+            except Exception:  # the next check tries again, and the other chats must not wait
+                log.exception("an alert for chat %s failed", chat)
+
+    def _is_notified(self, chat: str, session: Session) -> bool:
+        is_wanted = self._chats is None or chat in self._chats
+        return is_wanted and Role.ADMINISTRATOR in session.roles and session.token not in self._ended_sessions
+
+    def _is_quiet(self, chat: str) -> bool:
+        now, settings = self._calendar.now(), self._store.load(chat).settings
+        return (
+            settings.notify_at(now, self._calendar.course_zone, waits_for_digest=False, happened_at=now) > now
+        )
+
+    async def _administers(self, session: Session, found: Survey) -> bool:
+        """If the classroom cannot tell whether the session has ended, the stored one counts."""
+        try:
+            if not found.has(problems.NO_MAJORITY):
+                await self._client.as_user(session.token).account()
+        except LmsError as error:
+            if error.code == "UNAUTHENTICATED":
+                self._ended_sessions.add(session.token)
+                return False
+        return True
+
+    async def _notify(
+        self, chat: str, begun: Sequence[Problem], ended: Sequence[Problem], found: Survey
+    ) -> None:
+        with using_locale(self._store.load(chat)):
+            try:
+                await self._adapter.send(chat, alert(begun, ended, found))
+            except ChatGone:
+                log.info("chat %s no longer receives messages", chat)
+        changed = {_key(each) for each in (*begun, *ended)}
+        kept = [each for each in self._store.alerts(chat) if _key(each) not in changed]
+        self._store.save_alerts(chat, [*kept, *begun])
+
+
+class _Durations:
+    """For how long each key has been in every update."""
+
+    def __init__(self) -> None:
+        self._since: dict[Key, float] = {}
+
+    def update(self, keys: Iterable[Key], now: float) -> dict[Key, float]:
+        self._since = {key: self._since.get(key, now) for key in keys}
+        return {key: now - since for key, since in self._since.items()}
+
+
+def _key(problem: Problem) -> Key:
+    return problem.kind, problem.subject
+
+
+def _is_news(problem: Problem, told: Problem | None) -> bool:
+    """Also if it has become critical, or a certificate has expired since."""
+    if told is None or (problem.critical and not told.critical):
+        return True
+    return problem.kind == problems.CERTIFICATE and problem.text.reason != told.text.reason
+
+
+def alert(begun: Sequence[Problem], ended: Sequence[Problem], found: Survey) -> Reply:
+    sections = []
+    if begun:
+        is_critical = any(each.critical for each in begun)
+        title = (
+            _("The course servers have a critical problem")
+            if is_critical
+            else _("The course servers have a problem")
+        )
+        sections.append((title, problem_lines(begun)))
+    if ended:
+        endings = sentences((each.subject, _ending(each, found)) for each in ended)
+        sections.append((_("Resolved on the course servers"), endings))
+    shown = (lines(join((f"{NOTIFICATION_MARK} ", bold(title))), *body) for title, body in sections)
+    return Reply(lines(*shown), ((menu_button("status"),),))
+
+
+def _ending(problem: Problem, found: Survey) -> str:
+    if problem.subject not in {"", TUTOR, CLIENT, *found.members}:
+        return _("is no longer a member of the cluster")
+    if problem.kind in _ENDINGS:
+        return str(_ENDINGS[problem.kind])
+    return _("no longer applies: {problem}", problem=text_from(problem.text))
