@@ -58,7 +58,8 @@ async def open_classroom(config: Config) -> AsyncIterator[Classroom]:
     try:
         calendar = Calendar(lambda: datetime.now(UTC), config.time_zone)
         shown_answers = ShownAnswers()
-        yield Classroom(client, build_registry(client, calendar, shown_answers), shown_answers, calendar)
+        registry = build_registry(client, calendar, shown_answers, config.title)
+        yield Classroom(client, registry, shown_answers, calendar)
     finally:
         if watching:
             watching.cancel()

@@ -39,6 +39,8 @@ class Config:
     """The course's."""
     certificate: Certificate | None = None
     """None: connections are not encrypted."""
+    title: str = ""
+    """The course's; empty if unknown."""
 
 
 def from_file(path: Path) -> Config:
@@ -58,7 +60,9 @@ def from_file(path: Path) -> Config:
         raise ConfigError(f"{path}: {error.args[0]} is missing") from None
     except (TypeError, ValueError) as error:
         raise ConfigError(f"{path}: {error}") from None
-    return replace(_config(nodes, time_zone, str(path)), certificate=certificate)
+    return replace(
+        _config(nodes, time_zone, str(path)), certificate=certificate, title=str(table.get("title", ""))
+    )
 
 
 def _zone(name: str) -> ZoneInfo:

@@ -10,7 +10,7 @@ from bot.commands.questions.answers import answer_text
 from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.messages import NOTIFICATION_MARK, Button, Opens, Reply, Topic
-from bot.core.phrases import item_label
+from bot.core.phrases import item_label, quoted
 from bot.core.richtext import Text, bold, join, lines, quote
 from bot.notifications import notification
 from protos import lms_pb2
@@ -59,8 +59,7 @@ def _due_soon(assignment: Assignment, calendar: Calendar) -> Reply | None:
     """The notification for students says that they have not handed it in yet."""
     if assignment.due <= calendar.now():
         return None
-    title = item_label(assignment.id, assignment.title)
-    headline = _("{assignment} is due within a day", assignment=title)
+    headline = _("{assignment} is due within a day", assignment=quoted(assignment.title))
     due = _("Due {when}", when=calendar.due(assignment.due))
     return Reply(lines(_title(headline), due), ((button(_("Hand in"), "submit", assignment.id),),))
 

@@ -81,6 +81,10 @@ class Player:
         self._memory.receive(speaker, reply)
         self._received.set()
 
+    def remark(self, text: str) -> None:
+        """For the reader of the log. No transcript expects it."""
+        self._log(f"  ({text})")
+
     async def play(self, steps: Sequence[Step]) -> None:
         """Raises TranscriptFailed at the first difference, and TranscriptError for an invalid pattern."""
         for step in steps:
@@ -247,6 +251,8 @@ class ScriptAdapter:
         names = (file.name for file in reply.files)
         speaker = self._group_speakers.get(chat, chat)
         self._player.receive(speaker, transcript.shown(reply.text.plain, labels, names), reply.secret_next)
+        if reply.entry:
+            self._player.remark(f"on a majority of the nodes, as entry {reply.entry} of the log")
         return (message,)
 
     async def edit(self, chat: str, message: str, reply: Reply) -> tuple[str, ...]:

@@ -15,7 +15,9 @@ from bot.core.dates import Calendar
 from bot.core.shown_answers import ShownAnswers
 
 
-def build_registry(client: LmsClient, calendar: Calendar, shown_answers: ShownAnswers) -> Registry:
+def build_registry(
+    client: LmsClient, calendar: Calendar, shown_answers: ShownAnswers, course_title: str = ""
+) -> Registry:
     """`calendar` is the course's clock and time zone; the chats' Notifier shares `shown_answers`."""
     registry = Registry(
         first_steps=FIRST_STEPS,
@@ -23,7 +25,7 @@ def build_registry(client: LmsClient, calendar: Calendar, shown_answers: ShownAn
         items={"A": "assignments", "M": "materials", "Q": "questions", "S": "submissions"},
         answers=plain_questions.command_for,
         revoke_secret=revoke_secret,
-        services=Services(client, calendar, shown_answers),
+        services=Services(client, calendar, shown_answers, course_title or "Homeroom"),
     )
     commands = [command for router in routers() for command in router.commands(calendar)]
     named = {name for topic in topics() for name in topic.commands}

@@ -107,6 +107,7 @@ class Services:
     client: Client
     calendar: Calendar
     shown_answers: ShownAnswers
+    course_title: str
 
 
 class Conversation(Protocol[Client_co]):
@@ -127,6 +128,9 @@ class Conversation(Protocol[Client_co]):
 
     @property
     def shown_answers(self) -> ShownAnswers: ...
+
+    @property
+    def course_title(self) -> str: ...
 
     @property
     def registry(self) -> Registry: ...

@@ -99,6 +99,10 @@ class ChatConversation:
         return self._services.shown_answers
 
     @property
+    def course_title(self) -> str:
+        return self._services.course_title
+
+    @property
     def _services(self) -> Services:
         if self.registry.services is None:
             raise ValueError("these commands have no classroom")

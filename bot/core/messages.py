@@ -188,6 +188,8 @@ class Reply:
     """The user's message was rejected. The console's `--strict` stops then."""
     saved: bool = False
     """The user's input is stored on a majority of the nodes."""
+    entry: int = 0
+    """The index of that write in the replicated log, for programs. People do not see it."""
     on_reply: str = ""
     """The command that a reply to this message starts, as button data. The reply's text is its last
     argument."""

@@ -30,6 +30,10 @@ def item_label(item_id: str, title: str) -> str:
     return shorten(f"{item_id}: {title}")
 
 
+def quoted(title: str) -> str:
+    return _("“{heading}”", heading=title)
+
+
 def open_item(item_id: str) -> str:
     return _("Open {item}", item=item_id)
 

@@ -80,6 +80,7 @@ async def test_a_reply_has_all_that_a_person_would_see(terminal: Terminal) -> No
         ],
         "refused": False,
         "saved": True,
+        "entry": None,
         "secret_next": False,
     }
 

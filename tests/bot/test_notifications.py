@@ -55,50 +55,49 @@ OF_TUTOR = Answer("Of old.", "", True, (), "small", False, False)
         (
             lms_pb2.EVENT_KIND_ATTEMPT_ALLOWED,
             ASSIGNMENT,
-            "🔔 You can hand in A1 again Elections Due in 7 days (Sun 8 Nov 2026 00:00 UTC) [Hand in]",
+            "🔔 You can hand in “Elections” again Due in 7 days (Sun 8 Nov 2026 00:00 UTC) [Hand in]",
         ),
         (
             lms_pb2.EVENT_KIND_ATTEMPT_ALLOWED,
             replace(ASSIGNMENT, questions=2),
-            "🔔 You can take quiz A1 again Elections, 20 points "
+            "🔔 You can take quiz “Elections” again 20 points "
             "Closes in 7 days (Sun 8 Nov 2026 00:00 UTC) [Start]",
         ),
         (
             lms_pb2.EVENT_KIND_MATERIAL_PUBLISHED,
             Material("M1", "Raft", "consensus", None, "", NOW),
-            "🔔 New material M1 Raft [Open M1]",
+            "🔔 New material “Raft” [Open M1]",
         ),
         (
             lms_pb2.EVENT_KIND_MATERIAL_WITHDRAWN,
             Material("M1", "Raft", "", None, "", NOW, withdrawn=True),
-            "🔔 M1 was withdrawn Raft",
+            "🔔 “Raft” was withdrawn",
         ),
         (
             lms_pb2.EVENT_KIND_MATERIAL_UPDATED,
             Material("M1", "Raft", "consensus", None, "", NOW),
-            "🔔 M1 was updated Raft [Open M1]",
+            "🔔 “Raft” was updated [Open M1]",
         ),
         (
             lms_pb2.EVENT_KIND_ASSIGNMENT_PUBLISHED,
             ASSIGNMENT,
-            "🔔 New assignment A1 Elections, 20 points Due in 7 days (Sun 8 Nov 2026 00:00 UTC) [Open A1]",
+            "🔔 New assignment “Elections” 20 points Due in 7 days (Sun 8 Nov 2026 00:00 UTC) [Open A1]",
         ),
         (
             lms_pb2.EVENT_KIND_ASSIGNMENT_OPENED,
             ASSIGNMENT,
-            "🔔 Assignment A1 is open Elections, 20 points "
-            "Due in 7 days (Sun 8 Nov 2026 00:00 UTC) [Open A1]",
+            "🔔 Assignment “Elections” is open 20 points Due in 7 days (Sun 8 Nov 2026 00:00 UTC) [Open A1]",
         ),
         (
             lms_pb2.EVENT_KIND_ASSIGNMENT_CHANGED,
             replace(ASSIGNMENT, changes=(RENAMED, MOVED), extended_due=NOW + timedelta(days=20)),
-            "🔔 A1 has changed: Elections Due: Sun 1 Nov 2026 00:00 UTC → Sun 8 Nov 2026 00:00 UTC "
+            "🔔 “Elections” has changed Due: Sun 1 Nov 2026 00:00 UTC → Sun 8 Nov 2026 00:00 UTC "
             "Instructions: changed Your own due date stays the same: Sat 21 Nov 2026 00:00 UTC [Open A1]",
         ),
         (
             lms_pb2.EVENT_KIND_ASSIGNMENT_WITHDRAWN,
             replace(ASSIGNMENT, withdrawn=True),
-            "🔔 A1 was withdrawn Elections: nobody can hand it in any more. Your work and your grade stay "
+            "🔔 “Elections” was withdrawn Nobody can hand it in any more. Your work and your grade stay "
             "readable, but count in no total. [Assignments]",
         ),
         (
@@ -287,14 +286,14 @@ def test_a_group_reads_only_what_is_for_everybody() -> None:
     due_soon = group_notice(Event("", lms_pb2.EVENT_KIND_DUE_SOON, ASSIGNMENT), CALENDAR)
     assert due_soon is not None
     assert as_shown([due_soon]) == [
-        "🔔 A1: Elections is due within a day Due in 7 days (Sun 8 Nov 2026 00:00 UTC) [Hand in]"
+        "🔔 “Elections” is due within a day Due in 7 days (Sun 8 Nov 2026 00:00 UTC) [Hand in]"
     ]
     assert {button.opens for row in due_soon.buttons for button in row} == {Opens.PRIVATE}
     quiz = replace(ASSIGNMENT, questions=3)
     closes_soon = group_notice(Event("", lms_pb2.EVENT_KIND_DUE_SOON, quiz), CALENDAR)
     assert closes_soon is not None
     assert as_shown([closes_soon]) == [
-        "🔔 Quiz A1 closes within a day Elections, 20 points "
+        "🔔 Quiz “Elections” closes within a day 20 points "
         "Closes in 7 days (Sun 8 Nov 2026 00:00 UTC) [Start]"
     ]
     for_single_people = {

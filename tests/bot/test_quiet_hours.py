@@ -169,7 +169,7 @@ async def test_a_reminder_overtakes_the_digest_and_is_not_told_again(
     feed.announce("waits")
     feed.happen(lms_pb2.EVENT_KIND_DUE_SOON, ASSIGNMENT)
     await until(lambda: len(bot.told) == 1)
-    assert bot.told[0].startswith("A1 is due within a day")
+    assert bot.told[0].startswith("“Elections” is due within a day")
     await bot.stop()
     feed.taken = 0
     bot = Bot(tmp_path, feed, place, clock)

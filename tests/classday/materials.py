@@ -47,8 +47,8 @@ class Pages:
         page = f"# Day {day}\n\nA quorum on day {day} is a majority of the voters.\n"
         author = self._course.instructors[day % len(self._course.instructors)]
         line = f'/upload "Day {day}" topic=Quorums notify=yes'
-        id_ = id_in(await author.do(line, (f"day-{day}.md", page.encode())), "M")
-        self._course.model.notify(self._course.model.students, ("material", id_))
+        await author.do(line, (f"day-{day}.md", page.encode()))
+        self._course.model.notify(self._course.model.students, ("material", f"Day {day}"))
 
 
 class Solution:
@@ -69,7 +69,7 @@ class Solution:
         author, model = self._course.instructors[0], self._course.model
         reply = await author.do("/upload Solutions notify=yes", ("solutions.md", _SOLUTION_PAGE.encode()))
         self._id = id_in(reply, "M")
-        model.notify(model.students, ("material", self._id))
+        model.notify(model.students, ("material", "Solutions"))
         answer = await ask_tutor(self._course.students[0], self.QUESTION)
         self._question_id = id_in(answer, "Q")
         self._course.expect(answer, SOLUTION)
@@ -78,7 +78,7 @@ class Solution:
         """Then nobody gets its text any more."""
         model, (first, second, *_) = self._course.model, self._course.students
         await self._course.instructors[0].do(f"/withdrawmaterial {self._id}")
-        model.notify(model.students, ("withdrawn", self._id))
+        model.notify(model.students, ("withdrawn", "Solutions"))
         self._course.expect(await first.say(f"/questions {self._question_id}"), "Outdated")
         for reply in (
             await ask_tutor(second, self.QUESTION),
@@ -104,13 +104,13 @@ class Syllabus:
 
     async def _publish(self) -> None:
         self._id = id_in(await self._upload(_BEFORE), "M")
-        self._course.model.notify(self._course.model.students, ("material", self._id))
+        self._course.model.notify(self._course.model.students, ("material", "Syllabus"))
         await self._check_answers(_BEFORE, _AFTER)
 
     async def _update(self) -> None:
         reply = await self._upload(_AFTER, choose=f"Replaces {self._id}")
         self._course.expect(reply, f"Updated {self._id}")
-        self._course.model.notify(self._course.model.students, ("updated", self._id))
+        self._course.model.notify(self._course.model.students, ("updated", "Syllabus"))
         for student, question_id in zip(self._course.students, self._question_ids, strict=False):
             self._course.expect(await student.say(f"/questions {question_id}"), "Outdated")
         await self._check_answers(_AFTER, _BEFORE)

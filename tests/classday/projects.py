@@ -174,7 +174,7 @@ class Practice:
         await self._course.instructors[1].do(f"/withdrawassignment {self._id}")
         self._model.withdrawn(self._id)
         reply = await self._course.students[0].say(f"/submit {self._id} Too late.")
-        self._course.expect(reply, f"{self._id} was withdrawn")
+        self._course.expect(reply, "” was withdrawn")
 
 
 def _as_csv(rows: Sequence[dict[str, str]]) -> str:

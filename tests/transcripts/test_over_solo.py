@@ -21,7 +21,7 @@ ERRORS = {
     "NOT_FOUND": ("handing_in", "There is no assignment A[0-9]+. Open assignments: A"),
     "FAILED_PRECONDITION": (
         "error_closed",
-        r"A\d+ (opens|closed) on [A-Z]\w\w \d+ [A-Z]\w\w \d{4} [\d:]+ UTC",
+        r"“\w+” (opens|closed) on [A-Z]\w\w \d+ [A-Z]\w\w \d{4} [\d:]+ UTC",
     ),
     "ABORTED by a version": (
         "two_graders",
@@ -74,7 +74,7 @@ async def test_a_transcript_shows_what_a_person_reads_after_each_error(row: str,
 
 async def test_a_repeated_request_is_confirmed(played: Played) -> None:
     outcomes, _ = await played.outcome(FOLDER / "error_outcome_unknown.txt")
-    assert any("Saved on the cluster" in reply for reply in outcomes.confirmed)
+    assert any("Sent announcement" in reply for reply in outcomes.confirmed)
 
 
 def test_there_are_enough_of_them() -> None:

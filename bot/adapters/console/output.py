@@ -144,6 +144,7 @@ class JsonPrinter:
                 ],
                 "refused": reply.refused,
                 "saved": reply.saved,
+                "entry": reply.entry or None,
                 "secret_next": reply.secret_next,
             }
         )

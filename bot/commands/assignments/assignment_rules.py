@@ -141,22 +141,23 @@ def is_open(assignment: Assignment, now: datetime) -> bool:
 def refusal(assignment: Assignment, calendar: Calendar) -> str:
     """Why this student cannot hand in work, with dates in their time zone; empty if they can."""
     now, rules = calendar.now(), assignment.rules
+    title = phrases.quoted(assignment.title)
     opens = opens_later(rules, now)
     if assignment.past_term:
-        return _("{assignment} belongs to a past term.", assignment=assignment.id)
+        return _("{assignment} belongs to a past term.", assignment=title)
     if assignment.withdrawn:
-        return _("{assignment} was withdrawn.", assignment=assignment.id)
+        return _("{assignment} was withdrawn.", assignment=title)
     if opens is not None:
-        return _("{assignment} opens on {when}.", assignment=assignment.id, when=calendar.absolute(opens))
+        return _("{assignment} opens on {when}.", assignment=title, when=calendar.absolute(opens))
     if assignment.closes is not None and now > assignment.closes:
         when = calendar.absolute(assignment.closes)
-        return _("{assignment} closed on {when}.", assignment=assignment.id, when=when)
+        return _("{assignment} closed on {when}.", assignment=title, when=when)
     if rules.attempts_max and assignment.submissions >= rules.attempts_max:
         return ngettext(
             "You have used your only attempt at {assignment}. An instructor can allow another one.",
             "You have used all {count} attempts at {assignment}. An instructor can allow another one.",
             rules.attempts_max,
-            assignment=assignment.id,
+            assignment=title,
         )
     return ""
 

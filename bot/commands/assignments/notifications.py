@@ -15,6 +15,7 @@ from bot.commands.routing import Notice
 from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
+from bot.core.phrases import quoted
 from bot.core.richtext import lines
 from protos import lms_pb2 as lms
 
@@ -22,22 +23,22 @@ from protos import lms_pb2 as lms
 @router.notification(Assignment, lms.EVENT_KIND_ASSIGNMENT_PUBLISHED, muted_with="assignments")
 def published(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
     if assignment.questions:
-        return _quiz(_("New quiz {quiz}", quiz=assignment.id), assignment, calendar)
-    headline = _("New assignment {assignment}", assignment=assignment.id)
+        return _quiz(_("New quiz {quiz}", quiz=quoted(assignment.title)), assignment, calendar)
+    headline = _("New assignment {assignment}", assignment=quoted(assignment.title))
     return _assignment(headline, assignment, calendar)
 
 
 @router.notification(Assignment, lms.EVENT_KIND_ASSIGNMENT_OPENED, muted_with="assignments")
 def opened(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
     if assignment.questions:
-        return _quiz(_("Quiz {quiz} is open", quiz=assignment.id), assignment, calendar)
-    headline = _("Assignment {assignment} is open", assignment=assignment.id)
+        return _quiz(_("Quiz {quiz} is open", quiz=quoted(assignment.title)), assignment, calendar)
+    headline = _("Assignment {assignment} is open", assignment=quoted(assignment.title))
     return _assignment(headline, assignment, calendar)
 
 
 @router.notification(Assignment, lms.EVENT_KIND_ASSIGNMENT_CHANGED, muted_with="assignments")
 def changed(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
-    headline = _("{assignment} has changed: {title}", assignment=assignment.id, title=assignment.title)
+    headline = _("{assignment} has changed", assignment=quoted(assignment.title))
     change = of_event(event, assignment.changes, lambda each: each.changed_at)
     details = describe_change(change, calendar) if change else []
     if change and "due" in change.fields and assignment.extended_due is not None:
@@ -48,11 +49,9 @@ def changed(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
 
 @router.notification(Assignment, lms.EVENT_KIND_ASSIGNMENT_WITHDRAWN, muted_with="assignments")
 def withdrawn(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
-    headline = _("{assignment} was withdrawn", assignment=assignment.id)
+    headline = _("{assignment} was withdrawn", assignment=quoted(assignment.title))
     details = _(
-        "{title}: nobody can hand it in any more. Your work and your grade stay readable, but count "
-        "in no total.",
-        title=assignment.title,
+        "Nobody can hand it in any more. Your work and your grade stay readable, but count in no total."
     )
     return Notice(headline, details, menu_button("assignments"))
 
@@ -67,11 +66,11 @@ def extended(event: Event, extension: Extension, calendar: Calendar) -> Notice:
 @router.notification(Assignment, lms.EVENT_KIND_ATTEMPT_ALLOWED, muted_with="assignments")
 def attempt_allowed(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
     if assignment.questions:
-        return _quiz(_("You can take quiz {quiz} again", quiz=assignment.id), assignment, calendar)
-    headline = _("You can hand in {assignment} again", assignment=assignment.id)
+        return _quiz(_("You can take quiz {quiz} again", quiz=quoted(assignment.title)), assignment, calendar)
+    headline = _("You can hand in {assignment} again", assignment=quoted(assignment.title))
     due = _("Due {when}", when=calendar.due(assignment.due))
     hand_in = Button(_("Hand in"), f"submit:{assignment.id}")
-    return Notice(headline, lines(assignment.title, due), hand_in)
+    return Notice(headline, due, hand_in)
 
 
 @router.notification(Assignment, lms.EVENT_KIND_DUE_SOON, muted_with="reminders")
@@ -80,9 +79,11 @@ def due_soon(event: Event, assignment: Assignment, calendar: Calendar) -> Notice
     if assignment.submissions or assignment.due <= calendar.now():
         return None
     if assignment.questions:
-        return _quiz(_("Quiz {quiz} closes within a day", quiz=assignment.id), assignment, calendar)
-    headline = _("{assignment} is due within a day", assignment=assignment.id)
-    details = _("{title}: you have not handed it in yet.", title=assignment.title)
+        return _quiz(
+            _("Quiz {quiz} closes within a day", quiz=quoted(assignment.title)), assignment, calendar
+        )
+    headline = _("{assignment} is due within a day", assignment=quoted(assignment.title))
+    details = _("You have not handed it in yet.")
     due = _("Due {when}", when=calendar.due(assignment.due))
     return Notice(headline, lines(details, due), Button(_("Hand in"), f"submit:{assignment.id}"))
 
@@ -98,6 +99,4 @@ def _quiz(headline: str, quiz: Assignment, calendar: Calendar) -> Notice:
 
 
 def _worth(assignment: Assignment) -> str:
-    return ngettext(
-        "{title}, {count} point", "{title}, {count} points", assignment.maximum / 100, title=assignment.title
-    )
+    return ngettext("{count} point", "{count} points", assignment.maximum / 100)

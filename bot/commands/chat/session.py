@@ -38,7 +38,10 @@ _LINK_ERRORS = {
     "LINK_EXPIRED": N_("This link has expired. Ask an administrator for a new one."),
 }
 _START_DETAILS = {
-    NOT_SIGNED_IN: N_("A classroom in a chat. To start, sign in with /login and your user name."),
+    NOT_SIGNED_IN: N_(
+        "This chat is the course's classroom. To get in, open the link that you got from your instructor, or "
+        "sign in with your user name and password. If you have neither, ask your instructor for a link."
+    ),
     STUDENTS: N_("Read materials, hand in work, see your grades, ask the tutor or an instructor."),
     INSTRUCTORS: N_("Publish materials and assignments, grade, release, answer, announce."),
     ADMINISTRATORS: N_(
@@ -90,13 +93,13 @@ def _link_code(word: str) -> str:
 async def start(chat: Chat, values: Values) -> Reply:
     if values["code"] is not None:
         return await _sign_in_by_link(chat, values["code"])
-    roles = chat.roles
+    roles, welcome = chat.roles, _("Welcome to {course}", course=chat.course_title)
     if roles == GROUP and not chat.signed_in:
-        return card(_("Welcome to Homeroom"), _LINK_FIRST)
+        return card(welcome, _LINK_FIRST)
     buttons = first_steps(roles)
     if roles == GROUP:
         buttons = [*buttons, Button(_("Open the private chat"), "start", Opens.PRIVATE)]
-    return card(_("Welcome to Homeroom"), _START_DETAILS[roles], buttons=buttons, menu=roles)
+    return card(welcome, _START_DETAILS[roles], buttons=buttons, menu=roles)
 
 
 @router.command(

@@ -50,13 +50,12 @@ def card(
 def saved_card(
     receipt: Receipt[Any], headline: AnyText, *details: Text | AnyText, buttons: Sequence[Button] = ()
 ) -> Reply:
-    """The card of a successful write. Its last line is the log entry."""
-    return replace(card(headline, *details, saved_line(receipt), buttons=buttons), saved=True)
+    """The card of a successful write."""
+    return as_saved(card(headline, *details, buttons=buttons), receipt)
 
 
-def saved_line(receipt: Receipt[Any]) -> str:
-    """The log entry of a write."""
-    return _("Saved on the cluster, entry {index}.", index=receipt.index)
+def as_saved(reply: Reply, receipt: Receipt[Any]) -> Reply:
+    return replace(reply, saved=True, entry=receipt.index)
 
 
 def button(label: AnyText, command: str, *words: str) -> Button:

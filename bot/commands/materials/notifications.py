@@ -11,21 +11,22 @@ from bot.commands.materials import router
 from bot.commands.routing import Notice
 from bot.core.dates import Calendar
 from bot.core.i18n import _
+from bot.core.phrases import quoted
 from protos import lms_pb2 as lms
 
 
 @router.notification(Material, lms.EVENT_KIND_MATERIAL_PUBLISHED, muted_with="materials")
 def published(event: Event, material: Material, calendar: Calendar) -> Notice:
-    headline = _("New material {material}", material=material.id)
-    return Notice(headline, material.title, open_item_button("materials", material.id))
+    headline = _("New material {material}", material=quoted(material.title))
+    return Notice(headline, "", open_item_button("materials", material.id))
 
 
 @router.notification(Material, lms.EVENT_KIND_MATERIAL_WITHDRAWN, muted_with="materials")
 def withdrawn(event: Event, material: Material, calendar: Calendar) -> Notice:
-    return Notice(_("{material} was withdrawn", material=material.id), material.title)
+    return Notice(_("{material} was withdrawn", material=quoted(material.title)))
 
 
 @router.notification(Material, lms.EVENT_KIND_MATERIAL_UPDATED, muted_with="materials")
 def updated(event: Event, material: Material, calendar: Calendar) -> Notice:
-    headline = _("{material} was updated", material=material.id)
-    return Notice(headline, material.title, open_item_button("materials", material.id))
+    headline = _("{material} was updated", material=quoted(material.title))
+    return Notice(headline, "", open_item_button("materials", material.id))

@@ -14,7 +14,6 @@ from bot.commands.common.replies import (
     button,
     card,
     saved_card,
-    saved_line,
 )
 from bot.commands.people import router
 from bot.commands.routing import Chat
@@ -153,7 +152,6 @@ def _many(chat: Chat, receipt: Receipt[tuple[LinkCode, ...]], names: dict[str, s
     return card(
         ngettext("{count} sign-in link", "{count} sign-in links", len(new)),
         *details,
-        saved_line(receipt),
         buttons=buttons,
         files=files,
     )

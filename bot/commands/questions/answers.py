@@ -75,12 +75,14 @@ async def open_source(chat: Chat, values: Values) -> Reply:
     if arguments.is_item_id(cited_id, "N"):
         return await list_announcements(chat, {"announcement": cited_id})
     material = await chat.lms.material(cited_id)
-    heading = ", ".join(part for part in (cited[0].heading, _place(cited[0])) if part)
+    heading = ", ".join(
+        part for part in (cited[0].heading, _place(cited[0])) if part not in {"", material.title}
+    )
     return card(
-        phrases.item_label(material.id, material.title),
+        material.title,
         *([italic(heading)] if heading else []),
         _highlight(material.text, cited),
-        buttons=[button(_("All of {material}", material=material.id), "materials", material.id)],
+        buttons=[button(_("The whole material"), "materials", material.id)],
     )
 
 
@@ -96,18 +98,20 @@ async def _answers(chat: Chat, query_id: str) -> Sequence[Answer]:
 
 
 def source(citation: Citation) -> str:
-    """ "M3, page 2", or "Q7: When is the exam?" for an earlier answer."""
-    if arguments.is_item_id(citation.material_id, "Q") and citation.heading:
-        return phrases.item_label(citation.material_id, citation.heading)
-    return f"{citation.material_id}, {_place(citation)}" if citation.place else citation.material_id
+    """ "Syllabus, “Grading”, page 2"."""
+    names = [citation.material_title] if citation.material_title else []
+    if citation.heading not in {"", citation.material_title}:
+        names.append(phrases.quoted(phrases.shorten(citation.heading, QUESTION_CHARACTERS_MAX)))
+    return ", ".join(filter(None, [*(names or [citation.material_id]), _place(citation)]))
 
 
 def _place(citation: Citation) -> str:
-    """ "page 2". The time of an announcement is not translated."""
+    """ "page 2". The time of an announcement is not translated. A reader cannot count sections: they have
+    only their heading."""
     unit, _space, number = citation.place.partition(" ")
     match unit:
         case "section":
-            return _("section {number}", number=number)
+            return ""
         case "page":
             return _("page {number}", number=number)
         case "slide":
@@ -154,17 +158,15 @@ def source_buttons(
     If they are not known, all sources of an answer count as withdrawn if one was."""
     buttons = []
     places = cited_places(answers)
-    names = Counter(source(cited[0]) for cited in places)
+    names = Counter(_short_name(cited[0]) for cited in places)
     for number, cited in enumerate(places, start=1):
         outdated = {answer.outdated for answer in answers if cited[0] in answer.citations}
         id_ = cited[0].material_id
         if (Outdated.WITHDRAWN in outdated) if withdrawn is None else (id_ in withdrawn):
             continue
         of_material = arguments.is_item_id(id_, "M")
-        named = source(cited[0]) if of_material else id_
-        if names[named] > 1 and cited[0].heading:
-            named = phrases.item_label(named, cited[0].heading)
-        label = phrases.shorten(phrases.open_item(named))
+        name = _short_name(cited[0])
+        label = phrases.shorten(phrases.open_item(name)) + (f" ({number})" if names[name] > 1 else "")
         if arguments.is_item_id(id_, "A"):
             buttons.append(button(label, "assignments", id_))
         elif of_material and (Outdated.REPLACED in outdated or not any(citation.end for citation in cited)):
@@ -175,6 +177,12 @@ def source_buttons(
     known = dict.fromkeys(citation.material_id for answer in current for citation in answer.citations)
     buttons += [button(phrases.open_item(id_), "faq", id_) for id_ in known if arguments.is_item_id(id_, "Q")]
     return buttons
+
+
+def _short_name(citation: Citation) -> str:
+    """For a button."""
+    name = citation.heading or citation.material_title
+    return phrases.quoted(name) if name else citation.material_id
 
 
 def _highlight(words: str, cited: Sequence[Citation]) -> Text:
@@ -244,17 +252,7 @@ def _nothing_related() -> str:
 def _hint(citations: Sequence[Citation]) -> str:
     if not citations:
         return _("This is answered in the materials.")
-    return _("This is answered in {sections}.", sections=_sections(citations))
-
-
-def _sections(citations: Sequence[Citation]) -> str:
-    """ "“Clocks” (M3, page 2); “Quorums” (M5)"."""
-    sections = []
-    for citation in citations:
-        where = _where(citation)
-        heading = citation.heading or citation.material_title
-        sections.append(f"{_('“{heading}”', heading=heading)} ({where})" if heading else where)
-    return "; ".join(dict.fromkeys(sections))
+    return _("This is answered in {sections}.", sections=_named(citations))
 
 
 def answer_text(answer: Answer, calendar: Calendar) -> Text:
@@ -356,21 +354,9 @@ def _passages(citations: Sequence[Citation], calendar: Calendar) -> list[Text]:
             shown += [_quoted(citation, calendar) for citation in passage]
             continue
         shown += [Text()] if shown and first.quote else []
-        shown.append(italic(_title(first)))
+        shown.append(italic(source(first)))
         shown += [quote(_joined_quotes(passage))] if first.quote else []
     return shown
-
-
-def _title(citation: Citation) -> str:
-    """ "Syllabus, “Grading” (M3, page 2)"."""
-    names = [citation.material_title]
-    if citation.heading not in {"", citation.material_title}:
-        names.append(_("“{heading}”", heading=phrases.shorten(citation.heading, QUESTION_CHARACTERS_MAX)))
-    return f"{', '.join(names)} ({_where(citation)})"
-
-
-def _where(citation: Citation) -> str:
-    return ", ".join(part for part in (citation.material_id, _place(citation)) if part)
 
 
 def _joined_quotes(passage: Sequence[Citation]) -> str:
@@ -407,20 +393,17 @@ def _quoted(citation: Citation, calendar: Calendar) -> Text:
     text = citation.quote
     if citation.facts:
         facts = "\n".join(fact.with_times(calendar.until) for fact in citation.facts)
-        text = _("“{heading}”", heading=citation.heading) + facts.removeprefix(_("It"))
+        return quote(phrases.quoted(citation.heading) + facts.removeprefix(_("It")))
     where = calendar.reread(source(citation), calendar.absolute)
     return join((quote(text), plain(f" ({where})"))) if text else plain(where)
 
 
 def _sources(answer: Answer) -> list[str]:
-    if not answer.citations:
-        return []
-    return [
-        _(
-            "Sources: {sources}",
-            sources="; ".join(dict.fromkeys(source(citation) for citation in answer.citations)),
-        )
-    ]
+    return [_("Sources: {sources}", sources=_named(answer.citations))] if answer.citations else []
+
+
+def _named(citations: Sequence[Citation]) -> str:
+    return "; ".join(dict.fromkeys(map(source, citations)))
 
 
 def _answer_from(author: str) -> str:

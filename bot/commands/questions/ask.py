@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 
 from bot.client import LmsError, Query, Rating, Receipt, Recipient, Spelling, TutorPolicy
 from bot.commands.common import arguments, spelling
-from bot.commands.common.replies import button, card, menu_button, saved_card, saved_line
+from bot.commands.common.replies import as_saved, button, card, menu_button, saved_card
 from bot.commands.questions import router
 from bot.commands.questions.answers import FROM_CLASSROOM, answer_text, source_buttons
 from bot.commands.routing import Chat
@@ -66,7 +66,6 @@ def tutor_reply(
         bold(_("Asked the tutor: {query}", query=query_id)),
         *read_as,
         *((PRIVATE,) if receipt.item.private else ()),
-        *(() if in_group else (saved_line(receipt),)),
     )
     chat.shown_answers.begin(chat_id, query_id, ANSWER_SECONDS + READ_SECONDS_MAX)
 
@@ -116,7 +115,7 @@ def tutor_reply(
             reply.final = Reply(lines(outcome), sources, on_reply=ASKS_ON, topic=Topic(query.id))
             return
         buttons = (*answer_buttons(query), *((button,) for button in as_typed))
-        reply.final = Reply(lines(asked, "", outcome), buttons, saved=True, on_reply=ASKS_ON)
+        reply.final = as_saved(Reply(lines(asked, "", outcome), buttons, on_reply=ASKS_ON), receipt)
 
     reply = StreamedReply(pieces())
     return reply

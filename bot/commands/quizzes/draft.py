@@ -71,7 +71,7 @@ async def _choices(chat: Chat, values: Values) -> list[Choice]:
 )
 async def draft(chat: Chat, values: Values) -> Reply:
     material = await chat.lms.material(values["material"])
-    questions = draft_questions(material.id, material.text)
+    questions = draft_questions(material.title, material.text)
     if not questions:
         raise BadValue(_("I found no sentences in {material} that make a question.", material=material.id))
     text = source(questions)
@@ -90,7 +90,7 @@ async def draft(chat: Chat, values: Values) -> Reply:
     )
 
 
-def draft_questions(material_id: str, text: str) -> list[QuizQuestion]:
+def draft_questions(title: str, text: str) -> list[QuizQuestion]:
     """In the order of the text, each about another noun."""
     sentences = list(_sentences(text))
     found = (noun for sentence in sentences for noun in _nouns(sentence))
@@ -100,7 +100,7 @@ def draft_questions(material_id: str, text: str) -> list[QuizQuestion]:
         for noun in _nouns(sentence):
             question = _with_gap(sentence, noun, nouns) if noun in nouns and noun not in questions else None
             if question is not None and len(questions) < QUESTIONS_MAX:
-                questions[noun] = replace(question, explanation=f"{material_id}: “{sentence}”")
+                questions[noun] = replace(question, explanation=f"{title}: “{sentence}”")
                 break
     return list(questions.values())
 

@@ -11,7 +11,7 @@ from bot.client import Assignment, LmsError, QuestionResults, Quiz, QuizAnswer, 
 from bot.commands.assignments import assignment_rules
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.common import arguments
-from bot.commands.common.replies import all_pages, button, card, menu_button
+from bot.commands.common.replies import all_pages, as_saved, button, card, menu_button
 from bot.commands.grading.grades import grade_points
 from bot.commands.quizzes import router
 from bot.commands.quizzes.display import (
@@ -140,10 +140,10 @@ async def _answer(chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequenc
     answer = next((each for each in quiz.answers if each.question == place), None)
     stored = [] if answer is None else [_remark(quiz, answer)]
     if receipt.item is None:
-        return replace(await _continue(chat, assignment, quiz, stored), saved=True)
+        return as_saved(await _continue(chat, assignment, quiz, stored), receipt)
     assignment = await chat.lms.assignment(assignment.id)
     proof = [receipt_line(receipt.item)]
-    return replace(await _result(chat, assignment, quiz, [], proof), saved=True)
+    return as_saved(await _result(chat, assignment, quiz, [], proof), receipt)
 
 
 async def _continue(

@@ -11,7 +11,7 @@ from bot.client import Assignment, Lateness, LmsError, Submission, Team
 from bot.commands.assignments import assignment_rules
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.common import arguments
-from bot.commands.common.replies import all_pages, card, menu_button
+from bot.commands.common.replies import all_pages, as_saved, card, menu_button
 from bot.commands.grading.grades import grade_points
 from bot.commands.routing import Chat
 from bot.commands.submissions import router, sent_earlier
@@ -246,7 +246,7 @@ async def submit(chat: Chat, values: Values) -> Reply:
         receipt_line(submission),
         buttons=[menu_button("submissions"), menu_button("assignments")],
     )
-    return replace(handed_in, saved=True)
+    return as_saved(handed_in, receipt)
 
 
 def _sent_at(chat: Chat, values: Values) -> datetime | None:

@@ -34,6 +34,7 @@ class Chat:
         self._username = ""
         self.dry_run = False
         self.client = registry.services.client
+        self.course_title = registry.services.course_title
         self.calendar = registry.services.calendar
         self.shown_answers = registry.services.shown_answers
 

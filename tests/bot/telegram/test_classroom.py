@@ -240,7 +240,7 @@ async def test_a_question_is_marked_as_saved_and_its_answer_grows_as_a_draft(
     await enter(ada, "ada")
     asked = ada.say("/ask tutor How is a leader elected by a majority?")
     answer = await ada.hears("A leader is elected by a majority of the servers in a term.")
-    assert any(draft.chat == ada.chat and "Saved on the cluster" in draft.text for draft in server.drafts)
+    assert any(draft.chat == ada.chat and "Asked the tutor" in draft.text for draft in server.drafts)
     assert answer.versions == [answer.text]
     mark = (ada.chat, asked["message"]["message_id"], "👍")
     await server.until(lambda: mark in server.reactions)
@@ -252,7 +252,7 @@ async def test_a_reply_to_a_notice_answers_the_question(
     await enter(grace, "grace")
     await enter(ada, "ada")
     ada.say("/ask instructor Is a term a period?")
-    await ada.hears("Saved on the cluster")
+    await ada.hears("Asked the instructors")
     told = await grace.hears("Is a term a period?")
     grace.say("It is, and it has at most one leader.", reply_to=told)
     await ada.hears("It is, and it has at most one leader.")

@@ -163,7 +163,7 @@ async def publish(world: World, client: LmsClient, ada: Person, grace: Person, o
         await enter(ada, "ada")
         grace.say(f"/newassignment Essay 20 +2h {options} Why?")
         await bot.handled(grace.tap(await grace.hears("Publish the assignment"), "Confirm"))
-        await ada.hears("New assignment A1")
+        await ada.hears("New assignment “Essay”")
     world.ahead += 60
 
 
@@ -207,7 +207,7 @@ async def test_work_that_was_sent_before_the_cut_off_is_held_for_an_instructor(
         assert "counts only if an instructor accepts it" in card.text
         assert await submissions(client) == []
         ada.say("/submit A1 A better one.")
-        await ada.hears("A1 closed on")
+        await ada.hears("“Essay” closed on")
         ada.say("/submissions")
         await ada.hears("1 submission was sent earlier")
         grace.say("/pending")

@@ -54,7 +54,7 @@ async def test_a_linked_group_gets_the_news_and_asks_the_tutor_in_its_topics(
     await server.until(lambda: announced.pinned)
     assert announced.rows == [[("Ask a question", f"{PRIVATE}ask")]]
     assignment = await set_assignment(grace)
-    news = await reader.hears(f"🔔 New assignment {assignment}")
+    news = await reader.hears("🔔 New assignment “Elections”")
     assert server.topics[GROUP, news.thread] == f"{assignment}: Elections"
     assert news.rows == [[(f"Open {assignment}", f"{PRIVATE}assignments-{assignment}")]]
     reader.thread = news.thread

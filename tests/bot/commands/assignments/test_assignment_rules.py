@@ -201,7 +201,7 @@ async def test_a_closed_assignment_says_when_it_closed_in_the_readers_time_zone(
     assert check is not None
     await check(ada, assignment)
     clock.pass_by(2 * HOUR + timedelta(minutes=1))
-    closed = "A1 closed on Tue 3 Nov 2026 15:00 CET."
+    closed = "“Clocks” closed on Tue 3 Nov 2026 15:00 CET."
     with pytest.raises(BadValue, match=closed):
         await check(ada, assignment)
     with pytest.raises(BadValue, match=closed):

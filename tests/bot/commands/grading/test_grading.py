@@ -49,7 +49,7 @@ async def test_a_saved_grade_is_never_called_unsaved_because_drafts_cannot_be_co
     grace, _ = graders
     monkeypatch.setattr(client, "grades", no_quorum)
     reply = await grace.run("grade", submission="S1", points=Marks(500))
-    assert "Saved on the cluster" in reply.text.plain
+    assert reply.saved
     assert labels(reply)[0] == "Release it to Ada"
 
 

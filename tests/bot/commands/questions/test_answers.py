@@ -61,11 +61,13 @@ async def test_the_sentence_is_marked_in_its_paragraph_under_its_heading(opened:
     reply = await opened(FIRST)
     assert marked(reply) == ["Clocks drift."]
     assert reply.text.plain.splitlines() == [
-        "M1: Clocks",
+        "Clocks",
         "On clocks, page 1",
         "Clocks drift. They are set anew. Nobody minds.",
     ]
-    assert [button for row in reply.buttons for button in row] == [Button("All of M1", "materials:M1")]
+    assert [button for row in reply.buttons for button in row] == [
+        Button("The whole material", "materials:M1")
+    ]
 
 
 async def test_sentences_of_one_place_are_opened_together(opened: Opened) -> None:
@@ -103,22 +105,22 @@ async def test_of_a_paragraph_without_end_only_what_is_near_is_shown(
 
 def test_an_answer_of_an_earlier_release_opens_the_whole_material() -> None:
     old = replace(QUOTED, citations=(Citation("M3", "Clocks", "page 1", "Clocks drift."),))
-    assert source_buttons("Q1", [old]) == [Button("Open M3, page 1", "materials:M3")]
+    assert source_buttons("Q1", [old]) == [Button("Open “Clocks”", "materials:M3")]
 
 
 def test_what_is_no_id_opens_nothing_and_a_known_answer_is_named_by_its_question() -> None:
     odd = replace(FIRST, material_id="M1:rm")
-    known = replace(FIRST, material_id="Q7", heading="When is the exam?")
+    known = replace(FIRST, material_id="Q7", material_title="FAQ", place="", heading="When is the exam?")
     shown = source_buttons("Q1", [replace(QUOTED, citations=(odd, known))])
     assert shown == [Button("Open Q7", "faq:Q7")]
-    assert source(known) == "Q7: When is the exam?"
+    assert source(known) == "FAQ, “When is the exam?”"
 
 
 def test_passages_of_one_page_are_told_apart_by_their_headings() -> None:
     unsure = replace(QUOTED, abstained=True, citations=(FIRST, replace(SECOND, heading="Setting")))
     assert source_buttons("Q1", [unsure]) == [
-        Button("Open M1, page 1: On clocks", "source:Q1:1"),
-        Button("Open M1, page 1: Setting", "source:Q1:2"),
+        Button("Open “On clocks”", "source:Q1:1"),
+        Button("Open “Setting”", "source:Q1:2"),
     ]
 
 
@@ -137,8 +139,8 @@ async def test_only_the_withdrawn_source_loses_its_button(
     await grace.run("withdrawmaterial", material="M1")
     for reader in (ada, grace):
         reply = await reader.run("questions", question="Q2")
-        sources = [each for row in reply.buttons for each in row if each.label.startswith("Open M")]
-        assert sources == [Button("Open M2, page 1", "source:Q2:2")]
+        sources = [each for row in reply.buttons for each in row if each.label.startswith("Open “")]
+        assert sources == [Button("Open “On clocks” (2)", "source:Q2:2")]
 
 
 async def test_a_quote_is_still_marked_after_its_file_was_read_again(opened: Opened) -> None:
@@ -158,9 +160,9 @@ CODE = Citation("Q7", "FAQ", "", "Run:\n    docker ps", "Is it up?", 0, 18)
 def test_consecutive_quotes_under_one_heading_are_one_passage_with_their_lines() -> None:
     assert shown(replace(QUOTED, abstained=True, citations=(HEADER, ROW, FIRST, SECOND, CODE))) == [
         "I am not sure. These passages may help:",
-        *("Syllabus, “Grading” (M2, page 2)", "Part | Weight", "…", "Exam | 40 %"),
-        *("", "Clocks, “On clocks” (M1, page 1)", "Clocks drift.", "They are set anew."),
-        *("", "FAQ, “Is it up?” (Q7)", "Run:", "    docker ps"),
+        *("Syllabus, “Grading”, page 2", "Part | Weight", "…", "Exam | 40 %"),
+        *("", "Clocks, “On clocks”, page 1", "Clocks drift.", "They are set anew."),
+        *("", "FAQ, “Is it up?”", "Run:", "    docker ps"),
     ]
 
 
@@ -171,18 +173,17 @@ def test_each_question_of_a_message_has_its_own_block() -> None:
         AnswerPart("Why so late?", abstained=True, citation_count=1),
     )
     assert shown(replace(QUOTED, citations=(HEADER, ROW, FIRST), parts=parts)) == [
-        *("", "1. What does the exam count?", "In short: 40 %.", "Syllabus, “Grading” (M2, page 2)"),
+        *("", "1. What does the exam count?", "In short: 40 %.", "Syllabus, “Grading”, page 2"),
         *("Part | Weight", "…", "Exam | 40 %"),
         *("", "2. Is there lunch?", "I found nothing about this in the materials."),
         *("", "3. Why so late?", "I am not sure. This passage may help:"),
-        *("Clocks, “On clocks” (M1, page 1)", "Clocks drift."),
+        *("Clocks, “On clocks”, page 1", "Clocks drift."),
     ]
 
 
 @pytest.mark.parametrize(
     ("place", "said"),
     [
-        ("section 3", "Abschnitt 3"),
         ("page 2", "Seite 2"),
         ("slide 4", "Folie 4"),
         ("lines 1-38", "Zeilen 1-38"),
@@ -191,10 +192,10 @@ def test_each_question_of_a_message_has_its_own_block() -> None:
 )
 def test_where_it_stands_is_said_in_the_language_spoken(place: str, said: str) -> None:
     with using_language("de"):
-        assert source(Citation("M3", "Clocks", place, "")) == f"M3, {said}"
+        assert source(Citation("M3", "Clocks", place, "")) == f"Clocks, {said}"
         hint = replace(QUOTED, hint=True, citations=(Citation("M3", "Clocks", place, ""),))
-        assert shown(hint) == [f"Die Antwort steht in „Clocks“ (M3, {said})."]
-    assert shown(hint) == [f"This is answered in “Clocks” (M3, {place})."]
+        assert shown(hint) == [f"Die Antwort steht in Clocks, {said}."]
+    assert shown(hint) == [f"This is answered in Clocks, {place}."]
 
 
 @pytest.mark.parametrize(
@@ -202,7 +203,7 @@ def test_where_it_stands_is_said_in_the_language_spoken(place: str, said: str) -
     [
         (
             replace(QUOTED, abstained=True, citations=(replace(FIRST, quote=""),)),
-            "Ich bin nicht sicher. Dieser Abschnitt hilft vielleicht: Clocks, „On clocks“ (M1, Seite 1)",
+            "Ich bin nicht sicher. Dieser Abschnitt hilft vielleicht: Clocks, „On clocks“, Seite 1",
         ),
         (
             replace(QUOTED, abstained=True, citations=()),

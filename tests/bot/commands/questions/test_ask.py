@@ -49,11 +49,9 @@ async def test_each_sentence_of_the_tutor_stands_with_its_source(
 ) -> None:
     classroom.set_tutor(tutor)
     reply = await _ask(await chat("ada"))
-    assert (
-        "Clocks (M1, page 1)\nClocks drift.\n\nTime (M2, section 3)\nThey are set anew." in reply.text.plain
-    )
+    assert "Clocks, page 1\nClocks drift.\n\nTime\nThey are set anew." in reply.text.plain
     assert "From the tutor" in reply.text.plain
-    sources = ["Open M1, page 1", "Open M2, section 3"]
+    sources = ["Open “Clocks”", "Open “Time”"]
     assert labels(reply) == [*sources, "Helpful", "Wrong", "Ask the instructor"]
 
 
@@ -63,7 +61,7 @@ async def test_each_sentence_of_the_tutor_stands_with_its_source(
         ("Yes, they drift.", "In short: Yes, they drift.\nFrom the tutor, a program that quotes"),
         (
             "The course says otherwise:",
-            "course materials:\nThe course says otherwise:\nClocks (M1, page 1)\nClocks drift.",
+            "course materials:\nThe course says otherwise:\nClocks, page 1\nClocks drift.",
         ),
     ],
 )
@@ -161,7 +159,7 @@ def test_what_the_tutor_made_up_is_labelled_as_such(calendar: Calendar) -> None:
     made_up = Answer("Clocks sing.", "", True, QUOTATION.citations, "small", False, generated=True)
     shown = answer_text(made_up, calendar).plain
     assert "may be wrong" in shown
-    assert "Sources: M1, page 1; M2, section 3" in shown
+    assert "Sources: Clocks, page 1; Time" in shown
 
 
 async def test_a_lapsed_wait_mutes_nothing(clock: Clock) -> None:

@@ -51,8 +51,8 @@ async def test_a_due_date_is_shown_in_the_readers_zone_and_opens_its_assignment(
     ada: Chat, chat: Chats
 ) -> None:
     reply = await ask(await chat("linus"), "When is A1 due?")
-    assert "“Elections” is due Tue 10 Nov 2026 13:00 CET (in 7 days). (A1)" in reply.text.plain
-    assert labels(reply)[0] == "Open A1"
+    assert "“Elections” is due Tue 10 Nov 2026 13:00 CET (in 7 days)." in reply.text.plain
+    assert labels(reply)[0] == "Open “Elections”"
     own = await ask(ada, "when is the elections homework due")
     assert "is due Thu 12 Nov 2026 13:00 CET (in 9 days) for you, and Tue 10 Nov" in own.text.plain
 

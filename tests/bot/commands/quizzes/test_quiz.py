@@ -62,7 +62,7 @@ async def test_answers_to_a_closed_quiz_are_refused_with_the_local_time(chat: Ch
     ada = await chat("ada")
     await answer(ada, 1, "a")
     clock.pass_by(timedelta(hours=3))
-    closed = "A1 closed on Tue 3 Nov 2026 15:00 CET."
+    closed = "“Raft” closed on Tue 3 Nov 2026 15:00 CET."
     assert closed in (await ada.run("quiz", assignment="A1")).text.plain
     assert closed in await answer(ada, 2, "2")
 
@@ -71,9 +71,9 @@ async def test_a_quiz_shows_no_questions_before_it_opens(chat: Chats) -> None:
     await publish(chat, opens=CLOSES - timedelta(hours=1))
     ada = await chat("ada")
     shown = (await ada.run("quiz", assignment="A1")).text.plain
-    assert "A1 opens on Tue 3 Nov 2026 14:00 CET." in shown
+    assert "“Raft” opens on Tue 3 Nov 2026 14:00 CET." in shown
     assert "leader" not in shown
-    with pytest.raises(BadValue, match="A1 opens on"):
+    with pytest.raises(BadValue, match="“Raft” opens on"):
         await answer(ada, 1, "a")
 
 

@@ -6,13 +6,9 @@ from bot.client import Page, Receipt
 from bot.commands.common.replies import all_pages, button, card, saved_card
 
 
-def test_a_receipt_says_last_where_the_write_stands() -> None:
+def test_the_log_entry_of_a_write_is_for_programs_and_not_in_the_text() -> None:
     reply = saved_card(Receipt("S1", index=123, term=4), "Handed in S1", "On time.")
-    assert reply.text.plain.splitlines() == [
-        "Handed in S1",
-        "On time.",
-        "Saved on the cluster, entry 123.",
-    ]
+    assert (reply.text.plain, reply.entry) == ("Handed in S1\nOn time.", 123)
 
 
 def test_a_receipt_is_marked_as_saved_and_another_reply_is_not() -> None:

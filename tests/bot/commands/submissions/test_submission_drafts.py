@@ -85,7 +85,7 @@ async def test_lists_show_a_draft_until_it_is_handed_in(chats: Chats, clock: Clo
     assert "not handed in yet, draft" in listed
     clock.pass_by(timedelta(days=3))
     (listed,) = await chats.say("ada", "/submissions")
-    assert "Draft for A1: essay.md, text. A1 closed on Thu 5 Nov 2026 18:00 CET." in listed
+    assert "Draft for A1: essay.md, text. “Elections” closed on Thu 5 Nov 2026 18:00 CET." in listed
     assert "[Delete the draft for A1]" in listed
 
 
