@@ -14,7 +14,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager
-from functools import reduce
+from functools import cache, reduce
 from operator import or_
 from typing import Final
 
@@ -22,7 +22,7 @@ from peewee import SQL, fn
 
 from storage.errors import StateCorrupted
 from storage.state.blobs import read_chunk
-from storage.state.connection import BaseModel, bound_database
+from storage.state.connection import BaseModel, CompiledSelect, bound_database
 from storage.state.history import Progress, load_progress
 from storage.state.models import MODELS
 from storage.state.models.files import Chunk
@@ -103,12 +103,17 @@ def _verify_structure(table: str) -> None:
 
 def _verify_types(model: type[BaseModel]) -> None:
     """Every value must have the type of its column. A page of another table may be valid in itself."""
+    if _rows_with_wrong_types(model).first() is not None:
+        raise StateCorrupted(f"table {model._meta.table_name} is damaged: a value has the wrong type")
+
+
+@cache
+def _rows_with_wrong_types(model: type[BaseModel]) -> CompiledSelect[BaseModel]:
     wrong = [
         fn.TYPEOF(field).not_in([STORED_AS[field.field_type], "null" if field.null else ""])
         for field in model._meta.sorted_fields
     ]
-    if model.select(SQL("1")).where(reduce(or_, wrong)).exists():
-        raise StateCorrupted(f"table {model._meta.table_name} is damaged: a value has the wrong type")
+    return CompiledSelect(model.select(SQL("1")).where(reduce(or_, wrong)).limit(1))
 
 
 def _verify_references(table: str) -> None:

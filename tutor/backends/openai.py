@@ -14,6 +14,7 @@ import time
 from collections.abc import AsyncGenerator, Coroutine, Iterator, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass, replace
+from functools import cache
 from typing import Any, TypeVar
 from urllib.parse import urlsplit
 
@@ -260,8 +261,7 @@ class _Server:
         self._url = url
         self._key = key
         self._connect_seconds = connect_seconds
-        self._tls = httpx.create_ssl_context(trust_env=False)  # slow, so once
-        self._tls.load_default_certs()
+        self._tls = _tls_context()
 
     async def reply(self, prompt: str, generation: Generation) -> Reply:
         """Raises _Refused, ServerUnavailable and GenerationFailed."""
@@ -376,6 +376,14 @@ class _Server:
             case _ if 300 <= status < 400:
                 return ServerUnavailable(f"{refuses}: it redirects to another address than --base-url")
         return GenerationFailed(f"{refuses}: its log may say why", is_transient=status >= 500)
+
+
+@cache
+def _tls_context() -> ssl.SSLContext:
+    """Cached, because reading the certificate authorities is slow."""
+    context = httpx.create_ssl_context(trust_env=False)
+    context.load_default_certs()
+    return context
 
 
 def _run(work: Coroutine[Any, Any, _T], seconds: float, stop: Stop) -> _T:
