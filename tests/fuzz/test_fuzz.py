@@ -6,11 +6,12 @@ import pytest
 
 from tests.fuzz.campaign import CASES_A_ROOM, Tally, play_room
 from tests.fuzz.telegram import play_telegram_room
+from tests.seeds import seeds
 
 SEED = 2026
 
 
-@pytest.mark.parametrize("room", range(3))
+@pytest.mark.parametrize("room", seeds(3, in_every_run=2))
 async def test_nothing_that_is_said_in_this_room_breaks_anything(room: int) -> None:
     tally = Tally()
     await play_room(SEED, room, CASES_A_ROOM, tally, print)

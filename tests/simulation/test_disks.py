@@ -7,6 +7,7 @@ import asyncio
 import pytest
 
 from raft import NotProposed, RaftError, ReadUnavailable
+from tests.seeds import seeds
 from tests.simulation.cluster import Cluster, play
 from tests.simulation.node import TICK_SECONDS, SimulatedNode
 from tests.simulation.registers import Add, Write
@@ -15,7 +16,7 @@ ELECTION_SECONDS = 20 * TICK_SECONDS
 
 
 @pytest.mark.parametrize("is_written", [False, True], ids=["before the sync", "after the sync"])
-@pytest.mark.parametrize("victim", ["n1", "n2"])
+@pytest.mark.parametrize("victim", ["n1", pytest.param("n2", marks=pytest.mark.long)])
 def test_s03_power_lost_at_every_storage_call_of_a_node_costs_no_vote_and_no_entry(
     victim: str, is_written: bool
 ) -> None:
@@ -47,7 +48,7 @@ def test_s03_power_lost_at_every_storage_call_of_a_node_costs_no_vote_and_no_ent
 
 
 @pytest.mark.parametrize("count", [1, 2, 3], ids=["a minority", "a majority", "everybody"])
-@pytest.mark.parametrize("seed", range(3))
+@pytest.mark.parametrize("seed", seeds(3))
 def test_s05_what_was_not_synced_is_lost_at_different_times_and_nothing_acknowledged_is(
     count: int, seed: int
 ) -> None:

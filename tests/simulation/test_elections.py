@@ -9,6 +9,7 @@ import pytest
 
 from raft import MembershipChange, Message, OutcomeUnknown, ReadUnavailable, Role, TimeoutNow
 from raft.runtime.raft_node import TransferFailed
+from tests.seeds import seeds
 from tests.simulation.cluster import Cluster, play
 from tests.simulation.network import Weather
 from tests.simulation.node import TICK_SECONDS, SimulatedNode
@@ -227,7 +228,7 @@ def test_s23_a_timeout_now_of_a_term_that_is_over_is_ignored(seed: int) -> None:
     play(story, seed=seed)
 
 
-@pytest.mark.parametrize("seed", range(3))
+@pytest.mark.parametrize("seed", seeds(3))
 def test_s23_a_timeout_now_after_the_transfer_was_given_up_costs_no_acknowledged_write(seed: int) -> None:
     async def story(cluster: Cluster) -> None:
         leader = await cluster.elected()

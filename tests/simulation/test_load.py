@@ -9,6 +9,7 @@ from dataclasses import replace
 import pytest
 
 from raft import NotProposed, OutcomeUnknown, RaftError
+from tests.seeds import seeds
 from tests.simulation.cluster import Cluster, play
 from tests.simulation.node import TICK_SECONDS
 from tests.simulation.registers import Add, Write
@@ -16,7 +17,7 @@ from tests.simulation.registers import Add, Write
 ELECTION_SECONDS = 20 * TICK_SECONDS
 
 
-@pytest.mark.parametrize("seed", range(2))
+@pytest.mark.parametrize("seed", seeds(2))
 def test_s38_without_a_quorum_clients_that_hammer_get_fast_errors_and_memory_stays_bounded(
     seed: int,
 ) -> None:
@@ -64,7 +65,7 @@ def test_s38_a_leader_that_just_lost_its_quorum_leaves_no_caller_waiting_past_th
     play(story, prepare=bounded)
 
 
-@pytest.mark.parametrize("seed", range(3))
+@pytest.mark.parametrize("seed", seeds(3))
 def test_s43_links_clogged_one_by_one_and_unclogged_in_another_order(seed: int) -> None:
     async def story(cluster: Cluster) -> None:
         await cluster.elected()

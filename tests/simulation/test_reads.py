@@ -7,6 +7,7 @@ import asyncio
 import pytest
 
 from raft import ReadUnavailable
+from tests.seeds import seeds
 from tests.simulation.cluster import Cluster, play
 from tests.simulation.network import Weather
 from tests.simulation.node import SimulatedNode
@@ -68,7 +69,7 @@ def test_s16_a_read_right_after_an_election_waits_for_the_no_op(seed: int) -> No
     play(story, seed=seed)
 
 
-@pytest.mark.parametrize("seed", range(3))
+@pytest.mark.parametrize("seed", seeds(3))
 def test_s17_clocks_that_drift_from_half_to_double_speed_make_no_read_stale(seed: int) -> None:
     """There are no leases that depend on clocks. Disconnections and transfers change the leader."""
 

@@ -10,6 +10,7 @@ from dataclasses import replace
 import pytest
 
 from raft import AppendEntries, Entry, EntryKind, HardState, NotProposed, RaftError
+from tests.seeds import seeds
 from tests.simulation.cluster import Cluster, play
 from tests.simulation.network import Weather
 from tests.simulation.node import SimulatedNode
@@ -53,7 +54,7 @@ def entry_by_entry(cluster: Cluster) -> None:
         node.speed.seconds = 0.02
 
 
-@pytest.mark.parametrize("seed", range(3))
+@pytest.mark.parametrize("seed", seeds(3))
 def test_s01_a_thousand_rounds_of_figure_8_lose_nothing_that_was_committed(seed: int) -> None:
     play(lambda cluster: figure_8(cluster, 200), size=5, seed=seed, prepare=entry_by_entry)
 
@@ -64,7 +65,7 @@ def test_s02_figure_8_on_a_wire_that_loses_repeats_and_reorders_for_long(seed: i
     play(lambda cluster: figure_8(cluster, 200), size=5, seed=seed, weather=weather, prepare=entry_by_entry)
 
 
-@pytest.mark.parametrize("seed", range(3))
+@pytest.mark.parametrize("seed", seeds(3))
 def test_s11_any_old_message_may_come_again_ten_seconds_later(seed: int) -> None:
     async def story(cluster: Cluster) -> None:
         cluster.workload.start(clients=3, keys=2, pause_seconds=0.02)

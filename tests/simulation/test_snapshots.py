@@ -8,6 +8,7 @@ from collections.abc import Callable
 import pytest
 
 from raft import InstallSnapshotReply
+from tests.seeds import seeds
 from tests.simulation.cluster import Cluster, play
 from tests.simulation.network import Weather
 from tests.simulation.node import CHUNK_BYTES, SimulatedNode
@@ -105,7 +106,7 @@ def _crash_at(cluster: Cluster, node: SimulatedNode, call: str, is_done: bool) -
     return look
 
 
-@pytest.mark.parametrize("seed", range(3))
+@pytest.mark.parametrize("seed", seeds(3))
 def test_s31_a_stream_that_broke_at_nine_tenths_is_resumed_there(seed: int) -> None:
     async def story(cluster: Cluster) -> None:
         leader, behind = await fall_behind(cluster, writes=600, keys=600)

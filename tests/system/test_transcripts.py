@@ -31,12 +31,10 @@ PATIENCE_SECONDS = 120
 IN_EVERY_RUN = {
     "error_outcome_unknown",
     "files_and_captions",
-    "questions",
     "servers",
     "tutor_away",
-    "two_graders",
 }
-"""What depends on real processes: unknown outcomes, files, the tutor, edit conflicts."""
+"""What depends on real processes: unknown outcomes, files, the tutor."""
 TUTOR_SECONDS = 150
 """What a tutor may take to load beside other tests."""
 

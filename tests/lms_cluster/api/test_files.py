@@ -39,6 +39,7 @@ async def submitted(grace: Person, ada: Person, *contents: bytes) -> str:
     return posted.item.id
 
 
+@pytest.mark.long
 async def test_twenty_megabytes_come_back_byte_for_byte_from_another_node(grace: Person, ada: Person) -> None:
     content = noise(LIMIT)
     work = await submitted(grace, ada, content)
@@ -66,7 +67,7 @@ async def test_a_file_cut_fine_is_stored_all_the_same(grace: Person, ada: Person
 
 
 async def test_a_file_cut_into_single_bytes_is_refused_soon(ada: Person) -> None:
-    refused = await refusal(ada.upload(noise(CHUNK), cut=1))
+    refused = await refusal(ada.upload(noise(5_000), cut=1))
     assert (refused.code, refused.violations) == (
         "INVALID_ARGUMENT",
         {"chunk": "must be at least 4,096 bytes, except for 1,000 smaller ones"},
