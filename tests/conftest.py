@@ -3,6 +3,7 @@ garbage collections, and the order of a parallel run."""
 
 import gc
 import os
+from pathlib import Path
 
 import pytest
 from xdist.remote import Producer
@@ -30,6 +31,9 @@ if worker := os.environ.get("PYTEST_XDIST_WORKER"):
 
 # With Python's default of 700 new objects, collections take a quarter of the time of importing the tests.
 gc.set_threshold(50_000)
+# The same for the processes that tests start.
+startup = str(Path(__file__).with_name("startup"))
+os.environ["PYTHONPATH"] = os.pathsep.join(filter(None, (os.environ.get("PYTHONPATH"), startup)))
 
 
 def pytest_collection_finish() -> None:

@@ -9,6 +9,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Iterable
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, TypeVar
+from unittest.mock import patch
 from uuid import uuid4
 from zoneinfo import ZoneInfo
 
@@ -16,8 +17,10 @@ import grpc
 from google.rpc.error_details_pb2 import BadRequest, ErrorInfo, RetryInfo
 from google.rpc.status_pb2 import Status
 
+from lms_cluster.api.auth import Passwords
 from lms_cluster.config import ClusterConfig, HourlyLimits, NodeConfig, read_secret, write_new_secret
 from lms_cluster.dev_cluster.process import free_ports
+from lms_cluster.node import node
 from lms_cluster.node.data_dir import init_node
 from lms_cluster.node.health import FreeBytes, free_bytes
 from lms_cluster.node.node import Node
@@ -40,6 +43,7 @@ from protos.lms_pb2 import (
     UploadRequest,
 )
 from protos.lms_pb2_grpc import AdminServiceStub, LmsServiceStub
+from tests.solo.classroom import QUICK
 
 if TYPE_CHECKING:
     from protos.lms_pb2_grpc import AdminServiceAsyncStub, LmsServiceAsyncStub
@@ -170,15 +174,18 @@ class RunningCluster:
         await eventually(self.leader)
 
     async def start_node(self, node_id: str, measure_disk: FreeBytes = free_bytes) -> None:
-        self.nodes[node_id] = Node(self.config, node_id, measure_disk=measure_disk)
+        with patch.object(node, "Passwords", lambda: Passwords(QUICK)):
+            self.nodes[node_id] = Node(self.config, node_id, measure_disk=measure_disk)
         await self.nodes[node_id].start()
 
     async def stop_node(self, node_id: str) -> None:
         await self.nodes.pop(node_id).stop()
 
     async def stop(self) -> None:
+        """All nodes at once, so none waits to hand over its leadership or for the calls of the others."""
         await asyncio.gather(*(channel.close() for channel in self._channels.values()))
-        await asyncio.gather(*(self.stop_node(node_id) for node_id in list(self.nodes)))
+        with patch.multiple(node, HAND_OVER_SECONDS=0.0, GRACE_SECONDS=0.0):
+            await asyncio.gather(*(self.stop_node(node_id) for node_id in list(self.nodes)))
 
     def lms(self, node_id: str) -> LmsServiceAsyncStub:
         return LmsServiceStub(self.channel(node_id))

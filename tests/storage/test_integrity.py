@@ -22,11 +22,18 @@ from tests.storage.classrooms import filled, joins, names, opened
 PAGE = 4096
 
 
-@pytest.fixture
-def path(tmp_path: Path) -> Path:
-    """A classroom at rest: its write-ahead log is empty."""
-    path = tmp_path / "classroom.db"
+@pytest.fixture(scope="module")
+def at_rest(tmp_path_factory: pytest.TempPathFactory) -> bytes:
+    """The file of a classroom whose write-ahead log is empty."""
+    path = tmp_path_factory.mktemp("at-rest") / "classroom.db"
     filled(path, *(f"user {number:02}" for number in range(24))).close()
+    return path.read_bytes()
+
+
+@pytest.fixture
+def path(tmp_path: Path, at_rest: bytes) -> Path:
+    path = tmp_path / "classroom.db"
+    path.write_bytes(at_rest)
     return path
 
 

@@ -8,6 +8,9 @@ from datetime import UTC, datetime, timedelta
 from bot.client import LmsClient
 from tests.world import sign_in
 
+PAUSE_SECONDS = 0.05
+"""Between the writes of a client in the background, which would otherwise use all CPUs."""
+
 
 async def new_assignment(client: LmsClient) -> str:
     """Its id. It takes any number of attempts."""

@@ -16,7 +16,8 @@ from lms_cluster.lmsctl import main
 from protos.lms_pb2 import GetClusterStatusResponse
 from tests.lms_cluster.cluster import eventually
 from tests.system.conftest import connect
-from tests.system.forked import ForkedCluster
+from tests.system.fork_server import CLOCK, MODULE
+from tests.system.forked import ForkedCluster, ForkedNode
 from tests.world import sign_in
 
 WEEK_AND_DAY = timedelta(days=8)
@@ -36,8 +37,8 @@ class ClusterWithClocks(ForkedCluster):
 
     def _node_process(self, node_id: str, *more: str) -> Process:
         clock = str(self._clock_file(node_id))
-        arguments = (clock, "--config", str(self.folder / CLUSTER_FILE), "--node", node_id, *more)
-        return Process(node_id, "tests.classday.node", arguments, self.folder / "run")
+        arguments = (CLOCK, clock, "--config", str(self.folder / CLUSTER_FILE), "--node", node_id, *more)
+        return ForkedNode(node_id, MODULE, (node_id,), self.folder / "run", arguments)
 
 
 @pytest.fixture

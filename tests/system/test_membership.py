@@ -17,7 +17,7 @@ from lms_cluster.dev_cluster.cluster import LocalCluster, add_node, remove_node
 from protos.lms_pb2 import ChangeMembershipRequest
 from storage.files import LOG_FILE, STATE_FILE
 from tests.system.conftest import connect
-from tests.system.handing_in import new_assignment, texts_of
+from tests.system.handing_in import PAUSE_SECONDS, new_assignment, texts_of
 from tests.world import sign_in
 
 
@@ -33,6 +33,7 @@ class Writer:
             text = f"text {len(self.written)}"
             await client.as_user(token).submit(f"membership-{len(self.written)}", self.assignment, text, ())
             self.written.append(text)
+            await asyncio.sleep(PAUSE_SECONDS)
 
 
 @asynccontextmanager
@@ -95,7 +96,7 @@ async def test_a_member_whose_disk_is_empty_is_given_everything_anew(cluster: Lo
         shutil.rmtree(cluster.config.node(follower).data)
         cluster.node(follower).start()
         await asyncio.to_thread(cluster.wait_caught_up, follower)
-    assert "this node is new, or lost its disk" in cluster.node(follower).last_lines(50)
+    assert "this node is new or has lost its disk" in cluster.node(follower).last_lines(50)
     await asyncio.to_thread(cluster.wait_equal_state)
 
 

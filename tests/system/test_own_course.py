@@ -13,7 +13,7 @@ import pytest
 from lms_cluster.dev_cluster.classrooms import current, exists
 from lms_cluster.dev_cluster.cluster import LocalCluster
 
-ROOT = Path(__file__).parents[2]
+PYTHONPATH = os.pathsep.join((str(Path(__file__).parents[2]), os.environ["PYTHONPATH"]))
 
 
 class Shell:
@@ -28,7 +28,7 @@ class Shell:
         done = subprocess.run(
             [sys.executable, "-m", "demo", *words],
             cwd=self._folder,
-            env={**os.environ, "PYTHONPATH": str(ROOT), "HOMEROOM_QUOTES_ONLY": "1", **variables},
+            env={**os.environ, "PYTHONPATH": PYTHONPATH, "HOMEROOM_QUOTES_ONLY": "1", **variables},
             input=typed,
             capture_output=True,
             text=True,

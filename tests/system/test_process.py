@@ -13,6 +13,7 @@ from lms_cluster.config import write_new_secret
 from lms_cluster.dev_cluster.cluster import ClusterError, LocalCluster
 from lms_cluster.node.data_dir import DataDir
 from storage.files import LOG_FILE, STATE_FILE
+from tests.system.forked import ForkedCluster
 from tests.unreachable import UNREACHABLE
 
 HUNG = """
@@ -51,7 +52,7 @@ async def test_a_process_ends_though_its_disk_never_answers(tmp_path: Path) -> N
 
 
 async def test_joining_does_no_harm_to_a_member(tmp_path: Path) -> None:
-    cluster = LocalCluster.create(tmp_path / "classroom", node_count=3)
+    cluster = ForkedCluster.create(tmp_path / "classroom", node_count=3)
     try:
         for node_id in cluster.nodes:
             cluster.start_joining(node_id)

@@ -25,6 +25,7 @@ from protos.lms_pb2_grpc import AdminServiceStub
 from protos.tls import CLIENT, TUTOR, Certificate, open_blocking_channel, open_channel
 from tests.certificates import issue
 from tests.system.forked import ForkedCluster
+from tests.system.handing_in import PAUSE_SECONDS
 from tests.world import PEOPLE, sign_in
 from tutor.service.server import listen
 
@@ -190,6 +191,7 @@ async def announce_on_and_on(client: LmsClient, posted: list[str]) -> None:
         text = f"Announcement {len(posted)}"
         await client.as_user(grace).announce(text, text)
         posted.append(text)
+        await asyncio.sleep(PAUSE_SECONDS)
 
 
 async def test_a_certificate_that_is_missing_is_named(cluster: LocalCluster, tmp_path: Path) -> None:
