@@ -24,6 +24,7 @@ from bot.core.errors import UNKNOWN_FIELD, LmsError
 from protos import lms_pb2
 from protos.errors import ERRORS, FIELD_ERRORS
 from protos.keepalive import KEEPALIVE_OPTIONS
+from protos.limits import FILTER_PEOPLE_MAX, PAGE_SIZE_MAX
 from protos.lms_pb2_grpc import AdminServiceStub, LmsServiceStub
 from protos.tls import Certificate, open_channel
 
@@ -55,10 +56,8 @@ READ_SECONDS = 3.0
 WRITE_SECONDS = 5.0
 BACKOFF_SECONDS_MIN = 0.05
 BACKOFF_SECONDS_MAX = 0.8
-PAGE_SIZE = 100
+PAGE_SIZE = PAGE_SIZE_MAX
 """The most that a node returns."""
-FILTER_PEOPLE_MAX = 100
-"""The most that a node accepts in a filter."""
 _CHANNEL_OPTIONS = (
     *KEEPALIVE_OPTIONS,
     ("grpc.initial_reconnect_backoff_ms", 100),

@@ -26,8 +26,9 @@ from bot.client.types import (
 )
 from bot.core.errors import UNKNOWN_FIELD, LmsError
 from bot.core.i18n import _
-from bot.core.messages import FILE_BYTES_MAX, file_too_large
+from bot.core.messages import file_too_large
 from protos import lms_pb2
+from protos.limits import FILE_BYTES_MAX
 from protos.lms_pb2 import PostRequest
 
 if TYPE_CHECKING:
@@ -133,6 +134,10 @@ class Assignment:
     """For instructors: the number of students with a grade, without those who are excused."""
     hundredths: int = 0
     """0 to 99, in addition to `points`."""
+    lateness: Lateness | None = None
+    """For a student: that of work which they hand in now. Not in lists, and not from nodes of 0.2.0."""
+    lateness_since: datetime | None = None
+    """If that is late: since when work has had this lateness."""
 
     @property
     def maximum(self) -> int:
@@ -210,15 +215,21 @@ class ChangedAssignment:
     effects: AssignmentEffects
 
 
-def assignment_change(assignment_id: str, version: int, content: AssignmentContent) -> str:
+def assignment_change(
+    assignment_id: str, version: int, content: AssignmentContent, *, move_cutoff: bool = False
+) -> str:
     """A request for `change_assignment`, as a text that a dialog can store. `version` is the one that is
-    changed."""
+    changed. With `move_cutoff`, the cut-off moves with the due date."""
     new = new_assignment(content.title, content.instructions, content.points, content.due, content.rules)
-    return encoded_change(assignment_id, version, new)
+    return encoded_change(assignment_id, version, new, move_cutoff=move_cutoff)
 
 
-def encoded_change(assignment_id: str, version: int, new: lms_pb2.NewAssignment) -> str:
-    change = lms_pb2.NewAssignmentChange(assignment_id=assignment_id, version=version, assignment=new)
+def encoded_change(
+    assignment_id: str, version: int, new: lms_pb2.NewAssignment, *, move_cutoff: bool = False
+) -> str:
+    change = lms_pb2.NewAssignmentChange(
+        assignment_id=assignment_id, version=version, assignment=new, move_cutoff=move_cutoff
+    )
     return base64.b64encode(change.SerializeToString(deterministic=True)).decode()
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import base64
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import datetime
@@ -43,43 +43,37 @@ class TermEffects:
 
 
 @dataclass(frozen=True, slots=True)
-class StartedTerm:
-    term: Term
-    effects: TermEffects
+class CopiedAssignment:
+    title: str
+    opens: datetime
+    due: datetime
 
 
 @dataclass(frozen=True, slots=True)
-class CopiedAssignment:
-    """The dates of the copy."""
+class StartedTerm:
+    term: Term
+    effects: TermEffects
+    copies: tuple[CopiedAssignment, ...]
+    """Only for a request from `new_term`."""
+    request: str
+    """The request with exactly these copies. After a dry run, it fails if assignments were added since."""
 
-    assignment_id: str
-    title: str
-    due: datetime
-    opens: datetime
-    cutoff: datetime | None
 
-
-def new_term(
-    name: str, starts: datetime, ended: str, ended_name: str, assignments: Sequence[CopiedAssignment]
-) -> str:
+def new_term(name: str, starts: datetime, ended: str, ended_name: str, weeks: int) -> str:
     """A request for `start_term`, as a text that a dialog can store. `ended` is the id of the term that ends;
-    empty if there are no terms yet."""
-    copies = [
-        lms_pb2.CopiedAssignment(
-            assignment_id=copy.assignment_id,
-            due=to_timestamp(copy.due),
-            opens=to_timestamp(copy.opens),
-            cutoff=to_timestamp(copy.cutoff),
+    empty if there are no terms yet. The dates of the assignments move by `weeks`."""
+    return _encoded(
+        lms_pb2.NewTerm(
+            name=name,
+            starts=to_timestamp(starts),
+            ended_term=int(ended or 0),
+            ended_name=ended_name,
+            move_weeks=weeks,
         )
-        for copy in assignments
-    ]
-    new = lms_pb2.NewTerm(
-        name=name,
-        starts=to_timestamp(starts),
-        ended_term=int(ended or 0),
-        ended_name=ended_name,
-        assignments=copies,
     )
+
+
+def _encoded(new: lms_pb2.NewTerm) -> str:
     return base64.b64encode(new.SerializeToString(deterministic=True)).decode()
 
 
@@ -99,10 +93,15 @@ class TermCalls(Calls):
         return await self._list(Term, lms_pb2.KIND_TERM, lms_pb2.Filter(), page)
 
     async def start_term(self, request_id: str, new: str, *, dry_run: bool = False) -> Receipt[StartedTerm]:
-        """`new` comes from `new_term`. With `dry_run`, nothing changes. Raises LmsError ABORTED if a term has
-        started or an assignment was added since."""
+        """`new` comes from `new_term` or from a dry run, in which nothing changes. Raises LmsError ABORTED if
+        a term has started since."""
         request = lms_pb2.NewTerm.FromString(base64.b64decode(new))
         request.dry_run = dry_run
         response = await self._post(PostRequest(request_id=request_id, term=request))
         effects = from_message(TermEffects, response.term_effects)
-        return Receipt(StartedTerm(item_of(Term, response.item), effects), response.index, response.term)
+        moved = response.term_effects.copies
+        copies = tuple(from_message(CopiedAssignment, each.dates, title=each.title) for each in moved)
+        request.dry_run, request.move_weeks = False, 0
+        request.assignments.extend(each.dates for each in moved)
+        started = StartedTerm(item_of(Term, response.item), effects, copies, _encoded(request))
+        return Receipt(started, response.index, response.term)

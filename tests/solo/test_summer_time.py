@@ -8,7 +8,6 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from bot.client import AssignmentRules, LatePolicy
-from bot.commands.assignments.assignment_rules import lateness
 from tests.solo.classroom import SoloClassroom
 from tests.world import PEOPLE, sign_in
 
@@ -41,7 +40,7 @@ async def test_a_day_late_costs_a_day_when_the_clocks_are_changed(
         grace, ada = await sign_in(client, "grace"), await sign_in(client, "ada")
         await client.as_user(grace).add_assignment("the-assignment", "Essay", "", 10, due_at, TENTH_A_DAY)
         time = submitted_at
-        shown = lateness(await client.as_user(ada).assignment("A1"), time, BERLIN)
+        shown = (await client.as_user(ada).assignment("A1")).lateness
         assert (shown.late, shown.percent) == (True, percent)
         submission = (await client.as_user(ada).submit("the-work", "A1", "Text", (), shown)).item
         assert submission.late_percent == percent

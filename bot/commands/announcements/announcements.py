@@ -13,6 +13,7 @@ from bot.core.command import GROUP, INSTRUCTORS, STUDENTS, Arg, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, bold, lines, quote
+from protos.limits import TEXT_CHARACTERS_MAX
 
 EXCERPT_CHARACTERS = 300
 """For each announcement in a list, so that a page fits one Telegram message."""
@@ -120,7 +121,7 @@ async def preview(chat: Chat, values: Values) -> Reply:
     Arg(
         "text",
         N_("What is the announcement?"),
-        parse=arguments.bounded(arguments.TEXT_CHARACTERS_MAX),
+        parse=arguments.bounded(TEXT_CHARACTERS_MAX),
         rest=True,
     ),
     confirm=preview,

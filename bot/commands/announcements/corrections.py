@@ -30,8 +30,8 @@ from bot.core.command import (
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply
 from bot.core.richtext import Text, bold, quote
+from protos.limits import ANSWERS_MAX, QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 
-ANSWERS_MAX = 20
 CHOICES_MAX = 8
 NAMES_MAX = 5
 
@@ -108,7 +108,7 @@ async def _announcements(chat: Chat, values: Values) -> list[Choice]:
     Arg(
         "text",
         N_("What is the correct text? Or a replacement, such as 10:15 -> 11:15."),
-        parse=arguments.bounded(arguments.TEXT_CHARACTERS_MAX),
+        parse=arguments.bounded(TEXT_CHARACTERS_MAX),
         rest=True,
         parts=_ask_for_text,
     ),
@@ -169,7 +169,7 @@ async def _ask_for_question(chat: Chat, values: Values) -> Part | None:
     Arg(
         "text",
         N_("How should the question read? Or a replacement, such as Ben -> my partner."),
-        parse=arguments.bounded(arguments.QUESTION_CHARACTERS_MAX),
+        parse=arguments.bounded(QUESTION_CHARACTERS_MAX),
         rest=True,
         parts=_ask_for_question,
     ),

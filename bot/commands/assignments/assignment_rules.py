@@ -1,40 +1,26 @@
-"""The rules of an assignment: dates, attempts, late policy and rubric. Parses, describes and applies them."""
+"""The rules of an assignment: dates, attempts, late policy and rubric. Parses and describes them."""
 
 from __future__ import annotations
 
 import re
-from datetime import UTC, datetime, timedelta
-from zoneinfo import ZoneInfo
+from datetime import datetime, timedelta
 
-from bot.client import Assignment, AssignmentRules, Lateness, LatePolicy, RubricLine
-from bot.commands.common.arguments import POINTS_MAX
+from bot.client import Assignment, AssignmentRules, LatePolicy, RubricLine
 from bot.core import phrases
 from bot.core.command import BadValue
 from bot.core.dates import Calendar
 from bot.core.i18n import N_, LazyText, LazyTimeZone, _, ngettext, percentage
+from protos.limits import CRITERION_CHARACTERS_MAX, LATE_INTERVAL_SECONDS_MAX, POINTS_MAX, RUBRIC_LINES_MAX
 
 _LATE_NOT_UNDERSTOOD = N_("Enter the late penalty as 10%/day, 5%/hour, 20%/week or 10%/12h.")
 _RUBRIC_NOT_UNDERSTOOD = N_("Enter the rubric as clarity:8,proof:12, each criterion once with its points.")
 
 HOUR = timedelta(hours=1)
-HOURS_MAX = 366 * 24
-CRITERION_CHARACTERS_MAX = 100
-RUBRIC_LINES_MAX = 20
 
 _INTERVALS = {"hour": HOUR, "day": timedelta(days=1), "week": timedelta(weeks=1)}
 _LATE = re.compile(
     r"(?P<percent>\d{1,3}) ?%? ?/ ?(?:(?P<name>hour|day|week)|(?P<hours>\d{1,4}) ?h?)", re.ASCII
 )
-
-
-def moved_cutoff(
-    cutoff: datetime | None, due: datetime, new_due: datetime, zone: ZoneInfo
-) -> datetime | None:
-    """The cut-off for `new_due`. It moves with the due date, by the same time on the clock."""
-    if cutoff is None:
-        return None
-    old, new, end = (each.astimezone(zone).replace(tzinfo=None) for each in (due, new_due, cutoff))
-    return max(new_due, (end + (new - old)).replace(tzinfo=zone).astimezone(UTC))
 
 
 def late(words: str) -> LatePolicy:
@@ -43,7 +29,9 @@ def late(words: str) -> LatePolicy:
     if match is None:
         raise BadValue(_LATE_NOT_UNDERSTOOD)
     interval = _INTERVALS[match["name"]] if match["name"] else int(match["hours"]) * HOUR
-    if not 1 <= int(match["percent"]) <= 100 or not HOUR <= interval <= HOURS_MAX * HOUR:
+    if not 1 <= int(match["percent"]) <= 100 or not HOUR <= interval <= timedelta(
+        seconds=LATE_INTERVAL_SECONDS_MAX
+    ):
         raise BadValue(_LATE_NOT_UNDERSTOOD)
     return LatePolicy(int(match["percent"]), interval)
 
@@ -160,20 +148,6 @@ def refusal(assignment: Assignment, calendar: Calendar) -> str:
             assignment=title,
         )
     return ""
-
-
-def lateness(assignment: Assignment, now: datetime, course_zone: ZoneInfo) -> Lateness:
-    """The lateness of work that is handed in now. When summer time ends, a day has 25 hours."""
-    late_by, policy = now - assignment.due, assignment.rules.late
-    if late_by <= timedelta():
-        return Lateness(False, 0)
-    if policy is None:
-        return Lateness(True, 0)
-    if not policy.interval % timedelta(days=1):
-        offsets = [time.astimezone(course_zone).utcoffset() or timedelta() for time in (assignment.due, now)]
-        late_by = max(timedelta.resolution, late_by + min(timedelta(), offsets[1] - offsets[0]))
-    intervals = -(-late_by // policy.interval)
-    return Lateness(True, min(100 - policy.minimum_percent, policy.percent * intervals))
 
 
 def explain_penalty(policy: LatePolicy, late_by: timedelta) -> str:

@@ -32,6 +32,7 @@ from bot.core.command import GROUP, SIGNED_IN, Arg, BadValue, Choice, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, quote
+from protos.limits import FILES_MAX, TITLE_CHARACTERS_MAX
 
 CHANGES_SHOWN = 5
 
@@ -69,13 +70,13 @@ _EARLIER = EarlierFiles("assignments")
     Arg(
         "file",
         N_("Which file? Its number."),
-        parse=arguments.whole_number(1, arguments.FILES_MAX),
+        parse=arguments.whole_number(1, FILES_MAX),
         required=False,
     ),
     Arg(
         "title",
         N_("Which assignment? Words from its title."),
-        parse=arguments.bounded(arguments.TITLE_CHARACTERS_MAX),
+        parse=arguments.bounded(TITLE_CHARACTERS_MAX),
         required=False,
         rest=True,
     ),

@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from dataclasses import replace
-from datetime import datetime
 
 from bot.client import (
     Assignment,
@@ -29,7 +28,6 @@ from bot.commands.assignments.assignments import (
     require_not_withdrawn,
 )
 from bot.commands.assignments.differences import describe_change
-from bot.commands.assignments.new_assignment import ATTEMPTS_MAX
 from bot.commands.common import arguments
 from bot.commands.common.replies import card, menu_button, saved_card, upload_files
 from bot.commands.routing import Chat
@@ -48,6 +46,7 @@ from bot.core.command import (
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyText, _, ngettext, words_in_all_languages
 from bot.core.messages import Reply
+from protos.limits import ATTEMPTS_MAX, POINTS_MAX, TEXT_CHARACTERS_MAX, TITLE_CHARACTERS_MAX
 
 NONE = "none"
 NEW = "new"
@@ -95,7 +94,8 @@ async def preview(chat: Chat, values: Values) -> Card:
     assignment = await _assignment(chat, values["assignment"])
     files = await upload_files(chat, values["files"])
     content = _changed(chat, assignment, values["field"], values["value"], files)
-    basis = assignment_change(assignment.id, assignment.version, content)
+    moves = values["field"] == "due" and assignment.rules.cutoff is not None
+    basis = assignment_change(assignment.id, assignment.version, content, move_cutoff=moves)
     changed = (await _change(chat, basis)).item
     reply = card(
         _("Change {assignment}?", assignment=phrases.item_label(assignment.id, assignment.title)),
@@ -156,7 +156,7 @@ async def _values_as_choices(chat: Chat, values: Values) -> list[Choice]:
     Arg(
         "value",
         N_("What is the new value? Type none to remove a rule."),
-        parse=arguments.bounded(arguments.TEXT_CHARACTERS_MAX),
+        parse=arguments.bounded(TEXT_CHARACTERS_MAX),
         rest=True,
         choices=_values_as_choices,
         parts=_question,
@@ -255,14 +255,14 @@ def _content(
     )
     match field:
         case "title":
-            return replace(now, title=arguments.bounded(arguments.TITLE_CHARACTERS_MAX)(words))
+            return replace(now, title=arguments.bounded(TITLE_CHARACTERS_MAX)(words))
         case "instructions":
             rules = replace(rules, files=tuple(files) or rules.files)
             return replace(now, instructions="" if none else words, rules=rules)
         case "points":
             return replace(now, points=_points(assignment, words))
         case "due":
-            return _with_due(chat, now, chat.calendar.parse_any(words))
+            return replace(now, due=chat.calendar.parse_any(words))
         case "rubric":
             rubric = () if none else assignment_rules.rubric(words)
             points = sum(line.points for line in rubric) or now.points
@@ -291,11 +291,6 @@ def _changed_rule(
             return replace(rules, late=None if words is None else _late(rules, words))
 
 
-def _with_due(chat: Chat, content: AssignmentContent, due: datetime) -> AssignmentContent:
-    cutoff = assignment_rules.moved_cutoff(content.rules.cutoff, content.due, due, chat.calendar.zone)
-    return replace(content, due=due, rules=replace(content.rules, cutoff=cutoff))
-
-
 def _described(chat: Chat, changed: ChangedAssignment) -> list[str]:
     change = changed.assignment.changes[-1]
     is_past = "due" in change.fields and change.after.due <= chat.calendar.now()
@@ -314,7 +309,7 @@ async def _assignment(chat: Chat, assignment_id: str) -> Assignment:
 
 
 def _points(assignment: Assignment, words: str) -> int:
-    points = arguments.whole_number(0, arguments.POINTS_MAX)(words)
+    points = arguments.whole_number(0, POINTS_MAX)(words)
     if assignment.rules.rubric and points != assignment.points:
         rubric = ",".join(f"{line.criterion}:{line.points}" for line in assignment.rules.rubric)
         raise BadValue(

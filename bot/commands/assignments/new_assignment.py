@@ -21,12 +21,13 @@ from bot.core.errors import BadArgument
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import FileRef, Reply
 from bot.core.richtext import Text, quote
+from protos.dates import moved_cutoff
+from protos.limits import ATTEMPTS_MAX, POINTS_MAX, TEXT_CHARACTERS_MAX, TITLE_CHARACTERS_MAX
 
-ATTEMPTS_MAX = 1_000
-_TITLE = arguments.bounded(arguments.TITLE_CHARACTERS_MAX)
-_POINTS = arguments.whole_number(0, arguments.POINTS_MAX)
+_TITLE = arguments.bounded(TITLE_CHARACTERS_MAX)
+_POINTS = arguments.whole_number(0, POINTS_MAX)
 _ATTEMPTS = arguments.whole_number(1, ATTEMPTS_MAX)
-_INSTRUCTIONS = arguments.bounded(arguments.TEXT_CHARACTERS_MAX)
+_INSTRUCTIONS = arguments.bounded(TEXT_CHARACTERS_MAX)
 
 
 def _due_arg(calendar: Calendar) -> Arg:
@@ -163,9 +164,9 @@ def _copied(chat: Chat, template: Assignment, values: Values) -> AssignmentConte
     """Without the files. Raises LmsError if it opens too late."""
     due = values["due"]
     _require_opens_before(chat, values["opens"], due)
-    cutoff = assignment_rules.moved_cutoff(
-        template.rules.cutoff, template.everybodys_due, due, chat.calendar.zone
-    )
+    cutoff = template.rules.cutoff
+    if cutoff is not None:
+        cutoff = moved_cutoff(cutoff, template.everybodys_due, due, chat.calendar.course_zone)
     rules = replace(template.rules, opens=values["opens"], cutoff=cutoff, files=())
     return AssignmentContent(
         values["title"], template.instructions, template.points, due, rules, template.hundredths

@@ -12,6 +12,10 @@ from bot.client import Recipient
 from bot.core import phrases
 from bot.core.command import BadValue, NotThisArgument
 from bot.core.i18n import N_, _, words_in_all_languages
+from protos.limits import (
+    PASSWORD_CHARACTERS_MIN,
+    POINTS_MAX,
+)
 
 EXCUSED = N_("excused")
 EXCUSED_WORDS = words_in_all_languages(EXCUSED)
@@ -21,14 +25,6 @@ _NO_WORDS = words_in_all_languages(N_("no"))
 _TUTOR_WORDS = words_in_all_languages(N_("tutor"))
 _INSTRUCTOR_WORDS = words_in_all_languages(phrases.ROLES["instructor"])
 
-TITLE_CHARACTERS_MAX = 200
-DISPLAY_NAME_CHARACTERS_MAX = 100
-TEXT_CHARACTERS_MAX = 20_000
-QUESTION_CHARACTERS_MAX = 2_000
-FEEDBACK_CHARACTERS_MAX = 10_000
-POINTS_MAX = 1_000
-FILES_MAX = 10
-PASSWORD_CHARACTERS_MIN = 8
 NONE = "-"
 """Typed instead of a password by users who have none."""
 DIGITS_MAX = 9

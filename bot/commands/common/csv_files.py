@@ -20,13 +20,14 @@ from bot.core.command import BadFiles
 from bot.core.i18n import AnyText, _, ngettext
 from bot.core.richtext import without_control_characters
 from protos import text_files
+from protos.limits import ROSTER_ROWS_MAX, TEXT_CHARACTERS_MAX
 from protos.text_files import COLUMNS_MAX
 
 FILE_BYTES_MAX = 2 * 1024 * 1024
 PART_BYTES_MAX = FILE_BYTES_MAX // 2
 """The size of exported files. They can grow until they are imported again."""
-ROWS_MAX = 5_000
-CELL_CHARACTERS_MAX = 20_000
+ROWS_MAX = ROSTER_ROWS_MAX
+CELL_CHARACTERS_MAX = TEXT_CHARACTERS_MAX
 PROBLEMS_SHOWN = 10
 
 _FORMULA_START = re.compile(r"'*(?:\s*[=+\-@]|[\t\r])")

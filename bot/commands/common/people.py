@@ -13,12 +13,13 @@ from bot.core import phrases
 from bot.core.command import Arg, BadValue, too_many_words
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Role
+from protos.limits import DISPLAY_NAME_CHARACTERS_MAX
 from protos.texts import search_words, without_umlauts
 
 SUGGESTIONS_MAX = 5
 _TITLES = frozenset({"dr", "prof", "professor", "mr", "mrs", "ms", "frau", "herr", "herrn"})
 
-_bounded_name = arguments.bounded(arguments.DISPLAY_NAME_CHARACTERS_MAX)
+_bounded_name = arguments.bounded(DISPLAY_NAME_CHARACTERS_MAX)
 
 
 def person_name(words: str) -> str:

@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import UTC, date, datetime, time, timedelta
+from datetime import date, datetime, time, timedelta
 
 from bot.client import (
-    Assignment,
     CopiedAssignment,
     LmsError,
     Term,
     TermEffects,
-    current_term,
     new_term,
 )
 from bot.commands.common import arguments
@@ -33,6 +31,7 @@ from bot.core.dates import Calendar, continues_date
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, AnyText, LazyText, _, ngettext, words_in_all_languages
 from bot.core.messages import Reply, Role
+from protos.limits import TITLE_CHARACTERS_MAX
 
 ASSIGNMENTS_SHOWN = 15
 CURRENT = "current"
@@ -73,27 +72,24 @@ async def preview(chat: Chat, values: Values) -> Card:
     if weeks < 1:
         why = _("The new term must start at least a week after the current one.")
         raise BadArgument("starts", why)
-    with current_term():
-        found = await all_pages(lambda page: chat.lms.assignments(page=page))
-    copies = [_copy(chat, each, starts, weeks) for each in found if not each.withdrawn]
     current = await _current(chat)
     request = new_term(
         values["term"],
         datetime.combine(starts, time(), chat.calendar.course_zone),
         "" if current is None else current.id,
         " – ".join(dict.fromkeys((f"{began:%Y-%m}", f"{chat.calendar.now():%Y-%m}"))),
-        copies,
+        weeks,
     )
     receipt = await chat.lms.start_term(chat.request_id, request, dry_run=chat.dry_run)
     reply = card(
         _("Start the term {name}?", name=values["term"]),
         *_leaving(receipt.item.effects),
-        *_dates(chat, copies, weeks),
+        *_dates(chat, receipt.item.copies, weeks),
         *_staying(receipt.item.effects),
         *_unfinished(receipt.item.effects),
         _("This cannot be undone."),
     )
-    return Card(reply, request)
+    return Card(reply, receipt.item.request)
 
 
 @router.command(
@@ -104,7 +100,7 @@ async def preview(chat: Chat, values: Values) -> Card:
     Arg(
         "term",
         N_("What is the name of the new term? For example Spring 2027."),
-        parse=arguments.bounded(arguments.TITLE_CHARACTERS_MAX),
+        parse=arguments.bounded(TITLE_CHARACTERS_MAX),
     ),
     lambda calendar: _day(calendar, "starts", N_("On which day does it start? For example 2027-02-15.")),
     lambda calendar: _day(
@@ -127,29 +123,6 @@ async def start_term(chat: Chat, values: Values) -> Reply:
         _("/changeassignment changes the dates of an assignment. /term shows the past term."),
         buttons=[menu_button("assignments"), *([menu_button("importusers")] if imports else [])],
     )
-
-
-def _copy(chat: Chat, assignment: Assignment, starts: date, weeks: int) -> CopiedAssignment:
-    """Without an opening date, the copy opens in the same week in which the assignment was created."""
-    rules = assignment.rules
-    due = _moved(chat, assignment.everybodys_due, weeks)
-    created = (assignment.created_at or due).replace(minute=0, second=0, microsecond=0)
-    first = datetime.combine(starts, time(), chat.calendar.course_zone).astimezone(UTC)
-    opens = max(first, _moved(chat, rules.opens or created, weeks))
-    return CopiedAssignment(
-        assignment.id,
-        assignment.title,
-        due,
-        opens if opens < due else due - timedelta(weeks=1),
-        None if rules.cutoff is None else _moved(chat, rules.cutoff, weeks),
-    )
-
-
-def _moved(chat: Chat, moment: datetime, weeks: int) -> datetime:
-    """At the same time on the clock of the course."""
-    zone = chat.calendar.course_zone
-    local = moment.astimezone(zone).replace(tzinfo=None) + timedelta(weeks=weeks)
-    return local.replace(tzinfo=zone).astimezone(UTC)
 
 
 def _dates(chat: Chat, copies: Sequence[CopiedAssignment], weeks: int) -> list[AnyText]:
@@ -227,7 +200,7 @@ def _unfinished(effects: TermEffects) -> list[str]:
     Arg(
         "term",
         N_("Which term? Its number or name, or current."),
-        parse=arguments.bounded(arguments.TITLE_CHARACTERS_MAX),
+        parse=arguments.bounded(TITLE_CHARACTERS_MAX),
         required=False,
         rest=True,
     ),

@@ -25,6 +25,7 @@ from bot.core.command import BASIS, INSTRUCTORS, Arg, BadValue, Card, Values
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _, ngettext, percentage, words_in_all_languages
 from bot.core.messages import Reply
+from protos.limits import QUESTION_CHARACTERS_MAX
 
 log = logging.getLogger(__name__)
 
@@ -196,7 +197,7 @@ async def preview(chat: Chat, values: Values) -> Card | None:
     Arg(
         "groups",
         N_("Which groups of assignments, with weights that add up to 100? “none” removes the course total."),
-        parse=arguments.bounded(arguments.QUESTION_CHARACTERS_MAX),
+        parse=arguments.bounded(QUESTION_CHARACTERS_MAX),
         required=False,
         rest=True,
     ),

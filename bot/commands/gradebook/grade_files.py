@@ -9,7 +9,7 @@ from decimal import Decimal
 from types import MappingProxyType
 
 from bot.client import Assignment, User
-from bot.commands.common.arguments import EXCUSED_WORDS, FEEDBACK_CHARACTERS_MAX, POINTS_MAX
+from bot.commands.common.arguments import EXCUSED_WORDS
 from bot.commands.common.csv_files import BadSheet, Problem, Row, Sheet
 from bot.commands.common.student_rows import StudentRows
 from bot.commands.gradebook.grade_columns import find_grade_columns, has_row_per_grade, long_columns
@@ -25,6 +25,7 @@ from bot.commands.gradebook.gradebook import (
 from bot.core import phrases
 from bot.core.command import BadFiles, BadValue
 from bot.core.i18n import AnyText, _
+from protos.limits import FEEDBACK_CHARACTERS_MAX, POINTS_MAX
 from protos.texts import search_words
 
 _IN_THOUSANDS = re.compile(r"([1-9]\d{0,2})[.,](\d{3})", re.ASCII)

@@ -21,13 +21,12 @@ from bot.commands.common.replies import card
 from bot.commands.routing import Chat
 from bot.core.command import BadFiles
 from bot.core.i18n import _
+from protos.limits import GRADES_MAX, STAGED_GRADES_MAX
 
-GRADES_MAX = 2_000
 FEEDBACK_BYTES_MAX = 300_000
 """The limits of one request."""
 REQUESTS_UNANNOUNCED = 3
 """More take so long that the user gets a message first."""
-STAGED_GRADES_MAX = 100_000
 
 
 class InvalidGrades(Exception):

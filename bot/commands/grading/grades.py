@@ -31,6 +31,7 @@ from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, join, quote
+from protos.limits import FILES_MAX, REGRADE_REASON_CHARACTERS_MAX
 
 _FEEDBACK = N_("Feedback:")
 """The label before the feedback."""
@@ -39,7 +40,6 @@ FEEDBACK_SHOWN = 300
 """Characters, in a list."""
 
 REGRADE_ID = arguments.item_id("R")
-REASON_CHARACTERS_MAX = 2_000
 
 
 @router.command(
@@ -56,7 +56,7 @@ REASON_CHARACTERS_MAX = 2_000
     Arg(
         "file",
         N_("Which file? Its number."),
-        parse=arguments.whole_number(1, arguments.FILES_MAX),
+        parse=arguments.whole_number(1, FILES_MAX),
         required=False,
     ),
     PAGE,
@@ -202,7 +202,7 @@ async def _graded(chat: Chat, values: Values) -> list[Choice]:
     Arg(
         "reason",
         N_("Why should it be regraded?"),
-        parse=arguments.bounded(REASON_CHARACTERS_MAX),
+        parse=arguments.bounded(REGRADE_REASON_CHARACTERS_MAX),
         rest=True,
     ),
     lists=("grades",),

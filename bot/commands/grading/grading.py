@@ -47,6 +47,7 @@ from bot.core.command import INSTRUCTORS, Arg, BadFiles, BadValue, Choice, Value
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyText, _, ngettext
 from bot.core.messages import Button, Reply
+from protos.limits import FEEDBACK_CHARACTERS_MAX
 
 log = logging.getLogger(__name__)
 
@@ -239,7 +240,7 @@ _VERSION_FOR_FEEDBACK = VersionArgument(
     Arg(
         "text",
         N_("What is your feedback?"),
-        parse=arguments.bounded(arguments.FEEDBACK_CHARACTERS_MAX),
+        parse=arguments.bounded(FEEDBACK_CHARACTERS_MAX),
         required=False,
         rest=True,
     ),
@@ -369,7 +370,7 @@ async def _ungraded(chat: Chat, values: Values) -> list[Choice]:
     Arg(
         "feedback",
         N_("What is your feedback?"),
-        parse=arguments.bounded(arguments.FEEDBACK_CHARACTERS_MAX),
+        parse=arguments.bounded(FEEDBACK_CHARACTERS_MAX),
         required=False,
         rest=True,
     ),

@@ -29,6 +29,7 @@ from bot.core.command import (
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply
 from bot.core.richtext import Text, italic, join, lines, quote
+from protos.limits import QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 
 LINE_CHARACTERS = 160
 EXAMPLE_CHARACTERS = 500
@@ -139,13 +140,13 @@ async def _faq_choices(chat: Chat, values: Values) -> list[Choice]:
     Arg(
         "text",
         N_("What is your answer?"),
-        parse=arguments.bounded(arguments.TEXT_CHARACTERS_MAX),
+        parse=arguments.bounded(TEXT_CHARACTERS_MAX),
         rest=True,
     ),
     Arg(
         "faq",
         N_("How should the question read in the FAQ? yes keeps it, no leaves it out."),
-        parse=arguments.bounded(arguments.QUESTION_CHARACTERS_MAX),
+        parse=arguments.bounded(QUESTION_CHARACTERS_MAX),
         named=True,
         choices=_faq_choices,
         parts=_ask_for_wording,

@@ -41,6 +41,7 @@ from bot.core.command import (
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, OutgoingFile, Reply, Role
 from bot.core.richtext import Text, italic, quote
+from protos.limits import TITLE_CHARACTERS_MAX
 
 log = logging.getLogger(__name__)
 
@@ -81,7 +82,7 @@ _EARLIER = EarlierFiles("materials")
     Arg(
         "which",
         N_("Which material? Its id, or words to search for."),
-        parse=arguments.bounded(arguments.TITLE_CHARACTERS_MAX),
+        parse=arguments.bounded(TITLE_CHARACTERS_MAX),
         required=False,
         rest=True,
     ),
@@ -231,14 +232,14 @@ async def _notify_choices(chat: Chat, values: Values) -> list[Choice]:
     Arg(
         "title",
         N_("What is the title? The default is the file name."),
-        parse=arguments.bounded(arguments.TITLE_CHARACTERS_MAX),
+        parse=arguments.bounded(TITLE_CHARACTERS_MAX),
         goes_on=lambda _title, _word: True,
         required=False,
     ),
     Arg(
         "topic",
         N_("What is its topic?"),
-        parse=arguments.bounded(arguments.TITLE_CHARACTERS_MAX),
+        parse=arguments.bounded(TITLE_CHARACTERS_MAX),
         required=False,
         named=True,
     ),

@@ -12,6 +12,7 @@ from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import Arg, Choice, Part, Values
 from bot.core.i18n import N_, _
+from protos.limits import TITLE_CHARACTERS_MAX
 
 OFFERED_MAX = 3
 
@@ -85,4 +86,4 @@ async def _matching(chat: Chat, values: Values) -> list[Material]:
 def title_of(file_name: str) -> str:
     """`leader_election.md` is about "leader election"."""
     stem = PurePath(file_name).stem
-    return re.sub(r"[\s_-]+", " ", stem).strip()[: arguments.TITLE_CHARACTERS_MAX] or file_name
+    return re.sub(r"[\s_-]+", " ", stem).strip()[:TITLE_CHARACTERS_MAX] or file_name

@@ -13,6 +13,7 @@ from bot.core import phrases
 from bot.core.command import ADMINISTRATORS, Arg, BadValue, Values
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
+from protos.limits import DISPLAY_NAME_CHARACTERS_MAX
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,7 +29,7 @@ def _new_name(words: str) -> _NewName:
     first, _space, others = words.strip().partition(" ")
     if not others:
         return _NewName(username=arguments.username(first))
-    read_name = arguments.bounded(arguments.DISPLAY_NAME_CHARACTERS_MAX)
+    read_name = arguments.bounded(DISPLAY_NAME_CHARACTERS_MAX)
     if arguments.USERNAME.fullmatch(first):
         return _NewName(first, read_name(others))
     return _NewName(display_name=read_name(words))

@@ -17,9 +17,8 @@ from bot.commands.gradebook.gradebook import POINTS_POSSIBLE
 from bot.core import phrases
 from bot.core.command import BadFiles
 from bot.core.i18n import N_, AnyText, LazyText, _, ngettext
+from protos.limits import DISPLAY_NAME_CHARACTERS_MAX, SOURCED_ID_CHARACTERS_MAX
 from protos.texts import search_words
-
-SOURCED_ID_CHARACTERS_MAX = 100
 
 _COLUMNS: Mapping[str, Sequence[str]] = {
     **PERSON_COLUMNS,
@@ -293,8 +292,8 @@ def _row(line: int, cells: Mapping[str, str], id_column: str, problems: list[Pro
     )
     if not name:
         wrong("name", _("the name is missing"))
-    elif len(name) > arguments.DISPLAY_NAME_CHARACTERS_MAX:
-        wrong("name", _("a name has at most {count} characters", count=arguments.DISPLAY_NAME_CHARACTERS_MAX))
+    elif len(name) > DISPLAY_NAME_CHARACTERS_MAX:
+        wrong("name", _("a name has at most {count} characters", count=DISPLAY_NAME_CHARACTERS_MAX))
     role = _role(cells)
     if role is None:
         wrong(

@@ -10,10 +10,8 @@ from bot.commands.common.csv_files import BadSheet, Problem
 from bot.commands.people.roster_files import Roster
 from bot.core import phrases
 from bot.core.i18n import _
+from protos.limits import RENAMES_MAX
 from protos.texts import search_words
-
-RENAMES_MAX = 50
-"""In one import. The card lists all of them."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -23,12 +23,12 @@ from bot.core.dates import Calendar
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply
 from bot.core.richtext import Text, code
+from protos.limits import LINK_CODES_MAX
 
 _WHO_PROMPT = N_("For whom? User names, or newcomers for everyone who cannot sign in yet.")
 _LINKS_FILE = "sign-in-links.csv"
 _LINK_COLUMNS = ("username", "name", "link", "expires")
 NEWCOMERS = "newcomers"
-PEOPLE_MAX = 1_000
 NAMES_SHOWN_MAX = 10
 
 
@@ -49,7 +49,7 @@ def _usernames(words: str) -> tuple[str, ...]:
     found = tuple(dict.fromkeys(arguments.username(word) for word in re.split(r"[\s,;]+", words) if word))
     if not found:
         raise BadValue(_WHO_PROMPT)
-    if len(found) > PEOPLE_MAX:
+    if len(found) > LINK_CODES_MAX:
         raise BadValue(_("The maximum is 1,000 users at once."))
     return found
 
@@ -123,8 +123,8 @@ async def _unused_links(chat: Chat) -> Reply:
 
 async def _replace_links(chat: Chat, usernames: Sequence[str]) -> Receipt[tuple[LinkCode, ...]]:
     links: list[LinkCode] = []
-    for first in range(0, len(usernames), PEOPLE_MAX):
-        request_id, part = f"{chat.request_id}-{first}", usernames[first : first + PEOPLE_MAX]
+    for first in range(0, len(usernames), LINK_CODES_MAX):
+        request_id, part = f"{chat.request_id}-{first}", usernames[first : first + LINK_CODES_MAX]
         receipt = await chat.lms.make_links(request_id, part)
         links += receipt.item
     return replace(receipt, item=tuple(links))
@@ -146,7 +146,7 @@ def _many(chat: Chat, receipt: Receipt[tuple[LinkCode, ...]], names: dict[str, s
         details.append(_not_shown_again(old))
     files = [_file(chat, new, names)] if new else []
     buttons = []
-    if len(receipt.item) == PEOPLE_MAX:
+    if len(receipt.item) == LINK_CODES_MAX:
         details.append(_("This is the maximum at once. Repeat the command for the others."))
         buttons.append(button(_("Everyone who cannot sign in yet"), "linkcode", NEWCOMERS))
     return card(

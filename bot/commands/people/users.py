@@ -24,6 +24,7 @@ from bot.core.command import ADMINISTRATORS, Arg, BadValue, Choice, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply
 from bot.core.richtext import Text
+from protos.limits import DISPLAY_NAME_CHARACTERS_MAX
 
 log = logging.getLogger(__name__)
 
@@ -75,7 +76,7 @@ async def _link_choice(chat: Chat, values: Values) -> list[Choice]:
     Arg(
         "display_name",
         N_("What is their full name?"),
-        parse=arguments.bounded(arguments.DISPLAY_NAME_CHARACTERS_MAX),
+        parse=arguments.bounded(DISPLAY_NAME_CHARACTERS_MAX),
         rest=True,
     ),
     Arg(
@@ -135,7 +136,7 @@ async def _new_link(chat: Chat, username: str) -> LinkCode:
     Arg(
         "who",
         N_("Which users? A user name, part of a name, or a role."),
-        parse=arguments.bounded(arguments.DISPLAY_NAME_CHARACTERS_MAX),
+        parse=arguments.bounded(DISPLAY_NAME_CHARACTERS_MAX),
         required=False,
         rest=True,
     ),

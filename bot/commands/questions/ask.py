@@ -30,6 +30,7 @@ from bot.core.command import (
 from bot.core.i18n import N_, AnyText, _, ngettext, words_in_all_languages
 from bot.core.messages import Button, Reply, Role, StreamedReply, Topic
 from bot.core.richtext import Text, bold, lines
+from protos.limits import QUESTION_CHARACTERS_MAX
 
 log = logging.getLogger(__name__)
 
@@ -195,7 +196,7 @@ class Similar:
     """The command that opens it."""
 
 
-_QUESTION = arguments.bounded(arguments.QUESTION_CHARACTERS_MAX)
+_QUESTION = arguments.bounded(QUESTION_CHARACTERS_MAX)
 
 
 async def _recipients(chat: Chat, values: Values) -> list[Choice]:

@@ -26,6 +26,7 @@ from bot.core.command import ADMINISTRATORS, INSTRUCTORS, Arg, BadValue, Choice,
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import Button, Reply
 from bot.core.richtext import Text, italic, lines, quote
+from protos.limits import REVEAL_REASON_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 
 _IN_FAQ = N_("It is in the FAQ, without names, and the tutor uses it for answers.")
 _STAYS_PRIVATE = N_("The question is private, so nobody else sees the answer.")
@@ -37,8 +38,7 @@ _REVEAL_RECORDED = N_(
     "Your name and the reason are recorded in the audit log, which all administrators can read."
 )
 
-REASON_CHARACTERS_MAX = 1_000
-_WORDS = arguments.bounded(arguments.TEXT_CHARACTERS_MAX)
+_WORDS = arguments.bounded(TEXT_CHARACTERS_MAX)
 _QUESTION = Arg("question", WHICH_QUESTION, parse=QUESTION_ID)
 _INTO_FAQ = Arg(
     "faq", N_("Add it to the FAQ: yes or no?"), parse=arguments.yes_or_no, required=False, named=True
@@ -312,7 +312,7 @@ def _publish(query: Query) -> list[Button]:
     return [] if query.private else [button(_("Add to the FAQ"), "publish", query.id)]
 
 
-_REASON = arguments.bounded(REASON_CHARACTERS_MAX)
+_REASON = arguments.bounded(REVEAL_REASON_CHARACTERS_MAX)
 
 
 async def warn(chat: Chat, values: Values) -> Reply:

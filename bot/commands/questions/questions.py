@@ -38,6 +38,7 @@ from bot.core.dates import Calendar
 from bot.core.i18n import N_, AnyText, _, ngettext, words_in_all_languages
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, italic, lines, quote
+from protos.limits import QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX, TITLE_CHARACTERS_MAX
 
 _STATES = {
     "pending": N_("waiting"),
@@ -114,7 +115,7 @@ async def _own_choices(chat: Chat, values: Values) -> list[Choice]:
 
 def _follow_up_text(words: str) -> str:
     """An empty text (`""`) hands the question to the instructors."""
-    return words and arguments.bounded(arguments.QUESTION_CHARACTERS_MAX)(words)
+    return words and arguments.bounded(QUESTION_CHARACTERS_MAX)(words)
 
 
 @router.command(
@@ -357,7 +358,7 @@ def _own_headline(query_id: str, recipient: str, when: str) -> str:
     Arg(
         "text",
         N_("What is your reply?"),
-        parse=arguments.bounded(arguments.TEXT_CHARACTERS_MAX),
+        parse=arguments.bounded(TEXT_CHARACTERS_MAX),
         required=False,
         rest=True,
     ),
@@ -412,7 +413,7 @@ def _follow_up_instead(query_id: str) -> str:
     Arg(
         "which",
         N_("What are you looking for?"),
-        parse=arguments.bounded(arguments.TITLE_CHARACTERS_MAX),
+        parse=arguments.bounded(TITLE_CHARACTERS_MAX),
         required=False,
         rest=True,
     ),

@@ -14,13 +14,13 @@ from bot.commands.course.groups import instructor_in_group
 from bot.commands.quizzes import router
 from bot.commands.quizzes.display import asked, explained, lettered, right_answer
 from bot.commands.quizzes.quiz import poll_of
-from bot.commands.quizzes.quiz_text import QUESTIONS_MAX
 from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import INSTRUCTORS, Arg, BadValue, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply, Role
 from bot.core.richtext import bold, join, lines, spoiler
+from protos.limits import QUIZ_QUESTIONS_MAX
 
 AT_ONCE = 10
 """Telegram allows twenty messages per minute in a group."""
@@ -35,7 +35,7 @@ AT_ONCE = 10
     Arg(
         "first",
         N_("With which question do you want to start? Its number."),
-        parse=arguments.whole_number(1, QUESTIONS_MAX),
+        parse=arguments.whole_number(1, QUIZ_QUESTIONS_MAX),
         required=False,
     ),
     for_sender=True,

@@ -21,7 +21,6 @@ from bot.commands.assignments.assignments import (
     open_button,
     require_not_withdrawn,
 )
-from bot.commands.assignments.new_assignment import ATTEMPTS_MAX
 from bot.commands.common import arguments
 from bot.commands.common.replies import button, card, saved_card
 from bot.commands.gradebook.course_total import new_in_no_group
@@ -47,6 +46,7 @@ from bot.core.errors import BadArgument
 from bot.core.i18n import N_, AnyText, LazyTimeZone, _, ngettext
 from bot.core.messages import Reply, file_too_large
 from protos import text_files
+from protos.limits import ATTEMPTS_MAX, TITLE_CHARACTERS_MAX
 
 FILE_BYTES_MAX = 200_000
 
@@ -91,7 +91,7 @@ def _checked_text(words: str) -> str:
     Arg(
         "title",
         N_("What is the title?"),
-        parse=arguments.bounded(arguments.TITLE_CHARACTERS_MAX),
+        parse=arguments.bounded(TITLE_CHARACTERS_MAX),
     ),
     lambda calendar: date_arg(
         calendar,

@@ -35,6 +35,7 @@ from bot.core.i18n import N_, AnyText, _, decimal, ngettext, percentage
 from bot.core.messages import Button, Poll, Reply, Role
 from bot.core.richtext import Text, bold, join, lines, plain, units
 from protos.errors import ERRORS
+from protos.limits import QUESTION_CHARACTERS_MAX
 
 QUESTION_UNITS_MAX = 300
 OPTION_UNITS_MAX = 100
@@ -85,7 +86,7 @@ async def _only_one(chat: Chat) -> str | None:
     Arg(
         "answer",
         N_("What is your answer to that question?"),
-        parse=arguments.bounded(arguments.QUESTION_CHARACTERS_MAX),
+        parse=arguments.bounded(QUESTION_CHARACTERS_MAX),
         required=False,
         rest=True,
     ),

@@ -44,12 +44,13 @@ from bot.core import phrases
 from bot.core.command import BadValue
 from bot.core.i18n import _, decimal, ngettext
 from bot.core.richtext import without_control_characters
-
-QUESTIONS_MAX = 50
-QUESTION_CHARACTERS_MAX = 1_000
-CHOICES_MAX = 12
-CHOICE_CHARACTERS_MAX = 200
-EXPLANATION_CHARACTERS_MAX = 1_000
+from protos.limits import (
+    QUIZ_CHOICE_CHARACTERS_MAX,
+    QUIZ_CHOICES_MAX,
+    QUIZ_EXPLANATION_CHARACTERS_MAX,
+    QUIZ_QUESTION_CHARACTERS_MAX,
+    QUIZ_QUESTIONS_MAX,
+)
 
 LINES_MAX = 3_000
 LINE_CHARACTERS_MAX = 2_000
@@ -78,7 +79,7 @@ def read_quiz(words: str) -> ReadQuiz:
     words = _MARGIN.sub(lambda margin: margin[0].replace("\xa0", " "), without_control_characters(words))
     lengths = [len(line) for line in words.splitlines()]
     if (longest := max(lengths, default=0)) > LINE_CHARACTERS_MAX:
-        too_long = phrases.too_long(longest, QUESTION_CHARACTERS_MAX)
+        too_long = phrases.too_long(longest, QUIZ_QUESTION_CHARACTERS_MAX)
         raise BadValue(_listed([Problem(lengths.index(longest) + 1, too_long)]))
     if (count := len(lengths)) > LINES_MAX:
         raise BadValue(
@@ -100,11 +101,11 @@ def read_quiz(words: str) -> ReadQuiz:
         raise BadValue(_listed(sorted(problems, key=lambda problem: problem.line)))
     if not questions:
         raise BadValue(_("There are no questions."))
-    if len(questions) > QUESTIONS_MAX:
+    if len(questions) > QUIZ_QUESTIONS_MAX:
         raise BadValue(
             _(
                 "A quiz has at most {count_max} questions; you sent {count}.",
-                count_max=QUESTIONS_MAX,
+                count_max=QUIZ_QUESTIONS_MAX,
                 count=len(questions),
             )
         )
@@ -145,10 +146,10 @@ def _question(draft: Draft, place: int, number: str, tolerance: str) -> QuizQues
     if place > 1:
         check_is_question(draft)
     explanation = dedent("\n".join(draft.explanation)).strip("\n")
-    if len(text) > QUESTION_CHARACTERS_MAX:
-        raise BadValue(phrases.too_long(len(text), QUESTION_CHARACTERS_MAX))
-    if len(explanation) > EXPLANATION_CHARACTERS_MAX:
-        raise BadValue(phrases.too_long(len(explanation), EXPLANATION_CHARACTERS_MAX))
+    if len(text) > QUIZ_QUESTION_CHARACTERS_MAX:
+        raise BadValue(phrases.too_long(len(text), QUIZ_QUESTION_CHARACTERS_MAX))
+    if len(explanation) > QUIZ_EXPLANATION_CHARACTERS_MAX:
+        raise BadValue(phrases.too_long(len(explanation), QUIZ_EXPLANATION_CHARACTERS_MAX))
     choices = draft.choices if has_only_boxes(draft.choices) else list(map(without_box, draft.choices))
     texts = _without_letters(choices)
     right = tuple(at for at, choice in enumerate(choices) if choice.right)
@@ -208,14 +209,14 @@ def _without_letters(choices: Sequence[DraftChoice]) -> tuple[str, ...]:
 
 def _check_choices(choices: Sequence[str], right: Sequence[int]) -> None:
     """Raises BadValue."""
-    if not 2 <= len(choices) <= CHOICES_MAX:
+    if not 2 <= len(choices) <= QUIZ_CHOICES_MAX:
         raise BadValue(
             ngettext(
                 "This question has {count} choice, and needs 2 to {choices_max}. Start the line of each "
                 "choice with - or, if it is right, with *.",
                 "This question has {count} choices; it can have 2 to {choices_max}.",
                 len(choices),
-                choices_max=CHOICES_MAX,
+                choices_max=QUIZ_CHOICES_MAX,
             )
         )
     if not right:
@@ -223,8 +224,8 @@ def _check_choices(choices: Sequence[str], right: Sequence[int]) -> None:
     if not all(choices) or len(set(choices)) < len(choices):
         raise BadValue(_("The choices must be different, and not empty."))
     longest = max(map(len, choices))
-    if longest > CHOICE_CHARACTERS_MAX:
-        raise BadValue(phrases.too_long(longest, CHOICE_CHARACTERS_MAX))
+    if longest > QUIZ_CHOICE_CHARACTERS_MAX:
+        raise BadValue(phrases.too_long(longest, QUIZ_CHOICE_CHARACTERS_MAX))
 
 
 def parse_number(words: str) -> str:

@@ -4,7 +4,7 @@ bot's word, so it counts when an instructor accepts it."""
 from __future__ import annotations
 
 from dataclasses import replace
-from datetime import UTC, datetime, timedelta
+from datetime import UTC, datetime
 
 from bot.client import Assignment, LmsError, Part, Submission
 from bot.commands.assignments import assignment_rules
@@ -13,9 +13,7 @@ from bot.commands.routing import Chat
 from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext, percentage
 from bot.core.messages import Button, Role
-
-AGE_MAX = timedelta(days=7)
-"""The classroom ignores an earlier time of sending."""
+from protos.limits import SENT_AGO_MAX
 
 
 def sent_time(seconds: float | None, calendar: Calendar) -> datetime | None:
@@ -23,7 +21,7 @@ def sent_time(seconds: float | None, calendar: Calendar) -> datetime | None:
     if not seconds:
         return None
     sent, now = datetime.fromtimestamp(seconds, UTC), calendar.now()
-    return sent if now - AGE_MAX <= sent <= now else None
+    return sent if now - SENT_AGO_MAX <= sent <= now else None
 
 
 def refusal(assignment: Assignment, calendar: Calendar, sent: datetime | None) -> str:
@@ -39,7 +37,7 @@ def advice(assignment: Assignment, calendar: Calendar, first: datetime | None, l
     difference."""
     if first is None or last is None:
         return ""
-    now, zone, closes = calendar.now(), calendar.course_zone, assignment.closes
+    now, closes = calendar.now(), assignment.closes
     is_closed = closes is not None and now > closes
     limit = closes if closes is not None and is_closed else assignment.due
     if first <= limit < last:
@@ -56,7 +54,7 @@ def advice(assignment: Assignment, calendar: Calendar, first: datetime | None, l
             assignment=assignment.id,
             when=when,
         )
-    if assignment_rules.lateness(assignment, last, zone) != assignment_rules.lateness(assignment, now, zone):
+    if assignment.lateness_since is not None and last < assignment.lateness_since:
         return _("You sent this on {when}. Hand it in: an instructor can accept that time.", when=when)
     return ""
 

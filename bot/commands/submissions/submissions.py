@@ -40,6 +40,7 @@ from bot.core.dates import Calendar
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Button, OutgoingFile, Reply, Role
 from bot.core.richtext import quote
+from protos.limits import FILES_MAX
 from protos.receipts import short_receipt
 
 EXAMPLE = "/submissions S1"
@@ -66,7 +67,7 @@ def _submission_id(word: str) -> str:
     Arg(
         "file",
         N_("Which file? Its number."),
-        parse=arguments.whole_number(1, arguments.FILES_MAX),
+        parse=arguments.whole_number(1, FILES_MAX),
         required=False,
     ),
     replace(ASSIGNMENT, required=False),

@@ -34,12 +34,13 @@ from bot.core.command import (
 from bot.core.i18n import N_, AnyText, _, percentage
 from bot.core.messages import FileRef, FileUnavailable, Reply
 from bot.core.richtext import Text, quote
+from protos.limits import TEXT_CHARACTERS_MAX
 
 SHOWN_CHARACTERS = 2_000
 
 IN_TIME = "timely"
-"""The first word of the basis of a card for work in time. For late work it is the penalty in percent. The
-user names of the team's members follow."""
+"""The first word of the basis of a card for work in time. For late work it is the penalty in percent, or
+empty if the node does not tell it. The user names of the team's members follow."""
 
 _CLOSED_REASONS = frozenset({"NOT_OPEN", "CLOSED", "ATTEMPTS_USED"})
 """Errors whose dates are in UTC."""
@@ -127,7 +128,7 @@ async def preview(chat: Chat, values: Values) -> Card:
     assignment = await _open_assignment(chat, values["assignment"])
     earlier = await all_pages(lambda page: chat.lms.submissions(page=page))
     now = chat.calendar.now()
-    lateness = assignment_rules.lateness(assignment, now, chat.calendar.course_zone)
+    lateness = assignment.lateness or Lateness(now > assignment.due, 0)
     teams = await own_teams(chat, assignment.id)
     team = next((each for each in teams if not each.invited), None)
     if team is not None and assignment.closes is not None and now > assignment.closes:
@@ -153,7 +154,8 @@ async def preview(chat: Chat, values: Values) -> Card:
     )
     shown = replace(shown, brief=card(headline, *content).text)
     members = [] if team is None else [each.username for each in team.joined if not each.closed]
-    return Card(shown, " ".join([str(lateness.percent) if lateness.late else IN_TIME, *members]))
+    penalty = "" if assignment.lateness is None else str(lateness.percent)
+    return Card(shown, " ".join([penalty if lateness.late else IN_TIME, *members]))
 
 
 async def _check_open(chat: Chat, assignment_id: str) -> None:
@@ -193,7 +195,7 @@ async def _open_choices(chat: Chat, values: Values) -> list[Choice]:
     Arg(
         "text",
         N_("Your work, as text."),
-        parse=arguments.bounded(arguments.TEXT_CHARACTERS_MAX),
+        parse=arguments.bounded(TEXT_CHARACTERS_MAX),
         required=False,
         rest=True,
         check=_check_not_title,
@@ -350,7 +352,7 @@ def _for_team(team: Team) -> list[str]:
 
 
 def _shown_lateness(basis: str) -> Lateness | None:
-    """The late penalty that the card has shown; None without a card."""
+    """The late penalty that the card has shown; None if it has shown none."""
     if not basis:
         return None
     return Lateness(False, 0) if basis == IN_TIME else Lateness(True, int(basis))

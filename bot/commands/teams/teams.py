@@ -40,6 +40,7 @@ from bot.core.command import (
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Button, Reply, Role
+from protos.limits import QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 
 JOIN = "join"
 LEAVE = "leave"
@@ -115,7 +116,7 @@ async def _for_teams(chat: Chat, values: Values) -> list[Choice]:
     Arg(
         "partners",
         N_("Who hands in with you? Type their names or user names, with commas between them."),
-        parse=arguments.bounded(arguments.QUESTION_CHARACTERS_MAX),
+        parse=arguments.bounded(QUESTION_CHARACTERS_MAX),
         rest=True,
     ),
     lists=("assignments",),
@@ -176,7 +177,7 @@ async def preview(chat: Chat, values: Values) -> Card:
     Arg(
         "teams",
         N_("Who are the teams?"),
-        parse=arguments.bounded(arguments.TEXT_CHARACTERS_MAX),
+        parse=arguments.bounded(TEXT_CHARACTERS_MAX),
         required=False,
         rest=True,
     ),
