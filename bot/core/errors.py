@@ -21,7 +21,7 @@ class LmsError(Exception):
         violations: Mapping[str, AnyText] | None = None,
         retry_after: float = 0.0,
     ) -> None:
-        """`code` is the gRPC status, for example "NOT_FOUND", and `reason` a key of protos/errors.py.
+        """`code` is the gRPC status, for example "NOT_FOUND", and `reason` a key of protos/errors/.
 
         `violations` describe invalid fields, for example "must not be empty". A description that equals
         `message` is a complete sentence. `retry_after` is in seconds; 0 if unknown.

@@ -77,7 +77,7 @@ async def record(path: Path) -> dict[str, str]:
     """The conversation of each section. Raises TranscriptFailed."""
     clock = Clock()
     with tempfile.TemporaryDirectory(prefix="docs-") as folder:
-        async with seated(clock, tutor=quoting_tutor) as classroom:
+        async with seated(clock, tutor=quoting_tutor, time_zone=ZONE.key) as classroom:
             recorder = Recorder(path, Path(folder), classroom, clock)
             await recorder.play()
     return _renumbered({name: "\n".join(lines) for name, lines in recorder.recording.sections.items()})

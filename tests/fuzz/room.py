@@ -150,7 +150,10 @@ class Room:
             stack.enter_context(listening(self._troubles))
             self.classroom: SoloClassroom = await stack.enter_async_context(
                 seated(
-                    lambda: self.now, quoting_tutor, HourlyLimits(submissions=1_000_000, upload_mb=1_000_000)
+                    lambda: self.now,
+                    quoting_tutor,
+                    HourlyLimits(submissions=1_000_000, upload_mb=1_000_000),
+                    time_zone="Europe/Berlin",
                 )
             )
             shown_answers = ShownAnswers()

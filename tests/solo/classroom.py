@@ -191,10 +191,13 @@ async def seated(
     now: Callable[[], datetime] = time_of_day,
     tutor: Tutor | None = None,
     hourly: HourlyLimits = DEFAULT_LIMITS,
+    time_zone: str = "UTC",
 ) -> AsyncIterator[SoloClassroom]:
     """One with the people of tests/world.py in it."""
     begins = None if now is time_of_day else now()
-    async with SoloClassroom(now, tutor, _states_with_people.get(begins, b""), hourly) as classroom:
+    async with SoloClassroom(
+        now, tutor, _states_with_people.get(begins, b""), hourly, time_zone
+    ) as classroom:
         if begins not in _states_with_people:
             for person in PEOPLE.values():
                 classroom.seat(person.username, person.display_name, person.role, person.password)

@@ -44,7 +44,7 @@ def calendar(clock: Clock) -> Calendar:
 
 @pytest_asyncio.fixture
 async def classroom(clock: Clock) -> AsyncIterator[SoloClassroom]:
-    async with seated(clock) as classroom:
+    async with seated(clock, time_zone="Europe/Berlin") as classroom:
         yield classroom
 
 
