@@ -38,9 +38,8 @@ EXCERPT_CHARACTERS = 300
 async def list_announcements(chat: Chat, values: Values) -> Reply:
     if values["announcement"] is not None:
         announcement = await chat.lms.announcement(values["announcement"])
-        return _show(chat, announcement, chat.role)
-    fetch = chat.lms.announcements_part
-    page = await read_page(fetch, values["page"], "announcements", newest_first=True)
+        return _show(chat, announcement)
+    page = await read_page(chat.lms.announcements_part, values["page"], "announcements", newest_first=True)
     if not page.total:
         step = menu_button("assignments")
         return card(_("There are no announcements yet."), buttons=[step])
@@ -57,13 +56,13 @@ async def list_announcements(chat: Chat, values: Values) -> Reply:
     )
 
 
-def _show(chat: Chat, announcement: Announcement, role: Role) -> Reply:
+def _show(chat: Chat, announcement: Announcement) -> Reply:
     return card(
         _headline(chat, announcement),
         quote(announcement.text),
         *describe_edits(announcement.edits, chat.calendar),
         buttons=[
-            *([_edit_button(announcement)] if role is Role.INSTRUCTOR else []),
+            *([_edit_button(announcement)] if chat.role is Role.INSTRUCTOR else []),
             menu_button("announcements"),
         ],
     )

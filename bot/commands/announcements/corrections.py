@@ -118,12 +118,11 @@ async def _announcements(chat: Chat, values: Values) -> list[Choice]:
 async def edit(chat: Chat, values: Values) -> Reply:
     item_id, silent = values["item"], values["notify"] is False
     place, edits, text = json.loads(values[BASIS])
-    request_id = chat.request_id
     is_announcement = item_id.startswith("N")
     receipt = (
-        await chat.lms.edit_announcement(request_id, item_id, text, edits, silent=silent)
+        await chat.lms.edit_announcement(chat.request_id, item_id, text, edits, silent=silent)
         if is_announcement
-        else await chat.lms.edit_answer(request_id, item_id, place, text, edits, silent=silent)
+        else await chat.lms.edit_answer(chat.request_id, item_id, place, text, edits, silent=silent)
     )
     opened = button(phrases.open_item(item_id), "announcements" if is_announcement else "questions", item_id)
     return saved_card(receipt, _("Corrected {item}", item=item_id), quote(text), buttons=[opened])

@@ -109,7 +109,7 @@ async def list_assignments(chat: Chat, values: Values) -> Reply:
     shown = paginate(soonest_first, values["page"], "assignments", *([words] if words else []))
     return card(
         ngettext("{count} assignment", "{count} assignments", len(found)),
-        *(_line(chat, chat.role, each, own) for each in shown.items),
+        *(_line(chat, each, own) for each in shown.items),
         *shown.place,
         buttons=[
             *(open_button(assignment) for assignment in shown.items),
@@ -183,7 +183,7 @@ async def _own(chat: Chat, assignment_id: str = "") -> _Own:
     )
 
 
-def _line(chat: Chat, role: Role, assignment: Assignment, own: _Own) -> str:
+def _line(chat: Chat, assignment: Assignment, own: _Own) -> str:
     if assignment.withdrawn:
         return _("{assignment}: {title}, withdrawn", assignment=assignment.id, title=assignment.title)
     opens = assignment_rules.opens_later(assignment.rules, chat.calendar.now())
@@ -200,15 +200,15 @@ def _line(chat: Chat, role: Role, assignment: Assignment, own: _Own) -> str:
         assignment=assignment.id,
         title=assignment.title,
         due=due,
-        state=", ".join(_state(chat, role, assignment, own)),
+        state=", ".join(_state(chat, assignment, own)),
     )
 
 
-def _state(chat: Chat, role: Role, assignment: Assignment, own: _Own) -> list[str]:
-    if role is Role.GROUP:
+def _state(chat: Chat, assignment: Assignment, own: _Own) -> list[str]:
+    if chat.role is Role.GROUP:
         is_open = assignment_rules.is_open(assignment, chat.calendar.now())
         return [_("open") if is_open else _("closed")]
-    if role is not Role.STUDENT:
+    if chat.role is not Role.STUDENT:
         return [
             ngettext("handed in by {count} student", "handed in by {count} students", assignment.submissions)
         ]
@@ -262,7 +262,7 @@ async def _card(chat: Chat, assignment: Assignment) -> Reply:
             _("You can read the instructions when it opens: {when}", when=chat.calendar.due(opens))
         )
     else:
-        state = _state(chat, chat.role, assignment, own)
+        state = _state(chat, assignment, own)
         details.append(phrases.capitalize(", ".join(state)))
     if chat.role is Role.INSTRUCTOR:
         details += await _extensions(chat, assignment)
@@ -278,7 +278,7 @@ async def _card(chat: Chat, assignment: Assignment) -> Reply:
         buttons=[
             *file_buttons("assignments", assignment.id, files),
             *_EARLIER.list_button(assignment.id, assignment.earlier_files),
-            *_next_steps(chat, chat.role, assignment),
+            *_next_steps(chat, assignment),
         ],
         files=await attached_files(chat, assignment.id, files),
     )
@@ -328,9 +328,9 @@ def _change(chat: Chat, change: AssignmentChange) -> str:
     )
 
 
-def _next_steps(chat: Chat, role: Role, assignment: Assignment) -> list[Button]:
+def _next_steps(chat: Chat, assignment: Assignment) -> list[Button]:
     others = menu_button("assignments")
-    match role:
+    match chat.role:
         case Role.STUDENT | Role.GROUP:
             taken = not assignment_rules.refusal(assignment, chat.calendar)
             if assignment.questions:

@@ -52,7 +52,7 @@ def _new_link(chat: Chat, link: LinkCode) -> Reply:
     return card(
         _("Everybody in the group could read your password or sign-in link, so it no longer works."),
         _("You are signed out everywhere. Sign in with this link, then choose a new password:"),
-        *one_link(chat, chat.calendar, link),
+        *one_link(chat, link),
     )
 
 

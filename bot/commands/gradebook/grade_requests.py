@@ -80,14 +80,13 @@ async def import_all(
     missing_work: bool = False,
 ) -> Receipt[GradeImportOutcome]:
     """Imports all rows as drafts, or none. Raises LmsError."""
-    request_id = chat.request_id
     requests = len(list(_requests(rows)))
     if requests == 1:
-        return await chat.lms.import_grades(request_id, rows, dry_run=False, missing_work=missing_work)
+        return await chat.lms.import_grades(chat.request_id, rows, dry_run=False, missing_work=missing_work)
     if requests > REQUESTS_UNANNOUNCED:
         await chat.send(card(_("Importing {count} grades. This can take a minute.", count=len(rows))))
     staged = await stage(chat, rows, {})
-    return await chat.lms.import_staged(request_id, staged, missing_work=missing_work)
+    return await chat.lms.import_staged(chat.request_id, staged, missing_work=missing_work)
 
 
 async def stage(chat: Chat, rows: Sequence[ImportedGrade], feedback: Mapping[str, Sequence[File]]) -> File:

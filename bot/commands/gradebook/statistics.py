@@ -101,8 +101,7 @@ async def show_progress(chat: Chat, values: Values) -> Reply:
     if values["student"]:
         require_instructor(chat, values["student"], EXAMPLE)
         return await _student_card(await _progress_of(chat, values["student"]))
-    fetch = chat.lms.progress_part
-    shown = await read_page(fetch, values["page"], "progress")
+    shown = await read_page(chat.lms.progress_part, values["page"], "progress")
     if chat.role is Role.STUDENT and shown.total:
         (own,) = shown.items
         return card(

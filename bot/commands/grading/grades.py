@@ -237,7 +237,7 @@ async def request_regrade(chat: Chat, values: Values) -> Reply:
 async def list_regrades(chat: Chat, values: Values) -> Reply:
     if values["request"]:
         regrade = await chat.lms.regrade(values["request"])
-        return _thread(chat, regrade, chat.role)
+        return _thread(chat, regrade)
     instructor = chat.role is Role.INSTRUCTOR
     fetch = partial(chat.lms.regrades_part, pending=instructor)
     shown = await read_page(fetch, values["page"], "regrades")
@@ -261,7 +261,7 @@ async def list_regrades(chat: Chat, values: Values) -> Reply:
     )
 
 
-def _thread(chat: Chat, regrade: Regrade, role: Role) -> Reply:
+def _thread(chat: Chat, regrade: Regrade) -> Reply:
     messages: list[Text] = []
     for each in regrade.messages:
         who = _("{author}, {when}:", author=each.author, when=chat.calendar.absolute(each.written_at))
@@ -270,9 +270,9 @@ def _thread(chat: Chat, regrade: Regrade, role: Role) -> Reply:
     shown = card(
         _regrade_headline(regrade.id, title, regrade.student_name, regrade.resolved),
         *messages,
-        buttons=_request_buttons(regrade, role),
+        buttons=_request_buttons(regrade, chat.role),
     )
-    if role is Role.INSTRUCTOR and not regrade.resolved:
+    if chat.role is Role.INSTRUCTOR and not regrade.resolved:
         return replace(shown, on_reply=f"resolve:{regrade.id}:close=no")
     return shown
 

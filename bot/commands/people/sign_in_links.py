@@ -19,7 +19,6 @@ from bot.commands.people import router
 from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import ADMINISTRATORS, BASIS, Arg, BadValue, Choice, Values
-from bot.core.dates import Calendar
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply
 from bot.core.richtext import Text, code
@@ -91,7 +90,7 @@ async def make_links(chat: Chat, values: Values) -> Reply:
         return saved_card(
             receipt,
             _("A sign-in link for {username}", username=link.username),
-            *one_link(chat, chat.calendar, link),
+            *one_link(chat, link),
             buttons=[button(_("Create a new link"), "linkcode", link.username)],
         )
     return _many(chat, receipt, names)
@@ -208,7 +207,7 @@ async def reset(chat: Chat, values: Values) -> Reply:
     return saved_card(
         receipt,
         _("Reset the password of {username}", username=receipt.item.username),
-        *one_link(chat, chat.calendar, receipt.item),
+        *one_link(chat, receipt.item),
         buttons=[button(_("Create a new link"), "linkcode", receipt.item.username)],
     )
 
@@ -222,7 +221,7 @@ async def _names(chat: Chat, who: tuple[str, ...]) -> dict[str, str]:
     return {user.username: user.display_name for user in people}
 
 
-def one_link(chat: Chat, calendar: Calendar, link: LinkCode) -> list[Text | str]:
+def one_link(chat: Chat, link: LinkCode) -> list[Text | str]:
     """The link with instructions. After a repeated request the code is unknown, and a text says so."""
     if not link.code:
         return [_not_shown_again([link.username])]
@@ -230,7 +229,7 @@ def one_link(chat: Chat, calendar: Calendar, link: LinkCode) -> list[Text | str]
         code(chat.sign_in_link(link.code)),
         _(
             "It works once, until {when}. Earlier links no longer work.",
-            when=calendar.absolute(link.expires),
+            when=chat.calendar.absolute(link.expires),
         ),
         _("Keep it private: anyone who opens it is signed in as this user."),
     ]

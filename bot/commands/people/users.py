@@ -118,7 +118,7 @@ async def _sign_in_link(chat: Chat, username: str) -> list[Text | str]:
     except LmsError as error:
         log.info("no link for %s: %s %s", username, error.code, error.reason)
         return [_("The sign-in link could not be created.")]
-    return one_link(chat, chat.calendar, link)
+    return one_link(chat, link)
 
 
 async def _new_link(chat: Chat, username: str) -> LinkCode:

@@ -125,15 +125,14 @@ async def _for_teams(chat: Chat, values: Values) -> list[Choice]:
 async def change_team(chat: Chat, values: Values) -> Reply:
     """`/team A1 linus` invites; the buttons `/team T1 join` and `/team T1 leave` answer an invitation."""
     item, words = values["assignment"], values["partners"]
-    request_id = chat.request_id
     try:
         if item.startswith("A"):
             invited = [name for name in _SEPARATOR.split(words) if name]
-            return _invited(await chat.lms.invite(request_id, item, invited))
+            return _invited(await chat.lms.invite(chat.request_id, item, invited))
         if words.strip().lower() == JOIN:
-            return _joined(await chat.lms.join_team(request_id, item), chat.username)
+            return _joined(await chat.lms.join_team(chat.request_id, item), chat.username)
         if words.strip().lower() == LEAVE:
-            return _left(await chat.lms.leave_team(request_id, item))
+            return _left(await chat.lms.leave_team(chat.request_id, item))
     except LmsError as error:
         if "invited" in error.violations:
             why = f"{phrases.capitalize(error.violations['invited'])}."
