@@ -29,6 +29,11 @@ async def announcements(person: Person, node_id: str) -> list[str]:
     return [item.announcement.text for item in (await person.get(node_id, kind=KIND_ANNOUNCEMENT)).items]
 
 
+async def has_no_alarms(cluster: RunningCluster, node_id: str) -> bool:
+    view = await cluster.admin(node_id).GetClusterStatus(GetClusterStatusRequest(), wait_for_ready=True)
+    return view.synced and not view.alarms
+
+
 async def test_the_node_with_the_lost_writes_raises_an_alarm_and_keeps_them_for_the_operator(
     cluster: RunningCluster, tmp_path: Path
 ) -> None:
@@ -61,7 +66,14 @@ async def test_the_node_with_the_lost_writes_raises_an_alarm_and_keeps_them_for_
     await eventually(alarm)  # without a leader to compare with
 
     await cluster.stop_node("n1")
-    cluster.config = replace(cluster.config, nodes=(cluster.config.node("n1"),))
+    lost = replace(cluster.config.node("n1"), data=cluster.config.node("n1").data.rename(tmp_path / "lost"))
+    await cluster.start()
+    await eventually(lambda: has_no_alarms(cluster, "n1"))
+    assert await announcements(grace, "n1") == ["later"]
+
+    for node_id in ("n1", "n2", "n3"):
+        await cluster.stop_node(node_id)
+    cluster.config = replace(cluster.config, nodes=(lost,))
     recover_alone(cluster.config, "n1")
     await cluster.start_node("n1")
     assert not await alarm()
