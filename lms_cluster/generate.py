@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 
 from lms_cluster.classroom.operations import COLLECTIONS, COMMANDS, Collection, CommandType
-from lms_cluster.classroom.permissions import READERS, role_name
+from lms_cluster.classroom.permissions import ASSISTANT, READERS, permission_name, role_name
 from protos import lms_pb2 as lms
 
 ROOT = Path(__file__).parents[1]
@@ -21,6 +21,10 @@ The nodes check these permissions for every client. `python -m lms_cluster.gener
 declarations in `lms_cluster/classroom/`.
 
 - A *group* is a group chat that an instructor has linked to the course.
+- An *assistant* can run a command with the name of a permission only if they have that permission.
+  Without `announcements`, they write only to their own sections, and correct only their own announcements.
+  Without `release`, their grades are drafts.
+- Students read the announcements for the whole class and for their own sections, groups only the former.
 - An administrator who also teaches has both roles.
 - Students of past terms can read, and can run only the commands that every person may run.
 
@@ -73,13 +77,19 @@ def _permissions(commands: list[CommandType], collections: list[Collection]) -> 
         if each.roles is None:
             cluster.append([each.action, f"`{each.name}`", each.audit.value])
         else:
-            allowed = ["yes" if role in each.roles else "" for role in ROLES]
+            allowed = [_allowed(each, role) for role in ROLES]
             writing.append([each.action, f"`{each.name}`", *allowed, each.audit.value])
     return PERMISSIONS.format(
         reading=_table(["kind", *roles], reading),
         writing=_table(["action", "command", *roles, "audited"], writing),
         cluster=_table(["action", "command", "audited"], cluster),
     )
+
+
+def _allowed(command: CommandType, role: lms.Role.ValueType) -> str:
+    if role in ASSISTANT and command.assistants is not None:
+        return f"`{permission_name(command.assistants)}`"
+    return "yes" if role in (command.roles or ()) else ""
 
 
 def _seen(collection: Collection, role: lms.Role.ValueType) -> str:

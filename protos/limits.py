@@ -57,3 +57,6 @@ QUIZ_EXPLANATION_CHARACTERS_MAX: Final = 1_000
 # Lists
 PAGE_SIZE_MAX: Final = 100
 FILTER_PEOPLE_MAX: Final = 100
+SECTION_CHARACTERS_MAX = 80
+SECTIONS_MAX = 30
+"""Of one person, announcement or request."""

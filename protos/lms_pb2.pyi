@@ -34,6 +34,8 @@ class _RoleEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Role.ValueType],
     ROLE_ADMINISTRATOR: _Role.ValueType  # 3
     ROLE_GROUP: _Role.ValueType  # 4
     """A group chat that an instructor has linked to the course. It reads what is published for everybody, and can ask the tutor."""
+    ROLE_ASSISTANT: _Role.ValueType  # 5
+    """Grades and answers. Only in requests: a User has ROLE_INSTRUCTOR and `assistant`, because clients of 0.2.0 do not know this role."""
 
 class Role(_Role, metaclass=_RoleEnumTypeWrapper): ...
 
@@ -43,7 +45,37 @@ ROLE_INSTRUCTOR: Role.ValueType  # 2
 ROLE_ADMINISTRATOR: Role.ValueType  # 3
 ROLE_GROUP: Role.ValueType  # 4
 """A group chat that an instructor has linked to the course. It reads what is published for everybody, and can ask the tutor."""
+ROLE_ASSISTANT: Role.ValueType  # 5
+"""Grades and answers. Only in requests: a User has ROLE_INSTRUCTOR and `assistant`, because clients of 0.2.0 do not know this role."""
 Global___Role: _TypeAlias = Role  # noqa: Y015
+
+class _Permission:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _PermissionEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Permission.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    PERMISSION_UNSPECIFIED: _Permission.ValueType  # 0
+    PERMISSION_ASSIGNMENTS: _Permission.ValueType  # 1
+    PERMISSION_EXTENSIONS: _Permission.ValueType  # 2
+    PERMISSION_RELEASE: _Permission.ValueType  # 3
+    PERMISSION_MATERIALS: _Permission.ValueType  # 4
+    PERMISSION_ANNOUNCEMENTS: _Permission.ValueType  # 5
+    """To the whole class. Assistants can always write to their own sections."""
+    PERMISSION_TERMS: _Permission.ValueType  # 6
+
+class Permission(_Permission, metaclass=_PermissionEnumTypeWrapper):
+    """What an assistant can do only if an instructor allows it. docs/permissions.md lists the commands of each."""
+
+PERMISSION_UNSPECIFIED: Permission.ValueType  # 0
+PERMISSION_ASSIGNMENTS: Permission.ValueType  # 1
+PERMISSION_EXTENSIONS: Permission.ValueType  # 2
+PERMISSION_RELEASE: Permission.ValueType  # 3
+PERMISSION_MATERIALS: Permission.ValueType  # 4
+PERMISSION_ANNOUNCEMENTS: Permission.ValueType  # 5
+"""To the whole class. Assistants can always write to their own sections."""
+PERMISSION_TERMS: Permission.ValueType  # 6
+Global___Permission: _TypeAlias = Permission  # noqa: Y015
 
 class _Kind:
     ValueType = _typing.NewType("ValueType", _builtins.int)
@@ -82,6 +114,8 @@ class _KindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Kind.ValueType],
     """The terms of the course, oldest first; none before the second one has started. Students see their own."""
     KIND_GAP: _Kind.ValueType  # 22
     """Only for instructors: what the materials lack, the largest gap first. The id of any of its questions finds a gap."""
+    KIND_SECTION: _Kind.ValueType  # 120
+    """The sections of the class. The id of a section is its name."""
 
 class Kind(_Kind, metaclass=_KindEnumTypeWrapper): ...
 
@@ -116,6 +150,8 @@ KIND_TERM: Kind.ValueType  # 21
 """The terms of the course, oldest first; none before the second one has started. Students see their own."""
 KIND_GAP: Kind.ValueType  # 22
 """Only for instructors: what the materials lack, the largest gap first. The id of any of its questions finds a gap."""
+KIND_SECTION: Kind.ValueType  # 120
+"""The sections of the class. The id of a section is its name."""
 Global___Kind: _TypeAlias = Kind  # noqa: Y015
 
 class _Consistency:
@@ -300,6 +336,10 @@ class _EventKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_EventKind.V
     """An instructor has accepted the time at which the receiver's work was sent."""
     EVENT_KIND_TOTALS_CORRECTED: _EventKind.ValueType  # 39
     """For instructors, once after an upgrade."""
+    EVENT_KIND_SECTION_DUE_CHANGED: _EventKind.ValueType  # 120
+    """The receiver's section has got another due date. The item is the assignment."""
+    EVENT_KIND_ACCOUNT_CHANGED: _EventKind.ValueType  # 121
+    """The receiver's sections, role or permissions have changed. The item is their account."""
 
 class EventKind(_EventKind, metaclass=_EventKindEnumTypeWrapper):
     """--- events ---"""
@@ -357,6 +397,10 @@ EVENT_KIND_SENT_TIME_ACCEPTED: EventKind.ValueType  # 38
 """An instructor has accepted the time at which the receiver's work was sent."""
 EVENT_KIND_TOTALS_CORRECTED: EventKind.ValueType  # 39
 """For instructors, once after an upgrade."""
+EVENT_KIND_SECTION_DUE_CHANGED: EventKind.ValueType  # 120
+"""The receiver's section has got another due date. The item is the assignment."""
+EVENT_KIND_ACCOUNT_CHANGED: EventKind.ValueType  # 121
+"""The receiver's sections, role or permissions have changed. The item is their account."""
 Global___EventKind: _TypeAlias = EventKind  # noqa: Y015
 
 class _NodeRole:
@@ -602,6 +646,9 @@ class User(_message.Message):
     LEFT_FIELD_NUMBER: _builtins.int
     FORMER_USERNAMES_FIELD_NUMBER: _builtins.int
     DISTINCT_NAME_FIELD_NUMBER: _builtins.int
+    ASSISTANT_FIELD_NUMBER: _builtins.int
+    PERMISSIONS_FIELD_NUMBER: _builtins.int
+    SECTIONS_FIELD_NUMBER: _builtins.int
     username: _builtins.str
     display_name: _builtins.str
     role: Global___Role.ValueType
@@ -616,9 +663,19 @@ class User(_message.Message):
     """A student of a past term, who is no longer in the class."""
     distinct_name: _builtins.str
     """Only if somebody else has the same display name: "Ben Lee (ben)"."""
+    assistant: _builtins.bool
+    """With ROLE_INSTRUCTOR: an assistant."""
     @_builtins.property
     def former_usernames(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Earlier usernames, which nobody else can get."""
+
+    @_builtins.property
+    def permissions(self) -> _containers.RepeatedScalarFieldContainer[Global___Permission.ValueType]:
+        """Of an assistant."""
+
+    @_builtins.property
+    def sections(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The sections that a student is in, or that an assistant or instructor looks after. Sorted."""
 
     def __init__(
         self,
@@ -633,14 +690,75 @@ class User(_message.Message):
         left: _builtins.bool = ...,
         former_usernames: _abc.Iterable[_builtins.str] | None = ...,
         distinct_name: _builtins.str = ...,
+        assistant: _builtins.bool = ...,
+        permissions: _abc.Iterable[Global___Permission.ValueType] | None = ...,
+        sections: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["administers", b"administers", "disabled", b"disabled", "display_name", b"display_name", "distinct_name", b"distinct_name", "former_usernames", b"former_usernames", "left", b"left", "role", b"role", "sourced_id", b"sourced_id", "username", b"username", "without_password", b"without_password"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["administers", b"administers", "assistant", b"assistant", "disabled", b"disabled", "display_name", b"display_name", "distinct_name", b"distinct_name", "former_usernames", b"former_usernames", "left", b"left", "permissions", b"permissions", "role", b"role", "sections", b"sections", "sourced_id", b"sourced_id", "username", b"username", "without_password", b"without_password"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___User: _TypeAlias = User  # noqa: Y015
+
+@_typing.final
+class Section(_message.Message):
+    """A part of the class, such as a lab group. It exists as long as it has members. A person can be in several."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    STUDENTS_FIELD_NUMBER: _builtins.int
+    STAFF_FIELD_NUMBER: _builtins.int
+    students: _builtins.int
+    @_builtins.property
+    def staff(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The display names of its assistants and instructors."""
+
+    def __init__(
+        self,
+        *,
+        students: _builtins.int = ...,
+        staff: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["staff", b"staff", "students", b"students"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Section: _TypeAlias = Section  # noqa: Y015
+
+@_typing.final
+class SectionDue(_message.Message):
+    """The dates of an assignment for the students of a section."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SECTION_FIELD_NUMBER: _builtins.int
+    DUE_FIELD_NUMBER: _builtins.int
+    CUTOFF_FIELD_NUMBER: _builtins.int
+    section: _builtins.str
+    @_builtins.property
+    def due(self) -> _timestamp_pb2.Timestamp: ...
+    @_builtins.property
+    def cutoff(self) -> _timestamp_pb2.Timestamp:
+        """Absent if the assignment has none."""
+
+    def __init__(
+        self,
+        *,
+        section: _builtins.str = ...,
+        due: _timestamp_pb2.Timestamp | None = ...,
+        cutoff: _timestamp_pb2.Timestamp | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["cutoff", b"cutoff", "due", b"due"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["cutoff", b"cutoff", "due", b"due", "section", b"section"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___SectionDue: _TypeAlias = SectionDue  # noqa: Y015
 
 @_typing.final
 class Material(_message.Message):
@@ -808,6 +926,8 @@ class Assignment(_message.Message):
     HUNDREDTHS_FIELD_NUMBER: _builtins.int
     LATENESS_FIELD_NUMBER: _builtins.int
     LATENESS_SINCE_FIELD_NUMBER: _builtins.int
+    DUE_SECTION_FIELD_NUMBER: _builtins.int
+    SECTION_DUES_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     instructions: _builtins.str
     points: _builtins.int
@@ -831,6 +951,8 @@ class Assignment(_message.Message):
     """For instructors: the number of students with a grade, without those who are excused."""
     hundredths: _builtins.int
     """0 to 99, in addition to `points`. Only a quiz has them."""
+    due_section: _builtins.str
+    """For a student: the section whose date `extended_due` is; empty for an extension. `cutoff` is that of the student's section."""
     @_builtins.property
     def due(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -855,7 +977,7 @@ class Assignment(_message.Message):
     def files(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]: ...
     @_builtins.property
     def extended_due(self) -> _timestamp_pb2.Timestamp:
-        """The caller's own due date, if they have an extension. The cut-off is never before it."""
+        """The caller's own due date, if they have an extension or their section has a later one. The cut-off is never before it."""
 
     @_builtins.property
     def changes(self) -> _containers.RepeatedCompositeFieldContainer[Global___AssignmentChange]:
@@ -876,6 +998,10 @@ class Assignment(_message.Message):
     @_builtins.property
     def lateness_since(self) -> _timestamp_pb2.Timestamp:
         """If that is late: since when work has had this lateness."""
+
+    @_builtins.property
+    def section_dues(self) -> _containers.RepeatedCompositeFieldContainer[Global___SectionDue]:
+        """For everybody but students. The earliest first."""
 
     def __init__(
         self,
@@ -906,10 +1032,12 @@ class Assignment(_message.Message):
         hundredths: _builtins.int = ...,
         lateness: Global___Lateness | None = ...,
         lateness_since: _timestamp_pb2.Timestamp | None = ...,
+        due_section: _builtins.str = ...,
+        section_dues: _abc.Iterable[Global___SectionDue] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["created_at", b"created_at", "cutoff", b"cutoff", "due", b"due", "extended_due", b"extended_due", "late", b"late", "lateness", b"lateness", "lateness_since", b"lateness_since", "opens", b"opens"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["attempts_max", b"attempts_max", "changes", b"changes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "files", b"files", "graded", b"graded", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "lateness", b"lateness", "lateness_since", b"lateness_since", "opens", b"opens", "past_term", b"past_term", "points", b"points", "questions", b"questions", "rubric", b"rubric", "submissions", b"submissions", "team_max", b"team_max", "title", b"title", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["attempts_max", b"attempts_max", "changes", b"changes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "due_section", b"due_section", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "files", b"files", "graded", b"graded", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "lateness", b"lateness", "lateness_since", b"lateness_since", "opens", b"opens", "past_term", b"past_term", "points", b"points", "questions", b"questions", "rubric", b"rubric", "section_dues", b"section_dues", "submissions", b"submissions", "team_max", b"team_max", "title", b"title", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2135,6 +2263,7 @@ class Announcement(_message.Message):
     AUTHOR_FIELD_NUMBER: _builtins.int
     ANNOUNCED_AT_FIELD_NUMBER: _builtins.int
     EDITS_FIELD_NUMBER: _builtins.int
+    SECTIONS_FIELD_NUMBER: _builtins.int
     text: _builtins.str
     author: _builtins.str
     @_builtins.property
@@ -2143,6 +2272,10 @@ class Announcement(_message.Message):
     def edits(self) -> _containers.RepeatedCompositeFieldContainer[Global___TextEdit]:
         """The newest last."""
 
+    @_builtins.property
+    def sections(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Empty: for the whole class."""
+
     def __init__(
         self,
         *,
@@ -2150,10 +2283,11 @@ class Announcement(_message.Message):
         author: _builtins.str = ...,
         announced_at: _timestamp_pb2.Timestamp | None = ...,
         edits: _abc.Iterable[Global___TextEdit] | None = ...,
+        sections: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["announced_at", b"announced_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["announced_at", b"announced_at", "author", b"author", "edits", b"edits", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["announced_at", b"announced_at", "author", b"author", "edits", b"edits", "sections", b"sections", "text", b"text"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2557,6 +2691,7 @@ class Item(_message.Message):
     TEAM_FIELD_NUMBER: _builtins.int
     TERM_FIELD_NUMBER: _builtins.int
     GAP_FIELD_NUMBER: _builtins.int
+    SECTION_FIELD_NUMBER: _builtins.int
     CORRECTED_TOTALS_FIELD_NUMBER: _builtins.int
     id: _builtins.str
     """M1, A1, S1, Q1, N1, E1, R1 or T1. A grade has the id of its submission, users and progress have the username, an FAQ entry has the
@@ -2600,6 +2735,8 @@ class Item(_message.Message):
     @_builtins.property
     def gap(self) -> Global___Gap: ...
     @_builtins.property
+    def section(self) -> Global___Section: ...
+    @_builtins.property
     def corrected_totals(self) -> Global___CorrectedTotals:
         """Only in events."""
 
@@ -2625,13 +2762,14 @@ class Item(_message.Message):
         team: Global___Team | None = ...,
         term: Global___Term | None = ...,
         gap: Global___Gap | None = ...,
+        section: Global___Section | None = ...,
         corrected_totals: Global___CorrectedTotals | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "corrected_totals", b"corrected_totals", "data", b"data", "extension", b"extension", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "material", b"material", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "corrected_totals", b"corrected_totals", "data", b"data", "extension", b"extension", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "material", b"material", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "corrected_totals", b"corrected_totals", "data", b"data", "extension", b"extension", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "id", b"id", "material", b"material", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "corrected_totals", b"corrected_totals", "data", b"data", "extension", b"extension", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "id", b"id", "material", b"material", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "corrected_totals"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "section", "corrected_totals"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_data) -> _WhichOneofReturnType_data | None: ...
 
@@ -3386,12 +3524,17 @@ class NewRelease(_message.Message):
     SUBMISSION_ID_FIELD_NUMBER: _builtins.int
     VERSION_FIELD_NUMBER: _builtins.int
     TEAM_FIELD_NUMBER: _builtins.int
+    SECTIONS_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     submission_id: _builtins.str
     version: _builtins.int
     """The version of the submission's grade. Fails with ABORTED if there is a newer one. 0: any."""
     team: _builtins.bool
     """With submission_id: also the grades of the other members of the team, unless they have handed in again."""
+    @_builtins.property
+    def sections(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """With assignment_id: only the grades of the students in these sections."""
+
     def __init__(
         self,
         *,
@@ -3399,10 +3542,11 @@ class NewRelease(_message.Message):
         submission_id: _builtins.str = ...,
         version: _builtins.int = ...,
         team: _builtins.bool = ...,
+        sections: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "submission_id", b"submission_id", "team", b"team", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "sections", b"sections", "submission_id", b"submission_id", "team", b"team", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -3895,15 +4039,21 @@ class NewAnnouncement(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
     TEXT_FIELD_NUMBER: _builtins.int
+    SECTIONS_FIELD_NUMBER: _builtins.int
     text: _builtins.str
+    @_builtins.property
+    def sections(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Only the members of these sections are notified. Other students and the tutor cannot read it. Empty: the whole class."""
+
     def __init__(
         self,
         *,
         text: _builtins.str = ...,
+        sections: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["sections", b"sections", "text", b"text"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -4074,10 +4224,15 @@ class RosterRow(_message.Message):
     DISPLAY_NAME_FIELD_NUMBER: _builtins.int
     ROLE_FIELD_NUMBER: _builtins.int
     SOURCED_ID_FIELD_NUMBER: _builtins.int
+    SECTIONS_FIELD_NUMBER: _builtins.int
     username: _builtins.str
     display_name: _builtins.str
     role: Global___Role.ValueType
     sourced_id: _builtins.str
+    @_builtins.property
+    def sections(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """As in NewSections, but if it is empty, an existing user keeps their sections."""
+
     def __init__(
         self,
         *,
@@ -4085,10 +4240,11 @@ class RosterRow(_message.Message):
         display_name: _builtins.str = ...,
         role: Global___Role.ValueType = ...,
         sourced_id: _builtins.str = ...,
+        sections: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["display_name", b"display_name", "role", b"role", "sourced_id", b"sourced_id", "username", b"username"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["display_name", b"display_name", "role", b"role", "sections", b"sections", "sourced_id", b"sourced_id", "username", b"username"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -4284,6 +4440,104 @@ class NewTeaching(_message.Message):
 Global___NewTeaching: _TypeAlias = NewTeaching  # noqa: Y015
 
 @_typing.final
+class NewSections(_message.Message):
+    """By an instructor or an administrator: replaces the sections of these people. PostResponse.items has the users."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    USERNAMES_FIELD_NUMBER: _builtins.int
+    SECTIONS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def usernames(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
+    @_builtins.property
+    def sections(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Empty: they are in no section. A name that differs from that of an existing section only in case means that section."""
+
+    def __init__(
+        self,
+        *,
+        usernames: _abc.Iterable[_builtins.str] | None = ...,
+        sections: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["sections", b"sections", "usernames", b"usernames"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewSections: _TypeAlias = NewSections  # noqa: Y015
+
+@_typing.final
+class NewStaffChange(_message.Message):
+    """By an instructor or an administrator: changes what an assistant may do."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    USERNAME_FIELD_NUMBER: _builtins.int
+    ALLOW_FIELD_NUMBER: _builtins.int
+    FORBID_FIELD_NUMBER: _builtins.int
+    ROLE_FIELD_NUMBER: _builtins.int
+    username: _builtins.str
+    role: Global___Role.ValueType
+    """Only by an administrator: makes an instructor an assistant, or the reverse. Unspecified: the role stays."""
+    @_builtins.property
+    def allow(self) -> _containers.RepeatedScalarFieldContainer[Global___Permission.ValueType]: ...
+    @_builtins.property
+    def forbid(self) -> _containers.RepeatedScalarFieldContainer[Global___Permission.ValueType]: ...
+    def __init__(
+        self,
+        *,
+        username: _builtins.str = ...,
+        allow: _abc.Iterable[Global___Permission.ValueType] | None = ...,
+        forbid: _abc.Iterable[Global___Permission.ValueType] | None = ...,
+        role: Global___Role.ValueType = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["allow", b"allow", "forbid", b"forbid", "role", b"role", "username", b"username"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewStaffChange: _TypeAlias = NewStaffChange  # noqa: Y015
+
+@_typing.final
+class NewSectionDue(_message.Message):
+    """A later due date for sections. A student has the latest date of their extension, their sections, and the sections of their team.
+    Late penalties of existing grades are calculated again. The assignment's own date removes that of the sections.
+    """
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    SECTIONS_FIELD_NUMBER: _builtins.int
+    DUE_FIELD_NUMBER: _builtins.int
+    CUTOFF_FIELD_NUMBER: _builtins.int
+    assignment_id: _builtins.str
+    @_builtins.property
+    def sections(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
+    @_builtins.property
+    def due(self) -> _timestamp_pb2.Timestamp: ...
+    @_builtins.property
+    def cutoff(self) -> _timestamp_pb2.Timestamp:
+        """Absent: the cut-off moves with the due date, by the same time on the course's clock."""
+
+    def __init__(
+        self,
+        *,
+        assignment_id: _builtins.str = ...,
+        sections: _abc.Iterable[_builtins.str] | None = ...,
+        due: _timestamp_pb2.Timestamp | None = ...,
+        cutoff: _timestamp_pb2.Timestamp | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["cutoff", b"cutoff", "due", b"due"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "cutoff", b"cutoff", "due", b"due", "sections", b"sections"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewSectionDue: _TypeAlias = NewSectionDue  # noqa: Y015
+
+@_typing.final
 class NewReading(_message.Message):
     """The caller has opened a material."""
 
@@ -4359,6 +4613,9 @@ class PostRequest(_message.Message):
     PASSWORD_REPLACEMENT_FIELD_NUMBER: _builtins.int
     GROUP_FIELD_NUMBER: _builtins.int
     SENT_TIME_ACCEPTANCE_FIELD_NUMBER: _builtins.int
+    SECTIONS_FIELD_NUMBER: _builtins.int
+    STAFF_CHANGE_FIELD_NUMBER: _builtins.int
+    SECTION_DUE_FIELD_NUMBER: _builtins.int
     FIRST_SENT_FIELD_NUMBER: _builtins.int
     request_id: _builtins.str
     """8 to 64 characters, the same for every attempt. A repeated post changes nothing and returns the first response."""
@@ -4473,6 +4730,12 @@ class PostRequest(_message.Message):
     @_builtins.property
     def sent_time_acceptance(self) -> Global___NewSentTimeAcceptance: ...
     @_builtins.property
+    def sections(self) -> Global___NewSections: ...
+    @_builtins.property
+    def staff_change(self) -> Global___NewStaffChange: ...
+    @_builtins.property
+    def section_due(self) -> Global___NewSectionDue: ...
+    @_builtins.property
     def first_sent(self) -> _timestamp_pb2.Timestamp:
         """For a retry long after the first attempt: when that was. Outcomes are not kept for ever, and without this time the retry of a
         request whose outcome is deleted would have a second effect. With it, the retry is refused with REQUEST_TOO_OLD.
@@ -4532,13 +4795,16 @@ class PostRequest(_message.Message):
         password_replacement: Global___NewPasswordReplacement | None = ...,
         group: Global___NewGroup | None = ...,
         sent_time_acceptance: Global___NewSentTimeAcceptance | None = ...,
+        sections: Global___NewSections | None = ...,
+        staff_change: Global___NewStaffChange | None = ...,
+        section_due: Global___NewSectionDue | None = ...,
         first_sent: _timestamp_pb2.Timestamp | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "correction", b"correction", "data", b"data", "disabling", b"disabling", "endorsement", b"endorsement", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "link_codes", b"link_codes", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "rating", b"rating", "reading", b"reading", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "sent_time_acceptance", b"sent_time_acceptance", "submission", b"submission", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "correction", b"correction", "data", b"data", "disabling", b"disabling", "endorsement", b"endorsement", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "link_codes", b"link_codes", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "rating", b"rating", "reading", b"reading", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "correction", b"correction", "data", b"data", "disabling", b"disabling", "endorsement", b"endorsement", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "link_codes", b"link_codes", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "rating", b"rating", "reading", b"reading", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "request_id", b"request_id", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "sent_time_acceptance", b"sent_time_acceptance", "submission", b"submission", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "correction", b"correction", "data", b"data", "disabling", b"disabling", "endorsement", b"endorsement", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "link_codes", b"link_codes", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "rating", b"rating", "reading", b"reading", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "request_id", b"request_id", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "grade_import", "regrade", "regrade_reply", "follow_up", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "team_submission", "team_grade", "team_membership", "teams", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "group", "sent_time_acceptance"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "grade_import", "regrade", "regrade_reply", "follow_up", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "team_submission", "team_grade", "team_membership", "teams", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "group", "sent_time_acceptance", "sections", "staff_change", "section_due"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_data) -> _WhichOneofReturnType_data | None: ...
 
@@ -4827,6 +5093,7 @@ class Filter(_message.Message):
     WITHOUT_COUNTS_FIELD_NUMBER: _builtins.int
     SENT_EARLIER_FIELD_NUMBER: _builtins.int
     UNUSED_LINK_FIELD_NUMBER: _builtins.int
+    SECTIONS_FIELD_NUMBER: _builtins.int
     student: _builtins.str
     assignment_id: _builtins.str
     words: _builtins.str
@@ -4863,6 +5130,12 @@ class Filter(_message.Message):
         of these as their username, a former one, or sourced_id.
         """
 
+    @_builtins.property
+    def sections(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """At most 100. Only the members of these sections, or their submissions, grades, regrade requests, extensions, teams, progress and
+        statistics.
+        """
+
     def __init__(
         self,
         *,
@@ -4882,10 +5155,11 @@ class Filter(_message.Message):
         without_counts: _builtins.bool = ...,
         sent_earlier: _builtins.bool = ...,
         unused_link: _builtins.bool = ...,
+        sections: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["since", b"since"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "enabled_role", b"enabled_role", "object", b"object", "operator", b"operator", "past_term", b"past_term", "pending", b"pending", "people", b"people", "person", b"person", "sent_earlier", b"sent_earlier", "since", b"since", "student", b"student", "unused_link", b"unused_link", "without_counts", b"without_counts", "without_team", b"without_team", "without_work", b"without_work", "words", b"words"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "enabled_role", b"enabled_role", "object", b"object", "operator", b"operator", "past_term", b"past_term", "pending", b"pending", "people", b"people", "person", b"person", "sections", b"sections", "sent_earlier", b"sent_earlier", "since", b"since", "student", b"student", "unused_link", b"unused_link", "without_counts", b"without_counts", "without_team", b"without_team", "without_work", b"without_work", "words", b"words"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -75,6 +75,8 @@ TEXTS: Mapping[str, str] = {
     "WAS_DUE": "It was due {when}.",
     "DUE_EXTENDED": "It is due {when} for you, and {everybodys} for everybody else.",
     "WAS_DUE_EXTENDED": "It was due {when} for you, and {everybodys} for everybody else.",
+    "DUE_IN_SECTION": "It is due {when} for you, the date of section {section}.",
+    "WAS_DUE_IN_SECTION": "It was due {when} for you, the date of section {section}.",
     "LATE_WORK": "It takes late work without a time limit.",
     "LATE_WORK_UNTIL": "It takes late work until {when}.",
     "NO_LATE_WORK": "It takes no late work.",
@@ -111,6 +113,7 @@ ACTIONS: Mapping[str, str] = {
     **phrases.ACTIONS,
     # Neither a command nor a Get
     "watch_raft": "watch the nodes",
+    "change_role": "change roles",
     "dismiss_gap": "dismiss gaps in the materials",
 }
 
@@ -120,6 +123,7 @@ WORDS: Mapping[str, Mapping[str, str]] = {
         "student": "a student",
         "instructor": "an instructor",
         "administrator": "an administrator",
+        "assistant": "an assistant",
     },
     "roles": {
         "student": "students",

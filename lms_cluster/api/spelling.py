@@ -35,6 +35,7 @@ from storage.state.models.assignments import Assignment
 from storage.state.models.course import Announcement, TextVersion
 from storage.state.models.materials import Material, Passage, PassageIndex
 from storage.state.models.questions import KnownAnswer
+from storage.state.models.sections import is_for_class
 from storage.state.search import keywords
 
 WORDS_MAX = 100_000
@@ -97,7 +98,8 @@ _ADDED = (
     ),
     (~_HIDDEN, (Material.number, Material.title, Material.topic)),
     (
-        Announcement.number > Announcement.select(fn.MAX(Announcement.number) - ANNOUNCEMENTS_MAX),
+        (Announcement.number > Announcement.select(fn.MAX(Announcement.number) - ANNOUNCEMENTS_MAX))
+        & is_for_class(),
         (Announcement.number, Announcement.text),
     ),
 )

@@ -9,6 +9,7 @@ from peewee import SQL, Expression, Model, ModelSelect, NodeList
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.meaning import WORDS_ALONE, Meaning
+from lms_cluster.classroom.people.section_members import members
 from lms_cluster.classroom.permissions import Principal
 from lms_cluster.classroom.times import instant_ms
 from protos import lms_pb2 as lms
@@ -32,6 +33,8 @@ TEAM_RULES_VERSION: Final = 9
 FAIR_POINTS_VERSION: Final = 9
 """The first version of the rules in which answers move with their choices, unfinished attempts lower no
 grade, and course totals drop what helps the student most."""
+ASSISTANTS_VERSION: Final = 9
+"""The first version of the rules with assistants."""
 
 
 @dataclass(slots=True)
@@ -115,6 +118,15 @@ class Search:
             number = ids.ASSIGNMENT.number(self.filter.assignment_id)
             return Assignment.select(Assignment.past_term).where(Assignment.number == number).scalar() or 0
         return self.filter.past_term or self.principal.left_term
+
+    def in_sections(
+        self, query: ModelSelect[Row], person: Any, past_term: int | None = None
+    ) -> ModelSelect[Row]:
+        """Applies Filter.sections to the column `person`."""
+        if not self.filter.sections:
+            return query
+        term = self.past_term if past_term is None else past_term
+        return query.where(person.in_(members(self.filter.sections, term)))
 
     def page(self, query: ModelSelect[Row], key: Any, total: int | None = None) -> ModelSelect[Row]:
         """Applies the term, `keys`, and `window` or `after` and `limit`. `key` is the column with the items'

@@ -17,7 +17,16 @@ from google.protobuf.message import Message
 
 from lms_cluster.classroom.context import ApplyContext, Key, Search
 from lms_cluster.classroom.ids import IdKind
-from lms_cluster.classroom.permissions import CLUSTER, EVERYONE, Principal, Roles, wrong_role
+from lms_cluster.classroom.permissions import (
+    ASSISTANT,
+    CLUSTER,
+    EVERYONE,
+    Permission,
+    Principal,
+    Roles,
+    require_allowed,
+    wrong_role,
+)
 from lms_cluster.classroom.rules_versions import FIRST_RULES_VERSION
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
@@ -50,6 +59,7 @@ class CommandType:
     handler: Handler
     posted: tuple[str, ...]
     roles: Roles | None
+    assistants: Permission | None
     action: str
     label: str
     audit: AuditPolicy
@@ -62,8 +72,10 @@ class CommandType:
     optional: str
 
     def require_role(self, author: Principal) -> None:
-        """Raises LmsError WRONG_ROLE."""
-        if self.roles is not None and not author.roles & self.roles:
+        """Raises LmsError WRONG_ROLE, NOT_ALLOWED."""
+        if self.assistants is not None and author.role in ASSISTANT:
+            require_allowed(author, self.assistants, self.name)
+        elif self.roles is not None and not author.roles & self.roles:
             raise wrong_role(self.roles, self.name)
 
     def require_in_class(self, author: Principal) -> None:
@@ -141,6 +153,7 @@ def command(
     *,
     posted: str | tuple[str, ...] = (),
     roles: Roles | None,
+    assistants: Permission | None = None,
     action: str,
     label: str,
     audit: AuditPolicy | None = None,
@@ -158,6 +171,7 @@ def command(
     name         The field of Command.
     posted       The fields of PostRequest by which clients request it.
     roles        Who may. CLUSTER for a command without an author.
+    assistants   Assistants with this permission may as well. Those of STAFF need none.
     action       Completes "Only instructors can …", and names the command in the audit log.
     label        For the live view, which the whole class may watch. It can contain {author}, and fields of
                  the message that are named after a Kind, such as {assignment_id}.
@@ -179,6 +193,7 @@ def command(
             handler,
             (posted,) if isinstance(posted, str) else posted,
             roles,
+            assistants,
             action,
             label,
             audit or (AuditPolicy.NOT if roles is CLUSTER else AuditPolicy.BY_NAME),

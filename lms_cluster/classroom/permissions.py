@@ -16,19 +16,24 @@ from storage.state.connection import PARAMETER, CompiledStatement
 from storage.state.models.people import Session, User
 
 Roles = frozenset[lms.Role.ValueType]
+Permission = lms.Permission.ValueType
 
 CLUSTER: Final = None
 """Instead of roles, for a command of the cluster itself."""
 STUDENT = frozenset({lms.ROLE_STUDENT})
 INSTRUCTOR = frozenset({lms.ROLE_INSTRUCTOR})
 ADMINISTRATOR = frozenset({lms.ROLE_ADMINISTRATOR})
-EVERYONE = STUDENT | INSTRUCTOR | ADMINISTRATOR
+ASSISTANT = frozenset({lms.ROLE_ASSISTANT})
+STAFF = INSTRUCTOR | ASSISTANT
+EVERYONE = STUDENT | STAFF | ADMINISTRATOR
 GROUP = frozenset({lms.ROLE_GROUP})
 READERS = EVERYONE | GROUP
 """A group sees what is published for the whole class, and its own questions."""
 
 _principal = CompiledStatement(
-    Session.select(User.username, User.display_name, User.role, User.teaching_since, User.left_term)
+    Session.select(
+        User.username, User.display_name, User.role, User.teaching_since, User.left_term, User.permissions
+    )
     .join(User)
     .where(Session.token_sha256 == PARAMETER)
     .where(~User.disabled)
@@ -42,13 +47,24 @@ def roles_of(role: int, teaching_since: int) -> Roles:
 
 
 def wrong_role(roles: Iterable[lms.Role.ValueType], action: str) -> LmsError:
-    people = sorted(set(roles) - GROUP)
+    """Does not name assistants: the message is stored, and must stay the same for old entries."""
+    people = sorted(set(roles) - GROUP - ASSISTANT)
     return lms_error("WRONG_ROLE", roles=", ".join(map(role_name, people)), action=action)
 
 
 def role_name(role: int) -> str:
     """ "student"."""
     return lms.Role.Name(lms.Role.ValueType(role)).removeprefix("ROLE_").lower()
+
+
+def permission_name(permission: Permission) -> str:
+    """ "release"."""
+    return lms.Permission.Name(permission).removeprefix("PERMISSION_").lower()
+
+
+def permissions_in(bits: int) -> list[Permission]:
+    """`bits`: as User.permissions."""
+    return [each for each in lms.Permission.values() if bits >> each & 1]
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,6 +74,7 @@ class Principal:
     role: lms.Role.ValueType
     teaching_since: int = 0
     left_term: int = 0
+    permissions: int = 0
     """As in the table `user`."""
 
     @property
@@ -65,9 +82,25 @@ class Principal:
         return roles_of(self.role, self.teaching_since)
 
     @property
+    def is_staff(self) -> bool:
+        return self.role in STAFF
+
+    def may(self, permission: Permission) -> bool:
+        """Instructors have every permission."""
+        return self.role in INSTRUCTOR or (
+            self.role in ASSISTANT and bool(self.permissions >> permission & 1)
+        )
+
+    @property
     def sees_only_open(self) -> bool:
         """Whether assignments are hidden until they open, and other terms."""
         return self.role in STUDENT | GROUP
+
+
+def require_allowed(author: Principal, permission: Permission, action: str) -> None:
+    """Raises LmsError NOT_ALLOWED for an assistant without the permission. `action`: a command's name."""
+    if author.role in ASSISTANT and not author.may(permission):
+        raise lms_error("NOT_ALLOWED", action=action, permission=permission_name(permission))
 
 
 def principal_of(token_sha256: bytes) -> Principal:

@@ -14,7 +14,8 @@ from peewee import Expression
 from lms_cluster.classroom.context import Key, Search
 from lms_cluster.classroom.meaning import WORDS_ALONE, Meaning
 from lms_cluster.classroom.operations import COLLECTIONS, EVENTS, Collection, ItemFiles
-from lms_cluster.classroom.permissions import Principal
+from lms_cluster.classroom.people.section_members import members, sections_of
+from lms_cluster.classroom.permissions import ASSISTANT, GROUP, Principal
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error
@@ -30,8 +31,12 @@ PAGE_BYTES_MAX = 2 * 1024 * 1024
 _AUDIENCES: Mapping[lms.Role.ValueType, tuple[Audience, ...]] = {
     lms.ROLE_STUDENT: (Audience.STUDENTS, Audience.COURSE),
     lms.ROLE_INSTRUCTOR: (Audience.INSTRUCTORS, Audience.COURSE),
+    lms.ROLE_ASSISTANT: (Audience.INSTRUCTORS, Audience.COURSE),
     lms.ROLE_GROUP: (Audience.STUDENTS, Audience.COURSE),
 }
+_ABOUT_WORK = (lms.EVENT_KIND_SUBMISSION_RECEIVED, lms.EVENT_KIND_REGRADE_REQUESTED)
+"""An assistant with sections gets these events only of their students. Not so with questions, which would
+reveal the section of who asked."""
 
 
 def next_page_token(request: lms.GetRequest, last: Key) -> str:
@@ -119,8 +124,9 @@ def _check_request(request: lms.GetRequest, collection: Collection) -> None:
     if request.page_size > PAGE_SIZE_MAX:
         fields.wrong("page_size", "OUT_OF_RANGE", min=0, max=PAGE_SIZE_MAX, sent=request.page_size)
     fields.text("filter.words", request.filter.words, QUESTION_CHARACTERS_MAX, optional=True)
-    if len(request.filter.people) > FILTER_PEOPLE_MAX:
-        fields.wrong("filter.people", "TOO_MANY", max=FILTER_PEOPLE_MAX, sent=len(request.filter.people))
+    for name, values in (("people", request.filter.people), ("sections", request.filter.sections)):
+        if len(values) > FILTER_PEOPLE_MAX:
+            fields.wrong(f"filter.{name}", "TOO_MANY", max=FILTER_PEOPLE_MAX, sent=len(values))
     if request.HasField("window") and (
         not collection.windows
         or (request.filter.words and request.kind != lms.KIND_USER)
@@ -202,8 +208,10 @@ def _audience_filter(principal: Principal) -> Expression:
     shared = Event.audience.in_(audiences) & (Event.log_index > principal.teaching_since)
     if principal.left_term:
         return personal
-    if principal.role == lms.ROLE_GROUP:
-        shared &= Event.kind.in_(_events_for(lms.ROLE_GROUP))
+    if principal.role in GROUP | ASSISTANT:
+        shared &= Event.kind.in_(_events_for(principal.role))
+    if principal.role in ASSISTANT and (sections := sections_of(principal.username)):
+        shared &= Event.kind.not_in(_ABOUT_WORK) | Event.username.in_(members(sections))
     return personal | (shared & (Event.username != principal.username))
 
 

@@ -4,6 +4,10 @@ from protos.errors.codes import Code
 
 ERRORS = {
     "WRONG_ROLE": (Code.PERMISSION_DENIED, "Only {roles} can {action}."),
+    "NOT_ALLOWED": (
+        Code.PERMISSION_DENIED,
+        "Assistants can {action} only if an instructor gives them the permission “{permission}”.",
+    ),
     "NO_SUCH_ITEM": (Code.NOT_FOUND, "There is no {kind} {id}."),
     "NO_SUCH_FILE": (Code.NOT_FOUND, "{item} has no such file."),
     "UNKNOWN_KIND": (Code.INVALID_ARGUMENT, "There are no items of kind {kind}."),

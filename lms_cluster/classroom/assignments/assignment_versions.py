@@ -157,7 +157,7 @@ def _change(
 ) -> lms.AssignmentChange:
     """`row` is joined with its author."""
     fields = changed_fields(before, after)
-    hidden = frozenset(() if lms.ROLE_INSTRUCTOR in reader.roles else ("quiz",))
+    hidden = frozenset(() if reader.is_staff else ("quiz",))
     if reader.sees_only_open:
         opens_ms = instant_ms(after.opens) or 0
         hidden = _TEXTS | {"rubric"} if opens_ms > row.replaced_ms else _TEXTS

@@ -1,8 +1,8 @@
 """Assignments, their due dates, extensions and late policies.
 
-The newest extension of a student applies. Whether work is late depends on the current due date, so an
-extension can excuse work that was late. A grade keeps the deduction of the time when it was given, until the
-assignment changes.
+A student has the latest of three dates: the assignment's, their section's, and their newest extension.
+Whether work is late depends on the current due date, so an extension can excuse work that was late. A grade
+keeps the deduction of the time when it was given, until the assignment or the date of a section changes.
 """
 
 from __future__ import annotations
@@ -24,13 +24,19 @@ from lms_cluster.classroom.assignments.assignment_versions import (
     late_message,
     rubrics_of,
 )
+from lms_cluster.classroom.assignments.section_dues import (
+    cutoff_with,
+    due_messages,
+    dues_by_student,
+    section_dues,
+)
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.files import EARLIER_FILES_MAX, all_attached, files_of
 from lms_cluster.classroom.grading.grade_versions import GradeCounts, count_grades
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import ItemFiles, collection, command
 from lms_cluster.classroom.people.accounts import class_list, is_enrolled
-from lms_cluster.classroom.permissions import INSTRUCTOR, READERS, STUDENT, Principal
+from lms_cluster.classroom.permissions import INSTRUCTOR, READERS, STAFF, STUDENT, Principal
 from lms_cluster.classroom.quizzes.quiz_questions import check_quiz, put_quiz, quizzes_of
 from lms_cluster.classroom.times import DAY_MS, days_between_ms, instant_ms, timestamp, utc
 from lms_cluster.classroom.validation import Fields
@@ -102,6 +108,8 @@ class DueDates:
     extended: bool = False
     attempts_max: int = 0
     """How often the student can hand in. 0 means unlimited."""
+    section: str = ""
+    """The section whose due date this is."""
 
     def is_late(self, submitted_ms: int) -> bool:
         return submitted_ms > self.due_ms
@@ -111,30 +119,45 @@ class DueDates:
 
 
 class Extensions:
-    """The newest extensions and extra attempts for these assignments, of all students or one."""
+    """The due dates and the numbers of attempts for these assignments, of all students or one."""
 
     def __init__(self, assignments: Iterable[int], student: str | None = None) -> None:
         numbers = list(assignments)
         self._due_ms = _newest_of(Extension, Extension.due_ms, numbers, student)
         self._attempts_max = _newest_of(ExtraAttempt, ExtraAttempt.attempts_max, numbers, student)
+        self._section_dues = dues_by_student(numbers, student)
 
     def dates(self, assignment: Assignment, student: str) -> DueDates:
         key = assignment.number, student
-        due_ms = max(assignment.due_ms, self._due_ms.get(key, 0))
+        due_ms, cutoff_ms, section = assignment.due_ms, assignment.cutoff_ms, ""
+        if (of_section := self._section_dues.get(key)) and of_section.due_ms > due_ms:
+            due_ms, section = of_section.due_ms, of_section.section
+            cutoff_ms = cutoff_with(assignment, of_section)
+        if self._due_ms.get(key, 0) > due_ms:
+            due_ms, section = self._due_ms[key], ""
         attempts_max = assignment.attempts_max
         return DueDates(
             due_ms,
-            None if assignment.cutoff_ms is None else max(assignment.cutoff_ms, due_ms),
+            None if cutoff_ms is None else max(cutoff_ms, due_ms),
             extended=due_ms > assignment.due_ms,
             attempts_max=attempts_max and max(attempts_max, self._attempts_max.get(key, 0)),
+            section=section,
         )
+
+    def with_section_date(self) -> Iterable[tuple[int, str]]:
+        """(assignment, username)."""
+        return self._section_dues.keys()
 
     def closes_ms(self, assignment: Assignment) -> int | None:
         """When the last student can no longer hand in work; None: never."""
         if assignment.cutoff_ms is None:
             return None
-        extended = [due_ms for (number, _), due_ms in self._due_ms.items() if number == assignment.number]
-        return int(max([assignment.cutoff_ms, *extended]))
+        students = [
+            name for number, name in (*self._due_ms, *self._section_dues) if number == assignment.number
+        ]
+        return int(
+            max([assignment.cutoff_ms, *(self.dates(assignment, name).cutoff_ms or 0 for name in students)])
+        )
 
 
 def _newest_of(
@@ -171,6 +194,13 @@ def late_policy(assignment: Assignment) -> LatePolicy:
 def lateness_at(assignment: Assignment, dates: DueDates, time_ms: int) -> lms.Lateness:
     percent = late_policy(assignment).percent_lost(time_ms, dates.due_ms)
     return lms.Lateness(late=dates.is_late(time_ms), percent=percent)
+
+
+def _describe_section(item: lms.Assignment, dates: DueDates) -> None:
+    """Clients take the later of `extended_due` and `cutoff` as the student's cut-off."""
+    item.due_section = dates.section
+    if dates.cutoff_ms is not None and dates.cutoff_ms > dates.due_ms:
+        item.cutoff.CopyFrom(timestamp(dates.cutoff_ms))
 
 
 def _describe_lateness(item: lms.Assignment, assignment: Assignment, dates: DueDates, now_ms: int) -> None:
@@ -215,10 +245,10 @@ def extend_due_date(
 @collection(
     lms.KIND_EXTENSION,
     ids=ids.EXTENSION,
-    see_all=INSTRUCTOR,
+    see_all=STAFF,
     see_own=STUDENT,
     action="see extensions",
-    filters=["assignment_id", "since", "student"],
+    filters=["assignment_id", "sections", "since", "student"],
     events=[lms.EVENT_KIND_EXTENSION_GRANTED],
 )
 def find_extensions(search: Search) -> list[lms.Item]:
@@ -237,7 +267,7 @@ def find_extensions(search: Search) -> list[lms.Item]:
         query = query.where(Extension.assignment == ids.ASSIGNMENT.number(search.filter.assignment_id))
     if search.since_ms:
         query = query.where(Extension.granted_ms >= search.since_ms)
-    page = search.page(query, Extension.number)
+    page = search.page(search.in_sections(query, Extension.student), Extension.number)
     return [extension_item(row, shown_name(row.student), shown_name(row.author)) for row in page]
 
 
@@ -245,6 +275,7 @@ def find_extensions(search: Search) -> list[lms.Item]:
     "create_assignment",
     posted=("assignment", "quiz"),
     roles=INSTRUCTOR,
+    assistants=lms.PERMISSION_ASSIGNMENTS,
     action="set assignments",
     label="{author} creates an assignment",
     new_fields={
@@ -418,6 +449,7 @@ def _files_of_item(item: lms.Item, _: Search) -> ItemFiles:
         lms.EVENT_KIND_ASSIGNMENT_CHANGED,
         lms.EVENT_KIND_ASSIGNMENT_WITHDRAWN,
         lms.EVENT_KIND_DUE_SOON,
+        lms.EVENT_KIND_SECTION_DUE_CHANGED,
         lms.EVENT_KIND_ATTEMPT_ALLOWED,
         lms.EVENT_KIND_TEAM_SIZE_CHANGED,
     ],
@@ -436,11 +468,12 @@ def find_assignments(search: Search) -> list[lms.Item]:
     changes = {} if search.keys is None else changes_of(numbers, search.principal)
     counted = [] if search.filter.without_counts and not student else rows
     submissions = _submission_counts(counted, search.principal)
-    grades = count_grades(counted) if lms.ROLE_INSTRUCTOR in search.principal.roles else {}
+    grades = count_grades(counted) if search.principal.is_staff else {}
     shown = [row.number for row in rows if not (student and search.now_ms < (row.opens_ms or 0))]
     files, rubrics = files_of(AssignmentFile.assignment, shown), rubrics_of(shown)
     quizzes = quizzes_of(numbers)
     extensions = Extensions(numbers, search.principal.username) if student else None
+    dues = section_dues(numbers) if search.principal.role != lms.ROLE_STUDENT else []
     found = []
     for row in rows:
         extended_ms = None
@@ -458,13 +491,16 @@ def find_assignments(search: Search) -> list[lms.Item]:
             changes=changes.get(row.number, [])[-CHANGES_SHOWN:],
             questions=len(quizzes[row.number].questions) if row.number in quizzes else 0,
         )
+        item.assignment.section_dues.extend(due_messages(row, dues))
+        if extensions is not None:
+            _describe_section(item.assignment, dates)
         if extensions is not None and search.in_full:
             _describe_lateness(item.assignment, row, dates, search.now_ms)
         counts = grades.get(row.number, GradeCounts())
         item.assignment.graded, item.assignment.drafts = counts.graded, counts.drafts
         if row.number not in files:
             item.assignment.instructions = ""
-        if search.keys is not None and lms.ROLE_INSTRUCTOR in search.principal.roles:
+        if search.keys is not None and search.principal.is_staff:
             item.assignment.extra_attempts.extend(extra_attempts(row))
             earlier = earlier_files(row.number, item.assignment.files)
             item.assignment.earlier_files.extend(earlier[-EARLIER_FILES_MAX:])

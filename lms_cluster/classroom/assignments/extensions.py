@@ -31,6 +31,7 @@ from storage.state.models.assignments import Assignment, ExtraAttempt
     "grant_extension",
     posted="extension",
     roles=INSTRUCTOR,
+    assistants=lms.PERMISSION_EXTENSIONS,
     action="grant extensions",
     label="an extension is granted",
 )
@@ -60,6 +61,7 @@ def grant_extension(data: lms.NewExtension, context: ApplyContext) -> lms.PostRe
     "allow_attempt",
     posted="extra_attempt",
     roles=INSTRUCTOR,
+    assistants=lms.PERMISSION_EXTENSIONS,
     action="allow another attempt",
     label="another attempt is allowed",
     since=8,

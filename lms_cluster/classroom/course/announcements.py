@@ -6,16 +6,17 @@ import math
 from bisect import bisect_left, bisect_right
 from collections.abc import Sequence
 
-from peewee import JOIN, fn
+from peewee import JOIN, ModelSelect, fn
 
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.assignments.assignments import due_ms_for, existing_assignment
+from lms_cluster.classroom.assignments.assignments import Extensions, due_ms_for, existing_assignment
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection, command
-from lms_cluster.classroom.people.accounts import is_in_class
+from lms_cluster.classroom.people.accounts import class_list, is_in_class
 from lms_cluster.classroom.people.groups import linked_groups
-from lms_cluster.classroom.permissions import CLUSTER, INSTRUCTOR, READERS
+from lms_cluster.classroom.people.section_members import SectionNames, members, sections_of
+from lms_cluster.classroom.permissions import CLUSTER, READERS, STAFF, Principal, require_allowed
 from lms_cluster.classroom.questions.outdated_answers import mark_replaced
 from lms_cluster.classroom.text_versions import ITEM, changed_words, describe_edits, edits_of, replace_text
 from lms_cluster.classroom.times import timestamp
@@ -29,11 +30,17 @@ from storage.state.events import Audience
 from storage.state.models.assignments import Assignment, Extension, Reminder
 from storage.state.models.course import Announcement
 from storage.state.models.people import User
+from storage.state.models.sections import AnnouncementSection, SectionDue, SectionMember, is_for_class
 from storage.state.models.submissions import Submission
 
 REMIND_AHEAD_MS = 24 * 60 * 60 * 1000
 
 _announcement = CompiledSelect(Announcement.select().where(Announcement.number == PARAMETER))
+_sections = CompiledSelect(
+    AnnouncementSection.select(AnnouncementSection.section)
+    .where(AnnouncementSection.announcement == PARAMETER)
+    .order_by(AnnouncementSection.section)
+)
 
 
 def assignments_to_announce(now_ms: int) -> list[str]:
@@ -50,8 +57,8 @@ def assignments_to_announce(now_ms: int) -> list[str]:
 
 
 def due_reminders(now_ms: int) -> list[tuple[str, str]]:
-    """(assignment id, student); an empty student means everybody without an extension. Students who learnt
-    the date less than a day before it get no reminder."""
+    """(assignment id, student); an empty student means everybody without a date of their own. Students who
+    learnt the date less than a day before it get no reminder."""
     assignments = Assignment.select(Assignment.number, Assignment.due_ms).where(
         (Assignment.due_ms > now_ms)
         & (Assignment.due_ms <= now_ms + REMIND_AHEAD_MS)
@@ -61,12 +68,39 @@ def due_reminders(now_ms: int) -> list[tuple[str, str]]:
         & (Assignment.past_term == 0)
     )
     dates = [(number, "", due_ms) for number, due_ms in assignments.tuples().iterator()]
-    dates += _extended_dates(now_ms)
+    dates += _own_dates(now_ms)
     return [
         (ids.ASSIGNMENT.id(number), student)
         for number, student, due_ms in dates
         if not is_reminded(number, student, due_ms)
     ]
+
+
+def _own_dates(now_ms: int) -> list[tuple[int, str, int]]:
+    """(assignment, student, due date) of those with an extension or a date of their section who are to be
+    reminded now."""
+    extended = _extended_dates(now_ms)
+    soon = SectionDue.due_ms.between(now_ms + 1, now_ms + REMIND_AHEAD_MS)
+    known = SectionDue.select(SectionDue.assignment).where(
+        soon & (SectionDue.set_ms <= SectionDue.due_ms - REMIND_AHEAD_MS)
+    )
+    given = (
+        Assignment.withdrawn_ms.is_null()
+        & (Assignment.past_term == 0)
+        & Assignment.announced_ms.is_null(False)
+    )
+    wanted = Assignment.number.in_(known) | Assignment.number.in_([number for number, _, _ in extended])
+    assignments = {row.number: row for row in Assignment.select().where(wanted & given)}
+    extensions = Extensions(assignments)
+    dates = {(number, student): due_ms for number, student, due_ms in extended}
+    students = {username for (username,) in class_list().tuples().iterator()} if assignments else set()
+    for number, student in extensions.with_section_date():
+        own = extensions.dates(assignments[number], student)
+        if own.section:
+            dates.pop((number, student), None)
+            if student in students and now_ms < own.due_ms <= now_ms + REMIND_AHEAD_MS:
+                dates[number, student] = own.due_ms
+    return [(number, student, due_ms) for (number, student), due_ms in dates.items()]
 
 
 def _extended_dates(now_ms: int) -> list[tuple[int, str, int]]:
@@ -158,32 +192,65 @@ def _students_to_remind(assignment: Assignment, student: str) -> Sequence[str]:
     else:
         extended = Extension.select(Extension.student).where(Extension.assignment == assignment)
         students = students.where(User.username.not_in(extended))
-    return [username for (username,) in students.tuples().iterator()]
+    dates = Extensions([assignment.number], student or None)
+    return [
+        name
+        for (name,) in students.tuples().iterator()
+        if student or not dates.dates(assignment, name).section
+    ]
 
 
 @command(
     "announce",
     posted="announcement",
-    roles=INSTRUCTOR,
+    roles=STAFF,
     action="announce",
     label="{author} makes an announcement",
+    new_fields={"NewAnnouncement.sections": 9},
 )
 def announce(data: lms.NewAnnouncement, context: ApplyContext) -> lms.PostResponse:
     fields = Fields()
     fields.text("text", data.text, TEXT_CHARACTERS_MAX)
+    sections = SectionNames().existing(fields, "sections", data.sections)
     fields.done()
+    _require_own(sections, context.author)
     announcement = Announcement.create(
         text=data.text, author=context.author.username, announced_ms=context.now_ms
     )
-    id_ = ids.ANNOUNCEMENT.id(announcement.number)
-    context.notify(lms.EVENT_KIND_ANNOUNCEMENT, id_, Audience.COURSE, context.author.username)
+    for section in sections:
+        AnnouncementSection.create(announcement=announcement, section=section)
+    notify_readers(lms.EVENT_KIND_ANNOUNCEMENT, announcement, context.author.username, context)
     return context.accepted(announcement_item(announcement, shown_name(context.author)))
+
+
+def _require_own(sections: Sequence[str], author: Principal) -> None:
+    """Raises LmsError NOT_OWN_SECTIONS."""
+    is_own = bool(sections) and set(sections) <= set(sections_of(author.username))
+    if not is_own and not author.may(lms.PERMISSION_ANNOUNCEMENTS):
+        raise lms_error("NOT_OWN_SECTIONS")
+
+
+def notify_readers(
+    kind: lms.EventKind.ValueType, row: Announcement, author: str, context: ApplyContext
+) -> None:
+    """The whole course, or the members of the announcement's sections; not `author`."""
+    id_, sections = ids.ANNOUNCEMENT.id(row.number), _sections_of(row)
+    if not sections:
+        context.notify(kind, id_, Audience.COURSE, author)
+        return
+    for member in list(members(sections).distinct().order_by(SectionMember.user)):
+        if member.user_id != author:
+            context.notify(kind, id_, Audience.PERSON, member.user_id)
+
+
+def _sections_of(row: Announcement) -> list[str]:
+    return [section for (section,) in _sections.tuples(row.number)]
 
 
 @command(
     "edit_announcement",
     posted="announcement_edit",
-    roles=INSTRUCTOR,
+    roles=STAFF,
     action="correct announcements",
     label="{author} corrects an announcement",
     since=8,
@@ -195,6 +262,9 @@ def edit_announcement(data: lms.NewAnnouncementEdit, context: ApplyContext) -> l
         raise lms_error("NO_SUCH_ITEM", kind=ids.ANNOUNCEMENT.noun, id=data.announcement_id)
     if row.past_term:
         raise lms_error("PAST_TERM", item=data.announcement_id)
+    if row.author_id != context.author.username:
+        require_allowed(context.author, lms.PERMISSION_ANNOUNCEMENTS, "edit_announcement")
+    _require_own(_sections_of(row), context.author)
     fields = Fields()
     fields.text("text", data.text, TEXT_CHARACTERS_MAX)
     fields.done()
@@ -205,7 +275,7 @@ def edit_announcement(data: lms.NewAnnouncementEdit, context: ApplyContext) -> l
     row.save()
     mark_replaced(id_, row.text)
     if not data.silent:
-        context.notify(lms.EVENT_KIND_ANNOUNCEMENT_EDITED, id_, Audience.COURSE, context.author.username)
+        notify_readers(lms.EVENT_KIND_ANNOUNCEMENT_EDITED, row, context.author.username, context)
     return context.accepted(announcement_item(row, shown_name(row.author), edits_of([id_])[id_, ITEM]))
 
 
@@ -226,6 +296,8 @@ def find_announcements(search: Search) -> list[lms.Item]:
     elif search.keys is None:
         numbers = _numbers_of_term(search.past_term)
         query, total = query.where(Announcement.number.between(numbers.start, numbers.stop - 1)), len(numbers)
+    if search.principal.sees_only_open and AnnouncementSection.select().exists():
+        query, total = query.where(is_for_class() | Announcement.number.in_(_for_sections_of(search))), None
     page = list(search.page(query, Announcement.number, total))
     edits = edits_of(ids.ANNOUNCEMENT.id(row.number) for row in page)
     items = [
@@ -233,11 +305,24 @@ def find_announcements(search: Search) -> list[lms.Item]:
         for row in page
     ]
     if search.keys is not None:
-        student = search.principal.role != lms.ROLE_INSTRUCTOR
+        student = not search.principal.is_staff
         for item in items:
             given = item.announcement
             describe_edits(given.edits, item.id, ITEM, given.text, student=student)
     return items
+
+
+def _for_sections_of(search: Search) -> ModelSelect[AnnouncementSection]:
+    """Selects the numbers of the announcements for the sections that the reader was in, in their term."""
+    own = (SectionMember.section == AnnouncementSection.section) & (
+        SectionMember.user == search.principal.username
+    )
+    announcement = Announcement.alias()
+    return (
+        AnnouncementSection.select(AnnouncementSection.announcement)
+        .join(announcement, on=(AnnouncementSection.announcement == announcement.number))
+        .join(SectionMember, on=own & (SectionMember.past_term == announcement.past_term))
+    )
 
 
 def _numbers_of_term(past_term: int) -> range:
@@ -255,6 +340,10 @@ def _numbers_of_term(past_term: int) -> range:
 def announcement_item(row: Announcement, author: str, edits: Sequence[lms.TextEdit] = ()) -> lms.Item:
     """`author`: display name."""
     data = lms.Announcement(
-        text=row.text, author=author, announced_at=timestamp(row.announced_ms), edits=edits
+        text=row.text,
+        author=author,
+        announced_at=timestamp(row.announced_ms),
+        edits=edits,
+        sections=_sections_of(row),
     )
     return lms.Item(id=ids.ANNOUNCEMENT.id(row.number), announcement=data)

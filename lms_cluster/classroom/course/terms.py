@@ -17,7 +17,7 @@ from lms_cluster.classroom.gradebook.course_total import copy_weights
 from lms_cluster.classroom.grading.grade_versions import is_newest, is_superseded
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.people.accounts import class_list, is_enrolled, unlink_groups
-from lms_cluster.classroom.permissions import ADMINISTRATOR, INSTRUCTOR, STUDENT
+from lms_cluster.classroom.permissions import ADMINISTRATOR, INSTRUCTOR, STAFF, STUDENT
 from lms_cluster.classroom.questions.questions import awaits_instructors
 from lms_cluster.classroom.questions.tutoring import logistics_faq
 from lms_cluster.classroom.submissions.submissions import awaits_grade
@@ -44,6 +44,7 @@ _NOT_COPIED = frozenset({"number", "author", "created_ms", "announced_ms", "with
     "start_term",
     posted="term",
     roles=INSTRUCTOR | ADMINISTRATOR,
+    assistants=lms.PERMISSION_TERMS,
     action="start a new term",
     label="{author} starts a new term",
     prepare=move_dates,
@@ -156,7 +157,7 @@ def _dated_faq() -> list[int]:
 @collection(
     lms.KIND_TERM,
     ids=ids.TERM,
-    see_all=INSTRUCTOR | ADMINISTRATOR,
+    see_all=STAFF | ADMINISTRATOR,
     see_own=STUDENT,
     events=[lms.EVENT_KIND_TERM_ENDED, lms.EVENT_KIND_TERM_STARTED],
 )

@@ -150,6 +150,7 @@ def _groups(row: GradeWeights) -> Sequence[lms.GradeGroup]:
     "set_grade_weights",
     posted="grade_weights",
     roles=INSTRUCTOR,
+    assistants=lms.PERMISSION_ASSIGNMENTS,
     action="define the course total",
     label="the course total is defined",
     since=8,

@@ -20,7 +20,7 @@ from lms_cluster.classroom.gradebook.grade_import import (
 )
 from lms_cluster.classroom.grading.grades import details_of, marks_of
 from lms_cluster.classroom.operations import command
-from lms_cluster.classroom.permissions import INSTRUCTOR
+from lms_cluster.classroom.permissions import STAFF
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error, violation
 from protos import lms_pb2 as lms
@@ -34,7 +34,7 @@ STAGED_FEEDBACK_MAX = 5_000
 @command(
     "import_grades",
     posted=("grade_import", "exact_grade_import"),
-    roles=INSTRUCTOR,
+    roles=STAFF,
     action="import grades",
     label="grades are imported",
     lateness=True,

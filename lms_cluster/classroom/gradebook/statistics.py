@@ -16,7 +16,7 @@ from lms_cluster.classroom.grading.grade_versions import is_newest, is_supersede
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection
 from lms_cluster.classroom.people.accounts import class_list, is_in_class
-from lms_cluster.classroom.permissions import INSTRUCTOR, STUDENT
+from lms_cluster.classroom.permissions import STAFF, STUDENT
 from protos import lms_pb2 as lms
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading import GradeVersion
@@ -28,9 +28,9 @@ from storage.state.models.submissions import Submission
 @collection(
     lms.KIND_STATISTICS,
     ids=ids.ASSIGNMENT,
-    see_all=INSTRUCTOR,
+    see_all=STAFF,
     action="see statistics",
-    filters=["assignment_id"],
+    filters=["assignment_id", "sections"],
 )
 def find_statistics(search: Search) -> list[lms.Item]:
     """Includes drafts, which graders want to compare."""
@@ -39,7 +39,9 @@ def find_statistics(search: Search) -> list[lms.Item]:
         query = query.where(Assignment.number == ids.ASSIGNMENT.number(search.filter.assignment_id))
     page = list(search.page(query, Assignment.number))
     students = {
-        past_term: {username for (username,) in class_list(past_term).tuples().iterator()}
+        past_term: {
+            row.username for row in search.in_sections(class_list(past_term), User.username, past_term)
+        }
         for past_term in {assignment.past_term for assignment in page}
     }
     return [_statistics(assignment, students[assignment.past_term], search.now_ms) for assignment in page]
@@ -67,7 +69,7 @@ def _statistics(assignment: Assignment, students: set[str], now_ms: int) -> lms.
         .order_by(Submission.attempt)
         if row.student_id in students
     }
-    current = _grades_that_count(assignment)
+    current = [row for row in _grades_that_count(assignment) if row.submission.student_id in students]
     grades = [row for row in current if not row.excused]
     scores = sorted(row.score for row in grades)
     settled = newest.keys() | {row.submission.student_id for row in current}
@@ -105,10 +107,10 @@ def _grades_that_count(assignment: Assignment) -> list[GradeVersion]:
 @collection(
     lms.KIND_PROGRESS,
     noun="student",
-    see_all=INSTRUCTOR,
+    see_all=STAFF,
     see_own=STUDENT,
     action="see progress",
-    filters=["student"],
+    filters=["sections", "student"],
     windows=True,
 )
 def find_progress(search: Search) -> list[lms.Item]:
@@ -118,7 +120,7 @@ def find_progress(search: Search) -> list[lms.Item]:
         query = query.where(User.username == search.principal.username)
     if search.filter.student:
         query = query.where(User.username == search.filter.student)
-    students = list(search.page(query, User.username))
+    students = list(search.page(search.in_sections(query, User.username), User.username))
     if not students:
         return []
     return _progress(students, search.past_term, search.principal.left_term, with_drafts=not search.own)

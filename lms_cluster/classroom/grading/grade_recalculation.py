@@ -36,6 +36,19 @@ def recalculate_grades(old: Assignment, new: Assignment, context: ApplyContext) 
     )
 
 
+def recalculate_grades_since(
+    assignment: Assignment, before: Extensions, context: ApplyContext
+) -> tuple[int, int]:
+    """As `recalculate_grades`, after the dates of some students have changed."""
+    after = Extensions([assignment.number])
+    return _recalculate(
+        Submission.assignment == assignment.number,
+        lambda version: _penalty(assignment, before, version),
+        lambda version: _penalty(assignment, after, version),
+        context,
+    )
+
+
 def recalculate_grades_of(submissions: Sequence[Submission], context: ApplyContext) -> tuple[int, int]:
     """As `recalculate_grades`, for submissions of one assignment that have another time now."""
     assignment = submissions[0].assignment

@@ -21,7 +21,8 @@ from lms_cluster.classroom.grading.grade_versions import is_newest, is_supersede
 from lms_cluster.classroom.names import shown_name, shown_names
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.people.accounts import class_list
-from lms_cluster.classroom.permissions import INSTRUCTOR, STUDENT
+from lms_cluster.classroom.people.section_members import SectionNames, members
+from lms_cluster.classroom.permissions import INSTRUCTOR, STAFF, STUDENT, require_allowed
 from lms_cluster.classroom.points import Scores, checked_points, hundredths_of, points_text
 from lms_cluster.classroom.submissions.submissions import (
     newest_submission,
@@ -88,10 +89,10 @@ def details_of(grades: Sequence[GradeVersion]) -> Mapping[int, GradeDetails]:
     lms.KIND_GRADE,
     ids=ids.SUBMISSION,
     noun="grade",
-    see_all=INSTRUCTOR,
+    see_all=STAFF,
     see_own=STUDENT,
     action="see grades",
-    filters=["assignment_id", "people", "since", "student"],
+    filters=["assignment_id", "people", "sections", "since", "student"],
     events=[lms.EVENT_KIND_GRADE_RECALCULATED, lms.EVENT_KIND_GRADE_RELEASED],
 )
 def find_grades(search: Search) -> list[lms.Item]:
@@ -271,7 +272,7 @@ def release_grade(
 @command(
     "grade",
     posted=("grade", "exact_grade"),
-    roles=INSTRUCTOR,
+    roles=STAFF,
     action="grade",
     label="a submission is graded",
     lateness=True,
@@ -286,6 +287,8 @@ def release_grade(
     },
 )
 def grade(data: lms.NewGrade, context: ApplyContext) -> lms.PostResponse:
+    if data.release:
+        require_allowed(context.author, lms.PERMISSION_RELEASE, "release")
     submission = _submission_to_grade(data)
     assignment = submission.assignment
     fields = Fields()
@@ -389,9 +392,10 @@ def _joined_feedback(old: Feedback, new: Feedback) -> Feedback:
     "release",
     posted="release",
     roles=INSTRUCTOR,
+    assistants=lms.PERMISSION_RELEASE,
     action="release grades",
     label="grades are released",
-    new_fields={"NewRelease.team": 9},
+    new_fields={"NewRelease.team": 9, "NewRelease.sections": 9},
 )
 def release(data: lms.NewRelease, context: ApplyContext) -> lms.PostResponse:
     """Releases the newest draft of every student's newest graded attempt. Idempotent: `released` is 0 if
@@ -408,6 +412,11 @@ def release(data: lms.NewRelease, context: ApplyContext) -> lms.PostResponse:
         & ~is_superseded()
         & GradeVersion.released_ms.is_null()
     )
+    if data.sections:
+        fields = Fields()
+        sections = SectionNames(assignment.past_term).existing(fields, "sections", data.sections)
+        fields.done()
+        waiting &= Submission.student.in_(members(sections, assignment.past_term))
     drafts = list(
         GradeVersion.select(GradeVersion, Submission)
         .join(Submission)
@@ -421,8 +430,8 @@ def release(data: lms.NewRelease, context: ApplyContext) -> lms.PostResponse:
 
 
 def _release_one(data: lms.NewRelease, context: ApplyContext) -> lms.PostResponse:
-    if data.assignment_id:
-        raise invalid_field("assignment_id", "NOT_WITH_SUBMISSION")
+    if data.assignment_id or data.sections:
+        raise invalid_field("assignment_id" if data.assignment_id else "sections", "NOT_WITH_SUBMISSION")
     submission = existing_submission(data.submission_id)
     newest = newest_version(submission)
     if newest is None:

@@ -9,7 +9,7 @@ from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection, command
-from lms_cluster.classroom.permissions import INSTRUCTOR, STUDENT
+from lms_cluster.classroom.permissions import STAFF, STUDENT
 from lms_cluster.classroom.submissions.submissions import of_students
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields
@@ -77,7 +77,7 @@ def request_regrade(data: lms.NewRegrade, context: ApplyContext) -> lms.PostResp
 @command(
     "reply_regrade",
     posted="regrade_reply",
-    roles=INSTRUCTOR,
+    roles=STAFF,
     action="answer regrade requests",
     label="a regrade request is answered",
 )
@@ -157,10 +157,10 @@ def _regrade(regrade: Regrade) -> lms.Item:
 @collection(
     lms.KIND_REGRADE,
     ids=ids.REGRADE,
-    see_all=INSTRUCTOR,
+    see_all=STAFF,
     see_own=STUDENT,
     action="see regrade requests",
-    filters=["assignment_id", "pending", "since", "student"],
+    filters=["assignment_id", "pending", "sections", "since", "student"],
     windows=True,
     events=[lms.EVENT_KIND_REGRADE_REQUESTED, lms.EVENT_KIND_REGRADE_REPLIED],
 )

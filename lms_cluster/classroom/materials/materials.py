@@ -38,6 +38,7 @@ SECOND_EXTRACTION_VERSION: Final = 9
     "publish_material",
     posted="material",
     roles=INSTRUCTOR,
+    assistants=lms.PERMISSION_MATERIALS,
     action="publish materials",
     label="{author} publishes a material",
     fingerprint=lambda data: data.material,
@@ -122,7 +123,7 @@ def _files_of_item(item: lms.Item, _: Search) -> ItemFiles:
 def find_materials(search: Search) -> list[lms.Item]:
     """`in_full`: with the text. Only instructors see withdrawn materials, and by id those of other terms."""
     query = Material.select(Material, StoredFile, User).join(StoredFile).switch(Material).join(User)
-    if lms.ROLE_INSTRUCTOR not in search.principal.roles:
+    if not search.principal.is_staff:
         query = query.where(~Material.withdrawn)
     if search.keys is None or search.principal.sees_only_open:
         query = query.where((Material.only_term == 0) | search.may_read(Material.only_term))
@@ -138,7 +139,7 @@ def find_materials(search: Search) -> list[lms.Item]:
     for row in search.page(query, Material.number):
         text = _text(row.number) if search.in_full else ""
         item = material_item(row, row.file.size, shown_name(row.author), text)
-        if search.keys is not None and lms.ROLE_INSTRUCTOR in search.principal.roles:
+        if search.keys is not None and search.principal.is_staff:
             item.material.earlier_files.extend(_earlier_files(row))
         found.append(item)
     return found

@@ -10,16 +10,20 @@ from functools import lru_cache
 from google.protobuf.message import Message
 from peewee import Expression, ModelSelect
 
-from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.context import ASSISTANTS_VERSION, ApplyContext
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import AuditPolicy, command
+from lms_cluster.classroom.people.section_members import sections_of
 from lms_cluster.classroom.people.sign_in_links import (
     redeem_link,
 )
 from lms_cluster.classroom.permissions import (
     ADMINISTRATOR,
+    ASSISTANT,
     CLUSTER,
+    EVERYONE,
     READERS,
+    permissions_in,
 )
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
@@ -38,7 +42,6 @@ from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.course import TermStudent
 from storage.state.models.people import CourseGroup, FormerUsername, LinkCode, Session, User
 
-ROLES = (lms.ROLE_STUDENT, lms.ROLE_INSTRUCTOR, lms.ROLE_ADMINISTRATOR)
 RESERVED_USERNAMES = frozenset(
     {"newcomers", "student", "students", "instructor", "instructors", "administrators"}
 )
@@ -46,6 +49,11 @@ RESERVED_USERNAMES = frozenset(
 _former_names = CompiledSelect(
     FormerUsername.select().where(FormerUsername.user == PARAMETER).order_by(FormerUsername.name)
 )
+
+
+def known_roles(context: ApplyContext) -> list[lms.Role.ValueType]:
+    """Those that a new user can have."""
+    return sorted(EVERYONE if context.version >= ASSISTANTS_VERSION else EVERYONE - ASSISTANT)
 
 
 def is_person() -> Expression:
@@ -266,7 +274,7 @@ def _add_user(
     fields = Fields()
     check_new_username(fields, "username", username)
     fields.line("display_name", display_name, DISPLAY_NAME_CHARACTERS_MAX)
-    fields.one_of("role", role, ROLES, "UNKNOWN_ROLE")
+    fields.one_of("role", role, known_roles(context), "UNKNOWN_ROLE")
     if not password_hash.startswith("$argon2id$") and (password_hash or not has_link):
         fields.wrong("password", "EMPTY")
     fields.done()
@@ -305,14 +313,19 @@ def current_username(username: str) -> str:
     return username if former is None else str(former.user_id)
 
 
-def user_item(row: User, former: Sequence[str] | None = None) -> lms.Item:
-    """`former`: the user's earlier usernames, if they are already read."""
+def user_item(
+    row: User, former: Sequence[str] | None = None, sections: Sequence[str] | None = None
+) -> lms.Item:
+    """`former` and `sections`: the user's earlier usernames and their sections, if they are already read."""
     if former is None:
         former = [each.name for each in _former_names.rows(row.username)]
     data = lms.User(
         username=row.username,
         display_name=row.display_name,
-        role=lms.Role.ValueType(row.role),
+        role=lms.ROLE_INSTRUCTOR if row.role in ASSISTANT else lms.Role.ValueType(row.role),
+        assistant=row.role in ASSISTANT,
+        permissions=permissions_in(row.permissions),
+        sections=sections_of(row.username) if sections is None else sections,
         disabled=row.disabled,
         without_password=not row.password_hash,
         sourced_id=row.sourced_id,

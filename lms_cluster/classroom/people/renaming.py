@@ -67,7 +67,7 @@ def rename_user(data: lms.NewName, context: ApplyContext) -> lms.PostResponse:
     roles=ADMINISTRATOR,
     action="import users",
     label="users are imported",
-    new_fields={"NewRoster.renames": 9},
+    new_fields={"NewRoster.renames": 9, "RosterRow.sections": 9},
 )
 def rename_and_import(data: lms.NewRoster, context: ApplyContext) -> lms.PostResponse:
     """Renamed users count as changed."""
@@ -110,7 +110,8 @@ def _with_username(user: User, username: str) -> User:
 def _rename_in_records(before: str, after: str) -> None:
     """In events and audit records about the user."""
     # The user is the recipient of these events, which have the new username already.
-    about_user = (Event.kind == lms.EVENT_KIND_USER_RENAMED) & (Event.username == after)
+    kinds = lms.EVENT_KIND_USER_RENAMED, lms.EVENT_KIND_ACCOUNT_CHANGED
+    about_user = Event.kind.in_(kinds) & (Event.username == after)
     Event.update(item_id=after).where(about_user).execute()
     Audit.update(object=after).where((Audit.object == before) & Audit.command.not_in(_ABOUT_NODES)).execute()
     # Other details can be texts that somebody wrote.

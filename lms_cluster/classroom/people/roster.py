@@ -6,10 +6,13 @@ from collections.abc import Mapping, Set
 
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.people.accounts import (
-    ROLES,
     check_new_username,
+    known_roles,
 )
+from lms_cluster.classroom.people.section_members import SectionNames
+from lms_cluster.classroom.people.sections import put_into_sections
 from lms_cluster.classroom.permissions import (
+    STAFF,
     role_name,
     roles_of,
 )
@@ -27,20 +30,23 @@ INVALID_ROWS_MAX = 50
 
 
 def import_roster(data: lms.NewRoster, context: ApplyContext, renamed: Set[str]) -> lms.PostResponse:
-    """New users get a sign-in link instead of a password. An empty sourced_id keeps the known one."""
+    """New users get a sign-in link instead of a password. An empty sourced_id keeps the known one, and so
+    do empty sections."""
     known = {
         user.username: user
         for user in User.select().where(User.username.in_([row.username for row in data.rows]))
     }
-    _check_roster(data, known, ROSTER_ROWS_MAX if context.version >= 8 else ROSTER_ROWS_MAX_BEFORE_8)
+    sections = _check_roster(data, known, context)
     touched = []
     response = context.accepted()
-    for row in data.rows:
+    for row, own in zip(data.rows, sections, strict=True):
         user = known.get(row.username)
         if user is None:
             _add_imported(row, context.now_ms)
+        moved = bool(own) and put_into_sections(row.username, own, context)
+        if user is None:
             response.added += 1
-        elif _update_imported(user, row) or row.username in renamed:
+        elif _update_imported(user, row) or moved or row.username in renamed:
             response.changed += 1
         else:
             response.unchanged += 1
@@ -71,16 +77,19 @@ def _update_imported(user: User, row: lms.RosterRow) -> bool:
     return True
 
 
-def _check_roster(data: lms.NewRoster, known: Mapping[str, User], rows_max: int) -> None:
-    """Raises LmsError INVALID_FIELD with all violations of the first invalid rows."""
-    fields = Fields()
+def _check_roster(data: lms.NewRoster, known: Mapping[str, User], context: ApplyContext) -> list[list[str]]:
+    """Returns the sections of each row. Raises LmsError INVALID_FIELD with all violations of the first
+    invalid rows."""
+    fields, names, sections = Fields(), SectionNames(), []
+    rows_max = ROSTER_ROWS_MAX if context.version >= 8 else ROSTER_ROWS_MAX_BEFORE_8
     if not 1 <= len(data.rows) <= rows_max:
         fields.wrong("rows", "COUNT_OUT_OF_RANGE", min=1, max=rows_max, sent=len(data.rows))
         fields.done()
     rows_of: dict[str, int] = {}
     owners = {user.sourced_id: user.username for user in User.select().where(User.sourced_id != "")}
     for place, row in enumerate(data.rows):
-        _check_roster_row(fields, f"rows[{place}]", row, known.get(row.username))
+        _check_roster_row(fields, f"rows[{place}]", row, known.get(row.username), context)
+        sections.append(names.checked(fields, f"rows[{place}].sections", row.sections))
         if row.username in rows_of:
             fields.wrong(f"rows[{place}].username", "REPEATED_ROW", username=row.username)
         rows_of.setdefault(row.username, place)
@@ -89,14 +98,22 @@ def _check_roster(data: lms.NewRoster, known: Mapping[str, User], rows_max: int)
         if fields.count >= INVALID_ROWS_MAX:
             break
     fields.done()
+    return sections
 
 
-def _check_roster_row(fields: Fields, at: str, row: lms.RosterRow, user: User | None) -> None:
+def _check_roster_row(
+    fields: Fields, at: str, row: lms.RosterRow, user: User | None, context: ApplyContext
+) -> None:
     if user is None:
         check_new_username(fields, f"{at}.username", row.username)
     fields.line(f"{at}.display_name", row.display_name, DISPLAY_NAME_CHARACTERS_MAX)
     fields.line(f"{at}.sourced_id", row.sourced_id, SOURCED_ID_CHARACTERS_MAX, optional=True)
-    if row.role not in ROLES:
+    if row.role not in known_roles(context):
         fields.wrong(f"{at}.role", "UNKNOWN_ROLE")
-    elif user is not None and row.role not in roles_of(user.role, user.teaching_since):
+    elif user is not None and not _fits(row.role, user):
         fields.wrong(f"{at}.role", "ROLE_FIXED", username=row.username, role=role_name(user.role))
+
+
+def _fits(role: int, user: User) -> bool:
+    """Instructors and assistants keep their role, whichever of the two the row has."""
+    return role in roles_of(user.role, user.teaching_since) or {role, user.role} <= STAFF

@@ -16,13 +16,14 @@ from lms_cluster.classroom.people.accounts import (
     is_person,
     user_item,
 )
+from lms_cluster.classroom.people.section_members import sections_by_user
 from lms_cluster.classroom.people.sign_in_links import (
     has_unused_link,
 )
 from lms_cluster.classroom.permissions import (
     ADMINISTRATOR,
     EVERYONE,
-    INSTRUCTOR,
+    STAFF,
     roles_of,
 )
 from lms_cluster.errors import lms_error
@@ -39,6 +40,8 @@ _ROLE_WORDS: Mapping[str, int] = {
     "students": lms.ROLE_STUDENT,
     "instructor": lms.ROLE_INSTRUCTOR,
     "instructors": lms.ROLE_INSTRUCTOR,
+    "assistant": lms.ROLE_ASSISTANT,
+    "assistants": lms.ROLE_ASSISTANT,
     "administrator": lms.ROLE_ADMINISTRATOR,
     "administrators": lms.ROLE_ADMINISTRATOR,
 }
@@ -46,7 +49,12 @@ _ROLE_WORDS: Mapping[str, int] = {
 _account = CompiledSelect(User.select().where(User.username == PARAMETER))
 
 
-@collection(lms.KIND_ACCOUNT, noun="user", see_own=EVERYONE, events=[lms.EVENT_KIND_USER_RENAMED])
+@collection(
+    lms.KIND_ACCOUNT,
+    noun="user",
+    see_own=EVERYONE,
+    events=[lms.EVENT_KIND_USER_RENAMED, lms.EVENT_KIND_ACCOUNT_CHANGED],
+)
 def find_account(search: Search) -> list[lms.Item]:
     """The principal's own. Clients read it often."""
     if search.keys is not None or search.after is not None or search.filter.past_term:
@@ -57,9 +65,18 @@ def find_account(search: Search) -> list[lms.Item]:
 @collection(
     lms.KIND_USER,
     noun="user",
-    see_all=INSTRUCTOR | ADMINISTRATOR,
+    see_all=STAFF | ADMINISTRATOR,
     action="see users",
-    filters=["enabled_role", "people", "person", "unused_link", "without_team", "without_work", "words"],
+    filters=[
+        "enabled_role",
+        "people",
+        "person",
+        "sections",
+        "unused_link",
+        "without_team",
+        "without_work",
+        "words",
+    ],
     windows=True,
 )
 def find_users(search: Search) -> list[lms.Item]:
@@ -92,7 +109,9 @@ def find_users(search: Search) -> list[lms.Item]:
     elif search.keys is None and not search.own and not words and not search.filter.person:
         query = query.where(User.left_term == 0)
     former = _former_usernames()
-    items = [user_item(row, former.get(row.username, ())) for row in _page(query, words, former, search)]
+    rows = list(_page(search.in_sections(query, User.username, past_term), words, former, search))
+    sections = sections_by_user([row.username for row in rows], past_term)
+    items = [user_item(row, former.get(row.username, ()), sections[row.username]) for row in rows]
     for item in items:
         if past_term and item.user.role == lms.ROLE_STUDENT:
             # As they were in that term.

@@ -9,7 +9,7 @@ from lms_cluster.classroom.context import UNSURE_ANSWERS_VERSION, ApplyContext, 
 from lms_cluster.classroom.course.past_terms import faq_existed_in
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection, command
-from lms_cluster.classroom.permissions import CLUSTER, INSTRUCTOR, READERS
+from lms_cluster.classroom.permissions import CLUSTER, READERS, STAFF
 from lms_cluster.classroom.questions.gaps import named_questions
 from lms_cluster.classroom.questions.logistics_answers import LogisticsAnswers
 from lms_cluster.classroom.questions.outdated_answers import (
@@ -63,7 +63,7 @@ FOUND_MAX = 100
 @command(
     "answer",
     posted="answer",
-    roles=INSTRUCTOR,
+    roles=STAFF,
     action="answer questions",
     label="{author} answers a question",
     new_fields={"NewAnswer.same_query_ids": 9, "NewAnswer.wording": 9},
@@ -128,7 +128,7 @@ def _wordings(query: Query) -> list[str]:
 @command(
     "withdraw",
     posted="withdrawal",
-    roles=INSTRUCTOR,
+    roles=STAFF,
     action="take answers out of the FAQ",
     label="{author} withdraws an answer",
 )
@@ -143,7 +143,7 @@ def withdraw(data: lms.NewWithdrawal, context: ApplyContext) -> lms.PostResponse
 @command(
     "edit_answer",
     posted="answer_edit",
-    roles=INSTRUCTOR,
+    roles=STAFF,
     action="correct instructors' answers",
     label="{author} corrects an answer",
     since=8,
@@ -176,7 +176,7 @@ def edit_answer(data: lms.NewAnswerEdit, context: ApplyContext) -> lms.PostRespo
 @command(
     "reword_question",
     posted="wording",
-    roles=INSTRUCTOR,
+    roles=STAFF,
     action="reword questions in the FAQ",
     label="{author} rewords a question",
     since=8,
@@ -209,7 +209,7 @@ def reword_question(data: lms.NewWording, context: ApplyContext) -> lms.PostResp
 @command(
     "endorse",
     posted="endorsement",
-    roles=INSTRUCTOR,
+    roles=STAFF,
     action="endorse answers",
     label="{author} endorses an answer",
 )
@@ -245,7 +245,7 @@ def endorse(data: lms.NewEndorsement, context: ApplyContext) -> lms.PostResponse
 @command(
     "correct",
     posted="correction",
-    roles=INSTRUCTOR,
+    roles=STAFF,
     action="correct answers",
     label="{author} corrects the tutor",
 )

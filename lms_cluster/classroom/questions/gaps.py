@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.operations import collection
-from lms_cluster.classroom.permissions import INSTRUCTOR
+from lms_cluster.classroom.permissions import STAFF
 from lms_cluster.classroom.questions.tutoring import LOGISTICS_MODEL
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
@@ -75,7 +75,7 @@ def _unanswered_parts(queries: Sequence[int]) -> Mapping[int, str]:
     lms.KIND_GAP,
     ids=ids.QUERY,
     noun="gap",
-    see_all=INSTRUCTOR,
+    see_all=STAFF,
     action="see gaps in the materials",
     windows=True,
 )
@@ -130,7 +130,7 @@ def _gap_item(gap: Sequence[OpenQuestion]) -> lms.Item:
 
 def dismiss(data: lms.NewResolution, context: ApplyContext) -> lms.PostResponse:
     """Questions that wait for an instructor still do."""
-    if lms.ROLE_INSTRUCTOR not in context.author.roles:
+    if not context.author.is_staff:
         raise lms_error("WRONG_ROLE", roles="instructor", action="dismiss_gap")
     if data.query_id:
         raise invalid_field("query_id", "NOT_WITH_DISMISSED")

@@ -32,6 +32,7 @@ from protos import lms_pb2 as lms
 from storage.state.models.assignments import Assignment
 from storage.state.models.course import Announcement
 from storage.state.models.questions import KnownAnswer, Query
+from storage.state.models.sections import is_for_class
 from storage.state.models.submissions import Submission
 from storage.state.search import keywords, materials_containing, stem, stems
 
@@ -233,7 +234,9 @@ class LogisticsAnswers:
     @cached_property
     def _statements(self) -> list[Statement]:
         """Announcements and FAQ answers of the term, newest first."""
-        announcements = Announcement.select().where(Announcement.past_term == self._past_term)
+        announcements = Announcement.select().where(
+            (Announcement.past_term == self._past_term) & is_for_class()
+        )
         announcements = announcements.order_by(Announcement.number.desc()).limit(STATEMENTS_MAX)
         known = KnownAnswer.select().join(Query).where(Query.past_term == self._past_term)
         known = known.where(KnownAnswer.query.not_in(logistics_faq()))
@@ -357,7 +360,9 @@ class AssignmentFacts:
     def _due(self) -> Iterator[lms.Text]:
         reason = "DUE" if self.now_ms <= self.dates.due_ms else "WAS_DUE"
         due = utc(self.dates.due_ms)
-        if self.dates.extended:
+        if self.dates.section:
+            yield translatable(f"{reason}_IN_SECTION", when=due, section=self.dates.section)
+        elif self.dates.extended:
             yield translatable(f"{reason}_EXTENDED", when=due, everybodys=utc(self.assignment.due_ms))
         else:
             yield translatable(reason, when=due)

@@ -15,7 +15,7 @@ from lms_cluster.classroom.course.past_terms import last_ended_term
 from lms_cluster.classroom.names import shown_name, students_named_in
 from lms_cluster.classroom.operations import AuditPolicy, collection, command
 from lms_cluster.classroom.people.accounts import user_item
-from lms_cluster.classroom.permissions import ADMINISTRATOR, GROUP, INSTRUCTOR, STUDENT
+from lms_cluster.classroom.permissions import ADMINISTRATOR, GROUP, STAFF, STUDENT
 from lms_cluster.classroom.questions.gaps import dismiss
 from lms_cluster.classroom.questions.logistics_answers import LogisticsAnswers
 from lms_cluster.classroom.questions.tutoring import ahead_of, handed_over, tutor_policy
@@ -304,7 +304,7 @@ def follow_up(data: lms.NewFollowUp, context: ApplyContext) -> lms.PostResponse:
 @command(
     "resolve",
     posted="resolution",
-    roles=STUDENT | INSTRUCTOR,
+    roles=STUDENT | STAFF,
     action="resolve questions",
     label="a question is resolved",
     audit=AuditPolicy.NAMELESS,
@@ -314,7 +314,7 @@ def resolve(data: lms.NewResolution, context: ApplyContext) -> lms.PostResponse:
     """The asker can always resolve a question, an instructor only after it has an answer."""
     if data.dismissed_ids:
         return dismiss(data, context)
-    by_instructor = context.author.role == lms.ROLE_INSTRUCTOR
+    by_instructor = context.author.is_staff
     query = existing_question(data.query_id) if by_instructor else _own_question(data.query_id, context)
     id_ = ids.QUERY.id(query.number)
     if query.resolved:
@@ -452,7 +452,7 @@ def _require_below_limit(recipient: lms.Recipient.ValueType, context: ApplyConte
 @collection(
     lms.KIND_QUERY,
     ids=ids.QUERY,
-    see_all=INSTRUCTOR,
+    see_all=STAFF,
     see_own=STUDENT | GROUP,
     action="see questions",
     filters=["pending", "since", "words"],

@@ -26,6 +26,7 @@ from storage.state.models.course import Announcement
 from storage.state.models.materials import Material
 from storage.state.models.people import User
 from storage.state.models.questions import Answer, FollowUp, KnownAnswer, Query, Tutoring
+from storage.state.models.sections import SectionDue, is_for_class
 from storage.state.search import (
     PassageMatch,
     Wording,
@@ -64,10 +65,12 @@ def unquotable_materials(now_ms: int) -> ModelSelect[Material]:
     an assignment that is still open for somebody."""
     ends_ms = fn.COALESCE(Assignment.cutoff_ms, Assignment.due_ms)
     extended = Extension.select(Extension.assignment).where(Extension.due_ms >= now_ms)
+    section_ends_ms = fn.COALESCE(SectionDue.cutoff_ms, SectionDue.due_ms)
+    for_section = SectionDue.select(SectionDue.assignment).where(section_ends_ms >= now_ms)
     given_out = (
         AssignmentFile.select(AssignmentFile.file)
         .join(Assignment)
-        .where((ends_ms >= now_ms) | Assignment.number.in_(extended))
+        .where((ends_ms >= now_ms) | Assignment.number.in_(extended) | Assignment.number.in_(for_section))
     )
     marked = Material.select(Material.file).where(Material.unquotable)
     return Material.select(Material.number).where(
@@ -256,7 +259,7 @@ def _announcement_passages(question: str, score: float, meaning: Meaning) -> lis
 
 def announced_passages() -> Iterator[tuple[Announcement, int, str]]:
     """The passages of the newest announcements with their offsets, newest first."""
-    newest = Announcement.select().where(Announcement.past_term == 0)
+    newest = Announcement.select().where((Announcement.past_term == 0) & is_for_class())
     for row in newest.order_by(Announcement.number.desc()).limit(ANNOUNCEMENTS_SEARCHED):
         for offset, text in split_passages(row.text):
             yield row, offset, text

@@ -34,7 +34,7 @@ from lms_cluster.classroom.grading.grades import (
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import AuditPolicy, collection, command
 from lms_cluster.classroom.people.accounts import class_list
-from lms_cluster.classroom.permissions import CLUSTER, INSTRUCTOR, STUDENT
+from lms_cluster.classroom.permissions import CLUSTER, STAFF, STUDENT
 from lms_cluster.classroom.points import hundredths_of, points_text
 from lms_cluster.classroom.quizzes.quiz_questions import (
     answer_key,
@@ -288,7 +288,7 @@ def _closed_for(assignment: Assignment, now_ms: int) -> list[str]:
 # --- reading ---
 
 
-@collection(lms.KIND_QUIZ, ids=ids.ASSIGNMENT, see_all=INSTRUCTOR, see_own=STUDENT, action="see quizzes")
+@collection(lms.KIND_QUIZ, ids=ids.ASSIGNMENT, see_all=STAFF, see_own=STUDENT, action="see quizzes")
 def find_quizzes(search: Search) -> list[lms.Item]:
     query = Quiz.select(Quiz, Assignment).join(Assignment)
     student = search.principal.username if search.own else ""

@@ -28,6 +28,7 @@ from storage.state.models.submissions import Submission
     "accept_sent_time",
     posted="sent_time_acceptance",
     roles=INSTRUCTOR,
+    assistants=lms.PERMISSION_EXTENSIONS,
     action="accept the time at which work was sent",
     label="the time at which work was sent is accepted",
     lateness=True,

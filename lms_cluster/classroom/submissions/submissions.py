@@ -29,7 +29,7 @@ from lms_cluster.classroom.files import all_attached, files_of
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import COLLECTIONS, ItemFiles, collection
 from lms_cluster.classroom.people.accounts import class_list
-from lms_cluster.classroom.permissions import INSTRUCTOR, STUDENT
+from lms_cluster.classroom.permissions import STAFF, STUDENT
 from lms_cluster.classroom.quizzes.quiz_questions import quizzes_of
 from lms_cluster.classroom.times import instant_ms, timestamp, utc
 from lms_cluster.classroom.validation import Fields
@@ -329,10 +329,10 @@ def _files_of_item(item: lms.Item, search: Search) -> ItemFiles:
 @collection(
     lms.KIND_SUBMISSION,
     ids=ids.SUBMISSION,
-    see_all=INSTRUCTOR,
+    see_all=STAFF,
     see_own=STUDENT,
     action="see submissions",
-    filters=["assignment_id", "pending", "people", "sent_earlier", "since", "student"],
+    filters=["assignment_id", "pending", "people", "sections", "sent_earlier", "since", "student"],
     windows=True,
     files=_files_of_item,
     events=[
@@ -397,7 +397,7 @@ def of_students(query: ModelSelect[Row], search: Search) -> ModelSelect[Row]:
         query = query.where(Submission.student.in_(list(search.filter.people)))
     if search.filter.assignment_id:
         query = query.where(Submission.assignment == ids.ASSIGNMENT.number(search.filter.assignment_id))
-    return query
+    return search.in_sections(query, Submission.student)
 
 
 def _statuses(rows: Sequence[Submission], own: bool) -> dict[int, SubmissionStatus]:

@@ -17,7 +17,7 @@ from lms_cluster.classroom.context import TEAM_RULES_VERSION, ApplyContext, with
 from lms_cluster.classroom.grading.grades import existing_submission, grade
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import is_in_class
-from lms_cluster.classroom.permissions import INSTRUCTOR, STUDENT
+from lms_cluster.classroom.permissions import STAFF, STUDENT
 from lms_cluster.classroom.submissions.submissions import (
     can_submit,
     copy_submission,
@@ -152,7 +152,7 @@ def _belongs_to(work: Submission, members: Sequence[str]) -> bool:
 @command(
     "grade_team",
     posted="team_grade",
-    roles=INSTRUCTOR,
+    roles=STAFF,
     action="grade teams",
     label="a team is graded",
     lateness=True,

@@ -17,7 +17,7 @@ from lms_cluster.classroom.context import ApplyContext, Search, without_index
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.people.accounts import enrolled_among, is_in_class
-from lms_cluster.classroom.permissions import INSTRUCTOR, STUDENT
+from lms_cluster.classroom.permissions import INSTRUCTOR, STAFF, STUDENT
 from lms_cluster.classroom.quizzes.quiz_questions import quizzes_of
 from lms_cluster.classroom.submissions.submissions import can_submit
 from lms_cluster.classroom.teams.team_submissions import (
@@ -144,7 +144,15 @@ def _leave(team: Team, context: ApplyContext) -> lms.PostResponse:
     return context.accepted(_team_item(team))
 
 
-@command("set_teams", posted="teams", roles=INSTRUCTOR, action="set teams", label="teams are set", since=8)
+@command(
+    "set_teams",
+    posted="teams",
+    roles=INSTRUCTOR,
+    assistants=lms.PERMISSION_ASSIGNMENTS,
+    action="set teams",
+    label="teams are set",
+    since=8,
+)
 def set_teams(data: lms.NewTeams, context: ApplyContext) -> lms.PostResponse:
     """Teams that exist already do not change."""
     assignment = _assignment_for_teams(data.assignment_id)
@@ -284,10 +292,10 @@ def _notify(team: Team, usernames: Iterable[str], context: ApplyContext) -> None
 @collection(
     lms.KIND_TEAM,
     ids=ids.TEAM,
-    see_all=INSTRUCTOR,
+    see_all=STAFF,
     see_own=STUDENT,
     action="see teams",
-    filters=["assignment_id", "people"],
+    filters=["assignment_id", "people", "sections"],
     windows=True,
     events=[lms.EVENT_KIND_TEAM_CHANGED],
 )
@@ -301,6 +309,9 @@ def find_teams(search: Search) -> list[lms.Item]:
         query = query.where(Team.number.in_(_with_several_members()))
     if search.filter.people:
         theirs = TeamMember.select(TeamMember.team).where(TeamMember.student.in_(list(search.filter.people)))
+        query = query.where(Team.number.in_(theirs))
+    if search.filter.sections and not search.own:
+        theirs = search.in_sections(TeamMember.select(TeamMember.team), TeamMember.student)
         query = query.where(Team.number.in_(theirs))
     if search.filter.assignment_id:
         query = query.where(Team.assignment == ids.ASSIGNMENT.number(search.filter.assignment_id))

@@ -32,6 +32,8 @@ class User(BaseModel):
     that of an instructor. 0 for users with one role."""
     left_term = since(7, IntegerField(default=0))
     """For a student who is no longer in the class: the last term in which they were. 0 for everybody else."""
+    permissions = since(8, IntegerField(default=0))
+    """For an assistant: a bit for each lms.v1.Permission, at the place of its number."""
 
 
 class FormerUsername(BaseModel):

@@ -26,7 +26,7 @@ from raft import Entry, EntryKind
 from tests.lms_cluster.course import Course, token
 
 COMMAND_FIELDS = {field.name: field for field in Command.DESCRIPTOR.oneofs_by_name["data"].fields}
-PERSON_OF = {"student": "ann", "instructor": "grace", "administrator": "root"}
+PERSON_OF = {"student": "ann", "instructor": "grace", "administrator": "root", "assistant": "tom"}
 
 
 def documented(heading: str) -> list[dict[str, str]]:
@@ -59,10 +59,26 @@ def test_only_the_documented_roles_may_write(course: Course) -> None:
             course.add(author, lms.Role.Value(f"ROLE_{role.upper()}"))
             refused = course.outcome(author, **{row["command"]: {}}).refused
             assert (refused.reason == "WRONG_ROLE") == (not row[role]), (row, role)
+            assert (refused.reason == "NOT_ALLOWED") == (row[role] not in {"", "yes"}), (row, role)
             assert row[role] or refused.message.endswith(f" can {row['action']}."), refused.message
 
 
+def test_an_assistant_needs_the_documented_permission_and_no_other(course: Course) -> None:
+    course.add("tom", lms.ROLE_ASSISTANT)
+    everything = lms.Permission.values()[1:]
+    for permission in everything:
+        others = [each for each in everything if each != permission]
+        change = lms.NewStaffChange(username="tom", allow=[permission], forbid=others)
+        course.accepted("grace", change_staff=change)
+        for row in documented("Writing"):
+            if row["assistant"] != "yes":
+                reason = course.outcome("tom", **{row["command"]: {}}).refused.reason
+                is_allowed = f"PERMISSION_{row['assistant'].upper()}" == lms.Permission.Name(permission)
+                assert (reason not in {"NOT_ALLOWED", "WRONG_ROLE"}) == is_allowed, (row, permission)
+
+
 def test_only_the_documented_roles_may_read(course: Course) -> None:
+    course.add("tom", lms.ROLE_ASSISTANT)
     for row in documented("Reading"):
         kind = lms.Kind.Value(row["kind"])
         for role, username in PERSON_OF.items():

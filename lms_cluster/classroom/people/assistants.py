@@ -1,0 +1,61 @@
+"""What an assistant is allowed to do, and who is one."""
+
+from __future__ import annotations
+
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.operations import command
+from lms_cluster.classroom.people.accounts import existing_user, user_item
+from lms_cluster.classroom.permissions import (
+    ADMINISTRATOR,
+    ASSISTANT,
+    INSTRUCTOR,
+    STAFF,
+    permission_name,
+    permissions_in,
+    role_name,
+    wrong_role,
+)
+from lms_cluster.classroom.validation import Fields
+from lms_cluster.errors import lms_error
+from protos import lms_pb2 as lms
+from storage.state.events import Audience
+from storage.state.models.people import User
+
+
+@command(
+    "change_staff",
+    posted="staff_change",
+    roles=INSTRUCTOR | ADMINISTRATOR,
+    action="change what assistants may do",
+    label="the permissions of an assistant change",
+    since=9,
+)
+def change_staff(data: lms.NewStaffChange, context: ApplyContext) -> lms.PostResponse:
+    fields = Fields()
+    fields.one_of("role", data.role, (lms.ROLE_UNSPECIFIED, *STAFF), "NOT_A_STAFF_ROLE")
+    for name, permissions in (("allow", data.allow), ("forbid", data.forbid)):
+        if not set(permissions) <= set(lms.Permission.values()) - {lms.PERMISSION_UNSPECIFIED}:
+            fields.wrong(name, "UNKNOWN_PERMISSION")
+    fields.done()
+    user = existing_user(data.username)
+    before = user.role, user.permissions
+    if data.role and data.role != user.role:
+        _change_role(user, data.role, context)
+    if (data.allow or data.forbid) and user.role not in ASSISTANT:
+        raise lms_error("NOT_AN_ASSISTANT", username=user.username)
+    allowed = {*permissions_in(user.permissions), *data.allow} - set(data.forbid)
+    user.permissions = sum(1 << each for each in allowed)
+    user.save()
+    if before != (user.role, user.permissions):
+        context.notify(lms.EVENT_KIND_ACCOUNT_CHANGED, user.username, Audience.PERSON, user.username)
+    context.detail = ", ".join([role_name(user.role), *map(permission_name, sorted(allowed))])
+    return context.accepted(user_item(user))
+
+
+def _change_role(user: User, role: lms.Role.ValueType, context: ApplyContext) -> None:
+    """Raises LmsError WRONG_ROLE, ROLE_NOT_CHANGEABLE."""
+    if not context.author.roles & ADMINISTRATOR:
+        raise wrong_role(ADMINISTRATOR, "change_role")
+    if user.role not in STAFF or user.teaching_since:
+        raise lms_error("ROLE_NOT_CHANGEABLE", username=user.username)
+    user.role, user.permissions = role, 0

@@ -1,0 +1,70 @@
+"""The names of sections, and who is in which."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+
+from peewee import ModelSelect
+
+from lms_cluster.classroom.validation import Fields
+from protos.limits import SECTION_CHARACTERS_MAX, SECTIONS_MAX
+from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
+from storage.state.models.sections import SectionMember
+
+_sections = CompiledSelect(
+    SectionMember.select(SectionMember.user, SectionMember.section)
+    .where(SectionMember.user.in_(LIST_PARAMETER) & (SectionMember.past_term + 0 == PARAMETER))
+    .order_by(SectionMember.section)
+)
+
+
+def sections_by_user(usernames: Iterable[str], past_term: int = 0) -> Mapping[str, list[str]]:
+    """The sorted names of the sections of each of these users."""
+    found: dict[str, list[str]] = {username: [] for username in usernames}
+    for username, section in _sections.tuples(list(found), past_term):
+        found[username].append(section)
+    return found
+
+
+def sections_of(username: str, past_term: int = 0) -> list[str]:
+    return sections_by_user([username], past_term)[username]
+
+
+def members(sections: Iterable[str], past_term: int = 0) -> ModelSelect[SectionMember]:
+    """Selects the usernames of the students and the staff of these sections."""
+    wanted = (SectionMember.past_term == past_term) & SectionMember.section.in_(list(sections))
+    return SectionMember.select(SectionMember.user).where(wanted)
+
+
+class SectionNames:
+    """Gives a section the spelling that it has already, so that "lab a" does not become a second "Lab A"."""
+
+    def __init__(self, past_term: int = 0) -> None:
+        rows = SectionMember.select(SectionMember.section).where(SectionMember.past_term == past_term)
+        self._known = {name.casefold(): name for (name,) in rows.distinct().tuples().iterator()}
+
+    def checked(self, fields: Fields, field: str, names: Sequence[str]) -> list[str]:
+        """Sorted, each once. They can be new. Lists of sections are entered with commas."""
+        found = set()
+        for name in _limited(fields, field, names):
+            fields.line(field, name, SECTION_CHARACTERS_MAX)
+            if "," in name or ";" in name:
+                fields.wrong(field, "SECTION_WITH_SEPARATOR")
+            found.add(self._known.setdefault(name.casefold(), name))
+        return sorted(found)
+
+    def existing(self, fields: Fields, field: str, names: Sequence[str]) -> list[str]:
+        """Sorted, each once."""
+        found = set()
+        for name in _limited(fields, field, names):
+            if name.casefold() in self._known:
+                found.add(self._known[name.casefold()])
+            else:
+                fields.wrong(field, "NO_SUCH_SECTION", section=name[:SECTION_CHARACTERS_MAX])
+        return sorted(found)
+
+
+def _limited(fields: Fields, field: str, names: Sequence[str]) -> list[str]:
+    if len(names) > SECTIONS_MAX:
+        fields.wrong(field, "TOO_MANY", max=SECTIONS_MAX, sent=len(names))
+    return [name.strip() for name in names[:SECTIONS_MAX]]

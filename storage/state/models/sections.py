@@ -1,0 +1,63 @@
+"""Sections of the class, their due dates and their announcements. A section is known by its name."""
+
+from __future__ import annotations
+
+from peewee import BigIntegerField, CompositeKey, Expression, ForeignKeyField, IntegerField, TextField
+
+from storage.state.columns import PastTimeField
+from storage.state.connection import BaseModel
+from storage.state.models.assignments import Assignment
+from storage.state.models.course import Announcement
+from storage.state.models.people import User
+
+
+class SectionMember(BaseModel):
+    """A student of a section, or an assistant or instructor who looks after it."""
+
+    past_term = IntegerField(default=0)
+    """The number of the CourseTerm. 0 for the current one."""
+    section = TextField()
+    user = ForeignKeyField(User, column_name="username", object_id_name="user_id")
+    user_id: str
+
+    class Meta:
+        since = 8
+        table_name = "section_member"
+        primary_key = CompositeKey("past_term", "section", "user")
+
+
+class SectionDue(BaseModel):
+    """It applies as long as it is later than the due date of the assignment."""
+
+    assignment = ForeignKeyField(Assignment, column_name="assignment")
+    assignment_id: int
+    section = TextField()
+    due_ms = BigIntegerField()
+    cutoff_ms = BigIntegerField(null=True)
+    set_ms = PastTimeField()
+
+    class Meta:
+        since = 8
+        table_name = "section_due"
+        primary_key = CompositeKey("assignment", "section")
+
+
+class AnnouncementSection(BaseModel):
+    """An announcement without such a row is for the whole class."""
+
+    announcement = ForeignKeyField(Announcement, column_name="announcement")
+    announcement_id: int
+    section = TextField()
+
+    class Meta:
+        since = 8
+        table_name = "announcement_section"
+        primary_key = CompositeKey("announcement", "section")
+
+
+def is_for_class() -> Expression:
+    """A condition on Announcement."""
+    condition: Expression = Announcement.number.not_in(
+        AnnouncementSection.select(AnnouncementSection.announcement)
+    )
+    return condition
