@@ -27,6 +27,7 @@ def test_no_call_fails_in_years_if_certificates_are_renewed_after_the_warning(tm
         "FAKETIME_TIMESTAMP_FILE": str(clock),
         "FAKETIME_CACHE_DURATION": "1",
         "FAKETIME_DONT_FAKE_MONOTONIC": "1",
+        "FAKETIME_FORCE_MONOTONIC_FIX": "0",  # otherwise waiting threads spin
         "HOMEROOM_QUOTES_ONLY": "1",
     }
     # The variable FAKETIME would take precedence over the file.
