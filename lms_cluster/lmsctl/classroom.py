@@ -17,7 +17,7 @@ from typing import IO
 from lms_cluster.api.auth import digest, new_token
 from lms_cluster.config import ClusterConfig, load_config
 from lms_cluster.lmsctl.cluster import CommandFailed
-from lms_cluster.operator_client import OperatorClient, leader_of, operator_client
+from lms_cluster.operator_client import OperatorClient, Views, leader_of, operator_client
 from protos import lms_pb2 as lms
 from protos.problems import in_english
 from protos.receipts import DIGITS, read_receipt
@@ -142,7 +142,7 @@ def _backup(arguments: argparse.Namespace) -> None:
     if file.exists():
         raise CommandFailed(f"{file} already exists; nothing was changed")
     client = operator_client(config)
-    node_id = arguments.node or _least_busy(client)
+    node_id = arguments.node or _source(client)
     config.node(node_id)
     header = receive(client.backup(node_id, BACKUP_SECONDS), file)
     client.confirm_backup()
@@ -188,16 +188,26 @@ def _show_progress(size: int, total: int) -> None:
         print(f"\r{line}", end="\n" if size == total else "", file=sys.stderr, flush=True)
 
 
-def _least_busy(client: OperatorClient) -> str:
-    """An up-to-date follower, or else the leader. Raises CommandFailed."""
+def _source(client: OperatorClient) -> str:
+    """Raises CommandFailed."""
     views = client.statuses()
+    if node_id := backup_source(views):
+        return node_id
+    raise CommandFailed("; ".join(in_english(client.survey(views).problems)))
+
+
+def backup_source(views: Views) -> str | None:
+    """An up-to-date follower, or else the leader. A node with a critical problem of its own comes last: it
+    may lack room for the copy, or have other data than the cluster."""
     known = {node_id: view for node_id, view in views.items() if view and view.synced}
-    if not known:
-        raise CommandFailed("; ".join(in_english(client.survey(views).problems)))
     leader = leader_of(views)
-    followers = {n: view for n, view in known.items() if leader is None or n != leader.node_id}
-    candidates = followers or known
-    return max(candidates, key=lambda node_id: candidates[node_id].applied_index)
+
+    def fitness(node_id: str) -> tuple[bool, bool, int]:
+        view = known[node_id]
+        is_sound = not any(each.critical and each.subject == node_id for each in view.problems)
+        return is_sound, view is not leader, view.applied_index
+
+    return max(known, key=fitness, default=None)
 
 
 def _private(path: str, flags: int) -> int:

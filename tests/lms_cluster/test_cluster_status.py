@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from lms_cluster.lmsctl import cluster
+from lms_cluster.lmsctl.classroom import backup_source
 from protos.lms_pb2 import (
     NODE_ROLE_FOLLOWER,
     NODE_ROLE_LEADER,
@@ -78,6 +79,12 @@ def test_a_client_that_does_not_reach_the_leader_believes_a_majority_of_follower
     views = {"n1": None, "n2": view("n2", leader_id="n1"), "n3": view("n3", leader_id="n1")}
     assert in_english(survey(views, {}).problems) == ["n1: does not answer"]
     assert survey(views | {"n3": None}, {}).has(NO_MAJORITY)
+
+
+def test_a_backup_comes_from_a_follower_unless_it_has_a_critical_problem() -> None:
+    diverged = view("n2", applied_index=400, problems=[problem("diverged", "n2", Text())])
+    assert backup_source({"n1": leader(), "n2": diverged, "n3": view("n3")}) == "n3"
+    assert backup_source({"n1": leader(), "n2": diverged, "n3": None}) == "n1"
 
 
 def test_a_node_that_was_removed_is_not_missed() -> None:
