@@ -116,6 +116,8 @@ class _KindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Kind.ValueType],
     """Only for instructors: what the materials lack, the largest gap first. The id of any of its questions finds a gap."""
     KIND_SECTION: _Kind.ValueType  # 120
     """The sections of the class. The id of a section is its name."""
+    KIND_ERASURE: _Kind.ValueType  # 30
+    """Only for administrators: the preview of an erasure, for Filter.person or Filter.past_term. One item, or none if there is nobody to erase."""
 
 class Kind(_Kind, metaclass=_KindEnumTypeWrapper): ...
 
@@ -152,6 +154,8 @@ KIND_GAP: Kind.ValueType  # 22
 """Only for instructors: what the materials lack, the largest gap first. The id of any of its questions finds a gap."""
 KIND_SECTION: Kind.ValueType  # 120
 """The sections of the class. The id of a section is its name."""
+KIND_ERASURE: Kind.ValueType  # 30
+"""Only for administrators: the preview of an erasure, for Filter.person or Filter.past_term. One item, or none if there is nobody to erase."""
 Global___Kind: _TypeAlias = Kind  # noqa: Y015
 
 class _Consistency:
@@ -2669,6 +2673,61 @@ class Audit(_message.Message):
 Global___Audit: _TypeAlias = Audit  # noqa: Y015
 
 @_typing.final
+class Erasure(_message.Message):
+    """What an erasure would remove. Nothing in it depends on who asked which question."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    REQUEST_FIELD_NUMBER: _builtins.int
+    COUNT_FIELD_NUMBER: _builtins.int
+    PEOPLE_FIELD_NUMBER: _builtins.int
+    SUBMISSIONS_FIELD_NUMBER: _builtins.int
+    FILES_FIELD_NUMBER: _builtins.int
+    SHARED_SUBMISSIONS_FIELD_NUMBER: _builtins.int
+    RETURNED_FIELD_NUMBER: _builtins.int
+    NAMING_MATERIALS_FIELD_NUMBER: _builtins.int
+    count: _builtins.int
+    """The number of people."""
+    submissions: _builtins.int
+    """Those whose text and files go, and the number of these files."""
+    files: _builtins.int
+    shared_submissions: _builtins.int
+    """Those that stay, because another member of the team has the same work."""
+    returned: _builtins.int
+    """The students of the term who stay, because they were also in a later one."""
+    @_builtins.property
+    def request(self) -> Global___NewErasure:
+        """Post this to erase the people."""
+
+    @_builtins.property
+    def people(self) -> _containers.RepeatedCompositeFieldContainer[Global___User]:
+        """The first 20."""
+
+    @_builtins.property
+    def naming_materials(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The ids of the materials whose text names one of the people. Their files do not change."""
+
+    def __init__(
+        self,
+        *,
+        request: Global___NewErasure | None = ...,
+        count: _builtins.int = ...,
+        people: _abc.Iterable[Global___User] | None = ...,
+        submissions: _builtins.int = ...,
+        files: _builtins.int = ...,
+        shared_submissions: _builtins.int = ...,
+        returned: _builtins.int = ...,
+        naming_materials: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["request", b"request"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["count", b"count", "files", b"files", "naming_materials", b"naming_materials", "people", b"people", "request", b"request", "returned", b"returned", "shared_submissions", b"shared_submissions", "submissions", b"submissions"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Erasure: _TypeAlias = Erasure  # noqa: Y015
+
+@_typing.final
 class Item(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -2692,6 +2751,7 @@ class Item(_message.Message):
     TERM_FIELD_NUMBER: _builtins.int
     GAP_FIELD_NUMBER: _builtins.int
     SECTION_FIELD_NUMBER: _builtins.int
+    ERASURE_FIELD_NUMBER: _builtins.int
     CORRECTED_TOTALS_FIELD_NUMBER: _builtins.int
     id: _builtins.str
     """M1, A1, S1, Q1, N1, E1, R1 or T1. A grade has the id of its submission, users and progress have the username, an FAQ entry has the
@@ -2737,6 +2797,8 @@ class Item(_message.Message):
     @_builtins.property
     def section(self) -> Global___Section: ...
     @_builtins.property
+    def erasure(self) -> Global___Erasure: ...
+    @_builtins.property
     def corrected_totals(self) -> Global___CorrectedTotals:
         """Only in events."""
 
@@ -2763,13 +2825,14 @@ class Item(_message.Message):
         term: Global___Term | None = ...,
         gap: Global___Gap | None = ...,
         section: Global___Section | None = ...,
+        erasure: Global___Erasure | None = ...,
         corrected_totals: Global___CorrectedTotals | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "corrected_totals", b"corrected_totals", "data", b"data", "extension", b"extension", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "material", b"material", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "corrected_totals", b"corrected_totals", "data", b"data", "erasure", b"erasure", "extension", b"extension", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "material", b"material", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "corrected_totals", b"corrected_totals", "data", b"data", "extension", b"extension", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "id", b"id", "material", b"material", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "corrected_totals", b"corrected_totals", "data", b"data", "erasure", b"erasure", "extension", b"extension", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "id", b"id", "material", b"material", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "section", "corrected_totals"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "section", "erasure", "corrected_totals"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_data) -> _WhichOneofReturnType_data | None: ...
 
@@ -4423,6 +4486,34 @@ class NewName(_message.Message):
 Global___NewName: _TypeAlias = NewName  # noqa: Y015
 
 @_typing.final
+class NewErasure(_message.Message):
+    """By an administrator: erases a person, or the students whose last term this was. Erasure.request has the values. Fails with ABORTED
+    if the people are no longer those of the preview. PostResponse.changed is their number.
+    """
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    PAST_TERM_FIELD_NUMBER: _builtins.int
+    PEOPLE_SHA256_FIELD_NUMBER: _builtins.int
+    past_term: _builtins.int
+    """0 for one person."""
+    people_sha256: _builtins.bytes
+    """Instead of names, which would enter the log."""
+    def __init__(
+        self,
+        *,
+        past_term: _builtins.int = ...,
+        people_sha256: _builtins.bytes = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["past_term", b"past_term", "people_sha256", b"people_sha256"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewErasure: _TypeAlias = NewErasure  # noqa: Y015
+
+@_typing.final
 class NewTeaching(_message.Message):
     """By an administrator: the caller becomes an instructor as well, and stays an administrator. Idempotent."""
 
@@ -4616,6 +4707,7 @@ class PostRequest(_message.Message):
     SECTIONS_FIELD_NUMBER: _builtins.int
     STAFF_CHANGE_FIELD_NUMBER: _builtins.int
     SECTION_DUE_FIELD_NUMBER: _builtins.int
+    ERASURE_FIELD_NUMBER: _builtins.int
     FIRST_SENT_FIELD_NUMBER: _builtins.int
     request_id: _builtins.str
     """8 to 64 characters, the same for every attempt. A repeated post changes nothing and returns the first response."""
@@ -4736,6 +4828,8 @@ class PostRequest(_message.Message):
     @_builtins.property
     def section_due(self) -> Global___NewSectionDue: ...
     @_builtins.property
+    def erasure(self) -> Global___NewErasure: ...
+    @_builtins.property
     def first_sent(self) -> _timestamp_pb2.Timestamp:
         """For a retry long after the first attempt: when that was. Outcomes are not kept for ever, and without this time the retry of a
         request whose outcome is deleted would have a second effect. With it, the retry is refused with REQUEST_TOO_OLD.
@@ -4798,13 +4892,14 @@ class PostRequest(_message.Message):
         sections: Global___NewSections | None = ...,
         staff_change: Global___NewStaffChange | None = ...,
         section_due: Global___NewSectionDue | None = ...,
+        erasure: Global___NewErasure | None = ...,
         first_sent: _timestamp_pb2.Timestamp | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "correction", b"correction", "data", b"data", "disabling", b"disabling", "endorsement", b"endorsement", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "link_codes", b"link_codes", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "rating", b"rating", "reading", b"reading", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "correction", b"correction", "data", b"data", "disabling", b"disabling", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "link_codes", b"link_codes", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "rating", b"rating", "reading", b"reading", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "correction", b"correction", "data", b"data", "disabling", b"disabling", "endorsement", b"endorsement", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "link_codes", b"link_codes", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "rating", b"rating", "reading", b"reading", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "request_id", b"request_id", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "correction", b"correction", "data", b"data", "disabling", b"disabling", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "link_codes", b"link_codes", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "rating", b"rating", "reading", b"reading", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "request_id", b"request_id", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "grade_import", "regrade", "regrade_reply", "follow_up", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "team_submission", "team_grade", "team_membership", "teams", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "group", "sent_time_acceptance", "sections", "staff_change", "section_due"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "grade_import", "regrade", "regrade_reply", "follow_up", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "team_submission", "team_grade", "team_membership", "teams", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "group", "sent_time_acceptance", "sections", "staff_change", "section_due", "erasure"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_data) -> _WhichOneofReturnType_data | None: ...
 
@@ -5362,19 +5457,25 @@ class DownloadRequest(_message.Message):
 
     ITEM_ID_FIELD_NUMBER: _builtins.int
     SHA256_FIELD_NUMBER: _builtins.int
+    OWN_DATA_FIELD_NUMBER: _builtins.int
     item_id: _builtins.str
     """The item with the file: a material, an assignment, or a submission (also for feedback files)."""
     sha256: _builtins.str
     """The digest of the file; may be empty if there is only one. Instructors can also get the earlier files of materials and assignments."""
+    own_data: _builtins.bool
+    """Instead of item_id: all data of the caller, as a JSON object with a list of rows for each table. With `sha256`: a file that a row
+    has as "file_sha256".
+    """
     def __init__(
         self,
         *,
         item_id: _builtins.str = ...,
         sha256: _builtins.str = ...,
+        own_data: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["item_id", b"item_id", "sha256", b"sha256"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["item_id", b"item_id", "own_data", b"own_data", "sha256", b"sha256"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -5749,6 +5850,7 @@ class GetClusterStatusResponse(_message.Message):
     CLOCK_MS_FIELD_NUMBER: _builtins.int
     PROBLEMS_FIELD_NUMBER: _builtins.int
     BACKUPS_FIELD_NUMBER: _builtins.int
+    LAST_ERASURE_MS_FIELD_NUMBER: _builtins.int
     node_id: _builtins.str
     role: Global___NodeRole.ValueType
     term: _builtins.int
@@ -5779,6 +5881,8 @@ class GetClusterStatusResponse(_message.Message):
     """The newest version of the rules of the log that this node knows."""
     clock_ms: _builtins.int
     """This node's clock, in Unix milliseconds."""
+    last_erasure_ms: _builtins.int
+    """When people were last erased, in Unix milliseconds; 0 if never. Clients then delete what they have stored about them."""
     @_builtins.property
     def peers(self) -> _containers.RepeatedCompositeFieldContainer[Global___PeerStatus]:
         """Only set by the leader."""
@@ -5837,10 +5941,11 @@ class GetClusterStatusResponse(_message.Message):
         clock_ms: _builtins.int = ...,
         problems: _abc.Iterable[Global___Problem] | None = ...,
         backups: Global___BackupTimes | None = ...,
+        last_erasure_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["backups", b"backups", "membership", b"membership"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alarm_texts", b"alarm_texts", "alarms", b"alarms", "applied_index", b"applied_index", "backups", b"backups", "clock_ms", b"clock_ms", "commit_index", b"commit_index", "disk_free", b"disk_free", "elections", b"elections", "first_index", b"first_index", "last_index", b"last_index", "leader_id", b"leader_id", "membership", b"membership", "node_id", b"node_id", "peers", b"peers", "pending_queries", b"pending_queries", "problems", b"problems", "role", b"role", "rules_version", b"rules_version", "state_hash", b"state_hash", "synced", b"synced", "term", b"term", "tutor_generates", b"tutor_generates", "tutor_model", b"tutor_model", "tutor_queue", b"tutor_queue", "tutor_queue_limit", b"tutor_queue_limit", "tutor_reachable", b"tutor_reachable", "tutor_writer", b"tutor_writer", "tutor_writer_percent", b"tutor_writer_percent", "users", b"users"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alarm_texts", b"alarm_texts", "alarms", b"alarms", "applied_index", b"applied_index", "backups", b"backups", "clock_ms", b"clock_ms", "commit_index", b"commit_index", "disk_free", b"disk_free", "elections", b"elections", "first_index", b"first_index", "last_erasure_ms", b"last_erasure_ms", "last_index", b"last_index", "leader_id", b"leader_id", "membership", b"membership", "node_id", b"node_id", "peers", b"peers", "pending_queries", b"pending_queries", "problems", b"problems", "role", b"role", "rules_version", b"rules_version", "state_hash", b"state_hash", "synced", b"synced", "term", b"term", "tutor_generates", b"tutor_generates", "tutor_model", b"tutor_model", "tutor_queue", b"tutor_queue", "tutor_queue_limit", b"tutor_queue_limit", "tutor_reachable", b"tutor_reachable", "tutor_writer", b"tutor_writer", "tutor_writer_percent", b"tutor_writer_percent", "users", b"users"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -2,6 +2,7 @@
 
 ACTIONS = {
     "KIND_AUDIT": "see the audit",
+    "KIND_ERASURE": "erase people",
     "KIND_EXTENSION": "see extensions",
     "KIND_GAP": "see gaps in the materials",
     "KIND_GRADE": "see grades",
@@ -36,6 +37,7 @@ ACTIONS = {
     "edit_answer": "correct instructors' answers",
     "end_session": "log out",
     "endorse": "endorse answers",
+    "erase": "erase people",
     "follow_up": "follow up on questions",
     "grade": "grade",
     "grade_team": "grade teams",
@@ -87,6 +89,7 @@ NOUNS = (
     "announcement",
     "assignment",
     "audit",
+    "erasure",
     "extension",
     "gap",
     "grade",

@@ -74,6 +74,11 @@ class TutorServiceStub:
                 request_serializer=protos_dot_tutor__pb2.GroupQuestionsRequest.SerializeToString,
                 response_deserializer=protos_dot_tutor__pb2.GroupQuestionsResponse.FromString,
                 _registered_method=True)
+        self.Forget = channel.unary_unary(
+                '/tutor.v1.TutorService/Forget',
+                request_serializer=protos_dot_tutor__pb2.ForgetRequest.SerializeToString,
+                response_deserializer=protos_dot_tutor__pb2.ForgetResponse.FromString,
+                _registered_method=True)
 
 
 class TutorServiceServicer:
@@ -133,6 +138,13 @@ class TutorServiceServicer:
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def Forget(self, request, context):
+        """After people were erased: drops the cached answers, and from the index all questions and the passages that the request does not name.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
 
 def add_TutorServiceServicer_to_server(servicer, server):
     rpc_method_handlers = {
@@ -175,6 +187,11 @@ def add_TutorServiceServicer_to_server(servicer, server):
                     servicer.GroupQuestions,
                     request_deserializer=protos_dot_tutor__pb2.GroupQuestionsRequest.FromString,
                     response_serializer=protos_dot_tutor__pb2.GroupQuestionsResponse.SerializeToString,
+            ),
+            'Forget': grpc.unary_unary_rpc_method_handler(
+                    servicer.Forget,
+                    request_deserializer=protos_dot_tutor__pb2.ForgetRequest.FromString,
+                    response_serializer=protos_dot_tutor__pb2.ForgetResponse.SerializeToString,
             ),
     }
     generic_handler = grpc.method_handlers_generic_handler(
@@ -393,6 +410,33 @@ class TutorService:
             '/tutor.v1.TutorService/GroupQuestions',
             protos_dot_tutor__pb2.GroupQuestionsRequest.SerializeToString,
             protos_dot_tutor__pb2.GroupQuestionsResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def Forget(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/tutor.v1.TutorService/Forget',
+            protos_dot_tutor__pb2.ForgetRequest.SerializeToString,
+            protos_dot_tutor__pb2.ForgetResponse.FromString,
             options,
             channel_credentials,
             insecure,

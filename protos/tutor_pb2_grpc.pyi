@@ -46,6 +46,8 @@ class TutorServiceStub:
     """Searches only the passages that the request names, so the caller decides what may be found."""
     FindSimilarQuestions: _grpc.UnaryUnaryMultiCallable[_tutor_pb2.FindSimilarQuestionsRequest, _tutor_pb2.FindSimilarQuestionsResponse]
     GroupQuestions: _grpc.UnaryUnaryMultiCallable[_tutor_pb2.GroupQuestionsRequest, _tutor_pb2.GroupQuestionsResponse]
+    Forget: _grpc.UnaryUnaryMultiCallable[_tutor_pb2.ForgetRequest, _tutor_pb2.ForgetResponse]
+    """After people were erased: drops the cached answers, and from the index all questions and the passages that the request does not name."""
 
 @_typing.type_check_only
 class TutorServiceAsyncStub(TutorServiceStub):
@@ -65,6 +67,8 @@ class TutorServiceAsyncStub(TutorServiceStub):
     """Searches only the passages that the request names, so the caller decides what may be found."""
     FindSimilarQuestions: _aio.UnaryUnaryMultiCallable[_tutor_pb2.FindSimilarQuestionsRequest, _tutor_pb2.FindSimilarQuestionsResponse]  # type: ignore[assignment]
     GroupQuestions: _aio.UnaryUnaryMultiCallable[_tutor_pb2.GroupQuestionsRequest, _tutor_pb2.GroupQuestionsResponse]  # type: ignore[assignment]
+    Forget: _aio.UnaryUnaryMultiCallable[_tutor_pb2.ForgetRequest, _tutor_pb2.ForgetResponse]  # type: ignore[assignment]
+    """After people were erased: drops the cached answers, and from the index all questions and the passages that the request does not name."""
 
 class TutorServiceServicer(metaclass=_abc_1.ABCMeta):
     @_abc_1.abstractmethod
@@ -129,5 +133,13 @@ class TutorServiceServicer(metaclass=_abc_1.ABCMeta):
         request: _tutor_pb2.GroupQuestionsRequest,
         context: _ServicerContext,
     ) -> _typing.Union[_tutor_pb2.GroupQuestionsResponse, _abc.Awaitable[_tutor_pb2.GroupQuestionsResponse]]: ...
+
+    @_abc_1.abstractmethod
+    def Forget(
+        self,
+        request: _tutor_pb2.ForgetRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_tutor_pb2.ForgetResponse, _abc.Awaitable[_tutor_pb2.ForgetResponse]]:
+        """After people were erased: drops the cached answers, and from the index all questions and the passages that the request does not name."""
 
 def add_TutorServiceServicer_to_server(servicer: TutorServiceServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...

@@ -107,3 +107,10 @@ def quarantine(folder: Path) -> Path:
     for path in earlier.values():
         shutil.rmtree(path)
     return aside
+
+
+def delete_quarantines(folder: Path) -> None:
+    """Raises OSError."""
+    for path in folder.iterdir():
+        if _QUARANTINE.fullmatch(path.name):
+            shutil.rmtree(path)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sqlite3
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache
@@ -69,6 +70,28 @@ def connection(path: Path | str, pragmas: Mapping[str, object], *, uri: bool = F
         timeout=BUSY_SECONDS,
         uri=uri,
     )
+
+
+def empty_wal(database: Database, seconds: float) -> bool:
+    """Copy the write-ahead log into the file and truncate it. False if a reader takes more than `seconds`."""
+    database.execute_sql(f"PRAGMA busy_timeout = {round(1000 * seconds)}")
+    try:
+        is_busy, _, _ = database.execute_sql("PRAGMA wal_checkpoint(TRUNCATE)").fetchone()
+    finally:
+        database.execute_sql(f"PRAGMA busy_timeout = {1000 * BUSY_SECONDS}")
+    return not is_busy
+
+
+def vacuum(database: Database) -> bool:
+    """Rewrite the file, so that it keeps nothing of deleted rows once its write-ahead log is emptied. False,
+    with the file unchanged, if its folder or the temporary one has no room for that."""
+    try:
+        database.connection().execute("VACUUM")
+    except sqlite3.OperationalError as error:
+        if error.sqlite_errorcode & 0xFF not in {sqlite3.SQLITE_FULL, sqlite3.SQLITE_CANTOPEN}:
+            raise
+        return False
+    return True
 
 
 def schema_version(database: Database) -> int:

@@ -64,6 +64,12 @@ class Index:
             self._put(key, [self._embedder.embed(each) for each in texts])
         return key
 
+    def keep_only(self, keys: Sequence[bytes]) -> None:
+        """Drops the other passages, and all questions."""
+        with self._lock:
+            for key in self._vectors.keys() - set(keys):
+                self._count -= len(self._vectors.pop(key))
+
     def missing(self, keys: Sequence[bytes]) -> list[int]:
         """The positions of the keys that were not added."""
         return [at for at, key in enumerate(keys) if self._get(key) is None]

@@ -24,6 +24,7 @@ from lms_cluster.api.raft_watch import ROLES, RaftWatch
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.people.accounts import count_users
 from lms_cluster.classroom.permissions import principal_of
+from lms_cluster.classroom.privacy.erased_users import last_erasure
 from lms_cluster.classroom.questions.tutoring import count_pending_tutor_queries
 from lms_cluster.classroom.rules_versions import RULES_VERSION
 from lms_cluster.classroom.validation import Fields
@@ -482,7 +483,9 @@ class ClusterStatus:
     async def get(self, *, with_state_hash: bool) -> lms.GetClusterStatusResponse:
         """This node's own status, without a quorum. It is public. Raises LmsError TOO_MANY_HASHES."""
         status = self._raft_node.status()
-        users, pending = self._reader.read_now(lambda: (count_users(), count_pending_tutor_queries()))
+        users, pending, erasure = self._reader.read_now(
+            lambda: (count_users(), count_pending_tutor_queries(), last_erasure())
+        )
         response = lms.GetClusterStatusResponse(
             node_id=status.node_id,
             role=ROLES[status.role],
@@ -515,6 +518,7 @@ class ClusterStatus:
             clock_ms=int(self._clock() * 1000),
             problems=self._problems.current(),
             backups=self._backup_record.times,
+            last_erasure_ms=erasure.time_ms,
         )
         if with_state_hash:
             with self._hash_admission.admitted():

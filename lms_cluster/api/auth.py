@@ -193,8 +193,7 @@ class Sessions:
         # Without a password, the check fails and takes as long.
         password_hash = (known and known.password_hash) or None
         if not await self._passwords.matches(username, password_hash, request.password, caller):
-            # An unknown name may be a password typed into the wrong field, so it is not logged.
-            _log.info("login refused", username=username if known else None, address=caller.address)
+            _log.info("login refused", known_user=known is not None, address=caller.address)
             raise lms_error("BAD_CREDENTIALS")
         if known is not None and known.disabled:
             raise lms_error("ACCOUNT_DISABLED")
@@ -222,13 +221,13 @@ class Sessions:
         command = new_command(secrets.token_hex(16), b"")
         command.create_session.CopyFrom(session)
         accepted = await self._proposer.propose(command, deadline)
-        _log.info("logged in", username=accepted.item.user.username)
+        _log.info("logged in", index=accepted.index)
         cursor = str(Cursor(accepted.index + 1, 0))
         return lms.LoginResponse(token=token, user=accepted.item.user, cursor=cursor)
 
     async def logout(self, token_sha256: bytes, deadline: Deadline) -> lms.LogoutResponse:
         """Afterwards every node refuses the token. Raises LmsError SESSION_ENDED."""
-        principal = await self._reader.principal(token_sha256, deadline)
+        await self._reader.principal(token_sha256, deadline)
         command = new_command(secrets.token_hex(16), token_sha256)
         command.end_session.CopyFrom(EndSession())
         try:
@@ -237,5 +236,5 @@ class Sessions:
             # The session existed just before: an earlier attempt of this proposal has ended it.
             if refused.reason != "SESSION_ENDED":
                 raise
-        _log.info("logged out", username=principal.username)
+        _log.info("logged out")
         return lms.LogoutResponse()

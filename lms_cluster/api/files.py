@@ -12,6 +12,7 @@ from hashlib import sha256
 from lms_cluster.api.errors import refuse_unknown_fields
 from lms_cluster.api.limits import Admission, Deadline, FairAdmission, HourlyUse
 from lms_cluster.classroom.permissions import principal_of
+from lms_cluster.classroom.privacy.export import own_data, own_file
 from lms_cluster.classroom.queries import file_of
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error, violation
@@ -67,9 +68,20 @@ class FileTransfers:
     ) -> AsyncGenerator[lms.DownloadResponse]:
         """Streams the file's description, then its content. Raises LmsError."""
         await self._reader.barrier(deadline)
+        if request.own_data and not request.sha256:
+            data = await self._reader.read(lambda: own_data(principal_of(token_sha256)))
+            document = lms.File(sha256=sha256(data).hexdigest(), name="data.json", size=len(data))
+            yield lms.DownloadResponse(file=document)
+            for start in range(0, len(data), CHUNK_BYTES_MAX):
+                yield lms.DownloadResponse(chunk=data[start : start + CHUNK_BYTES_MAX])
+            return
 
         def find() -> tuple[lms.File, list[bytes]]:
-            file = file_of(principal_of(token_sha256), request.item_id, request.sha256, self._reader.now_ms())
+            principal = principal_of(token_sha256)
+            if request.own_data:
+                file = own_file(principal, request.sha256)
+            else:
+                file = file_of(principal, request.item_id, request.sha256, self._reader.now_ms())
             return file, chunk_keys(file.sha256)
 
         file, keys = await self._reader.read(find)

@@ -122,6 +122,10 @@ class Writes:
             if not self._submitting[username]:
                 del self._submitting[username]
 
+    def forget_sessions(self) -> None:
+        """Each session is checked again before its next request enters the log."""
+        self._seen.clear()
+
     async def _require_session(self, token_sha256: bytes, deadline: Deadline) -> None:
         """Keeps requests without a session out of the log. Apply checks whether it has ended since."""
         if token_sha256 not in self._seen:

@@ -46,6 +46,7 @@ from lms_cluster.node.health import (
 from lms_cluster.node.incidents import IncidentLog, StatusRecorder
 from lms_cluster.node.membership import ClusterJoin, ForeignDataDetector, JoinRefused, RemovalDetector
 from lms_cluster.node.problems import NodeProblems
+from lms_cluster.node.purge import Purger
 from lms_cluster.node.recovery import HistoryChecker, HistoryDiverged, Scrubber
 from lms_cluster.node.reextractor import Reextractor
 from lms_cluster.node.replication import Proposer, Reader
@@ -179,6 +180,15 @@ class Node:
         self._server = self._compose_server(RaftServicer(transport))
         self._listening: Listening | None = None
         self._metrics: MetricsEndpoint | None = None
+        purger = Purger(
+            own.data,
+            self._raft_node,
+            self._store,
+            self._classroom,
+            self._services.reader,
+            free=lambda: disk.free,
+            forget=self._services.forget_erased,
+        )
         self._background: dict[str, Callable[[], Awaitable[None]]] = {
             **self._services.background,
             "tutor client": self._tutor.watch,
@@ -186,6 +196,7 @@ class Node:
             "disk": disk.run,
             "history": self._ends_with(self._history.run),
             "scrubbing": self._ends_with(Scrubber(self._classroom).run),
+            "purge": purger.run,
             "membership": self._watch_membership,
             "cluster id": self._watch_cluster_id,
         }
@@ -354,19 +365,15 @@ class Services:
         self._passwords = passwords
         self._extractor = Extractor()
         self._feed = EventFeed(self.reader)
-        search = MeaningSearch(self.reader.read, tutor)
+        self._search = search = MeaningSearch(self.reader.read, tutor)
         self._dispatch = TutorDispatcher(raft_node, self.reader, proposer, tutor, search)
         delays = DelayReporter(raft_node, self.reader, proposer, tutor, clock)
         reminders = ReminderScheduler(raft_node, self.reader, proposer, clock)
+        accounts = AccountWrites(proposer, self.reader, passwords, check)
+        self._writes = Writes(proposer, self.reader, accounts, self._extractor, hourly.submissions)
         self._lms = LmsService(
             Sessions(proposer, self.reader, check, LoginLimiter()),
-            Writes(
-                proposer,
-                self.reader,
-                AccountWrites(proposer, self.reader, passwords, check),
-                self._extractor,
-                hourly.submissions,
-            ),
+            self._writes,
             Reads(self.reader, search),
             FileTransfers(proposer, self.reader, hourly.upload_mb),
             EventStreams(self.reader, self._feed),
@@ -404,6 +411,11 @@ class Services:
         """Entries were applied. Called on the event loop."""
         self._feed.notify()
         self._dispatch.notify()
+
+    async def forget_erased(self) -> None:
+        """After an erasure: clears the caches of this node and of the tutor."""
+        self._writes.forget_sessions()
+        await self._search.forget_others(self.reader.now_ms())
 
     async def close(self) -> None:
         await self._peers.close()

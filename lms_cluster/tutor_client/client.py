@@ -14,6 +14,7 @@ from protos.tls import Certificate, open_channel
 from protos.tutor_pb2 import (
     Context,
     FindSimilarQuestionsRequest,
+    ForgetRequest,
     GetLLMAnswerRequest,
     GetLLMAnswerResponse,
     GetTutorStatusRequest,
@@ -164,6 +165,10 @@ class TutorClient:
         if len(response.groups) != len(questions):
             raise TutorFailed(f"{len(response.groups)} groups for {len(questions)} questions")
         return [questions[number] for number in response.groups]
+
+    async def forget(self, kept: Sequence[bytes], seconds: float) -> None:
+        """The tutor drops its cached answers, and all other keys of its index. Raises TutorUnavailable."""
+        await _response(self._stub.Forget(ForgetRequest(kept_keys=kept), timeout=seconds))
 
     async def close(self) -> None:
         await self._channel.close()

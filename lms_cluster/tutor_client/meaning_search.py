@@ -32,6 +32,7 @@ T = TypeVar("T")
 INDEXED_AT_ONCE = 8
 """Few, so that questions do not wait long for a batch."""
 INDEX_SECONDS = 60.0
+FORGET_SECONDS = 2.0
 QUESTION_SECONDS = 5.0
 """For the search before the tutor is asked."""
 POLL_SECONDS = 0.5
@@ -81,6 +82,14 @@ class MeaningSearch:
             except TutorFailed as failure:  # one text must not keep the others out
                 _log.warning("passages not indexed", why=str(failure))
         return len(missing)
+
+    async def forget_others(self, now_ms: int) -> None:
+        """The tutor keeps only the texts that belong in its index. One that is down has lost them anyway."""
+        self._grouped = (), WORDS_ALONE
+        try:
+            await self._tutor.forget((await self.catalog(now_ms)).keys, FORGET_SECONDS)
+        except TutorUnavailable as failure:
+            _log.info("the tutor was not told of an erasure", why=str(failure))
 
     async def passages(self, question: str, now_ms: int, seconds: float = QUESTION_SECONDS) -> list[Passage]:
         """Those that the tutor gets for the question."""

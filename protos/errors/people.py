@@ -31,6 +31,12 @@ ERRORS = {
         Code.FAILED_PRECONDITION,
         "You cannot disable yourself; another administrator can.",
     ),
+    "OWN_ACCOUNT_ERASED": (Code.FAILED_PRECONDITION, "You cannot erase yourself; another administrator can."),
+    "PEOPLE_CHANGED": (Code.ABORTED, "The people to erase have changed meanwhile. Nobody was erased."),
+    "RESPONSE_ERASED": (
+        Code.FAILED_PRECONDITION,
+        "This request was answered before. The answer is gone, because it was about a person who was erased.",
+    ),
     "OWN_PASSWORD_RESET": (
         Code.FAILED_PRECONDITION,
         "You cannot reset your own password: change it, or let another administrator reset it.",

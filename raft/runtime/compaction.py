@@ -123,7 +123,7 @@ class Compactor:
             self._wake.set()
 
     def installed(self, index: Index) -> None:
-        """A snapshot was installed, and the log now starts after `index`."""
+        """A snapshot was installed or the log was purged, and it now starts after `index`."""
         self._sizes.start_after(index)
 
     def stop(self) -> None:

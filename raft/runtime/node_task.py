@@ -197,6 +197,16 @@ class NodeTask:
         self._inbox.clear()
         self._wake.set()
 
+    async def purge(self, index: Index, purge_store: Callable[[], bool]) -> bool:
+        """See `RaftNode.purge`."""
+        if self.node.status().applied_index < index:
+            return False
+        await self._compact(index)
+        self.compactor.installed(index)
+        self.sender.delete_files()
+        self.receiver.delete_files()
+        return await self._loop.run_in_executor(self._log_writer, purge_store)
+
     # Input
 
     def _enqueue(self, message: Message) -> None:

@@ -219,6 +219,11 @@ class RaftNode:
         except TimeoutError:
             raise TransferFailed(f"no other leader within {timeout} s") from None
 
+    async def purge(self, index: Index, purge_store: Callable[[], bool]) -> bool:
+        """Compact the log up to `index`, which the state contains durably, and delete the files of snapshots.
+        Then call `purge_store` between two writes to the log, and return its result. Raises StorageFailed."""
+        return await self._task.purge(index, purge_store)
+
     def refuse_writes(self, reason: str) -> None:
         """Refuse all proposals for `reason` while this node leads; "" accepts them again. Reads are not
         affected."""

@@ -224,6 +224,11 @@ class SnapshotReceiver:
         if not pending_install.answer.done():
             pending_install.answer.set_exception(StreamRefused("the node did not reply"))
 
+    def delete_files(self) -> None:
+        """Delete partly received snapshots, unless one is being received."""
+        if self._receiving is None and self.pending_install is None:
+            asyncio.get_running_loop().run_in_executor(self._thread, delete_incoming, self._folder)
+
     def close(self) -> None:
         """End all streams. Partly received files are kept for the next run."""
         self._is_closed = True
@@ -285,8 +290,7 @@ class SnapshotReceiver:
         return asyncio.get_running_loop().call_later(KEPT_SECONDS, self._expire)
 
     def _expire(self) -> None:
-        if self._receiving is None and self.pending_install is None:
-            asyncio.get_running_loop().run_in_executor(self._thread, delete_incoming, self._folder)
+        self.delete_files()
         self._expiry = self._expire_later()
 
 

@@ -105,12 +105,15 @@ class SnapshotFiles:
             self._files.remove(file)
             self._last_deletion = asyncio.get_running_loop().run_in_executor(self._thread, file.path.unlink)
 
-    async def close(self) -> None:
-        """Waits until the files are deleted, because the process may exit next."""
+    def retire_all(self) -> None:
         for file in self._files.copy():
             if file.expiry is not None:
                 file.expiry.cancel()
             self.retire(file)
+
+    async def close(self) -> None:
+        """Waits until the files are deleted, because the process may exit next."""
+        self.retire_all()
         self._thread.shutdown(wait=False)
         if self._last_deletion is not None:  # the thread works in order
             await asyncio.wait([self._last_deletion], timeout=DELETE_SECONDS_MAX)
@@ -183,6 +186,10 @@ class SnapshotSender:
     def pinned_index(self) -> Index | None:
         """Receivers of the current snapshots will need the log after this index."""
         return self._files.pinned_index()
+
+    def delete_files(self) -> None:
+        """Transfers in progress continue."""
+        self._files.retire_all()
 
     async def close(self) -> None:
         tasks = [task for _, task in self._sends.values()]

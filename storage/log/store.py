@@ -29,7 +29,7 @@ from raft import (
     StorageFailed,
     Term,
 )
-from storage.errors import explain
+from storage.errors import explain, storage_errors
 from storage.files import create_private, remove, replace_durably, side_files
 from storage.log.reader import LogBase, LogHead, LogReader, RowMissing
 from storage.log.schema import (
@@ -47,11 +47,13 @@ from storage.log.schema import (
     entry_crc,
 )
 from storage.log.wal_check import find_lost_frame
-from storage.sqlite import connection
+from storage.sqlite import connection, empty_wal, vacuum
 
 TRIM_ENTRIES_MAX: Final = 512
 TRIM_BYTES_MAX: Final = 4 << 20
 """One append deletes at most this much of the compacted entries."""
+PURGE_WAIT_SECONDS: Final = 0.1
+"""For readers. Appends wait meanwhile."""
 
 _PRAGMAS: Final = {
     "journal_mode": "wal",
@@ -233,6 +235,15 @@ class SqliteLogStore:
         """Replace the whole log by `base`, after a snapshot was installed. The hard state stays. Raises
         StorageFailed."""
         self._reset(self._head.hard_state, base)
+
+    def purge(self) -> bool:
+        """Leave nothing of compacted and replaced entries in the files. False if it must be repeated.
+        Raises StorageFailed."""
+        with self._transaction():
+            self._writer.execute_sql(DELETE_UP_TO, (self._head.base.snapshot.index,))
+        self._is_trimmed = True
+        with storage_errors(self._path):
+            return vacuum(self._writer) and empty_wal(self._writer, PURGE_WAIT_SECONDS)
 
     def close(self) -> None:
         """Idempotent. No write may be running."""

@@ -18,7 +18,15 @@ from storage.errors import StateCorrupted, is_corruption, is_local_failure, stor
 from storage.files import create_private
 from storage.integrity import load_verified_progress, verify_in_steps, verify_quickly
 from storage.snapshots import finish_replacement, read_snapshot, stage_replacement, write_snapshot
-from storage.state.connection import ConnectionPool, EntryChanges, bound_to, checkpoint, open_database
+from storage.sqlite import empty_wal, vacuum
+from storage.state.connection import (
+    CHECKPOINT_SECONDS_MAX,
+    ConnectionPool,
+    EntryChanges,
+    bound_to,
+    checkpoint,
+    open_database,
+)
 from storage.state.history import Progress, keep_history_hash, next_history_hash, save_progress, state_hash
 from storage.state.idempotency import delete_expired_outcomes
 from storage.state.schema import SCHEMA
@@ -117,6 +125,8 @@ class Classroom:
         self._durable_index = 0
         self._replacing = Lock()
         """Held while the file is replaced, and while a connection to it is opened."""
+        self._rewriting = Lock()
+        """Keeps the writing connection open for a thread other than that of `apply`."""
         self._log_lock = Lock()
         """Held by every write and by every checkpoint."""
         with storage_errors(path):
@@ -186,6 +196,22 @@ class Classroom:
                 self._durable_index = max(self._durable_index, index)
         return self._durable_index
 
+    def vacuum(self) -> bool:
+        """See `storage.sqlite.vacuum`. `apply` waits meanwhile, readers do not. Raises StorageFailed."""
+        with self._rewriting, self._log_lock:
+            if self._writer.is_closed():
+                return False
+            with self._stop_on_failure():
+                return vacuum(self._writer)
+
+    def empty_wal(self) -> bool:
+        """False while a long reading is running. Raises StorageFailed."""
+        with self._rewriting, self._log_lock:
+            if self._writer.is_closed():
+                return False
+            with self._stop_on_failure():
+                return empty_wal(self._writer, CHECKPOINT_SECONDS_MAX)
+
     def write_snapshot(self, path: Path) -> Snapshot:
         """Copy the state to the new file `path` while `apply` and readers go on. The copy is slowed down, so
         that it does not delay them. Raises StorageFailed; the classroom stays usable unless it is
@@ -202,7 +228,7 @@ class Classroom:
     def install(self, path: Path) -> None:
         """Replace the state by a verified snapshot, atomically and durably. Running readers finish on the old
         state; `apply` must not be running. Raises StorageFailed."""
-        with self._stop_on_failure():
+        with self._stop_on_failure(), self._rewriting:
             stage_replacement(path, self._path)
             with self._replacing:
                 replaced = self._writer
@@ -226,7 +252,8 @@ class Classroom:
     def close(self) -> None:
         """`apply` must not be running. Connections of running readers are closed when these finish."""
         self._readers.close()
-        self._writer.close()
+        with self._rewriting:
+            self._writer.close()
 
     def _open(self) -> None:
         writer = open_database(self._path, read_only=False)

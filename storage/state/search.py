@@ -309,6 +309,11 @@ def delete_known_answer(query: int) -> bool:
     return True
 
 
+def rebuild_known_answer_index() -> None:
+    """From the rows. Deleting a row only marks its words as deleted; this also drops them."""
+    KnownAnswerIndex.rebuild()
+
+
 def search_known_answers(question: str, limit: int) -> list[KnownAnswer]:
     """Those that share a keyword with the question, best first."""
     terms = question_terms(question)

@@ -244,6 +244,11 @@ class AnswerQueue:
             if job.abandoned:
                 self._remove(key, job)
 
+    def forget_answers(self) -> None:
+        """Empties the cache."""
+        for key in [key for key, job in self._jobs.items() if job.finished]:
+            del self._jobs[key]
+
     def _enqueue(self, key: bytes, question: Question) -> Job:
         if self._closed:
             raise Stopped

@@ -169,6 +169,15 @@ class TutorServicer(TutorServiceServicer):
         groups = await _until_cancelled(partial(group_questions, index, request.questions))
         return tutor_pb2.GroupQuestionsResponse(groups=groups)
 
+    async def Forget(  # noqa: N802
+        self, request: tutor_pb2.ForgetRequest, context: Context
+    ) -> tutor_pb2.ForgetResponse:
+        self._queue.forget_answers()
+        pipeline = self._queue.pipeline
+        if pipeline is not None and pipeline.index is not None:
+            await asyncio.to_thread(pipeline.index.keep_only, request.kept_keys)
+        return tutor_pb2.ForgetResponse()
+
     async def _index(self, context: Context, violations: Mapping[str, str]) -> Index:
         if violations:
             await abort_invalid(context, violations)

@@ -15,7 +15,7 @@ from lms_cluster.classroom.gradebook.course_total import Result, course_total, g
 from lms_cluster.classroom.grading.grade_versions import is_newest, is_superseded
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection
-from lms_cluster.classroom.people.accounts import class_list, is_in_class
+from lms_cluster.classroom.people.accounts import counted_in_statistics, is_in_class
 from lms_cluster.classroom.permissions import STAFF, STUDENT
 from protos import lms_pb2 as lms
 from storage.state.models.assignments import Assignment
@@ -37,14 +37,7 @@ def find_statistics(search: Search) -> list[lms.Item]:
     query = Assignment.select()
     if search.filter.assignment_id:
         query = query.where(Assignment.number == ids.ASSIGNMENT.number(search.filter.assignment_id))
-    page = list(search.page(query, Assignment.number))
-    students = {
-        past_term: {
-            row.username for row in search.in_sections(class_list(past_term), User.username, past_term)
-        }
-        for past_term in {assignment.past_term for assignment in page}
-    }
-    return [_statistics(assignment, students[assignment.past_term], search.now_ms) for assignment in page]
+    return [_statistics(assignment, search) for assignment in list(search.page(query, Assignment.number))]
 
 
 def quantile(scores: Sequence[int], quarters: int) -> int:
@@ -61,7 +54,9 @@ def mean(scores: Sequence[int]) -> int:
     return (2 * sum(scores) + len(scores)) // (2 * len(scores))
 
 
-def _statistics(assignment: Assignment, students: set[str], now_ms: int) -> lms.Item:
+def _statistics(assignment: Assignment, search: Search) -> lms.Item:
+    counted = search.in_sections(counted_in_statistics(assignment), User.username, assignment.past_term)
+    students = {row.username for row in counted}
     newest = {
         row.student_id: row
         for row in Submission.select(Submission.number, Submission.student, Submission.submitted_ms)
@@ -83,7 +78,7 @@ def _statistics(assignment: Assignment, students: set[str], now_ms: int) -> lms.
         students=len(students),
         submitted=len(newest),
         late=sum(due[student].is_late(row.submitted_ms) for student, row in newest.items()),
-        missing=sum(now_ms > due[student].due_ms for student in students - settled),
+        missing=sum(search.now_ms > due[student].due_ms for student in students - settled),
         graded=len(scores),
         released=sum(row.released_ms is not None for row in grades),
         scores_hundredths=scores,
@@ -98,7 +93,7 @@ def _statistics(assignment: Assignment, students: set[str], now_ms: int) -> lms.
 
 
 def _grades_that_count(assignment: Assignment) -> list[GradeVersion]:
-    of_class = Submission.student.in_(class_list(assignment.past_term))
+    of_class = Submission.student.in_(counted_in_statistics(assignment))
     of_class &= Submission.assignment == assignment.number
     grades = GradeVersion.select(GradeVersion, Submission.student).join(Submission)
     return list(grades.where(of_class & is_newest() & ~is_superseded()))

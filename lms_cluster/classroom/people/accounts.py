@@ -25,6 +25,7 @@ from lms_cluster.classroom.permissions import (
     READERS,
     permissions_in,
 )
+from lms_cluster.classroom.privacy.erased_users import erased_usernames
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
@@ -39,8 +40,10 @@ from protos.limits import (
     DISPLAY_NAME_CHARACTERS_MAX,
 )
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
+from storage.state.models.assignments import Assignment
 from storage.state.models.course import TermStudent
-from storage.state.models.people import CourseGroup, FormerUsername, LinkCode, Session, User
+from storage.state.models.people import CourseGroup, ErasedUser, FormerUsername, LinkCode, Session, User
+from storage.state.models.submissions import Submission
 
 RESERVED_USERNAMES = frozenset(
     {"newcomers", "student", "students", "instructor", "instructors", "administrators"}
@@ -57,8 +60,8 @@ def known_roles(context: ApplyContext) -> list[lms.Role.ValueType]:
 
 
 def is_person() -> Expression:
-    """A condition on User: not a group chat."""
-    condition: Expression = User.role != lms.ROLE_GROUP
+    """A condition on User: neither a group chat nor erased."""
+    condition: Expression = (User.role != lms.ROLE_GROUP) & User.username.not_in(erased_usernames())
     return condition
 
 
@@ -81,6 +84,17 @@ def is_in_class(past_term: int = 0) -> Expression:
 def class_list(past_term: int = 0) -> ModelSelect[User]:
     """Selects the usernames of the class."""
     return User.select(User.username).where(is_in_class(past_term))
+
+
+def counted_in_statistics(assignment: Assignment) -> ModelSelect[User]:
+    """Selects the usernames of the class, and of those who were erased from it after they had worked on the
+    assignment, or after it was due."""
+    worked = Submission.select(Submission.student).where(Submission.assignment == assignment.number)
+    erased = erased_usernames().where(
+        ErasedUser.was_in_class, ErasedUser.user.in_(worked) | (ErasedUser.erased_ms > assignment.due_ms)
+    )
+    was_in_class = User.username.in_(erased) & (User.left_term == assignment.past_term)
+    return User.select(User.username).where(is_in_class(assignment.past_term) | was_in_class)
 
 
 def enrolled_among(usernames: Iterable[str], past_term: int = 0) -> dict[str, User]:
@@ -158,7 +172,7 @@ def without_password(data: AddUser | AddFirstAdministrator | SetPassword) -> Mes
 )
 def add_user(data: AddUser, context: ApplyContext) -> lms.PostResponse:
     """A user without a password gets a sign-in link. A student of a past term is in the class again."""
-    left: User | None = User.get_or_none((User.username == data.username) & (User.left_term != 0))
+    left: User | None = User.get_or_none(User.username == data.username, User.left_term != 0, is_person())
     if left is not None and data.role == lms.ROLE_STUDENT:
         return _enroll_again(left, data, context)
     user = _add_user(data.username, data.display_name, data.role, data.password_hash, context)

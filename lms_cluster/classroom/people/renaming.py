@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import replace
 
-from peewee import Field, fn
+from peewee import Case, Expression, Field, fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
@@ -93,15 +94,26 @@ def columns_with_usernames() -> list[Field]:
     return [*references_to(User), *(each for each in all_columns() if isinstance(each, UsernameField))]
 
 
+def change_usernames(new: Mapping[str, str]) -> None:
+    """Gives the rows of users to others, and deletes the former. Foreign keys are checked immediately, so the
+    new users must exist."""
+
+    def change(column: Field, *conditions: Expression) -> None:
+        changed = column.model.update({column: Case(column, list(new.items()))})
+        changed.where(column.in_(list(new)), *conditions).execute()
+
+    for column in columns_with_usernames():
+        change(column)
+    change(Audit.object, Audit.command.not_in(_ABOUT_NODES))
+    User.delete().where(User.username.in_(list(new))).execute()
+
+
 def _with_username(user: User, username: str) -> User:
     """The user with all their rows. The old username stays reserved for them."""
     before = user.username
-    # Foreign keys are checked immediately, so the new row must exist before the references change.
     renamed = User.create(**{**user.__data__, "username": username})
-    for column in columns_with_usernames():
-        column.model.update({column: username}).where(column == before).execute()
+    change_usernames({before: username})
     _rename_in_records(before, username)
-    user.delete_instance()
     FormerUsername.delete().where(FormerUsername.name == username).execute()
     FormerUsername.create(name=before, user=username)
     return renamed
@@ -113,7 +125,6 @@ def _rename_in_records(before: str, after: str) -> None:
     kinds = lms.EVENT_KIND_USER_RENAMED, lms.EVENT_KIND_ACCOUNT_CHANGED
     about_user = Event.kind.in_(kinds) & (Event.username == after)
     Event.update(item_id=after).where(about_user).execute()
-    Audit.update(object=after).where((Audit.object == before) & Audit.command.not_in(_ABOUT_NODES)).execute()
     # Other details can be texts that somebody wrote.
     about_team = Audit.object.between(ids.TEAM.id(1), f"{ids.TEAM.letter}:")  # ":" follows the digits
     has_list = (Audit.object == "") | (about_team & (Audit.command == "change_team_membership"))

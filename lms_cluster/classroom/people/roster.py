@@ -16,6 +16,7 @@ from lms_cluster.classroom.permissions import (
     role_name,
     roles_of,
 )
+from lms_cluster.classroom.privacy.erased_users import erased_usernames
 from lms_cluster.classroom.validation import ROSTER_ROWS_MAX_BEFORE_8, Fields
 from protos import lms_pb2 as lms
 from protos.limits import (
@@ -34,7 +35,9 @@ def import_roster(data: lms.NewRoster, context: ApplyContext, renamed: Set[str])
     do empty sections."""
     known = {
         user.username: user
-        for user in User.select().where(User.username.in_([row.username for row in data.rows]))
+        for user in User.select().where(
+            User.username.in_([row.username for row in data.rows]), User.username.not_in(erased_usernames())
+        )
     }
     sections = _check_roster(data, known, context)
     touched = []

@@ -80,8 +80,9 @@ def find_account(search: Search) -> list[lms.Item]:
     windows=True,
 )
 def find_users(search: Search) -> list[lms.Item]:
-    """Students of past terms are found by words and by id, and in the list of their term."""
-    query = User.select().where(is_person())
+    """Students of past terms are found by words and by id, and in the list of their term. Erased ones
+    only by id and in that list."""
+    query = User.select().where(User.role != lms.ROLE_GROUP)
     if search.own:
         query = query.where(User.username == search.principal.username)
     if search.keys is not None:
@@ -105,9 +106,11 @@ def find_users(search: Search) -> list[lms.Item]:
     if role := search.filter.enabled_role:
         query = query.where(_is_enabled(role, past_term))
     if past_term:
-        query = query.where((User.role != lms.ROLE_STUDENT) | is_in_class(past_term))
+        query = query.where(((User.role != lms.ROLE_STUDENT) & is_person()) | is_in_class(past_term))
     elif search.keys is None and not search.own and not words and not search.filter.person:
-        query = query.where(User.left_term == 0)
+        query = query.where(User.left_term == 0, is_person())
+    elif search.keys is None:
+        query = query.where(is_person())
     former = _former_usernames()
     rows = list(_page(search.in_sections(query, User.username, past_term), words, former, search))
     sections = sections_by_user([row.username for row in rows], past_term)

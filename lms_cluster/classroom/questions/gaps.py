@@ -18,7 +18,7 @@ from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.limits import QUESTION_CHARACTERS_MAX
 from protos.tutor_index import QUESTIONS_MAX
-from storage.state.models.questions import Answer, AnswerPart, AnswerRating, Endorsement, Query
+from storage.state.models.questions import NO_TERM, Answer, AnswerPart, AnswerRating, Endorsement, Query
 from storage.state.search import Wording
 
 EXAMPLES_MAX = 5
@@ -145,7 +145,9 @@ def named_questions(field: str, query_ids: Sequence[str]) -> list[Query]:
     if len(query_ids) > QUESTIONS_MAX:
         raise invalid_field(field, "TOO_MANY", max=QUESTIONS_MAX, sent=len(query_ids))
     numbers = [ids.QUERY.number(each) for each in query_ids]
-    rows = list(Query.select().where(Query.number.in_(numbers)).order_by(Query.number))
+    rows = list(
+        Query.select().where(Query.number.in_(numbers), Query.past_term != NO_TERM).order_by(Query.number)
+    )
     known = {row.number for row in rows}
     for id_, number in zip(query_ids, numbers, strict=True):
         if number not in known:

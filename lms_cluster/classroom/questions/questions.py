@@ -29,6 +29,7 @@ from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.events import Audience
 from storage.state.models.people import User
 from storage.state.models.questions import (
+    NO_TERM,
     Answer,
     AnswerCitation,
     AnswerPart,
@@ -390,7 +391,7 @@ def existing_question(query_id: str) -> Query:
     """Raises LmsError NO_SUCH_ITEM."""
     number = ids.QUERY.number(query_id)
     query = None if number is None else Query.get_or_none(Query.number == number)
-    if query is None:
+    if query is None or query.past_term == NO_TERM:
         raise lms_error("NO_SUCH_ITEM", kind=ids.QUERY.noun, id=query_id)
     return query
 

@@ -33,7 +33,7 @@ from lms_cluster.classroom.grading.grades import (
 )
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import AuditPolicy, collection, command
-from lms_cluster.classroom.people.accounts import class_list
+from lms_cluster.classroom.people.accounts import counted_in_statistics
 from lms_cluster.classroom.permissions import CLUSTER, STAFF, STUDENT
 from lms_cluster.classroom.points import hundredths_of, points_text
 from lms_cluster.classroom.quizzes.quiz_questions import (
@@ -339,7 +339,7 @@ def _newest_finished(assignment: Assignment, student: str) -> list[QuizAnswer]:
 def _for_instructors(assignment: Assignment, quiz: lms.NewQuiz) -> lms.Quiz:
     newest = QuizAnswer.select(fn.MAX(QuizAnswer.number)).group_by(QuizAnswer.student, QuizAnswer.question)
     newest = newest.where(QuizAnswer.assignment == assignment.number)
-    newest = newest.where(without_index(QuizAnswer.student).in_(class_list(assignment.past_term)))
+    newest = newest.where(without_index(QuizAnswer.student).in_(counted_in_statistics(assignment)))
     counted = QuizAnswer.select(QuizAnswer.question, QuizAnswer.answer, fn.COUNT(QuizAnswer.number))
     counted = counted.where(QuizAnswer.number.in_(newest)).group_by(QuizAnswer.question, QuizAnswer.answer)
     answers: dict[int, dict[str, int]] = {}

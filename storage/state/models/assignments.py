@@ -12,16 +12,18 @@ from peewee import (
     TextField,
 )
 
+from protos.lms_pb2 import NewAssignment
 from storage.state.columns import PastTimeField, UsernameField, since
 from storage.state.connection import BaseModel
 from storage.state.models.files import StoredFile
 from storage.state.models.people import User
+from storage.state.personal import SHARED, Fate, Owned, impersonal, written
 
 
 class Assignment(BaseModel):
     number = AutoField()
-    title = TextField()
-    instructions = TextField()
+    title = written(TextField())
+    instructions = written(TextField())
     points = IntegerField()
     due_ms = BigIntegerField()
     author = ForeignKeyField(User, column_name="author")
@@ -50,6 +52,9 @@ class Assignment(BaseModel):
         """In hundredths of a point."""
         return 100 * self.points + self.hundredths
 
+    class Meta:
+        personal = SHARED
+
 
 class AssignmentVersion(BaseModel):
     """An earlier version of an assignment. The newest one is in the table `assignment`."""
@@ -58,8 +63,7 @@ class AssignmentVersion(BaseModel):
     assignment_id: int
     version = IntegerField()
     """From 0 for each assignment."""
-    content = BlobField()
-    """A serialized NewAssignment."""
+    content = written(BlobField(), NewAssignment)
     author = ForeignKeyField(User, column_name="author")
     author_id: str
     """Of the next version."""
@@ -72,6 +76,7 @@ class AssignmentVersion(BaseModel):
         since = 7
         table_name = "assignment_version"
         primary_key = CompositeKey("assignment", "version")
+        personal = SHARED
 
 
 class AssignmentVersionFile(BaseModel):
@@ -94,7 +99,7 @@ class RubricLine(BaseModel):
     assignment = ForeignKeyField(Assignment, column_name="assignment")
     assignment_id: int
     place = IntegerField()
-    criterion = TextField()
+    criterion = written(TextField())
     points = IntegerField()
 
     class Meta:
@@ -108,8 +113,8 @@ class AssignmentFile(BaseModel):
     place = IntegerField()
     file = ForeignKeyField(StoredFile, column_name="file_sha256", object_id_name="file_id")
     file_id: str
-    name = TextField()
-    media_type = TextField()
+    name = written(TextField())
+    media_type = impersonal(TextField())
 
     class Meta:
         table_name = "assignment_file"
@@ -129,6 +134,9 @@ class Extension(BaseModel):
     author_id: str
     granted_ms = PastTimeField()
 
+    class Meta:
+        personal = Owned("student", Fate.KEPT)
+
 
 class ExtraAttempt(BaseModel):
     """The newest one of a student for an assignment applies."""
@@ -147,6 +155,7 @@ class ExtraAttempt(BaseModel):
     class Meta:
         since = 7
         table_name = "extra_attempt"
+        personal = Owned("student", Fate.KEPT)
 
 
 class Reminder(BaseModel):
@@ -162,3 +171,4 @@ class Reminder(BaseModel):
 
     class Meta:
         primary_key = CompositeKey("assignment", "student", "due_ms")
+        personal = Owned("student", Fate.DELETED)

@@ -7,6 +7,7 @@ from peewee import AutoField, BigIntegerField, CompositeKey, ForeignKeyField, In
 from storage.state.columns import PastTimeField, UsernameField, since
 from storage.state.connection import BaseModel
 from storage.state.models.people import User
+from storage.state.personal import SHARED, Fate, Owned, impersonal, special, written
 
 OPERATOR = "(operator)"
 """The author of what was done with the cluster's secret. No username contains parentheses."""
@@ -16,7 +17,7 @@ class CourseTerm(BaseModel):
     """There are none before the first `start_term`, then the past ones and the current one."""
 
     number = AutoField()
-    name = TextField()
+    name = written(TextField())
     """Empty for a first term without a name."""
     starts_ms = BigIntegerField()
     """0 for the first term."""
@@ -40,28 +41,32 @@ class TermStudent(BaseModel):
         since = 7
         table_name = "term_student"
         primary_key = CompositeKey("term", "student")
+        personal = Owned("student", Fate.KEPT)
 
 
 class Announcement(BaseModel):
     number = AutoField()
-    text = TextField()
+    text = written(TextField())
     author = ForeignKeyField(User, column_name="author")
     author_id: str
     announced_ms = PastTimeField()
     past_term = since(7, IntegerField(default=0))
     """The number of the CourseTerm. 0 for the current one."""
 
+    class Meta:
+        personal = SHARED
+
 
 class TextVersion(BaseModel):
     """An earlier text of an announcement, of an instructor's answer, or of a question in the FAQ."""
 
-    item_id = TextField()
+    item_id = impersonal(TextField())
     """Such as N1 or Q1."""
     answer = IntegerField()
     """The answer's place in the query. -1 for the text of the item itself."""
     version = IntegerField()
     """From 0 for each text."""
-    text = TextField()
+    text = written(TextField())
     author = ForeignKeyField(User, column_name="author")
     author_id: str
     """Of the next version."""
@@ -72,6 +77,7 @@ class TextVersion(BaseModel):
         since = 7
         table_name = "text_version"
         primary_key = CompositeKey("item_id", "answer", "version")
+        personal = SHARED
 
 
 class Audit(BaseModel):
@@ -81,9 +87,12 @@ class Audit(BaseModel):
     term = BigIntegerField()
     username = UsernameField()
     """Empty if it would reveal who asked a question. OPERATOR for operators."""
-    command = TextField()
+    command = impersonal(TextField())
     """The field of Command."""
-    object = TextField()
+    object = special(TextField())
     """The id of an item, or a username."""
-    detail = TextField()
+    detail = special(TextField())
     time_ms = PastTimeField()
+
+    class Meta:
+        personal = Owned("username", Fate.KEPT)

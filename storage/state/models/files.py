@@ -6,17 +6,18 @@ from peewee import BigIntegerField, BlobField, CompositeKey, ForeignKeyField, In
 
 from storage.state.connection import BaseModel
 from storage.state.models.people import User
+from storage.state.personal import Fate, Owned, impersonal, verbatim
 
 
 class Chunk(BaseModel):
-    sha256 = BlobField(primary_key=True)
-    data = BlobField()
+    sha256 = impersonal(BlobField(primary_key=True))
+    data = verbatim(BlobField())
 
 
 class StoredFile(BaseModel):
     """Exists only if all chunks of the file are stored."""
 
-    sha256 = TextField(primary_key=True)
+    sha256 = impersonal(TextField(primary_key=True))
     size = BigIntegerField()
 
     class Meta:
@@ -47,3 +48,4 @@ class FileOwner(BaseModel):
     class Meta:
         table_name = "file_owner"
         primary_key = CompositeKey("file", "user")
+        personal = Owned("user", Fate.DELETED, exported=False)

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from peewee import AutoField, BlobField, BooleanField, CompositeKey, ForeignKeyField, IntegerField, TextField
 
+from protos.lms_pb2 import NewGradeWeights
 from storage.state.columns import PastTimeField, since
 from storage.state.connection import BaseModel
 from storage.state.models.files import StoredFile
 from storage.state.models.people import User
 from storage.state.models.submissions import Submission
+from storage.state.personal import SHARED, Fate, Owned, impersonal, written
 
 
 class GradeVersion(BaseModel):
@@ -17,7 +19,7 @@ class GradeVersion(BaseModel):
     version = IntegerField()
     points = IntegerField()
     """Whole points; `hundredths` has the rest."""
-    feedback = TextField()
+    feedback = written(TextField())
     grader = ForeignKeyField(User, column_name="grader")
     grader_id: str
     graded_ms = PastTimeField()
@@ -45,6 +47,7 @@ class GradeVersion(BaseModel):
     class Meta:
         table_name = "grade_version"
         primary_key = CompositeKey("submission", "version")
+        personal = Owned("submission", Fate.EMPTIED)
 
 
 class RubricScore(BaseModel):
@@ -61,6 +64,7 @@ class RubricScore(BaseModel):
     class Meta:
         table_name = "rubric_score"
         primary_key = CompositeKey("submission", "version", "place")
+        personal = Owned("submission", Fate.KEPT)
 
 
 class FeedbackFile(BaseModel):
@@ -70,12 +74,13 @@ class FeedbackFile(BaseModel):
     place = IntegerField()
     file = ForeignKeyField(StoredFile, column_name="file_sha256", object_id_name="file_id")
     file_id: str
-    name = TextField()
-    media_type = TextField()
+    name = written(TextField())
+    media_type = impersonal(TextField())
 
     class Meta:
         table_name = "feedback_file"
         primary_key = CompositeKey("submission", "version", "place")
+        personal = Owned("submission", Fate.DELETED)
 
 
 class Regrade(BaseModel):
@@ -87,6 +92,9 @@ class Regrade(BaseModel):
     resolved = BooleanField()
     requested_ms = PastTimeField()
 
+    class Meta:
+        personal = Owned("submission", Fate.KEPT)
+
 
 class RegradeMessage(BaseModel):
     regrade = ForeignKeyField(Regrade, column_name="regrade")
@@ -94,20 +102,21 @@ class RegradeMessage(BaseModel):
     place = IntegerField()
     author = ForeignKeyField(User, column_name="author")
     author_id: str
-    text = TextField()
+    text = written(TextField())
     written_ms = PastTimeField()
 
     class Meta:
         table_name = "regrade_message"
         primary_key = CompositeKey("regrade", "place")
+        personal = Owned("regrade", Fate.EMPTIED)
 
 
 class GradeWeights(BaseModel):
     """A definition of the course total. The newest one of a term applies."""
 
     number = AutoField()
-    content = BlobField()
-    """A serialized NewGradeWeights. Without groups, there is no course total."""
+    content = written(BlobField(), NewGradeWeights)
+    """Without groups, there is no course total."""
     author = ForeignKeyField(User, column_name="author")
     author_id: str
     set_ms = PastTimeField()
@@ -119,3 +128,4 @@ class GradeWeights(BaseModel):
     class Meta:
         since = 7
         table_name = "grade_weights"
+        personal = SHARED

@@ -6,6 +6,7 @@ from peewee import BigIntegerField, BlobField, CompositeKey, IntegerField, TextF
 
 from storage.state.columns import PastTimeField, UsernameField
 from storage.state.connection import BaseModel
+from storage.state.personal import Fate, Owned, impersonal, special
 
 
 class Applied(BaseModel):
@@ -15,11 +16,11 @@ class Applied(BaseModel):
     log_index = BigIntegerField()
     time_ms = BigIntegerField()
     """The newest time of any applied command. Time never runs backward."""
-    chain = BlobField()
+    chain = impersonal(BlobField())
     """The history hash, over every entry and its response."""
     term = BigIntegerField()
     """Of the entry at `log_index`."""
-    membership = BlobField()
+    membership = impersonal(BlobField())
     """In force at `log_index`, encoded."""
 
 
@@ -27,7 +28,7 @@ class ChainCheckpoint(BaseModel):
     """Earlier values of `Applied.chain`."""
 
     log_index = BigIntegerField(primary_key=True)
-    chain = BlobField()
+    chain = impersonal(BlobField())
 
     class Meta:
         derived = True
@@ -37,18 +38,19 @@ class ChainCheckpoint(BaseModel):
 class StoredOutcome(BaseModel):
     """The outcome of a request, for when it is repeated."""
 
-    request_id = TextField()
+    request_id = impersonal(TextField())
     username = UsernameField()
     """Empty for commands of the cluster itself."""
-    fingerprint = BlobField()
+    fingerprint = impersonal(BlobField())
     """Hash of the request. It distinguishes a repetition from another request with the same id."""
     log_index = BigIntegerField(index=True)
-    outcome = BlobField()
+    outcome = special(BlobField())
     """A serialized Outcome."""
 
     class Meta:
         table_name = "stored_outcome"
         primary_key = CompositeKey("request_id", "username")
+        personal = Owned("username", Fate.DELETED, exported=False)
 
 
 class Event(BaseModel):
@@ -59,7 +61,7 @@ class Event(BaseModel):
     """From 0 within the log entry."""
     kind = IntegerField()
     """lms.v1.EventKind."""
-    item_id = TextField()
+    item_id = special(TextField())
     audience = IntegerField()
     """storage.state.events.Audience."""
     username = UsernameField()
@@ -68,3 +70,4 @@ class Event(BaseModel):
 
     class Meta:
         primary_key = CompositeKey("log_index", "place")
+        personal = Owned("username", Fate.DELETED, exported=False)

@@ -9,16 +9,17 @@ from storage.state.columns import PastTimeField, since
 from storage.state.connection import BaseModel, current_database
 from storage.state.models.files import StoredFile
 from storage.state.models.people import User
+from storage.state.personal import SHARED, Fate, Owned, impersonal, verbatim, written
 
 
 class Material(BaseModel):
     number = AutoField()
-    title = TextField()
-    topic = TextField()
+    title = written(TextField())
+    topic = written(TextField())
     file = ForeignKeyField(StoredFile, column_name="file_sha256", object_id_name="file_id")
     file_id: str
-    file_name = TextField()
-    media_type = TextField()
+    file_name = written(TextField())
+    media_type = impersonal(TextField())
     author = ForeignKeyField(User, column_name="author")
     author_id: str
     passages = IntegerField()
@@ -37,6 +38,9 @@ class Material(BaseModel):
     after_term = since(8, IntegerField(default=0))
     """The number of the last CourseTerm that had ended when this version was published; 0 if none had."""
 
+    class Meta:
+        personal = SHARED
+
 
 class MaterialVersion(BaseModel):
     """An earlier version of a material. The current one is in Material and MaterialText."""
@@ -44,22 +48,23 @@ class MaterialVersion(BaseModel):
     material = ForeignKeyField(Material, column_name="material")
     material_id: int
     version = IntegerField()
-    title = TextField()
-    topic = TextField()
+    title = written(TextField())
+    topic = written(TextField())
     file = ForeignKeyField(StoredFile, column_name="file_sha256", object_id_name="file_id")
     file_id: str
-    file_name = TextField()
-    media_type = TextField()
+    file_name = written(TextField())
+    media_type = impersonal(TextField())
     author = ForeignKeyField(User, column_name="author")
     author_id: str
     published_ms = PastTimeField()
     unquotable = BooleanField()
-    text = TextField()
+    text = verbatim(TextField())
 
     class Meta:
         since = 7
         table_name = "material_version"
         primary_key = CompositeKey("material", "version")
+        personal = SHARED
 
 
 class MaterialText(BaseModel):
@@ -67,7 +72,7 @@ class MaterialText(BaseModel):
 
     material = ForeignKeyField(Material, column_name="material", primary_key=True)
     material_id: int
-    text = TextField()
+    text = verbatim(TextField())
 
     class Meta:
         table_name = "material_text"
@@ -79,10 +84,10 @@ class Passage(BaseModel):
     number = AutoField()
     material = ForeignKeyField(Material, column_name="material")
     material_id: int
-    place = TextField()
-    heading = TextField()
+    place = verbatim(TextField())
+    heading = verbatim(TextField())
     offset = IntegerField()
-    text = TextField()
+    text = verbatim(TextField())
 
 
 class PassageIndex(FTS5Model):  # type: ignore[misc]
@@ -106,3 +111,4 @@ class Reading(BaseModel):
 
     class Meta:
         primary_key = CompositeKey("user", "material")
+        personal = Owned("user", Fate.DELETED)

@@ -14,18 +14,19 @@ from peewee import (
 
 from storage.state.columns import PastTimeField, since
 from storage.state.connection import BaseModel
+from storage.state.personal import SHARED, Fate, Owned, secret, special
 
 
 class User(BaseModel):
-    username = TextField(primary_key=True)
-    display_name = TextField()
+    username = special(TextField(primary_key=True))
+    display_name = special(TextField())
     role = IntegerField()
     """lms.v1.Role."""
-    password_hash = TextField()
+    password_hash = secret(TextField())
     """Argon2id in PHC format. Empty if the person has only signed in with links."""
     created_ms = PastTimeField()
     disabled = BooleanField(default=False)
-    sourced_id = TextField(default="")
+    sourced_id = special(TextField(default=""))
     """The person's id in the school's information system."""
     teaching_since = since(7, BigIntegerField(default=0))
     """For an administrator who became an instructor as well: the log index of that change. The role is then
@@ -35,26 +36,33 @@ class User(BaseModel):
     permissions = since(8, IntegerField(default=0))
     """For an assistant: a bit for each lms.v1.Permission, at the place of its number."""
 
+    class Meta:
+        personal = Owned("username", Fate.KEPT)
+
 
 class FormerUsername(BaseModel):
     """An earlier username. It stays reserved, so that old files and notes never refer to somebody else."""
 
-    name = TextField(primary_key=True)
+    name = special(TextField(primary_key=True))
     user = ForeignKeyField(User, column_name="username", object_id_name="user_id")
     user_id: str
 
     class Meta:
         since = 7
         table_name = "former_username"
+        personal = Owned("user", Fate.DELETED)
 
 
 class Session(BaseModel):
     """A session is valid as long as its row exists. Logging out deletes it."""
 
-    token_sha256 = BlobField(primary_key=True)
+    token_sha256 = secret(BlobField(primary_key=True))
     user = ForeignKeyField(User, column_name="username", object_id_name="user_id")
     user_id: str
     started_ms = PastTimeField()
+
+    class Meta:
+        personal = Owned("user", Fate.DELETED)
 
 
 class CourseGroup(BaseModel):
@@ -71,15 +79,34 @@ class CourseGroup(BaseModel):
     class Meta:
         since = 7
         table_name = "course_group"
+        personal = SHARED
 
 
 class LinkCode(BaseModel):
     """A one-time sign-in code. Each person has at most one; it is deleted when it is used."""
 
-    code_sha256 = BlobField(primary_key=True)
+    code_sha256 = secret(BlobField(primary_key=True))
     user = ForeignKeyField(User, column_name="username", object_id_name="user_id")
     user_id: str
     expires_ms = BigIntegerField()
 
     class Meta:
         table_name = "link_code"
+        personal = Owned("user", Fate.DELETED)
+
+
+class ErasedUser(BaseModel):
+    """A User who stands for an erased person: without a name, and disabled."""
+
+    number = AutoField()
+    user = ForeignKeyField(User, column_name="username", object_id_name="user_id")
+    user_id: str
+    log_index = BigIntegerField()
+    erased_ms = PastTimeField()
+    was_in_class = BooleanField()
+    """A student of the term in which they were erased. Its statistics still count their work."""
+
+    class Meta:
+        since = 8
+        table_name = "erased_user"
+        personal = SHARED

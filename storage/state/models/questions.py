@@ -16,6 +16,10 @@ from playhouse.sqlite_ext import FTS5Model, RowIDField, SearchField
 from storage.state.columns import PastTimeField, since
 from storage.state.connection import BaseModel, current_database
 from storage.state.models.people import User
+from storage.state.personal import SHARED, Fate, Owned, impersonal, written
+
+NO_TERM = -1
+"""`Query.past_term` of an erased question, which nobody can read."""
 
 
 class Tutoring(BaseModel):
@@ -28,12 +32,15 @@ class Tutoring(BaseModel):
     author_id: str
     set_ms = PastTimeField()
 
+    class Meta:
+        personal = SHARED
+
 
 class Query(BaseModel):
     number = AutoField()
     asker = ForeignKeyField(User, column_name="asker")
     asker_id: str
-    text = TextField()
+    text = written(TextField())
     recipient = IntegerField()
     """lms.v1.Recipient."""
     answered = BooleanField()
@@ -46,12 +53,15 @@ class Query(BaseModel):
     resolved = BooleanField(default=False)
     past_term = since(7, IntegerField(default=0))
     """The number of the CourseTerm. 0 for the current one."""
-    wording = since(7, TextField(default=""))
+    wording = since(7, written(TextField(default="")))
     """The question in the FAQ, if an instructor has reworded it."""
     dismissed = since(8, BooleanField(default=False))
     """An instructor has decided that it is no gap in the materials."""
     after_term = since(8, IntegerField(default=0))
     """As in Material."""
+
+    class Meta:
+        personal = Owned("asker", Fate.EMPTIED)
 
 
 class FollowUp(BaseModel):
@@ -63,12 +73,13 @@ class FollowUp(BaseModel):
     """From 0 within the query."""
     after_answers = IntegerField()
     """The number of answers before it."""
-    text = TextField()
+    text = written(TextField())
     asked_ms = PastTimeField()
 
     class Meta:
         table_name = "follow_up"
         primary_key = CompositeKey("query", "place")
+        personal = Owned("query", Fate.DELETED)
 
 
 class Answer(BaseModel):
@@ -76,11 +87,11 @@ class Answer(BaseModel):
     query_id: int
     place = IntegerField()
     """From 0 within the query."""
-    text = TextField()
+    text = written(TextField())
     author = ForeignKeyField(User, column_name="author", null=True)
     author_id: str | None
     """None for the tutor."""
-    model = TextField()
+    model = impersonal(TextField())
     abstained = BooleanField()
     generated = BooleanField()
     answered_ms = PastTimeField()
@@ -93,6 +104,7 @@ class Answer(BaseModel):
 
     class Meta:
         primary_key = CompositeKey("query", "place")
+        personal = Owned("query", Fate.DELETED)
 
 
 class AnswerCitation(BaseModel):
@@ -100,11 +112,11 @@ class AnswerCitation(BaseModel):
     query_id: int
     answer_place = IntegerField()
     place = IntegerField()
-    material_id = TextField()
-    material_title = TextField()
-    material_place = TextField()
-    quote = TextField()
-    heading = TextField(default="")
+    material_id = impersonal(TextField())
+    material_title = written(TextField())
+    material_place = impersonal(TextField())
+    quote = written(TextField())
+    heading = written(TextField(default=""))
     quote_start = BigIntegerField(default=0)
     """In characters, from the start of the material's text."""
     quote_end = BigIntegerField(default=0)
@@ -112,6 +124,7 @@ class AnswerCitation(BaseModel):
     class Meta:
         table_name = "answer_citation"
         primary_key = CompositeKey("query", "answer_place", "place")
+        personal = Owned("query", Fate.DELETED)
 
 
 class AnswerPart(BaseModel):
@@ -121,10 +134,10 @@ class AnswerPart(BaseModel):
     query_id: int
     place = IntegerField()
     """From 0 within the tutor's answer."""
-    question = TextField()
+    question = written(TextField())
     abstained = BooleanField(index=True)
     hint = BooleanField()
-    short_answer = TextField()
+    short_answer = written(TextField())
     citation_count = IntegerField()
     """Its citations follow those of the part before."""
 
@@ -132,6 +145,7 @@ class AnswerPart(BaseModel):
         since = 8
         table_name = "answer_part"
         primary_key = CompositeKey("query", "place")
+        personal = Owned("query", Fate.DELETED)
 
 
 class Endorsement(BaseModel):
@@ -142,6 +156,9 @@ class Endorsement(BaseModel):
     author = ForeignKeyField(User, column_name="author")
     author_id: str
     endorsed_ms = PastTimeField()
+
+    class Meta:
+        personal = Owned("query", Fate.DELETED)
 
 
 class AnswerRating(BaseModel):
@@ -157,6 +174,7 @@ class AnswerRating(BaseModel):
 
     class Meta:
         table_name = "answer_rating"
+        personal = Owned("query", Fate.DELETED)
 
 
 class KnownAnswer(BaseModel):
@@ -165,8 +183,8 @@ class KnownAnswer(BaseModel):
 
     query = ForeignKeyField(Query, column_name="query", primary_key=True)
     query_id: int
-    question = TextField()
-    answer = TextField()
+    question = written(TextField())
+    answer = written(TextField())
     answer_place = IntegerField()
     published = BooleanField()
     """False if the answer was only reviewed, and not published in the FAQ."""
@@ -174,6 +192,7 @@ class KnownAnswer(BaseModel):
 
     class Meta:
         table_name = "known_answer"
+        personal = Owned("query", Fate.DELETED)
 
 
 class KnownAnswerIndex(FTS5Model):  # type: ignore[misc]

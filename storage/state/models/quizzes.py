@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from peewee import AutoField, BlobField, ForeignKeyField, IntegerField, TextField
 
+from protos.lms_pb2 import NewQuiz
 from storage.state.columns import PastTimeField
 from storage.state.connection import BaseModel
 from storage.state.models.assignments import Assignment
 from storage.state.models.people import User
 from storage.state.models.submissions import Submission
+from storage.state.personal import Fate, Owned, impersonal, written
 
 
 class Quiz(BaseModel):
@@ -16,8 +18,7 @@ class Quiz(BaseModel):
 
     assignment = ForeignKeyField(Assignment, column_name="assignment", primary_key=True)
     assignment_id: int
-    content = BlobField()
-    """A serialized NewQuiz."""
+    content = written(BlobField(), NewQuiz)
 
     class Meta:
         since = 7
@@ -33,7 +34,7 @@ class QuizAnswer(BaseModel):
     student_id: str
     question = IntegerField()
     """Its index, from 0."""
-    answer = TextField()
+    answer = impersonal(TextField())
     """The indexes of the choices, separated by commas, or a number."""
     answered_ms = PastTimeField()
     submission = ForeignKeyField(Submission, column_name="submission", null=True)
@@ -43,3 +44,4 @@ class QuizAnswer(BaseModel):
     class Meta:
         since = 7
         table_name = "quiz_answer"
+        personal = Owned("student", Fate.KEPT)

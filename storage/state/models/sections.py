@@ -9,6 +9,7 @@ from storage.state.connection import BaseModel
 from storage.state.models.assignments import Assignment
 from storage.state.models.course import Announcement
 from storage.state.models.people import User
+from storage.state.personal import Fate, Owned, impersonal
 
 
 class SectionMember(BaseModel):
@@ -16,7 +17,7 @@ class SectionMember(BaseModel):
 
     past_term = IntegerField(default=0)
     """The number of the CourseTerm. 0 for the current one."""
-    section = TextField()
+    section = impersonal(TextField())
     user = ForeignKeyField(User, column_name="username", object_id_name="user_id")
     user_id: str
 
@@ -24,6 +25,7 @@ class SectionMember(BaseModel):
         since = 8
         table_name = "section_member"
         primary_key = CompositeKey("past_term", "section", "user")
+        personal = Owned("user", Fate.KEPT)
 
 
 class SectionDue(BaseModel):
@@ -31,7 +33,7 @@ class SectionDue(BaseModel):
 
     assignment = ForeignKeyField(Assignment, column_name="assignment")
     assignment_id: int
-    section = TextField()
+    section = impersonal(TextField())
     due_ms = BigIntegerField()
     cutoff_ms = BigIntegerField(null=True)
     set_ms = PastTimeField()
@@ -47,7 +49,7 @@ class AnnouncementSection(BaseModel):
 
     announcement = ForeignKeyField(Announcement, column_name="announcement")
     announcement_id: int
-    section = TextField()
+    section = impersonal(TextField())
 
     class Meta:
         since = 8

@@ -17,6 +17,7 @@ from storage.state.connection import BaseModel
 from storage.state.models.assignments import Assignment
 from storage.state.models.files import StoredFile
 from storage.state.models.people import User
+from storage.state.personal import Fate, Owned, impersonal, written
 
 
 class Submission(BaseModel):
@@ -28,7 +29,7 @@ class Submission(BaseModel):
     attempt = IntegerField()
     """From 1 for each student and assignment. 0 if an instructor has recorded the submission, to grade oral
     work, work on paper or missing work. Negative for held work, which arrived after the cut-off."""
-    text = TextField()
+    text = written(TextField())
     late = BooleanField()
     submitted_ms = PastTimeField()
     """The time by which lateness is judged. 0 for a recorded submission, which is never late."""
@@ -44,6 +45,9 @@ class Submission(BaseModel):
     def is_held(self) -> bool:
         return bool(self.attempt < 0)
 
+    class Meta:
+        personal = Owned("student", Fate.EMPTIED)
+
 
 class SubmissionFile(BaseModel):
     submission = ForeignKeyField(Submission, column_name="submission")
@@ -51,12 +55,13 @@ class SubmissionFile(BaseModel):
     place = IntegerField()
     file = ForeignKeyField(StoredFile, column_name="file_sha256", object_id_name="file_id")
     file_id: str
-    name = TextField()
-    media_type = TextField()
+    name = written(TextField())
+    media_type = impersonal(TextField())
 
     class Meta:
         table_name = "submission_file"
         primary_key = CompositeKey("submission", "place")
+        personal = Owned("submission", Fate.DELETED)
 
 
 class SubmissionReceipt(BaseModel):
@@ -64,9 +69,10 @@ class SubmissionReceipt(BaseModel):
 
     submission = ForeignKeyField(Submission, column_name="submission", primary_key=True)
     submission_id: int
-    sha256 = TextField()
+    sha256 = impersonal(TextField())
     log_index = BigIntegerField()
     term = BigIntegerField()
 
     class Meta:
         table_name = "submission_receipt"
+        personal = Owned("submission", Fate.DELETED)

@@ -8,6 +8,7 @@ from storage.state.columns import PastTimeField
 from storage.state.connection import BaseModel
 from storage.state.models.assignments import Assignment
 from storage.state.models.people import User
+from storage.state.personal import Fate, Owned
 
 
 class Team(BaseModel):
@@ -39,3 +40,4 @@ class TeamMember(BaseModel):
         since = 7
         table_name = "team_member"
         primary_key = CompositeKey("team", "student")
+        personal = Owned("student", Fate.KEPT)

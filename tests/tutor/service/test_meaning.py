@@ -20,6 +20,7 @@ from protos.tutor_index import (
 )
 from protos.tutor_pb2 import (
     FindSimilarQuestionsRequest,
+    ForgetRequest,
     GetTutorStatusRequest,
     GroupQuestionsRequest,
     IndexPassagesRequest,
@@ -157,3 +158,8 @@ async def test_the_calls_fail_without_the_embedding_model(pipeline: Pipeline) ->
                 await call(stub, request)
             assert refused.value.code() is grpc.StatusCode.FAILED_PRECONDITION
             assert detail(refused.value, error_details_pb2.ErrorInfo()).reason == "NO_INDEX"
+
+
+async def test_after_an_erasure_only_the_named_passages_stay(stub: "TutorServiceAsyncStub") -> None:
+    await stub.Forget(ForgetRequest(kept_keys=[CLOCK]))
+    assert (await stub.SearchPassages(SearchPassagesRequest(keys=[LEADER, CLOCK, RAIN]))).missing == [0, 2]

@@ -9,6 +9,7 @@ from protos.lms_pb2 import (
     EVENT_KIND_QUERY_ASKED,
     KIND_ACCOUNT,
     KIND_AUDIT,
+    KIND_ERASURE,
     KIND_QUERY,
     KIND_USER,
     ROLE_ADMINISTRATOR,
@@ -65,7 +66,9 @@ def test_both_roles_see_what_either_sees_and_nothing_more(course: Course) -> Non
     course.submission("bob", course.assignment())
     of_administrator = course.ids("root", KIND_AUDIT)
     teach(course)
-    for kind in (kind for kind in Kind.values() if kind not in (0, KIND_ACCOUNT, KIND_AUDIT, KIND_USER)):
+    for kind in (
+        kind for kind in Kind.values() if kind not in (0, KIND_ACCOUNT, KIND_AUDIT, KIND_ERASURE, KIND_USER)
+    ):
         assert course.get("root", kind).items == course.get("alan", kind).items, Kind.Name(kind)
     assert set(of_administrator) < set(course.ids("root", KIND_AUDIT))
     assert course.refusal("grace", KIND_AUDIT).reason == "WRONG_ROLE"

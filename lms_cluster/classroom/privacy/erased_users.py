@@ -1,0 +1,31 @@
+"""The users without a name who stand for erased people."""
+
+from __future__ import annotations
+
+from typing import Final, NamedTuple
+
+from peewee import ModelSelect
+
+from storage.state.connection import CompiledStatement
+from storage.state.models.people import ErasedUser
+
+ERASED: Final = "[erased]"
+"""Stands for a text or a name."""
+
+_newest = CompiledStatement(
+    ErasedUser.select(ErasedUser.log_index, ErasedUser.erased_ms).order_by(ErasedUser.number.desc())
+)
+
+
+class LastErasure(NamedTuple):
+    log_index: int = 0
+    time_ms: int = 0
+
+
+def last_erasure() -> LastErasure:
+    """Zeros if there was none."""
+    return LastErasure(*_newest.first() or ())
+
+
+def erased_usernames() -> ModelSelect[ErasedUser]:
+    return ErasedUser.select(ErasedUser.user)

@@ -1,0 +1,168 @@
+"""Erases a person, or the students of a past term.
+
+The preview is a read, and the command names the people by a digest. So no name enters the log again.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Sequence
+
+from peewee import fn
+
+from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.operations import collection, command
+from lms_cluster.classroom.people.accounts import (
+    current_username,
+    existing_user,
+    is_in_class,
+    is_person,
+    unlink_groups,
+    user_item,
+)
+from lms_cluster.classroom.people.renaming import change_usernames
+from lms_cluster.classroom.permissions import ADMINISTRATOR
+from lms_cluster.classroom.privacy import mentions
+from lms_cluster.classroom.privacy.erased_users import erased_usernames
+from lms_cluster.classroom.privacy.owned_rows import belongs_to
+from lms_cluster.classroom.privacy.row_erasure import erase_rows, shared_submissions
+from lms_cluster.errors import lms_error
+from protos import lms_pb2 as lms
+from storage.state.models.course import TermStudent
+from storage.state.models.people import ErasedUser, User
+from storage.state.models.submissions import Submission, SubmissionFile
+from storage.state.search import rebuild_known_answer_index
+
+PEOPLE_SHOWN = 20
+
+
+@collection(
+    lms.KIND_ERASURE, noun="erasure", see_all=ADMINISTRATOR, action="erase people", filters=["person"]
+)
+def preview_erasure(search: Search) -> list[lms.Item]:
+    """Nothing in it depends on questions: their number could show who asked one."""
+    past_term = search.filter.past_term
+    if search.filter.person:
+        people, past_term = [existing_user(current_username(search.filter.person))], 0
+    else:
+        people = _students_who_left(past_term)
+    if not people or search.after is not None:
+        return []
+    _require_others(people, search.principal.username)
+    usernames = [person.username for person in people]
+    erased = User.select(User.username).where(
+        User.username.in_(usernames) | User.username.in_(erased_usernames())
+    )
+    handed_in = Submission.select(Submission.number).where(
+        belongs_to(Submission, usernames), Submission.attempt != 0
+    )
+    own = handed_in.where(Submission.number.not_in(shared_submissions(erased)))
+    returned = TermStudent.select().join(User).where(TermStudent.term == past_term, is_person())
+    preview = lms.Erasure(
+        request=lms.NewErasure(past_term=past_term, people_sha256=_digest(people)),
+        count=len(people),
+        people=[user_item(person).user for person in people[:PEOPLE_SHOWN]],
+        submissions=own.count(),
+        files=SubmissionFile.select(SubmissionFile.file)
+        .where(SubmissionFile.submission.in_(own))
+        .distinct()
+        .count(),
+        shared_submissions=handed_in.count() - own.count(),
+        returned=returned.where(User.left_term != past_term).count(),
+        naming_materials=mentions.materials_naming(
+            mentions.eraser_of(set(usernames), mentions.names_of_everybody())
+        ),
+    )
+    return [lms.Item(id="erasure", erasure=preview)]
+
+
+@command(
+    "erase",
+    posted="erasure",
+    roles=ADMINISTRATOR,
+    action="erase people",
+    label="an administrator erases personal data",
+    since=9,
+)
+def erase(data: lms.NewErasure, context: ApplyContext) -> lms.PostResponse:
+    people = _people_of(data)
+    _require_others(people, context.author.username)
+    everybody = mentions.names_of_everybody()
+    names = [everybody[person.username] for person in people]
+    eraser = mentions.eraser_of({person.username for person in people}, everybody)
+    mentions.erase_from_audit(names, eraser)
+    erased = _replace_users(people, context)
+    questions = erase_rows()
+    mentions.erase_from_texts(eraser)
+    mentions.erase_from_outcomes(names, eraser, questions)
+    rebuild_known_answer_index()
+    if len(erased) == 1:
+        context.object = erased[0]
+    else:
+        context.detail = ", ".join(erased)
+    response = context.accepted()
+    response.changed = len(erased)
+    return response
+
+
+def _students_who_left(past_term: int) -> list[User]:
+    """Those whose last term it was."""
+    left = User.select().where(User.left_term == past_term, User.left_term != 0, is_person())
+    return list(left.order_by(User.username))
+
+
+def _digest(people: Sequence[User]) -> bytes:
+    """It differs for a later user with the same username."""
+    return hashlib.sha256(
+        "".join(f"{each.username} {each.created_ms}\n" for each in people).encode()
+    ).digest()
+
+
+def _people_of(data: lms.NewErasure) -> list[User]:
+    """Raises LmsError PEOPLE_CHANGED."""
+    if data.past_term:
+        candidates = [_students_who_left(data.past_term)]
+    else:
+        candidates = [[user] for user in User.select().where(is_person())]
+    for people in candidates:
+        if people and _digest(people) == data.people_sha256:
+            return people
+    raise lms_error("PEOPLE_CHANGED")
+
+
+def _require_others(people: Sequence[User], author: str) -> None:
+    """So one administrator always remains. Raises LmsError OWN_ACCOUNT_ERASED."""
+    if any(person.username == author for person in people):
+        raise lms_error("OWN_ACCOUNT_ERASED")
+
+
+def _replace_users(people: Sequence[User], context: ApplyContext) -> list[str]:
+    """Returns the new usernames. Their numbers are shuffled, because the alphabet would show who is who."""
+    in_class = {user.username for user in User.select(User.username).where(is_in_class())}
+    first = (ErasedUser.select(fn.MAX(ErasedUser.number)).scalar() or 0) + 1
+    shuffled = sorted(
+        people, key=lambda each: hashlib.sha256(context.token_sha256 + _digest([each])).digest()
+    )
+    usernames = {}
+    for number, person in enumerate(shuffled, start=first):
+        unlink_groups(linked_by=person.username)
+        # No person's username contains parentheses.
+        user = User.create(
+            username=f"(erased {number})",
+            display_name=f"Erased person {number}",
+            role=person.role,
+            password_hash="",
+            created_ms=context.now_ms,
+            disabled=True,
+            left_term=person.left_term,
+        )
+        ErasedUser.create(
+            number=number,
+            user=user,
+            log_index=context.index,
+            erased_ms=context.now_ms,
+            was_in_class=person.username in in_class,
+        )
+        usernames[person.username] = user.username
+    change_usernames(usernames)
+    return list(usernames.values())

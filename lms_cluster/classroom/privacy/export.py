@@ -1,0 +1,113 @@
+"""A user's own data as one JSON document, and the files that it names. Reading it leaves no trace, and it has
+nothing that the user could not see otherwise."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Mapping
+from datetime import UTC, datetime, timedelta
+from typing import Any, Final
+
+from peewee import Expression, Field, ForeignKeyField, ModelSelect, Tuple
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.permissions import EVERYONE, Principal, wrong_role
+from lms_cluster.classroom.privacy.owned_rows import belongs_to, file_columns, owned_models
+from lms_cluster.errors import lms_error
+from protos import lms_pb2 as lms
+from storage.state.connection import BaseModel
+from storage.state.models.assignments import Assignment, Extension
+from storage.state.models.files import StoredFile
+from storage.state.models.grading import FeedbackFile, GradeVersion, Regrade, RubricScore
+from storage.state.models.materials import Material
+from storage.state.models.people import User
+from storage.state.models.questions import AnswerRating, Query
+from storage.state.models.submissions import Submission
+from storage.state.models.teams import Team
+from storage.state.personal import Content, content_of
+
+_EPOCH: Final = datetime(1970, 1, 1, tzinfo=UTC)
+_IDS: Final[Mapping[Any, ids.IdKind]] = {
+    Assignment: ids.ASSIGNMENT,
+    Extension: ids.EXTENSION,
+    Material: ids.MATERIAL,
+    Query: ids.QUERY,
+    Regrade: ids.REGRADE,
+    Submission: ids.SUBMISSION,
+    Team: ids.TEAM,
+}
+_ENUMS: Final[Mapping[Field, Any]] = {
+    User.role: lms.Role,
+    Query.recipient: lms.Recipient,
+    AnswerRating.rating: lms.Rating,
+}
+
+
+def own_data(principal: Principal) -> bytes:
+    """The rows by table. Raises LmsError WRONG_ROLE."""
+    names = dict(User.select(User.username, User.display_name).tuples().iterator())
+    names[principal.username] = principal.username
+    tables = {}
+    for model, rows in _own_rows(principal):
+        columns = [each for each in model._meta.sorted_fields if content_of(each) is not Content.SECRET]
+        ordered = rows.select(*columns).order_by(*model._meta.get_primary_keys())
+        tables[model._meta.table_name] = [
+            dict(item for cell in zip(columns, row, strict=True) for item in _items(*cell, names))
+            for row in ordered.tuples().iterator()
+        ]
+    return json.dumps({name: rows for name, rows in tables.items() if rows}, ensure_ascii=False).encode()
+
+
+def own_file(principal: Principal, sha256: str) -> lms.File:
+    """Raises LmsError NO_SUCH_FILE, WRONG_ROLE."""
+    for model, rows in _own_rows(principal):
+        if any(rows.where(column == sha256).exists() for column in file_columns(model)):
+            return lms.File(sha256=sha256, name=sha256, size=StoredFile.get_by_id(sha256).size)
+    raise lms_error("NO_SUCH_FILE", item=principal.username)
+
+
+def _own_rows(principal: Principal) -> Iterator[tuple[type[BaseModel], ModelSelect[Any]]]:
+    if not principal.roles & EVERYONE:
+        raise wrong_role(EVERYONE, "KIND_USER")
+    visible = _visible()
+    for model, owned in owned_models():
+        if owned.exported:
+            rows = model.select().where(belongs_to(model, [principal.username]))
+            yield model, rows.where(visible[model]) if model in visible else rows
+
+
+def _visible() -> Mapping[type[BaseModel], Expression]:
+    """Students learn nothing about a grade before it is released."""
+    is_released = GradeVersion.released_ms.is_null(False)
+    released = GradeVersion.select(GradeVersion.submission, GradeVersion.version).where(is_released)
+    return {
+        Submission: (Submission.attempt != 0)
+        | Submission.number.in_(released.select(GradeVersion.submission)),
+        GradeVersion: is_released,
+        RubricScore: Tuple(RubricScore.submission, RubricScore.version).in_(released),
+        FeedbackFile: Tuple(FeedbackFile.submission, FeedbackFile.version).in_(released),
+    }
+
+
+def _items(column: Field, value: Any, names: Mapping[str, str]) -> Iterator[tuple[str, object]]:
+    """As people know the value from the chat. `names`: what is shown for each username."""
+    name = column.name
+    target = column.rel_model if isinstance(column, ForeignKeyField) else None
+    if name.endswith("_ms"):
+        time = (_EPOCH + timedelta(milliseconds=value)).isoformat(timespec="seconds") if value else None
+        yield name.removesuffix("_ms") + "_at", time
+    elif value is None:
+        yield name, None
+    elif target is StoredFile:
+        yield "file_sha256", value
+        yield "file_size", StoredFile.get_by_id(value).size
+    elif target is User:
+        yield name, names[value]
+    elif target in _IDS:
+        yield name, _IDS[target].id(value)
+    elif name == "number" and column.model in _IDS:
+        yield "id", _IDS[column.model].id(value)
+    elif column in _ENUMS:
+        yield name, _ENUMS[column].Name(value).partition("_")[2].lower()
+    else:
+        yield name, value.hex() if isinstance(value, bytes) else value

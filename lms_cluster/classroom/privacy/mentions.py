@@ -1,0 +1,154 @@
+"""Erases names from the rows that stay: written texts, the audit log, and the stored outcomes of requests."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Callable, Collection, Iterator, Sequence
+
+from google.protobuf.message import Message
+from peewee import Field
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.privacy.erased_users import ERASED
+from lms_cluster.classroom.privacy.name_eraser import NameEraser, Names
+from lms_cluster.errors import lms_error
+from protos.command_pb2 import Outcome
+from storage.state.connection import BaseModel, bound_database
+from storage.state.models import REPLICATED
+from storage.state.models.course import Audit
+from storage.state.models.log import StoredOutcome
+from storage.state.models.materials import MaterialText, MaterialVersion
+from storage.state.models.people import FormerUsername, User
+from storage.state.personal import message_in, written_columns
+from storage.state.search import materials_containing
+
+_RENAMING = ("rename_user", "import_roster")
+_ARROW = " → "
+_USERNAME = re.compile(r"[\w.-]*\w|\w")
+"""In a sentence."""
+
+
+def names_of_everybody() -> dict[str, Names]:
+    """By username. Only the audit log has earlier display names."""
+    former: dict[str, list[str]] = defaultdict(list)
+    for row in FormerUsername.select().order_by(FormerUsername.name):
+        former[row.user_id].append(row.name)
+    renamed: list[tuple[str, str]] = []
+    for record in Audit.select().where(Audit.command.in_(_RENAMING)).order_by(Audit.log_index.desc()):
+        changes = (part.partition(_ARROW) for part in record.detail.split(", "))
+        renamed += [(before, after) for before, arrow, after in changes if arrow]
+    everybody = {}
+    for user in User.select().order_by(User.username):
+        display_names = [user.display_name]
+        for before, after in renamed:
+            if after in display_names:
+                display_names.append(before)
+        usernames = [user.username, *former[user.username]]
+        everybody[user.username] = Names(usernames, display_names, user.sourced_id)
+    return everybody
+
+
+def eraser_of(usernames: Collection[str], everybody: dict[str, Names]) -> NameEraser:
+    return NameEraser(
+        [everybody[username] for username in usernames],
+        [names for username, names in everybody.items() if username not in usernames],
+        lambda word: word.isalpha() and materials_containing([word]).exists(),
+    )
+
+
+def materials_naming(erase: NameEraser) -> list[str]:
+    """Their ids. The text of a material stays that of its file."""
+    numbers = {
+        number
+        for model in (MaterialText, MaterialVersion)
+        for number, text in bound_database().execute(model.select(model.material, model.text))
+        if erase(text) != text
+    }
+    return [ids.MATERIAL.id(number) for number in sorted(numbers)]
+
+
+def erase_from_texts(erase: NameEraser) -> None:
+    for model in REPLICATED:
+        for column in written_columns(model):
+            message = message_in(column)
+            _rewrite(model, column, erase if message is None else _in_serialized(message, erase))
+
+
+def _in_serialized(kind: type[Message], erase: NameEraser) -> Callable[[bytes], bytes]:
+    def rewrite(data: bytes) -> bytes:
+        message = kind.FromString(data)
+        return message.SerializeToString(deterministic=True) if _erase_in(message, erase) else data
+
+    return rewrite
+
+
+def _erase_in(message: Message, erase: NameEraser) -> bool:
+    """Returns whether it has changed."""
+    changed = False
+    for field, value in message.ListFields():
+        values = list(value) if field.is_repeated else [value]
+        if field.message_type:
+            changed |= any([_erase_in(each, erase) for each in values])  # noqa: C419 -- all of them
+        elif field.type == field.TYPE_STRING and (erased := list(map(erase, values))) != values:
+            changed = True
+            if field.is_repeated:
+                value[:] = erased
+            else:
+                setattr(message, field.name, erased[0])
+    return changed
+
+
+def erase_from_audit(people: Sequence[Names], erase: NameEraser) -> None:
+    """Call it while the records have the usernames. In a list, a name does not become that of the erased
+    user: its place in the alphabet would show who that was."""
+    names = {name for person in people for name in (*person.usernames, *person.display_names)}
+    usernames = {username for person in people for username in person.usernames}
+
+    def erase_part(part: str) -> str:
+        if not names.isdisjoint(part.split(_ARROW)):
+            return ERASED
+        return _USERNAME.sub(lambda word: ERASED if word[0] in usernames else word[0], part)
+
+    own = Audit.object.in_([person.usernames[0] for person in people])
+    Audit.update(detail=ERASED).where(own & (Audit.command == "rename_user")).execute()
+    _rewrite(Audit, Audit.detail, lambda detail: ", ".join(map(erase_part, erase(detail).split(", "))))
+
+
+def erase_from_outcomes(people: Sequence[Names], erase: NameEraser, item_ids: Collection[str]) -> None:
+    """Responses contain whole items. Those that name one of the people or items become an error, so that a
+    repeated request still has no second effect."""
+    words = {*item_ids, *(name for person in people for name in person.all)}
+    replacement = Outcome(refused=lms_error("RESPONSE_ERASED").stored()).SerializeToString(deterministic=True)
+
+    def is_personal(text: str) -> bool:
+        return text in words or erase(text) != text
+
+    def rewrite(data: bytes) -> bytes:
+        outcome = Outcome.FromString(data)
+        texts = list(_texts_in(outcome))
+        if outcome.HasField("refused"):
+            texts += _USERNAME.findall(" ".join(texts))
+        return replacement if any(map(is_personal, texts)) else data
+
+    _rewrite(StoredOutcome, StoredOutcome.outcome, rewrite)
+
+
+def _texts_in(message: Message) -> Iterator[str]:
+    for field, value in message.ListFields():
+        if field.message_type and field.message_type.GetOptions().map_entry:
+            value = value.values()  # noqa: PLW2901
+        for each in value if field.is_repeated else [value]:
+            if isinstance(each, str):
+                yield each
+            elif isinstance(each, Message):
+                yield from _texts_in(each)
+
+
+def _rewrite(model: type[BaseModel], column: Field, change: Callable[..., str | bytes]) -> None:
+    keys = model._meta.get_primary_keys()
+    rows = bound_database().execute(model.select(column, *keys).where(column.is_null(False)))
+    changed = [(new, key) for old, *key in rows if (new := change(old)) != old]
+    for new, key in changed:
+        this = [field == value for field, value in zip(keys, key, strict=True)]
+        model.update({column: new}).where(*this).execute()

@@ -1,0 +1,144 @@
+"""Replaces people's names in texts of others, without touching ordinary words and the names of other people.
+
+A first or last name alone stays: "Will" and "Anderson" can mean anything in an essay.
+"""
+
+from __future__ import annotations
+
+import re
+import unicodedata
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import dataclass
+
+from lms_cluster.classroom.privacy.erased_users import ERASED
+from protos.texts import search_words, without_umlauts
+
+GAP_MAX = 3
+"""The characters between two words of a name, as in "Lee, Ann" and "Ann B. Lee"."""
+CHARACTERS_MIN = 4
+"""Of a username or id such as ben2 or alee, which cannot be an ordinary word."""
+DIGITS_MIN = 6
+"""Of an id that is a number."""
+LETTERS_MIN = 8
+"""Of any other name that is a single word."""
+_NAME_PART_MIN = 3
+
+_WORD = re.compile(r"[^\W_]+")
+_Words = tuple[str, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class Names:
+    """All that one person is or was called."""
+
+    usernames: Sequence[str]
+    display_names: Sequence[str]
+    sourced_id: str = ""
+
+    @property
+    def all(self) -> list[str]:
+        return [name for name in (*self.usernames, *self.display_names, self.sourced_id) if name]
+
+
+class NameEraser:
+    def __init__(
+        self, erased: Iterable[Names], remaining: Iterable[Names], is_ordinary: Callable[[str], bool]
+    ) -> None:
+        """`is_ordinary` returns whether a word has a meaning in the course."""
+        self._phrases: dict[_Words, bool] = {}
+        """Names of several words, in lower case, and whether they go."""
+        self._words: set[str] = set()
+        """Names of one word. Those of letters alone match only in the same case."""
+        self._unspaced: set[str] = set()
+        """Names in scripts that put no spaces between words."""
+        self._usernames: set[str] = set()
+        """Any of them goes where it can only be a username: "@ann", "Ann Lee (ann)"."""
+        for person in erased:
+            self._usernames |= set(person.usernames)
+            self._phrases |= dict.fromkeys(_phrases(person), True)
+            self._words |= {word for word in _distinctive_words(person) if not is_ordinary(word)}
+            self._unspaced |= {name for name in person.display_names if _is_unspaced(name)}
+        for person in remaining:
+            self._phrases |= dict.fromkeys(_phrases(person), False)
+            self._words -= {_as_compared(name) for name in person.all}
+            self._unspaced = {name for name in self._unspaced if not any(name in its for its in person.all)}
+        self._longest = max(map(len, self._phrases), default=0)
+        self._first_words = {words[0] for words, goes in self._phrases.items() if goes}
+        self._first_words |= {word.casefold() for word in self._words} | self._usernames
+
+    def __call__(self, text: str) -> str:
+        for name in sorted(self._unspaced):
+            text = text.replace(name, ERASED)
+        if self._first_words.isdisjoint(map(str.casefold, _WORD.findall(text))):
+            return text
+        words = list(_WORD.finditer(text))
+        parts: list[str] = []
+        copied = place = 0
+        while place < len(words):
+            count, goes = self._name_at(words[place : place + max(1, self._longest)])
+            if count == 1 and words[place][0] in self._usernames:
+                start = words[place].start()
+                goes |= text.endswith("@", 0, start) or (bool(parts) and text[copied:start] == " (")
+            if goes:
+                parts += [text[copied : words[place].start()], ERASED]
+                copied = words[place + count - 1].end()
+            place += count
+        return "".join([*parts, text[copied:]])
+
+    def _name_at(self, words: Sequence[re.Match[str]]) -> tuple[int, bool]:
+        """The number of words of the longest name at the start, or 1, and whether it goes."""
+        joined = 1
+        while joined < len(words) and words[joined].start() - words[joined - 1].end() <= GAP_MAX:
+            joined += 1
+        folded = tuple(word[0].casefold() for word in words[:joined])
+        for count in range(joined, 1, -1):
+            if folded[:count] in self._phrases:
+                return count, self._phrases[folded[:count]]
+        return 1, _as_compared(words[0][0]) in self._words
+
+
+def _as_compared(word: str) -> str:
+    return word if word.isalpha() else word.casefold()
+
+
+def _phrases(person: Names) -> Iterator[_Words]:
+    for name in (*person.usernames, person.sourced_id):
+        words = _words_of(name)
+        if len(words) > 1 and len("".join(words)) >= CHARACTERS_MIN:
+            yield words
+    for name in person.display_names:
+        for spelling in _spellings(" ".join(reversed(name.split(",", 1)))):
+            words = _words_of(spelling)
+            if len(words) > 1:
+                for cut in range(1, len(words)):
+                    first, last = words[:cut], words[cut:]
+                    yield from (first + last, last + first, first[:1] + last, last + first[:1])
+
+
+def _spellings(name: str) -> list[str]:
+    """With accents in both forms of Unicode, and as on keyboards without them."""
+    forms = [unicodedata.normalize(form, name) for form in ("NFC", "NFD")]
+    return [*forms, without_umlauts(name), " ".join(search_words(name))]
+
+
+def _words_of(name: str) -> _Words:
+    return tuple(map(str.casefold, _WORD.findall(name)))
+
+
+def _distinctive_words(person: Names) -> Iterator[str]:
+    parts = [part for name in person.display_names for part in search_words(name)]
+    for word in filter(_WORD.fullmatch, person.all):
+        is_derived = (
+            any(_NAME_PART_MIN <= len(part) < len(word) and word.endswith(part) for part in parts)
+            and word in person.usernames
+        )
+        if word.isdigit():
+            needed = DIGITS_MIN
+        else:
+            needed = LETTERS_MIN if word.isalpha() and not is_derived else CHARACTERS_MIN
+        if len(word) >= needed:
+            yield _as_compared(word)
+
+
+def _is_unspaced(name: str) -> bool:
+    return len(name) > 1 and all(unicodedata.east_asian_width(letter) == "W" for letter in name)

@@ -1,0 +1,121 @@
+"""Deletes or empties the rows of erased users as their models declare, except what they share with others."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from peewee import Expression, ModelSelect, Tuple, fn
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.privacy.erased_users import ERASED, erased_usernames
+from lms_cluster.classroom.privacy.owned_rows import belongs_to, file_columns, owned_models
+from protos import lms_pb2 as lms
+from storage.state import blobs
+from storage.state.connection import BaseModel
+from storage.state.events import Audience
+from storage.state.models.course import TextVersion
+from storage.state.models.files import FileOwner
+from storage.state.models.grading import Regrade
+from storage.state.models.log import Event
+from storage.state.models.people import User
+from storage.state.models.questions import NO_TERM, Answer, AnswerCitation, Endorsement, KnownAnswer, Query
+from storage.state.models.submissions import Submission, SubmissionFile, SubmissionReceipt
+from storage.state.personal import Fate, written_columns
+
+_AT_ONCE = 500
+"""Values in one statement."""
+
+
+def shared_submissions(erased: Any) -> ModelSelect[Submission]:
+    """Selects the numbers of those whose work somebody else has too. `erased`: usernames, or a query."""
+    work = fn.COALESCE(Submission.team_submission, Submission.number)
+    of_others = Submission.select(work).where(Submission.student.not_in(erased))
+    return Submission.select(Submission.number).where(work.in_(of_others))
+
+
+def erase_rows() -> list[str]:
+    """Of all erased users, because work that was shared at an earlier erasure may no longer be. Returns the
+    ids of their questions. Afterwards, the index of the FAQ must be rebuilt."""
+    questions = list(Query.select().where(belongs_to(Query, erased_usernames()), Query.past_term != NO_TERM))
+    for question in questions:
+        _erase_copies(question)
+    files: set[str] = set()
+    spared = _spared()
+    for model, owned in reversed(list(owned_models())):
+        own = belongs_to(model, erased_usernames())
+        if model in spared:
+            own &= ~spared[model]
+        if owned.fate is Fate.DELETED:
+            for column in file_columns(model):
+                files.update(sha256 for (sha256,) in model.select(column).where(own).tuples().iterator())
+            model.delete().where(own).execute()
+        elif owned.fate is Fate.EMPTIED:
+            for text in written_columns(model):
+                model.update({text: ERASED}).where(own, text != "").execute()
+    _close_questions()
+    Regrade.update(resolved=True).where(belongs_to(Regrade, erased_usernames())).execute()
+    _delete_uploads(files)
+    return [ids.QUERY.id(question.number) for question in questions]
+
+
+def _spared() -> Mapping[type[BaseModel], Expression]:
+    """Conditions for the rows that stay as they are: work of a team, entries of the FAQ in an instructor's
+    words, and notifications of others."""
+    shared = shared_submissions(erased_usernames())
+    reworded = Query.select(Query.number).where(Query.wording != "")
+    in_faq = KnownAnswer.select(KnownAnswer.query).where(KnownAnswer.query.in_(reworded))
+    answers = in_faq.select(KnownAnswer.query, KnownAnswer.answer_place)
+    return {
+        Submission: Submission.number.in_(shared),
+        SubmissionFile: SubmissionFile.submission.in_(shared),
+        SubmissionReceipt: SubmissionReceipt.submission.in_(shared),
+        KnownAnswer: KnownAnswer.query.in_(reworded),
+        Query: Query.number.in_(in_faq),
+        Answer: Tuple(Answer.query, Answer.place).in_(answers),
+        AnswerCitation: Tuple(AnswerCitation.query, AnswerCitation.answer_place).in_(answers),
+        Endorsement: Endorsement.query.in_(in_faq),
+        Event: Event.audience != int(Audience.PERSON),
+    }
+
+
+def _erase_copies(question: Query) -> None:
+    """In rows that refer to the question by its id: earlier wordings, and answers that quote the FAQ."""
+    id_ = ids.QUERY.id(question.number)
+    TextVersion.delete().where(TextVersion.item_id == id_).execute()
+    if question.wording != question.text:
+        quoting = AnswerCitation.select(AnswerCitation.query).where(AnswerCitation.material_id == id_)
+        for model, column in (
+            (AnswerCitation, AnswerCitation.heading),
+            (Answer, Answer.text),
+            (KnownAnswer, KnownAnswer.answer),
+        ):
+            without = fn.REPLACE(column, question.text, question.wording or ERASED)
+            model.update({column: without}).where(model.query.in_(quoting)).execute()
+
+
+def _close_questions() -> None:
+    """Those in the FAQ keep one answer. The others are hidden; their rows stay, so that no later question
+    gets their ids."""
+    own = belongs_to(Query, erased_usernames())
+    numbers = Query.select(Query.number).where(own)
+    Answer.update(place=0).where(Answer.query.in_(numbers)).execute()
+    AnswerCitation.update(answer_place=0).where(AnswerCitation.query.in_(numbers)).execute()
+    KnownAnswer.update(answer_place=0).where(KnownAnswer.query.in_(numbers)).execute()
+    in_faq = Query.number.in_(KnownAnswer.select(KnownAnswer.query))
+    Query.update(answered=True, resolved=True).where(own).execute()
+    Query.update(text=Query.wording).where(own, in_faq).execute()
+    Query.update(past_term=NO_TERM).where(own, ~in_faq).execute()
+    item_ids = Query.select(fn.PRINTF(f"{ids.QUERY.letter}%d", Query.number)).where(own)
+    Event.delete().where(Event.item_id.in_(item_ids)).execute()
+
+
+def _delete_uploads(files: set[str]) -> None:
+    """Deletes those of `files` that no item contains any more. Nobody knows whose data an unfinished upload
+    has, or an instructor's import, so all of these go as well."""
+    of_students = FileOwner.select(FileOwner.file).join(User).where(User.role == lms.ROLE_STUDENT)
+    waiting = {sha256 for (sha256,) in of_students.tuples().iterator()} - files
+    unused = [sha256 for sha256 in blobs.unused_files() if sha256 not in waiting]
+    chunks = blobs.unused_chunks()
+    for start in range(0, max(len(unused), len(chunks)), _AT_ONCE):
+        blobs.delete_unused(unused[start : start + _AT_ONCE], chunks[start : start + _AT_ONCE])

@@ -1,0 +1,112 @@
+"""Removes the data of erased people from a node's files.
+
+An erasure only changes rows. Their old content is still in the log, in the free pages and write-ahead logs of
+both databases, in snapshots and in quarantined files.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Awaitable, Callable
+from pathlib import Path
+from typing import Final
+
+import structlog
+
+from lms_cluster.classroom.privacy.erased_users import last_erasure
+from lms_cluster.node.health import RESUME_BYTES
+from lms_cluster.node.replication import Reader
+from raft import Index
+from raft.runtime.raft_node import RaftNode
+from storage.files import STATE_FILE
+from storage.log.store import SqliteLogStore
+from storage.recovery import delete_quarantines
+from storage.state.classroom import Classroom
+
+PURGED_FILE: Final = "purged"
+"""Has the log index of the last erasure whose purge is complete."""
+POLL_SECONDS = 1.0
+SETTLE_SECONDS = 1.0
+"""For followers to get the entries that are dropped, so that they need no snapshot."""
+STRAGGLER_SECONDS = 65.0
+"""Longer than the deadline of a post. One that was under way can enter the log after the erasure."""
+RETRY_SECONDS_MAX = 60.0
+
+_log = structlog.get_logger(__name__)
+
+
+class Purger:
+    """Every node purges its own folder when its state has a new erasure, from the log or from a snapshot. An
+    interrupted purge starts again."""
+
+    def __init__(
+        self,
+        folder: Path,
+        raft_node: RaftNode,
+        store: SqliteLogStore,
+        classroom: Classroom,
+        reader: Reader,
+        *,
+        free: Callable[[], int],
+        forget: Callable[[], Awaitable[None]],
+    ) -> None:
+        """`free` returns the free bytes on the disk. `forget` clears what is cached outside the databases."""
+        self._folder = folder
+        self._raft_node = raft_node
+        self._store = store
+        self._classroom = classroom
+        self._reader = reader
+        self._free = free
+        self._forget = forget
+
+    async def run(self) -> None:
+        """Until cancelled."""
+        file = self._folder / PURGED_FILE
+        purged = file.read_bytes() if file.exists() else b"0"
+        while True:
+            erasure = self._last_erasure()
+            if b"%d" % erasure == purged:
+                await asyncio.sleep(POLL_SECONDS)
+            elif await self._purge(erasure):
+                purged = b"%d" % erasure
+                file.write_bytes(purged)
+
+    async def _purge(self, erasure: Index) -> bool:
+        """False if another erasure has interrupted it."""
+        await self._forget()
+        await self._until_done(
+            self._vacuum, "the data or the temporary folder has no room to copy classroom.db"
+        )
+        await self._until_done(self._classroom.empty_wal, "a backup or a snapshot is being written")
+        await asyncio.to_thread(delete_quarantines, self._folder)
+        await self._purge_log()
+        _log.info("erased data is purged from this node's files", erasure=erasure)
+        for _ in range(round(STRAGGLER_SECONDS / POLL_SECONDS)):
+            await asyncio.sleep(POLL_SECONDS)
+            if self._last_erasure() != erasure:
+                return False
+        await self._forget()
+        await self._purge_log()
+        return True
+
+    def _vacuum(self) -> bool:
+        needed = 2 * (self._folder / STATE_FILE).stat().st_size + RESUME_BYTES
+        return self._free() >= needed and self._classroom.vacuum()
+
+    async def _purge_log(self) -> None:
+        index = self._classroom.applied().index
+        await asyncio.sleep(SETTLE_SECONDS)
+        await self._until_done(lambda: self._classroom.checkpoint() >= index, "classroom.db is busy")
+        while not await self._raft_node.purge(index, self._store.purge):
+            _log.warning("erased data is not purged yet", why="raft.db is busy, or its disk is full")
+            await asyncio.sleep(POLL_SECONDS)
+
+    async def _until_done(self, step: Callable[[], bool], obstacle: str) -> None:
+        pause = POLL_SECONDS
+        while not await asyncio.to_thread(step):
+            _log.warning("erased data is not purged yet", why=obstacle)
+            await asyncio.sleep(pause)
+            pause = min(2 * pause, RETRY_SECONDS_MAX)
+
+    def _last_erasure(self) -> Index:
+        return self._reader.read_now(last_erasure).log_index

@@ -1,0 +1,121 @@
+"""What a model declares about personal data. The export and the erasure of a person follow from it.
+
+Every text or blob column is wrapped in one of the functions here, unless it is a foreign key or a
+`UsernameField`. Every model that refers to a user, or to a row that a user owns, has `personal` in its Meta.
+`undeclared` finds the others.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from enum import Enum, auto
+from typing import Final, TypeVar
+
+from google.protobuf.message import Message
+from peewee import BlobField, Field, ForeignKeyField, Model, TextField
+
+from storage.state.columns import UsernameField
+
+_Field = TypeVar("_Field", bound=Field)
+
+
+class Content(Enum):
+    """The functions of the same names describe these."""
+
+    WRITTEN = auto()
+    VERBATIM = auto()
+    IMPERSONAL = auto()
+    SECRET = auto()
+    SPECIAL = auto()
+
+
+class Fate(Enum):
+    """What an erasure does with the person's rows. Those that stay belong to a user without a name."""
+
+    DELETED = auto()
+    EMPTIED = auto()
+    """They lose the text of their `written` columns."""
+    KEPT = auto()
+
+
+@dataclass(frozen=True, slots=True)
+class Owned:
+    """The rows are the personal data of one user."""
+
+    by: str
+    """The field with the username, or the foreign key to another model that is Owned."""
+    fate: Fate
+    exported: bool = True
+
+
+SHARED: Final = "shared"
+"""Instead of Owned: the rows belong to the course. They stay when their author is erased."""
+
+
+def written(field: _Field, message: type[Message] | None = None) -> _Field:
+    """Text that somebody typed, or a serialized `message` with such text. An erasure replaces the person's
+    name in it, in the rows of everybody."""
+    field.message = message  # type: ignore[attr-defined]
+    return _holds(Content.WRITTEN, field)
+
+
+def verbatim(field: _Field) -> _Field:
+    """The content of a file. It never changes, and goes when the file goes."""
+    return _holds(Content.VERBATIM, field)
+
+
+def impersonal(field: _Field) -> _Field:
+    """Ids, digests and values from a fixed set."""
+    return _holds(Content.IMPERSONAL, field)
+
+
+def secret(field: _Field) -> _Field:
+    """As `impersonal`, and never exported."""
+    return _holds(Content.SECRET, field)
+
+
+def special(field: _Field) -> _Field:
+    """Personal data in a format of its own. The erasure has a step for the column."""
+    return _holds(Content.SPECIAL, field)
+
+
+def _holds(content: Content, field: _Field) -> _Field:
+    field.content = content  # type: ignore[attr-defined]
+    return field
+
+
+def content_of(field: Field) -> Content | None:
+    return getattr(field, "content", None)
+
+
+def message_in(field: Field) -> type[Message] | None:
+    """The argument of `written`."""
+    return getattr(field, "message", None)
+
+
+def written_columns(model: type[Model]) -> list[Field]:
+    return [field for field in model._meta.sorted_fields if content_of(field) is Content.WRITTEN]
+
+
+def ownership(model: type[Model]) -> Owned | None:
+    declared = vars(model._meta).get("personal")
+    return declared if isinstance(declared, Owned) else None
+
+
+def undeclared(models: Iterable[type[Model]]) -> Iterator[str]:
+    """The names of the models and columns that lack a declaration."""
+    for model in models:
+        fields = model._meta.sorted_fields
+        if any(map(_refers_to_person, fields)) and "personal" not in vars(model._meta):
+            yield model.__name__
+        for field in fields:
+            has_text = isinstance(field, TextField | BlobField) and not isinstance(field, UsernameField)
+            if has_text and content_of(field) is None:
+                yield f"{model.__name__}.{field.name}"
+
+
+def _refers_to_person(field: Field) -> bool:
+    if isinstance(field, ForeignKeyField):
+        return ownership(field.rel_model) is not None
+    return isinstance(field, UsernameField)

@@ -1,0 +1,111 @@
+"""A course in which one student has done everything, with a marker in each of her names and texts."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from protos import lms_pb2 as lms
+from protos.command_pb2 import CreateSession, PutChunk
+from tests.lms_cluster.course import TUTOR, Course, at, token
+
+HER = "zqxuser"
+HOUR_MS = 3_600_000
+
+
+def erase(course: Course, username: str = "", past_term: int = 0, by: str = "root") -> lms.PostResponse:
+    return course.accepted(by, erase=preview(course, username, past_term, by).request)
+
+
+def preview(course: Course, username: str = "", past_term: int = 0, by: str = "root") -> lms.Erasure:
+    wanted = lms.Filter(person=username, past_term=past_term)
+    return course.get(by, lms.KIND_ERASURE, filter=wanted).items[0].erasure
+
+
+@pytest.fixture
+def marked(course: Course) -> Course:
+    """S1 is her essay, S2 and S3 are the work of her team, Q2 and Q3 are in the FAQ, and Q5 is Ann's."""
+    _enroll(course)
+    _work(course)
+    _ask(course)
+    course.announcement("The prize goes to ZQXLAST, Zqxfirst (zqxuser, once zqxformer).")
+    course.accepted("root", reveal={"query_id": "Q1", "reason": "Zqxfirst Zqxlast has complained."})
+    course.refused("grace", grant_extension={"assignment_id": "A1", "student": "zqxformer"})
+    return course
+
+
+def _enroll(course: Course) -> None:
+    row = lms.RosterRow(
+        username="zqxformer",
+        display_name="Zqxfirst Zqxmaiden",
+        role=lms.ROLE_STUDENT,
+        sourced_id="zqxnumber7",
+    )
+    cleo = lms.RosterRow(username="cleo", display_name="Cleo", role=lms.ROLE_STUDENT)
+    course.accepted("root", import_roster=lms.NewRoster(rows=[row, cleo]))
+    name = lms.NewName(username="zqxformer", new_username=HER, display_name="Zqxfirst Zqxlast")
+    course.accepted("root", rename_user=name)
+    course.accepted("", create_session=CreateSession(username=HER, token_sha256=token(HER)))
+    course.accepted("root", set_sections={"usernames": [HER, "cleo"], "sections": ["Lab"]})
+    codes = [{"username": each, "code_sha256": token(f"link of {each}")} for each in (HER, "cleo")]
+    course.accepted("root", create_link_codes={"codes": codes, "lifetime_ms": HOUR_MS})
+
+
+def _work(course: Course) -> None:
+    course.accepted(HER, read_material={"material_id": course.material("Raft", "A majority elects.")})
+    due = at(course.now_ms + HOUR_MS)
+    essay: dict[str, Any] = {"title": "Essay", "points": 20, "due": due, "attempts_max": 1}
+    essay |= {
+        "instructions": "Zqxfirst Zqxlast presents first.",
+        "rubric": [{"criterion": "All", "points": 20}],
+    }
+    course.accepted("grace", create_assignment=essay)
+    course.accepted(
+        "grace", change_assignment={"assignment_id": "A1", "assignment": {**essay, "title": "Text"}}
+    )
+    later = at(course.now_ms + 2 * HOUR_MS)
+    course.accepted("grace", grant_extension={"assignment_id": "A1", "student": HER, "due": later})
+    course.accepted("", remind_of_due={"assignment_id": "A1", "student": HER})
+    file = course.upload(HER, b"zqxessayfile", "zqxfilename.txt")
+    course.accepted(HER, submit={"assignment_id": "A1", "text": "zqxessay", "files": [file]})
+    course.accepted("grace", allow_attempt={"assignment_id": "A1", "student": HER})
+    marks = course.upload("grace", b"zqxfeedbackfile", "marks.txt")
+    grade = {"submission_id": "S1", "points": 15, "rubric": [{"criterion": "All", "points": 15}]}
+    course.accepted("grace", grade={**grade, "feedback": "zqxfeedback", "files": [marks], "release": True})
+    course.accepted(HER, request_regrade={"assignment_id": "A1", "reason": "zqxregrade"})
+    course.accepted("grace", "reply-to-her", reply_regrade={"regrade_id": "R1", "text": "zqxreply"})
+    course.accepted("grace", grade={**grade, "version": 1, "feedback": "zqxdraft"})
+    project = course.assignment()
+    course.accepted("grace", set_teams={"assignment_id": project, "teams": [{"members": [HER, "bob"]}]})
+    shared = course.upload(HER, b"our project", "zqxfirst_zqxlast.txt")
+    work = {"assignment_id": project, "text": "By Zqxfirst Zqxlast and Bob.", "files": [shared]}
+    course.accepted(HER, submit=work)
+    questions = [{"text": "1 + 1?", "points": 1, "number": "2"}]
+    quiz = {"title": "Quiz", "points": 1, "due": due, "cutoff": due, "quiz": {"questions": questions}}
+    course.accepted("grace", create_assignment=quiz)
+    course.accepted(HER, answer_quiz={"assignment_id": "A3", "attempt": 1, "number": "2"})
+    course.upload(HER, b"zqxunattached")
+    course.upload("grace", b"zqxuser,15", "staged import")
+    course.accepted("", put_chunk=PutChunk(data=b"zqxunfinished"))
+
+
+def _ask(course: Course) -> None:
+    private = course.question(HER, text="zqxprivate", private=True)
+    course.accepted("grace", answer={"query_id": private, "text": "zqxanswer"})
+    course.accepted(HER, follow_up={"query_id": private, "text": "zqxfollowup"})
+    for text in ("Why zqxcommon a quorum?", "Why zqxreworded a leader?"):
+        question = course.question(HER, text=text)
+        course.accepted("grace", answer={"query_id": question, "text": "zqxearlier"})
+        course.accepted("grace", answer={"query_id": question, "text": "For safety.", "publish": True})
+    course.accepted("grace", reword_question={"query_id": "Q3", "text": "Why is there a leader?"})
+    cited = {"material_id": "M1", "quote": "A majority elects."}
+    answer = {"text": "A majority elects.", "citations": [cited], "parts": [{"question": "zqxpart"}]}
+    tutored = course.question(HER, TUTOR, "zqxtutor")
+    course.accepted("", record_tutor_answer={"query_id": tutored, "answer": answer})
+    course.accepted(HER, rate={"query_id": tutored, "rating": lms.RATING_HELPFUL})
+    course.accepted("grace", endorse={"query_id": tutored})
+    from_faq = {"material_id": "Q2", "heading": "Why zqxcommon a quorum?", "quote": "For safety."}
+    answer = {"text": "For safety.", "citations": [from_faq]}
+    course.accepted("", record_tutor_answer={"query_id": course.question("ann", TUTOR), "answer": answer})
+    course.accepted("ann", rate={"query_id": "Q5", "rating": lms.RATING_HELPFUL})

@@ -1,0 +1,57 @@
+"""A user's own data."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+
+import pytest
+
+from lms_cluster.classroom.permissions import principal_of
+from lms_cluster.classroom.privacy.export import own_data, own_file
+from lms_cluster.errors import LmsError
+from tests.lms_cluster.classroom.privacy.conftest import HER
+from tests.lms_cluster.course import HASH, Course, token
+from tests.markers import markers_in
+
+
+def exported(course: Course, username: str) -> bytes:
+    with course.classroom.reading():
+        return own_data(principal_of(token(username)))
+
+
+def test_it_has_her_data_without_drafts_of_grades_and_secrets(marked: Course) -> None:
+    data = exported(marked, HER)
+    names = "user former first last number filename"
+    texts = "essay feedback regrade reply private answer followup common reworded earlier tutor part"
+    assert markers_in(data) == {f"zqx{each}" for each in f"{names} {texts}".split()}
+    assert token(HER).hex().encode() not in data
+    assert HASH.encode() not in exported(marked, "ann")
+    (grade, *_) = json.loads(data)["grade_version"]
+    assert (grade["submission"], grade["points"], grade["grader"]) == ("S1", 15, "Grace")
+    assert grade["released_at"] == "2027-01-15T08:00:00+00:00"
+
+
+def test_nobody_else_gets_her_questions(marked: Course) -> None:
+    for username in ("bob", "grace", "root"):
+        assert "query" not in json.loads(exported(marked, username))
+    assert [row["id"] for row in json.loads(exported(marked, "ann"))["query"]] == ["Q5"]
+
+
+def test_a_draft_for_work_that_was_not_handed_in_does_not_show(course: Course) -> None:
+    assignment = course.assignment()
+    before = exported(course, "ann")
+    marks = course.upload("grace", b"marks")
+    course.accepted("grace", grade={"assignment_id": assignment, "student": "ann", "files": [marks]})
+    assert exported(course, "ann") == before
+    with course.classroom.reading(), pytest.raises(LmsError):
+        own_file(principal_of(token("ann")), marks.sha256)
+
+
+def test_only_she_gets_her_files(marked: Course) -> None:
+    with marked.classroom.reading():
+        for content in (b"zqxessayfile", b"zqxfeedbackfile"):
+            sha256 = hashlib.sha256(content).hexdigest()
+            assert own_file(principal_of(token(HER)), sha256).size == len(content)
+            with pytest.raises(LmsError):
+                own_file(principal_of(token("bob")), sha256)

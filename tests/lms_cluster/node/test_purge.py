@@ -1,0 +1,58 @@
+"""After an erasure, every node removes the data from its own files."""
+
+from __future__ import annotations
+
+import shutil
+from pathlib import Path
+
+import pytest
+
+from lms_cluster.node import purge
+from protos import lms_pb2 as lms
+from tests.lms_cluster.cluster import NODES, RunningCluster, eventually, refusal
+from tests.markers import markers_below
+
+
+async def test_no_file_of_any_node_keeps_an_erased_person(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    for name, seconds in (("POLL_SECONDS", 0.05), ("SETTLE_SECONDS", 0.05), ("STRAGGLER_SECONDS", 0.1)):
+        monkeypatch.setattr(purge, name, seconds)
+    cluster = RunningCluster(tmp_path)
+    await cluster.start()
+    try:
+        root = (await cluster.populate())["root"]
+        await root.post(name=lms.NewName(username="ada", new_username="ada", display_name="Zqxada Zqxlace"))
+        ada = await cluster.login("ada")
+        await ada.upload(b"zqxupload " * 30_000)
+        question = lms.NewQuery(text="zqxquestion", recipient=lms.RECIPIENT_INSTRUCTOR)
+        await ada.post(query=question)
+        await ada.get("n3", kind=lms.KIND_QUERY)
+        await cluster.stop_node("n3")
+        shutil.copytree(tmp_path / "n3", tmp_path / "copy")
+        (tmp_path / "copy").rename(tmp_path / "n3" / "damaged-1")
+        (tmp_path / "n3" / "snapshots" / "incoming-1").write_bytes(b"zqxsnapshot")
+        assert {name.split("/")[0] for name in markers_below(tmp_path)} == set(NODES)
+
+        (shown,) = (await root.get(kind=lms.KIND_ERASURE, filter=lms.Filter(person="ada"))).items
+        await root.post(erasure=shown.erasure.request)
+
+        async def are_purged() -> bool:
+            return all((tmp_path / node_id / purge.PURGED_FILE).exists() for node_id in cluster.nodes)
+
+        await eventually(are_purged)
+        assert (await refusal(ada.post(query=question))).reason == "SESSION_ENDED"
+        await cluster.start_node("n3")
+        await eventually(are_purged)
+        assert markers_below(tmp_path) == {}
+        await root.post("n3", user=lms.NewUser(username="new", display_name="New", role=lms.ROLE_STUDENT))
+
+        async def agree() -> bool:
+            request = lms.GetClusterStatusRequest(with_state_hash=True)
+            admins = map(cluster.admin, NODES)
+            statuses = [await each.GetClusterStatus(request, metadata=cluster.secret) for each in admins]
+            return len({status.state_hash for status in statuses}) == 1
+
+        await eventually(agree)
+    finally:
+        await cluster.stop()
