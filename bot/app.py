@@ -29,6 +29,7 @@ from bot.core.engine import Engine
 from bot.core.messages import Adapter, Incoming, Role
 from bot.core.shown_answers import ShownAnswers
 from bot.draft_reminders import DraftReminders
+from bot.erased_people import ErasedPeople
 from bot.notifier import Notifier
 from bot.store import BotStore
 from bot.transcript_player import ScriptAdapter, Transcript
@@ -38,6 +39,7 @@ log = logging.getLogger(__name__)
 
 STORE_FILE = "bot.db"
 INBOX_FILE = "inbox.db"
+HISTORY_FILE = "history"
 GREETING = "/start"
 REPEAT_QUESTION = ""  # an empty message repeats the question of the open dialog
 DEFAULT_CHAT = "you"
@@ -74,6 +76,7 @@ async def run_adapter(
     active_only: bool = False,
     with_alerts: bool = False,
     absences: Absences | None = None,
+    erased: ErasedPeople | None = None,
     clock: Callable[[], float] = time.time,
 ) -> None:
     """Run the adapter until it ends. Raises what `adapter.run` raises.
@@ -109,9 +112,14 @@ async def run_adapter(
             after_absence, adapter=adapter.name, store=store, engine=engine, calendar=classroom.calendar
         )
         background.append(asyncio.ensure_future(absences(ask)))
+    if erased is not None:
+        erased.turn = engine.turn
+        background.append(asyncio.create_task(erased.run()))
     running = asyncio.create_task(adapter.run(handle))
     try:
         await asyncio.shield(running)
+        if erased is not None:
+            await erased.check_briefly()
     finally:
         # The adapter is still running, so a notification that is being sent can be finished.
         for task in background:
@@ -121,6 +129,13 @@ async def run_adapter(
         await notifier.stop()
         running.cancel()
         await asyncio.wait({running})
+
+
+async def forget_erased(classroom: Classroom, store: BotStore, state: Path) -> ErasedPeople:
+    """Forgets those who were erased while the bot was down. The result goes on in `run_adapter`."""
+    erased = ErasedPeople(classroom.client, store, state / HISTORY_FILE)
+    await erased.check_briefly()
+    return erased
 
 
 @dataclass(frozen=True, slots=True)
@@ -152,6 +167,7 @@ async def run_console(config: Config, state: Path, options: ConsoleOptions) -> i
     store = BotStore(state / STORE_FILE, ConsoleAdapter.name)
     try:
         async with open_classroom(config) as classroom:
+            erased = await forget_erased(classroom, store, state)
             if options.user and options.password:
                 await sign_in(classroom.client, store, chat, options.user, options.password)
             completer = Completer(classroom.registry, time.monotonic)
@@ -170,7 +186,7 @@ async def run_console(config: Config, state: Path, options: ConsoleOptions) -> i
 
             adapter = ConsoleAdapter(
                 chat,
-                PromptLines(state / "history", partial(may_hold_secret, classroom.registry), styled)
+                PromptLines(state / HISTORY_FILE, partial(may_hold_secret, classroom.registry), styled)
                 if interactive
                 else PipedLines(sys.stdin.buffer),
                 JsonPrinter(output)
@@ -183,7 +199,8 @@ async def run_console(config: Config, state: Path, options: ConsoleOptions) -> i
                 language=language,
                 languages=languages,
             )
-            await run_adapter(adapter, classroom, store, active_only=True, with_alerts=True)
+            adapter.on_saved = store.keep_download
+            await run_adapter(adapter, classroom, store, erased=erased, active_only=True, with_alerts=True)
             return 1 if output.gone or (options.strict and adapter.refused) else 0
     finally:
         store.close()
@@ -219,6 +236,7 @@ async def run_telegram(config: Config, state: Path, settings: TelegramSettings) 
     store = BotStore(state / STORE_FILE, TelegramAdapter.name)
     try:
         async with open_classroom(config) as classroom:
+            erased = await forget_erased(classroom, store, state)
             adapter = TelegramAdapter(
                 settings.token,
                 settings.base_url or None,
@@ -228,7 +246,9 @@ async def run_telegram(config: Config, state: Path, settings: TelegramSettings) 
                 receiver,
                 settings.file_bytes_max,
             )
-            await run_adapter(adapter, classroom, store, with_alerts=True, absences=adapter.absences.report)
+            await run_adapter(
+                adapter, classroom, store, erased=erased, with_alerts=True, absences=adapter.absences.report
+            )
     finally:
         store.close()
 

@@ -6,10 +6,11 @@ event stream has a table of its own, because the notifier writes it.
 
 from __future__ import annotations
 
+import copy
 import json
 import os
 import sqlite3
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import asdict, dataclass
 from pathlib import Path
@@ -94,6 +95,13 @@ CREATE TABLE overview (
     # The documents also have new fields, which earlier releases cannot read.
     """
 CREATE TABLE alert (adapter TEXT NOT NULL, chat TEXT NOT NULL, problem BLOB NOT NULL);
+CREATE TABLE download (
+    path TEXT PRIMARY KEY,
+    adapter TEXT NOT NULL,
+    chat TEXT NOT NULL,
+    username TEXT NOT NULL
+);
+CREATE TABLE erasure (one INTEGER PRIMARY KEY, time_ms INTEGER NOT NULL);
 """,
 )
 """The first one upgrades a file from _SCHEMA_VERSION to the next version, and so on."""
@@ -372,6 +380,82 @@ class BotStore:
             "INSERT OR REPLACE INTO told (adapter, chat, username, cursor, ahead) VALUES (?, ?, ?, ?, ?)",
             (self._adapter, chat, username, notified.cursor, json.dumps(sorted(notified.ahead))),
         )
+
+    # --- erasures ---
+
+    def keep_download(self, chat: str, path: Path) -> None:
+        """A file was saved on this machine for the user of the chat."""
+        self._database.execute(
+            "INSERT OR REPLACE INTO download (path, adapter, chat, username)"
+            " SELECT ?, adapter, chat, username FROM chat WHERE adapter = ? AND chat = ?",
+            (str(path.absolute()), self._adapter, chat),
+        )
+
+    def downloads_of(self, usernames: Container[str]) -> list[Path]:
+        rows = self._database.execute("SELECT path, username FROM download")
+        return [Path(path) for path, username in rows if username in usernames]
+
+    def of_all_adapters(self) -> Iterator[BotStore]:
+        """They share this store's connection."""
+        for (adapter,) in self._database.execute("SELECT DISTINCT adapter FROM chat").fetchall():
+            store = copy.copy(self)
+            store._adapter = adapter
+            yield store
+
+    def chats(self) -> list[str]:
+        rows = self._database.execute("SELECT chat FROM chat WHERE adapter = ?", (self._adapter,))
+        return [chat for (chat,) in rows]
+
+    def usernames_in(self, chat: str) -> set[str]:
+        return {
+            username
+            for table in self._tables_with("username")
+            for (username,) in self._database.execute(
+                f"SELECT username FROM {table} WHERE adapter = ? AND chat = ?",  # noqa: S608
+                (self._adapter, chat),
+            )
+        }
+
+    def forget_users(self, chat: str, usernames: Iterable[str], is_about_them: Callable[[str], bool]) -> None:
+        """Deletes their rows but the chat's state, and the commands for replies that are about them."""
+        for key in ((self._adapter, chat, username) for username in usernames):
+            theirs = "WHERE adapter = ? AND chat = ? AND username = ?"
+            for table in self._tables_with("username") - {"chat"}:
+                self._database.execute(f"DELETE FROM {table} {theirs}", key)  # noqa: S608
+        replies = "SELECT number, begun FROM on_reply WHERE adapter = ? AND chat = ?"
+        for number, command in self._database.execute(replies, (self._adapter, chat)).fetchall():
+            if is_about_them(command):
+                self._database.execute("DELETE FROM on_reply WHERE number = ?", (number,))
+
+    def forget_chat(self, chat: str) -> None:
+        self._database.execute("BEGIN IMMEDIATE")
+        for table in self._tables_with("chat"):
+            self._database.execute(
+                f"DELETE FROM {table} WHERE adapter = ? AND chat = ?",  # noqa: S608
+                (self._adapter, chat),
+            )
+        self._database.execute("COMMIT")
+
+    def _tables_with(self, column: str) -> set[str]:
+        rows = self._database.execute(
+            "SELECT tables.name FROM sqlite_master AS tables, pragma_table_info(tables.name) AS columns"
+            " WHERE tables.type = 'table' AND columns.name = ?",
+            (column,),
+        )
+        return {table for (table,) in rows}
+
+    def last_erasure_ms(self) -> int:
+        """Of `finish_erasure`; 0 before the first."""
+        row = self._database.execute("SELECT time_ms FROM erasure").fetchone()
+        return int(row[0]) if row else 0
+
+    def finish_erasure(self, time_ms: int) -> None:
+        """Leaves nothing of deleted rows in the files. Sent files go too: their keys have names."""
+        self._database.execute("DELETE FROM sent_file")
+        self._database.execute("VACUUM")
+        is_busy, _, _ = self._database.execute("PRAGMA wal_checkpoint(TRUNCATE)").fetchone()
+        if not is_busy:
+            self._database.execute("INSERT OR REPLACE INTO erasure (one, time_ms) VALUES (1, ?)", (time_ms,))
 
 
 def _session(token: str, username: str, role: str, document: dict[str, Any]) -> Session:

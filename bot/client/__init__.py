@@ -45,6 +45,7 @@ from bot.client.grading import (
     Statistics,
     staged_import,
 )
+from bot.client.personal_data import Erasure, OwnData, PersonalDataCalls
 from bot.client.questions import (
     Answer,
     Citation,
@@ -87,6 +88,7 @@ from bot.core.errors import LmsError
 
 class LmsClient(
     UserCalls,
+    PersonalDataCalls,
     CourseworkCalls,
     TeamCalls,
     AnnouncementCalls,
@@ -128,6 +130,7 @@ __all__ = [
     "CorrectedWord",
     "CourseTotal",
     "EarlierFile",
+    "Erasure",
     "Event",
     "Extension",
     "ExtraAttempts",
@@ -151,6 +154,7 @@ __all__ = [
     "NodeStatus",
     "NumberCount",
     "Outdated",
+    "OwnData",
     "Page",
     "Part",
     "Progress",

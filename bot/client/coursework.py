@@ -330,12 +330,19 @@ class CourseworkCalls(Calls):
             parts = _upload_parts(file, content)
             return await stub.Upload(parts, timeout=seconds, metadata=self._bearer)
 
-        response = await self._nodes.call(attempt, TRANSFER_SECONDS)
+        try:
+            response = await self._nodes.call(attempt, TRANSFER_SECONDS)
+        except LmsError as error:
+            # An erasure deletes all unfinished uploads.
+            if error.reason != "FILE_INCOMPLETE":
+                raise
+            response = await self._nodes.call(attempt, TRANSFER_SECONDS)
         return file_from(response.file)
 
     async def download(self, item_id: str, sha256: str = "") -> tuple[File, bytes]:
-        request = lms_pb2.DownloadRequest(item_id=item_id, sha256=sha256)
+        return await self._download(lms_pb2.DownloadRequest(item_id=item_id, sha256=sha256))
 
+    async def _download(self, request: lms_pb2.DownloadRequest) -> tuple[File, bytes]:
         async def attempt(stub: LmsServiceAsyncStub, seconds: float) -> tuple[File, bytes]:
             call = stub.Download(request, timeout=seconds, metadata=self._bearer)
             try:

@@ -82,6 +82,8 @@ class ConsoleAdapter:
         self._lines = lines
         self._printer = printer
         self._downloads = downloads
+        self.on_saved: Callable[[str, Path], None] = lambda chat, path: None
+        """Called with a chat and the file that was saved for it."""
         self._strict = strict
         self._opening = opening
         self._completions = completions
@@ -288,7 +290,7 @@ class ConsoleAdapter:
         self._messages[chat].add(message, reply)
         if reply.secret_next:
             self._asked_secret[chat] = reply
-        files = tuple([await self._save(file) for file in reply.files])
+        files = tuple([await self._save(chat, file) for file in reply.files])
         printed = PrintedReply(chat, message, replace(reply, text=text), files, other_chat=chat != self._chat)
         self._printer.reply(printed)
         return (message,)
@@ -311,11 +313,13 @@ class ConsoleAdapter:
     def sign_in_link(self, code: str) -> str:
         return f"/start {code}"
 
-    async def _save(self, file: OutgoingFile) -> SavedFile:
+    async def _save(self, chat: str, file: OutgoingFile) -> SavedFile:
         try:
-            return SavedFile(file, await local.save_file(self._downloads, file))
+            path = await local.save_file(self._downloads, file)
         except OSError as error:
             return SavedFile(file, None, error.strerror or type(error).__name__)
+        self.on_saved(chat, path)
+        return SavedFile(file, path)
 
     def _remark(self, text: str) -> None:
         self._printer.remark(self._chat, text)

@@ -8,6 +8,7 @@ from dataclasses import replace
 
 from bot.client import LmsError, Session, User
 from bot.commands.chat import router
+from bot.commands.chat.own_data import EXPORT, export
 from bot.commands.common import arguments
 from bot.commands.common.replies import button, card, menu_button, saved_card
 from bot.commands.routing import Chat
@@ -227,10 +228,25 @@ async def logout(chat: Chat, values: Values) -> Reply:
     )
 
 
-@router.command("whoami", N_("who is signed in here"), "/whoami", EVERYONE, aside=True)
+def _export(word: str) -> bool:
+    if word.strip().lower() != EXPORT:
+        raise BadValue(phrases.not_a_choice(word))
+    return True
+
+
+@router.command(
+    "whoami",
+    N_("who is signed in here; with export, download all your data"),
+    "/whoami export",
+    EVERYONE,
+    Arg("export", N_("Type export to download all your data."), parse=_export, required=False),
+    aside=True,
+)
 async def whoami(chat: Chat, values: Values) -> Reply:
     if chat.role is Role.ANYONE:
         return card(_("Nobody is signed in here."), buttons=[menu_button("login")])
+    if values["export"]:
+        return await export(chat)
     user = await chat.lms.account()
     # It may have changed in another chat.
     chat.change_role(Role(user.role), administers=user.administers)
@@ -240,6 +256,7 @@ async def whoami(chat: Chat, values: Values) -> Reply:
         *([_NO_PASSWORD_YET] if user.without_password else []),
         buttons=[
             menu_button("password") if user.without_password else button(_("Change password"), "password"),
+            button(_("Download my data"), "whoami", EXPORT),
             menu_button("logout"),
         ],
     )

@@ -8,21 +8,26 @@ import stat
 import unicodedata
 import zipfile
 import zlib
-from collections.abc import Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from datetime import datetime
+from typing import TypeVar
 
 from bot.core.command import BadFiles
 from bot.core.i18n import _, megabytes
 from bot.core.phrases import shorten
 
+ARCHIVE_BYTES_MAX = 48 * 1024 * 1024
+"""Telegram accepts files of 50 MB from bots."""
 MEMBERS_MAX = 5_000
 UNPACKED_BYTES_MAX = 200 * 1024 * 1024
 NAME_BYTES_MAX = 100
 """Of a file or folder, because Windows limits whole paths to 260 characters."""
 SUFFIX_BYTES_MAX = 16
 METHODS = (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED)
+
+Member = TypeVar("Member")
 
 _FORBIDDEN = re.compile(r'[<>:"/\\|?*\x00-\x1f\x7f-\x9f\ud800-\udfff]')
 _RESERVED = frozenset(
@@ -95,6 +100,24 @@ class ArchiveWriter:
 def packed_size(path: str, size: int) -> int:
     """The bytes that a file takes in an archive of ArchiveWriter, or a little less."""
     return size + 2 * len(path.encode()) + 128
+
+
+def divided(members: Iterable[Member], size_of: Callable[[Member], int], used: int = 0) -> list[list[Member]]:
+    """The members of each archive. `used`: the bytes of other files in the first one."""
+    archives: list[list[Member]] = [[]]
+    for member in members:
+        size = size_of(member)
+        if used and used + size > ARCHIVE_BYTES_MAX:
+            archives.append([])
+            used = 0
+        archives[-1].append(member)
+        used += size
+    return archives
+
+
+def numbered(name: str, suffix: str, number: int, count: int) -> str:
+    """ "A1-submissions.zip", or "A1-submissions-2-of-3.zip"."""
+    return f"{name}{suffix}" if count == 1 else f"{name}-{number}-of-{count}{suffix}"
 
 
 @dataclass(frozen=True, slots=True)

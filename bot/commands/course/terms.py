@@ -217,14 +217,14 @@ async def show_term(chat: Chat, values: Values) -> Reply:
             raise BadValue(_("You are not in the class of the current term."))
         chat.show_term(0, "")
         return card(_("You see the current term."), buttons=[menu_button("assignments")])
-    term = _named(past, values["term"])
-    chat.show_term(int(term.id), _label(term))
+    term = await past_term_named(chat, values["term"])
+    chat.show_term(int(term.id), term_label(term))
     buttons = [menu_button("assignments")]
     if chat.role is Role.INSTRUCTOR:
         buttons += [menu_button("submissions"), button(_("Gradebook"), "gradebook")]
     if len(past) < len(terms):
         buttons.append(button(_("Current term"), "term", CURRENT))
-    return card(_label(term), _described(chat, term), buttons=buttons)
+    return card(term_label(term), _described(chat, term), buttons=buttons)
 
 
 def _list(chat: Chat, terms: Sequence[Term], past: Sequence[Term]) -> Reply:
@@ -232,9 +232,9 @@ def _list(chat: Chat, terms: Sequence[Term], past: Sequence[Term]) -> Reply:
         return card(_("There is no past term."), buttons=[menu_button("assignments")])
     return card(
         _("Terms"),
-        *(f"{term.id}: {_label(term)}, {_described(chat, term)}" for term in terms),
+        *(f"{term.id}: {term_label(term)}, {_described(chat, term)}" for term in terms),
         buttons=[
-            *(button(_("Show {term}", term=_label(term)), "term", term.id) for term in past),
+            *(button(_("Show {term}", term=term_label(term)), "term", term.id) for term in past),
             *([button(_("Current term"), "term", CURRENT)] if len(past) < len(terms) else []),
         ],
     )
@@ -250,15 +250,16 @@ def _described(chat: Chat, term: Term) -> str:
     return ", ".join([_("ended {when}", when=chat.calendar.absolute(term.ended_at)), *sizes])
 
 
-def _label(term: Term) -> str:
+def term_label(term: Term) -> str:
     return term.name or _("Term {number}", number=term.id)
 
 
-def _named(terms: Sequence[Term], words: str) -> Term:
+async def past_term_named(chat: Chat, words: str) -> Term:
     """By number or name. Raises BadValue."""
+    terms = [term for term in await _terms(chat) if term.ended_at is not None]
     wanted = words.casefold()
-    found = [term for term in terms if wanted in {term.id, _label(term).casefold()}]
-    found = found or [term for term in terms if wanted in _label(term).casefold()]
+    found = [term for term in terms if wanted in {term.id, term_label(term).casefold()}]
+    found = found or [term for term in terms if wanted in term_label(term).casefold()]
     if len(found) != 1:
         raise BadValue(_("There is no past term {term}. /term lists them.", term=phrases.shorten(words)))
     return found[0]

@@ -5,7 +5,7 @@ from bot.core.i18n import N_
 
 _COMMANDS = (
     *("users", "adduser", "importusers", "linkcode", "resetpassword", "disable", "enable", "rename"),
-    *("audit", "newterm", "linkgroup", "unlinkgroup", "groupquiz"),
+    *("erase", "audit", "newterm", "linkgroup", "unlinkgroup"),
 )
 TOPIC = Topic(6, "people", N_("People"), _COMMANDS)
 router = Router(TOPIC)

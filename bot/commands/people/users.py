@@ -116,7 +116,7 @@ async def _sign_in_link(chat: Chat, username: str) -> list[Text | str]:
     try:
         link = await _new_link(chat, username)
     except LmsError as error:
-        log.info("no link for %s: %s %s", username, error.code, error.reason)
+        log.info("no link for a new user: %s %s", error.code, error.reason)
         return [_("The sign-in link could not be created.")]
     return one_link(chat, link)
 

@@ -8,7 +8,7 @@ from dataclasses import replace
 from bot.client import User
 from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment
 from bot.commands.common import csv_files, people
-from bot.commands.common.archives import ArchiveWriter, packed_size
+from bot.commands.common.archives import ArchiveWriter, divided, numbered, packed_size
 from bot.commands.common.replies import all_pages, button, card
 from bot.commands.routing import Chat
 from bot.commands.submissions import router
@@ -24,8 +24,6 @@ from bot.core.command import INSTRUCTORS, Arg, BadValue, Values
 from bot.core.i18n import N_, _, megabytes, ngettext
 from bot.core.messages import Button, OutgoingFile, Reply
 
-ARCHIVE_BYTES_MAX = 48 * 1024 * 1024
-"""Telegram accepts files of 50 MB from bots."""
 DOWNLOAD_BYTES_MAX = 1024 * 1024 * 1024
 """For one command. A button continues."""
 ANNOUNCED_BYTES_MIN = 16 * 1024 * 1024
@@ -74,8 +72,12 @@ async def download(chat: Chat, values: Values) -> Reply:
     if not left and not assignment.past_term:
         missing = await _missing(chat, {each.student for each in work})
     sheets = await _sheets(chat, assignment.id, folders[:chosen], missing)
-    room = ARCHIVE_BYTES_MAX - sum(packed_size(name, len(sheet)) for name, sheet in sheets.items())
-    archives = _divided([file for each in files[:chosen] for file in each], room)
+    used = sum(packed_size(name, len(sheet)) for name, sheet in sheets.items())
+    archives = divided(
+        [file for each in files[:chosen] for file in each],
+        lambda file: packed_size(file.path, file.size),
+        used,
+    )
     size = sum(file.size for part in archives for file in part)
     headline = phrases.item_label(assignment.id, assignment.title)
     summary = ngettext(
@@ -106,7 +108,7 @@ async def _send_all_but_last(
 ) -> OutgoingFile:
     """Returns the last archive, for the reply. Only one is in memory at a time."""
     for number, files in enumerate(archives, start=1):
-        name = _numbered(f"{assignment_id}-submissions", ".zip", number, len(archives))
+        name = numbered(f"{assignment_id}-submissions", ".zip", number, len(archives))
         content = await _archive(chat, files, sheets if number == 1 else {})
         archive = OutgoingFile(name, "application/zip", content)
         if number < len(archives):
@@ -132,7 +134,7 @@ async def _sheets(
     rows = sheet_rows(assignment_id, folders, missing, by_submission, chat.calendar)
     sheets = csv_files.write_in_parts(rows)
     return {
-        _numbered(f"{assignment_id}-grades", ".csv", number, len(sheets)): sheet
+        numbered(f"{assignment_id}-grades", ".csv", number, len(sheets)): sheet
         for number, sheet in enumerate(sheets, start=1)
     }
 
@@ -178,24 +180,6 @@ def _count_within_limit(files: Sequence[Sequence[SubmittedFile]]) -> int:
         if size > DOWNLOAD_BYTES_MAX and count:
             return count
     return len(files)
-
-
-def _divided(files: Sequence[SubmittedFile], room: int) -> list[list[SubmittedFile]]:
-    """The files of each archive. `room`: in the first one, beside the CSV files."""
-    archives: list[list[SubmittedFile]] = [[]]
-    for file in files:
-        size = packed_size(file.path, file.size)
-        if size > room and room < ARCHIVE_BYTES_MAX:
-            archives.append([])
-            room = ARCHIVE_BYTES_MAX
-        archives[-1].append(file)
-        room -= size
-    return archives
-
-
-def _numbered(name: str, suffix: str, number: int, count: int) -> str:
-    """ "A1-submissions.zip", or "A1-submissions-2-of-3.zip"."""
-    return f"{name}{suffix}" if count == 1 else f"{name}-{number}-of-{count}{suffix}"
 
 
 def _coming(archives: int) -> str:

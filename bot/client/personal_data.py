@@ -1,0 +1,82 @@
+"""The export and the erasure of a person's data."""
+
+from __future__ import annotations
+
+import json
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import Any
+
+import grpc
+
+from bot.client.connection import Unreachable
+from bot.client.coursework import CourseworkCalls
+from bot.client.types import Receipt, from_message
+from bot.client.users import User
+from protos import lms_pb2
+
+ERASURE_SECONDS = 60.0
+"""An erasure reads every text of the classroom."""
+PREVIEW_SECONDS = 15.0
+STATUS_SECONDS = 1.0
+
+OwnData = dict[str, list[dict[str, Any]]]
+"""Rows by table."""
+
+
+@dataclass(frozen=True, slots=True)
+class Erasure:
+    """What an erasure would remove."""
+
+    request: str
+    """For `erase`, as a text that a dialog can store."""
+    count: int
+    people: tuple[User, ...]
+    """The first few."""
+    submissions: int
+    files: int
+    shared_submissions: int
+    """These stay."""
+    returned: int
+    """Students of the term who stay, because they were also in a later one."""
+    naming_materials: tuple[str, ...]
+
+
+class PersonalDataCalls(CourseworkCalls):
+    async def own_data(self) -> OwnData:
+        _file, content = await self._download(lms_pb2.DownloadRequest(own_data=True))
+        data: OwnData = json.loads(content)
+        return data
+
+    async def own_file(self, sha256: str) -> bytes:
+        """One that a row of `own_data` has as "file_sha256"."""
+        _file, content = await self._download(lms_pb2.DownloadRequest(own_data=True, sha256=sha256))
+        return content
+
+    async def preview_erasure(self, *, username: str = "", past_term: int = 0) -> Erasure | None:
+        """Of one person, or of the students of a past term. None if nobody of that term is left."""
+        wanted = lms_pb2.Filter(person=username, past_term=past_term)
+        request = lms_pb2.GetRequest(kind=lms_pb2.KIND_ERASURE, filter=wanted)
+        response = await self._nodes.call(
+            lambda stub, seconds: stub.Get(request, timeout=seconds, metadata=self._bearer), PREVIEW_SECONDS
+        )
+        if not response.items:
+            return None
+        found = response.items[0].erasure
+        return from_message(Erasure, found, request=found.request.SerializeToString().hex())
+
+    async def erase(self, request_id: str, request: str) -> Receipt[int]:
+        """Returns the number of people. Raises LmsError ABORTED if they are not those of the preview."""
+        new = lms_pb2.NewErasure.FromString(bytes.fromhex(request))
+        response = await self._post(lms_pb2.PostRequest(request_id=request_id, erasure=new), ERASURE_SECONDS)
+        return Receipt(response.changed, response.index, response.term)
+
+    async def last_erasure_ms(self) -> int:
+        """Its time, by the first node that answers. 0 if there was none, or no node answers."""
+        for node_id in dict.fromkeys([self._nodes.preferred, *self._nodes.addresses]):
+            with suppress(Unreachable, grpc.aio.AioRpcError):
+                await self._nodes.connected(node_id)
+                request = lms_pb2.GetClusterStatusRequest()
+                status = await self._nodes.admin(node_id).GetClusterStatus(request, timeout=STATUS_SECONDS)
+                return status.last_erasure_ms
+        return 0

@@ -1,0 +1,103 @@
+"""/whoami export: everything that is stored about the user, as a zip archive."""
+
+from __future__ import annotations
+
+import json
+from collections import defaultdict
+from collections.abc import Iterator
+from dataclasses import asdict, dataclass
+
+from bot.client import OwnData
+from bot.commands.common.archives import (
+    ArchiveWriter,
+    NamesInFolder,
+    divided,
+    numbered,
+    packed_size,
+    portable_name,
+)
+from bot.commands.common.replies import card
+from bot.commands.routing import Chat
+from bot.core.i18n import _
+from bot.core.messages import OutgoingFile, Reply
+
+EXPORT = "export"
+
+
+@dataclass(frozen=True, slots=True)
+class _Member:
+    path: str
+    size: int
+    content: bytes = b""
+    sha256: str = ""
+    """Instead of `content`: the file that is downloaded."""
+
+
+async def export(chat: Chat) -> Reply:
+    """Sends several archives if the files are too large for one."""
+    data = await chat.lms.own_data()
+    files = list(_files(data))
+    data["chat_settings"] = [asdict(chat.settings)]
+    data["chat_draft"] = [
+        {"command": each.command, **each.words, "files": [file.name for file in each.files]}
+        for each in chat.drafts
+    ]
+    document = json.dumps(data, ensure_ascii=False, indent=2)
+    members = [_text("README.txt", _readme()), _text("data.json", document), *files]
+    parts = divided(members, lambda member: packed_size(member.path, member.size))
+    now = chat.calendar.now().astimezone(chat.calendar.zone)
+    for number, part in enumerate(parts, start=1):
+        writer = ArchiveWriter()
+        for member in part:
+            writer.add(
+                member.path, await chat.lms.own_file(member.sha256) if member.sha256 else member.content, now
+            )
+        name = numbered(f"homeroom-{chat.username}", ".zip", number, len(parts))
+        archive = OutgoingFile(name, "application/zip", writer.finish())
+        if number < len(parts):
+            await chat.send(card(name, files=[archive]))
+    return card(
+        _("Your data"),
+        _("The archive has everything that the course has stored about you, including your questions."),
+        _("Nobody is told of this export. An administrator can erase your data."),
+        files=[archive],
+    )
+
+
+def _files(data: OwnData) -> Iterator[_Member]:
+    """A folder for each submission. Rows get the paths of their files."""
+    names: dict[str, NamesInFolder] = defaultdict(NamesInFolder)
+    folders = {
+        row["id"]: f"submissions/{row['assignment']}-{row['id']}" for row in data.get("submission", ())
+    }
+    for row in data.get("submission", ()):
+        if row["text"]:
+            folder = folders[row["id"]]
+            yield _text(f"{folder}/{names[folder].unique('text.txt')}", row["text"])
+    paths: dict[tuple[str, str], str] = {}
+    for table, rows in data.items():
+        for row in (each for each in rows if "file_sha256" in each):
+            folder = folders.get(row.get("submission", ""), table)
+            folder += "/feedback" if table == "feedback_file" else ""
+            key = (folder, row["file_sha256"])
+            # Each version of a grade repeats its files.
+            if key not in paths:
+                paths[key] = f"{folder}/{names[folder].unique(portable_name(row.get('name', '')))}"
+                yield _Member(paths[key], row["file_size"], sha256=row["file_sha256"])
+            row["path"] = paths[key]
+
+
+def _text(path: str, text: str) -> _Member:
+    content = text.encode()
+    return _Member(path, len(content), content)
+
+
+def _readme() -> str:
+    return _(
+        "This archive has your data from Homeroom.\n\n"
+        "submissions: a folder for each submission, with its text, its files and the feedback files.\n"
+        "data.json: your account, submissions, released grades, quiz answers, extensions, teams, regrade "
+        "requests, questions with their answers, the materials that you have opened, and your actions in the "
+        "audit log. Times are in UTC. A1 is an assignment, S1 a submission, Q1 a question, M1 a material.\n\n"
+        "It shows which questions you have asked. Keep it private.\n"
+    )

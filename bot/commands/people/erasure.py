@@ -1,0 +1,133 @@
+"""/erase: removes a person's data for good, or that of the students of a past term."""
+
+from __future__ import annotations
+
+from bot.client import Erasure
+from bot.commands.common import arguments
+from bot.commands.common.people import require_user
+from bot.commands.common.replies import card, menu_button, saved_card
+from bot.commands.course.terms import past_term_named, term_label
+from bot.commands.people import router
+from bot.commands.routing import Chat
+from bot.core import phrases
+from bot.core.command import ADMINISTRATORS, BASIS, Arg, BadValue, Card, Values
+from bot.core.i18n import N_, AnyText, _, ngettext
+from bot.core.messages import Reply, Role
+from protos.limits import TITLE_CHARACTERS_MAX
+
+
+async def preview(chat: Chat, values: Values) -> Card:
+    if bool(values["username"]) == bool(values["term"]):
+        raise BadValue(_("Name one person, as in /erase barbara, or one past term, as in /erase term=1."))
+    headline, erasure = await (_of_term if values["term"] else _of_person)(chat, values)
+    is_student = erasure.people[0].role == Role.STUDENT.value
+    reply = card(
+        *headline,
+        *(_of_students(erasure) if is_student else _of_staff()),
+        _("Full names and user names in the texts of others are replaced by [erased]."),
+        *_in_materials(erasure),
+        _("Backups, downloaded files and messages in Telegram do not change."),
+        _("This cannot be undone."),
+    )
+    return Card(reply, erasure.request)
+
+
+async def _of_person(chat: Chat, values: Values) -> tuple[list[AnyText], Erasure]:
+    user = await require_user(chat, values["username"])
+    erasure = await chat.lms.preview_erasure(username=user.username)
+    if erasure is None:
+        raise BadValue(_("There is nobody to erase."))
+    return [_("Erase {name}?", name=phrases.name_and_username(user.display_name, user.username))], erasure
+
+
+async def _of_term(chat: Chat, values: Values) -> tuple[list[AnyText], Erasure]:
+    term = await past_term_named(chat, values["term"])
+    erasure = await chat.lms.preview_erasure(past_term=int(term.id))
+    if erasure is None:
+        raise BadValue(_("There is nobody to erase."))
+    lines: list[AnyText] = [
+        ngettext(
+            "Erase {count} student of {term}?",
+            "Erase {count} students of {term}?",
+            erasure.count,
+            term=term_label(term),
+        ),
+        ", ".join(user.username for user in erasure.people),
+        *phrases.and_more(erasure.count - len(erasure.people)),
+    ]
+    if erasure.returned:
+        lines.append(
+            ngettext(
+                "{count} student is not erased, because they were also in a later term.",
+                "{count} students are not erased, because they were also in a later term.",
+                erasure.returned,
+            )
+        )
+    return lines, erasure
+
+
+def _of_students(erasure: Erasure) -> list[AnyText]:
+    lines: list[AnyText] = [
+        _(
+            "This deletes name and account, {submissions} with {files}, feedback, the messages of "
+            "regrade requests, and all questions with their answers.",
+            submissions=ngettext("{count} submission", "{count} submissions", erasure.submissions),
+            files=ngettext("{count} file", "{count} files", erasure.files),
+        ),
+        _(
+            "These stay without the name: points, quiz answers, the audit log, and FAQ entries that were "
+            "rephrased."
+        ),
+    ]
+    if erasure.shared_submissions:
+        lines.append(
+            ngettext(
+                "{count} submission stays with its files, because it is the work of a team.",
+                "{count} submissions stay with their files, because they are the work of teams.",
+                erasure.shared_submissions,
+            )
+        )
+    return lines
+
+
+def _of_staff() -> list[AnyText]:
+    return [
+        _("This deletes name and account. Group chats that they have linked are unlinked."),
+        _(
+            "These stay without the name: their materials, assignments, announcements, answers, grades "
+            "and the audit log."
+        ),
+    ]
+
+
+def _in_materials(erasure: Erasure) -> list[AnyText]:
+    if not erasure.naming_materials:
+        return []
+    return [_("The name stays in the files of {materials}.", materials=", ".join(erasure.naming_materials))]
+
+
+@router.command(
+    "erase",
+    N_("erase a person, or the students of a past term"),
+    "/erase barbara",
+    ADMINISTRATORS,
+    Arg("username", N_("Which user? Their user name."), parse=arguments.username, required=False),
+    Arg(
+        "term",
+        N_("Which past term? Its number or name."),
+        parse=arguments.bounded(TITLE_CHARACTERS_MAX),
+        required=False,
+        named=True,
+    ),
+    confirm=preview,
+    confirm_label=N_("Erase"),
+)
+async def erase(chat: Chat, values: Values) -> Reply:
+    receipt = await chat.lms.erase(chat.request_id, values[BASIS])
+    return saved_card(
+        receipt,
+        ngettext("Erased {count} person", "Erased {count} people", receipt.item),
+        _("The course servers now remove the data from their files. One that is down does so later."),
+        _("Older backups still have the data. Make a new one with /backup, and have the others deleted."),
+        buttons=[menu_button("users")],
+    )

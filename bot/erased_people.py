@@ -1,0 +1,138 @@
+"""Deletes what the bot has stored about people whom the classroom has erased.
+
+The nodes know only when the last erasure was, not whose. So after each one, the bot checks which of the users
+in its state still exist. That needs the session of an instructor or an administrator; without one, it forgets
+everybody who is not signed in.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+import re
+import sqlite3
+from collections.abc import Callable, Iterable, Set
+from contextlib import AbstractAsyncContextManager, nullcontext, suppress
+from dataclasses import replace
+from pathlib import Path
+
+from bot.client import LmsClient, LmsError, User
+from bot.core.chat_state import ChatState, Dialog
+from bot.core.messages import Role
+from bot.store import BotStore
+
+log = logging.getLogger(__name__)
+
+POLL_SECONDS = 10.0
+CHECK_SECONDS_MAX = 5.0
+"""When the bot starts or ends."""
+_USERNAME = re.compile(r"[\w.-]*\w")
+
+Turn = Callable[[str], AbstractAsyncContextManager[None]]
+"""Engine.turn."""
+
+
+class ErasedPeople:
+    """Covers the chats of all adapters in the store, because some may never run again."""
+
+    def __init__(self, client: LmsClient, store: BotStore, history: Path) -> None:
+        """`history` is the file with the lines that were typed at the console."""
+        self.turn: Turn = lambda chat: nullcontext()
+        self._client = client
+        self._store = store
+        self._history = history
+
+    async def run(self) -> None:
+        """Until it is cancelled."""
+        while True:
+            await asyncio.sleep(POLL_SECONDS)
+            await self._check()
+
+    async def check_briefly(self) -> None:
+        with suppress(TimeoutError):
+            async with asyncio.timeout(CHECK_SECONDS_MAX):
+                await self._check()
+
+    async def _check(self) -> None:
+        try:
+            erased_ms = await self._client.last_erasure_ms()
+            if erased_ms > self._store.last_erasure_ms():
+                await self._forget()
+                self._store.finish_erasure(erased_ms)
+        except (LmsError, OSError, sqlite3.OperationalError) as error:
+            log.warning("erased people are not forgotten yet: %s", error)
+
+    async def _forget(self) -> None:
+        stores = self._store.of_all_adapters()
+        chats = [(store, chat) for store in stores for chat in store.chats() if not _is_group(store, chat)]
+        known = {name for store, chat in chats for name in _usernames(store, chat)}
+        existing, staff = await self._signed_in(store.load(chat) for store, chat in chats)
+        if staff is not None:
+            existing += await staff.users_among(known)
+        gone = known - {name for user in existing for name in (user.username, *user.former_usernames)}
+        # Otherwise this may be a student's own machine, with the export that they have made.
+        if staff is not None:
+            for path in self._store.downloads_of(gone):
+                path.unlink(missing_ok=True)
+        for store, chat in chats:
+            async with self.turn(chat):
+                _forget_in(store, chat, gone)
+        if self._history.exists():
+            self._history.write_bytes(b"")
+
+    async def _signed_in(self, states: Iterable[ChatState]) -> tuple[list[User], LmsClient | None]:
+        """The users whose sessions are valid, and the client of one who may see all users."""
+        users: list[User] = []
+        staff: LmsClient | None = None
+        for session in [state.session for state in states if state.session is not None]:
+            client = self._client.as_user(session.token)
+            try:
+                users.append(await client.account())
+            except LmsError as error:
+                if error.code != "UNAUTHENTICATED":
+                    raise
+            else:
+                staff = staff if session.role is Role.STUDENT else client
+        return users, staff
+
+
+def _is_group(store: BotStore, chat: str) -> bool:
+    session = store.load(chat).session
+    return session is not None and session.role is Role.GROUP
+
+
+def _usernames(store: BotStore, chat: str) -> set[str]:
+    """Of everybody who has used the chat."""
+    state = store.load(chat)
+    dialogs = (state.dialog, state.waiting, *state.drafts, *state.repeatable)
+    owners = [each.username for each in (state.session, *dialogs) if each is not None]
+    return {*owners, *store.usernames_in(chat)} - {""}
+
+
+def _forget_in(store: BotStore, chat: str, gone: Set[str]) -> None:
+    """Others lose only dialogs that name an erased person."""
+
+    def names_gone(texts: Iterable[str]) -> bool:
+        return any(not gone.isdisjoint(_USERNAME.findall(text)) for text in texts)
+
+    def kept(dialog: Dialog | None) -> Dialog | None:
+        # A draft is somebody's work.
+        is_about_them = dialog is not None and not dialog.origin and names_gone(dialog.words.values())
+        return None if dialog is None or dialog.username in gone or is_about_them else dialog
+
+    users = _usernames(store, chat)
+    store.forget_users(chat, users & gone, lambda command: names_gone([command]))
+    if users and users <= gone:
+        store.forget_chat(chat)
+        return
+    state = store.load(chat)
+    remaining = replace(
+        state,
+        session=None if state.session and state.session.username in gone else state.session,
+        dialog=kept(state.dialog),
+        waiting=kept(state.waiting),
+        drafts=tuple(filter(kept, state.drafts)),
+        repeatable=tuple(filter(kept, state.repeatable)),
+    )
+    if remaining != state:
+        store.save(chat, remaining)
