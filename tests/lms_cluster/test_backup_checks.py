@@ -46,7 +46,8 @@ async def test_two_days_without_a_stored_backup_are_a_problem(tmp_path: Path) ->
         assert not await is_missed()
         now += timedelta(hours=49)
         assert await is_missed()
-        await classroom.client.save_backup((await classroom.client.login("root", PASSWORD)).token)
+        token = (await classroom.client.login("root", PASSWORD)).token
+        await classroom.client.as_user(token).save_backup()
         assert not await is_missed()
 
 
@@ -59,7 +60,7 @@ async def test_a_backup_that_could_not_be_restored_is_refused(tmp_path: Path) ->
         with pytest.raises(OperationRefused, match="failed its verification"):
             await asyncio.to_thread(receive, operator_of(classroom).backup(NODE_ID, 60), tmp_path / "backup")
         with pytest.raises(LmsError, match="failed its verification"):
-            await classroom.client.save_backup(token)
+            await classroom.client.as_user(token).save_backup()
         assert not (tmp_path / "backup").exists()
         assert not list(classroom.folder.glob("backup*"))
 
