@@ -7,7 +7,7 @@ import logging
 import shutil
 import sys
 import time
-from collections.abc import AsyncIterator, Callable, Sequence
+from collections.abc import AsyncIterator, Callable, Mapping, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime
@@ -78,15 +78,19 @@ async def run_adapter(
     absences: Absences | None = None,
     erased: ErasedPeople | None = None,
     clock: Callable[[], float] = time.time,
+    passwords: Mapping[str, str] | None = None,
 ) -> None:
     """Run the adapter until it ends. Raises what `adapter.run` raises.
 
     With `active_only`, only chats that send a message get notifications: on a console, the other users who
     once signed in would never see theirs. `absences` are those of a service that loses presses of buttons.
     `with_alerts` notifies administrators of problems of the cluster.
+    `passwords` are those with which chats were signed in before.
     """
     notifier = Notifier(classroom.client, adapter, store, classroom.shown_answers, classroom.calendar)
     engine = Engine(adapter, classroom.registry, store, clock, notifier.session_changed)
+    for chat, password in (passwords or {}).items():
+        engine.passwords.add(chat, password)
     notifier.listeners.renamed = engine.rename_user
     notifier.listeners.unlinked = engine.end_session
 
@@ -200,7 +204,15 @@ async def run_console(config: Config, state: Path, options: ConsoleOptions) -> i
                 languages=languages,
             )
             adapter.on_saved = store.keep_download
-            await run_adapter(adapter, classroom, store, erased=erased, active_only=True, with_alerts=True)
+            await run_adapter(
+                adapter,
+                classroom,
+                store,
+                erased=erased,
+                active_only=True,
+                with_alerts=True,
+                passwords={chat: options.password},
+            )
             return 1 if output.gone or (options.strict and adapter.refused) else 0
     finally:
         store.close()

@@ -26,6 +26,7 @@ from bot.core.i18n import DOMAIN, LOCALE
 from bot.core.messages import Role
 from bot.core.phrases import capitalize
 from bot.core.shown_answers import ShownAnswers
+from bot.understanding.intents import intents
 from protos.errors import ERRORS, FIELD_ERRORS
 from protos.texts import TEXTS, WORDS
 
@@ -120,7 +121,8 @@ def extract_texts(template: Path) -> None:
         texts = read_po(opened)
     errors = (message for _code, message in ERRORS.values())
     words = chain.from_iterable(words.values() for words in WORDS.values())
-    for message in chain(errors, FIELD_ERRORS.values(), TEXTS.values(), words):
+    meanings = (text for intent in intents().values() for text in (intent.label, intent.reply))
+    for message in chain(meanings, errors, FIELD_ERRORS.values(), TEXTS.values(), words):
         if message:
             texts.add(message)
     with template.open("wb") as opened:

@@ -8,11 +8,11 @@ from bot.client import LmsClient
 from bot.commands.chat.exposed_secrets import revoke_secret
 from bot.commands.chat.help import ESSENTIALS
 from bot.commands.chat.session import FIRST_STEPS
-from bot.commands.questions import plain_questions
 from bot.commands.routing import routers, topics
 from bot.core.command import Registry, Services
 from bot.core.dates import Calendar
 from bot.core.shown_answers import ShownAnswers
+from bot.understanding.reader import Reader
 
 
 def build_registry(
@@ -23,7 +23,7 @@ def build_registry(
         first_steps=FIRST_STEPS,
         essentials=ESSENTIALS,
         items={"A": "assignments", "M": "materials", "Q": "questions", "S": "submissions"},
-        answers=plain_questions.command_for,
+        understanding=Reader(),
         revoke_secret=revoke_secret,
         services=Services(client, calendar, shown_answers, course_title or "Homeroom"),
     )

@@ -13,11 +13,10 @@ from bot.core.dialog_runner import DialogRunner
 from bot.core.drafts import Drafts, without_last
 from bot.core.i18n import N_, _
 from bot.core.phrases import shorten
-from bot.core.vocabulary import CONFIRM_WORDS, DONE_WORDS, cancels, is_thanks
+from bot.core.vocabulary import CONFIRM_WORDS, DONE_WORDS, cancels
 
 _FILE_WANTED = N_("Please send a file.")
 UNREADABLE = N_("I can only read text, photos and files.")
-YOU_ARE_WELCOME = N_("You are welcome.")
 OLD_BUTTON = N_("This button no longer works. Use a newer message, or enter the command again.")
 
 
@@ -153,9 +152,6 @@ class AnswerHandler:
             await self.files_done(dialog)
         elif command.collects and cancels(line) and not self._incoming.files:
             await self._runner.cancel(dialog)
-        elif command.collects and is_thanks(line) and not self._incoming.files:
-            # For example for an announcement. It is no part of a submission.
-            await self._runner.send(YOU_ARE_WELCOME)
         elif line and not done and text is not None:
             try:
                 longer = steps.append_paragraph(dialog, text, line, self._incoming.message)

@@ -83,6 +83,8 @@ class Dialog:
     """Words that look like options, until the user has said whether they are text."""
     sent: dict[str, float] = field(default_factory=dict)
     """Incoming.sent_at of the messages with the text and the files, by their id."""
+    intent: str = ""
+    """That of the plain message which began it. Such a command saves nothing without a card."""
 
 
 @dataclass(frozen=True, slots=True)

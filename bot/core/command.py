@@ -13,9 +13,11 @@ from typing import TYPE_CHECKING, Any, Protocol, Self, TypeVar
 
 from bot.core.chat_state import ChatState, Dialog, Session, Settings
 from bot.core.i18n import N_, AnyText, LazyText, _, duration
+from bot.core.known_passwords import KnownPasswords
 from bot.core.messages import FILE_BYTES_MAX, Button, FileRef, Incoming, Reply, Role, StreamedReply
 from bot.core.phrases import shorten
 from bot.core.shown_answers import ShownAnswers
+from bot.core.understanding import Understanding
 
 if TYPE_CHECKING:
     from bot.core.dates import Calendar
@@ -134,6 +136,9 @@ class Conversation(Protocol[Client_co]):
 
     @property
     def registry(self) -> Registry: ...
+
+    @property
+    def passwords(self) -> KnownPasswords: ...
 
     @property
     def dry_run(self) -> bool:
@@ -344,7 +349,7 @@ class Command:
     aside: bool = False
     """Never asks for input, like a command that shows something: an open dialog continues after it."""
     begun_by_question: bool = False
-    """A question without a command starts this one."""
+    """It takes questions. A reply to its result is read as any plain message."""
     lists: tuple[str, ...] = ()
     """Commands that list the ids which this one takes. They are offered after an unknown id."""
     label: LazyText | None = None
@@ -375,8 +380,8 @@ class Registry:
     """Commands to offer after input that the bot does not understand."""
     items: Mapping[str, str] = field(default_factory=dict)
     """The command that opens an item, by the letter of its id: `/start A2` is `/assignments A2`."""
-    answers: Callable[[str], str] = lambda question: ""
-    """Returns the command that answers a question in plain words, as button data; empty if none does."""
+    understanding: Understanding | None = None
+    """None: only commands are understood."""
     revoke_secret: RevokeSecret | None = None
     """Called when a message with a password or a sign-in code stays readable in a group."""
     essentials: Mapping[frozenset[Role], Sequence[str]] = field(default_factory=dict)

@@ -19,6 +19,7 @@ from bot.core.command import Registry, Services
 from bot.core.dates import Calendar
 from bot.core.errors import NotSignedIn
 from bot.core.i18n import AnyText, _
+from bot.core.known_passwords import KnownPasswords
 from bot.core.messages import (
     NOTIFICATION_MARK,
     Adapter,
@@ -58,7 +59,9 @@ class ChatConversation:
         incoming: Incoming,
         state: ChatState,
         save: Callable[[ChatState], None] = lambda state: None,
+        passwords: KnownPasswords | None = None,
     ) -> None:
+        self.passwords = passwords or KnownPasswords()
         self.registry = registry
         self.adapter = adapter
         self.incoming = incoming

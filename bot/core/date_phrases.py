@@ -32,6 +32,7 @@ _MONTHS = {
     for month, name in get_month_names(width, locale=language).items()
 } | {"sept": 9, "jänner": 1}
 _NAMED_DAYS = {"today": 0, "tonight": 0, "tomorrow": 1, "heute": 0, "morgen": 1, "übermorgen": 2}
+DAY_WORDS = (*_WEEKDAYS, *_MONTHS, *_NAMED_DAYS)
 _DAY_AFTER_TOMORROW = re.compile(r"\b(?:day after tomorrow|uebermorgen)\b")
 _NUMBERS = {
     **dict.fromkeys(("a", "an", "one", "ein", "eine", "einem", "einer"), 1),
@@ -139,8 +140,7 @@ def read_date(words: str, now: datetime, alone: time, *, back: bool = False) -> 
 def corrected(words: str) -> str:
     """The date that mistyped words mean, such as "tommorow 5pm". Empty if they mean none."""
     typed = words.lower().split()
-    known = [*_WEEKDAYS, *_MONTHS, *_NAMED_DAYS]
-    meant = " ".join((get_close_matches(word, known, 1, 0.8) or [word])[0] for word in typed)
+    meant = " ".join((get_close_matches(word, DAY_WORDS, 1, 0.8) or [word])[0] for word in typed)
     return meant if meant != " ".join(typed) and is_date(meant) else ""
 
 

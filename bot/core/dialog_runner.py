@@ -65,6 +65,8 @@ class DialogRunner:
         self._questions = Questions(conversation, secrets)
         self._drafts = Drafts(conversation)
         self.suspended = SuspendedDialog(registry, conversation, secrets)
+        self.reports_bad_values = True
+        """Otherwise a BadValue that ends the command is raised."""
 
     async def send(self, text: AnyText, *buttons: Button, refused: bool = False) -> None:
         rows = tuple((button,) for button in buttons)
@@ -124,7 +126,7 @@ class DialogRunner:
             arg = await self._questions.incomplete(command, dialog, arg) or arg
             if arg is not None:
                 await self._ask(command, dialog, arg, error, given)
-            elif command.confirm is not None and not dialog.confirmed:
+            elif (command.confirm is not None or dialog.intent) and not dialog.confirmed:
                 await self._confirm(command, dialog, error)
             elif error:
                 await self._ask_for_files(command, dialog, error)
@@ -136,7 +138,7 @@ class DialogRunner:
             # The other files are kept.
             await self._ask_for_files(command, steps.without_file(dialog, lost.file), str(lost))
         except BadValue as bad:
-            await self.refuse(f"{error}\n{bad}" if error else str(bad))
+            await self._report_bad_value(bad, error)
         except LmsError as failure:
             await self._report(command, dialog, failure)
         except Exception:
@@ -173,6 +175,20 @@ class DialogRunner:
             if meant is not arg and not command.collects:
                 await self.send(_got_text(word))
             await self.advance(filled, given=(meant,))
+
+    async def accepts(self, dialog: Dialog, arg: Arg, line: str) -> bool:
+        """Whether the line can be the answer to the question for `arg`. True if that is unknown."""
+        command = self._registry.commands[dialog.command]
+        try:
+            meant, word = await self._questions.resolve(command, dialog, arg, line)
+            part = await self._questions.part(command, dialog, arg)
+            if part is not None:
+                keep_part(part, arg, word)
+        except BadValue:
+            return False
+        except LmsError:
+            return True
+        return meant is arg and (part is not None or arg.takes(word))
 
     async def _check(self, command: Command, dialog: Dialog, arg: Arg) -> str:
         """Why the classroom rejects the value of `arg`; empty if it does not."""
@@ -247,18 +263,20 @@ class DialogRunner:
             await self._ask(command, dialog, files, error, repeats_question=repeats_question)
 
     async def _confirm(self, command: Command, dialog: Dialog, error: AnyText) -> None:
-        if command.confirm is None:
-            raise ValueError(f"/{command.name} has no card")
         saved = [each for each in self._conversation.state.repeatable if each.request_id == dialog.request_id]
         if saved:
             # The bot stopped while it ran the command, and the message was delivered again.
             await self.advance(saved[0], error)
             return
-        self._conversation.dry_run = True
-        try:
-            card = await command.confirm(self._conversation, steps.values(command, dialog, self._secrets))
-        finally:
-            self._conversation.dry_run = False
+        card, label = await self._own_card(command, dialog), command.confirm_label
+        # A plain message saves nothing without a card.
+        reader = self._registry.understanding if dialog.intent else None
+        if (
+            reader
+            and not isinstance(card, Card | Reply)
+            and (shown := await reader.card(self._conversation, dialog))
+        ):
+            card, label = Card(shown, card.basis) if card else shown, None
         if self._conversation.incoming.absence and not isinstance(card, Card | Reply):
             # Nobody has confirmed the earlier card. Its buttons work again.
             self._store(dialog)
@@ -270,11 +288,24 @@ class DialogRunner:
         if card is None or isinstance(card, NoCard):
             await self.advance(replace(dialog, confirmed=True), error)
         else:
-            await self._show_card(command, card.reply if isinstance(card, Card) else card, dialog, error)
+            await self._show_card(
+                command, card.reply if isinstance(card, Card) else card, dialog, error, label
+            )
 
-    async def _show_card(self, command: Command, card: Reply, dialog: Dialog, error: AnyText) -> None:
+    async def _own_card(self, command: Command, dialog: Dialog) -> Reply | Card | NoCard | None:
+        if command.confirm is None:
+            return None
+        self._conversation.dry_run = True
+        try:
+            return await command.confirm(self._conversation, steps.values(command, dialog, self._secrets))
+        finally:
+            self._conversation.dry_run = False
+
+    async def _show_card(
+        self, command: Command, card: Reply, dialog: Dialog, error: AnyText, confirm_label: LazyText | None
+    ) -> None:
         answers = (
-            Button(str(command.confirm_label or _("Confirm")), f"confirm:{steps.tag(dialog)}"),
+            Button(str(confirm_label or _("Confirm")), f"confirm:{steps.tag(dialog)}"),
             Button(_("Cancel"), f"cancel:{steps.tag(dialog)}"),
         )
         removals = removal_buttons(command, dialog) if command.collects else ()
@@ -319,6 +350,11 @@ class DialogRunner:
         log.info("/%s done (ref %s)", command.name, _reference(dialog))
         if self._secrets:
             self.expect_secrets(0.0)
+        for arg in command.args:
+            if arg.secret and not arg.inline:
+                self._conversation.passwords.add(
+                    self._conversation.incoming.chat, self._secrets.get(arg.name, "")
+                )
         if isinstance(reply, Reply) and reply.next_message:
             await self.suspended.drop()
         reply = with_term(reply, self._conversation.state)
@@ -397,6 +433,11 @@ class DialogRunner:
             case _:
                 log.error("ref %s: %s: %s", _reference(dialog), error.code, error.message)
                 await self._report_bug(dialog)
+
+    async def _report_bad_value(self, bad: BadValue, error: AnyText) -> None:
+        if not self.reports_bad_values:
+            raise bad
+        await self.refuse(f"{error}\n{bad}" if error else str(bad))
 
     async def _report_bug(self, dialog: Dialog) -> None:
         await self.refuse(

@@ -12,6 +12,7 @@ import logging
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field, replace
+from functools import partial
 
 from bot.core.chat_state import NEXT_MESSAGE, ChatStore, Session, using_locale, with_username
 from bot.core.command import PAST_TERM, Registry
@@ -20,6 +21,7 @@ from bot.core.dispatcher import Dispatcher
 from bot.core.drafts import draft_with
 from bot.core.group_dispatcher import GroupDispatcher
 from bot.core.i18n import _
+from bot.core.known_passwords import KnownPasswords
 from bot.core.lost_presses import ask_again
 from bot.core.messages import Adapter, ChatGone, Incoming, Reply
 from bot.core.progress import show_progress
@@ -58,6 +60,7 @@ class Engine:
         self._on_session = on_session
         self._queues: dict[str, _Queue] = {}
         self._secrets: dict[str, dict[str, str]] = {}
+        self.passwords = KnownPasswords()
 
     async def run(self) -> None:
         await self._adapter.run(self.handle)
@@ -88,7 +91,7 @@ class Engine:
             return
         before = replace(before, language=incoming.language or before.language)
         conversation = ChatConversation(
-            self._registry, self._adapter, incoming, before, lambda state: self._chats.save(chat, state)
+            self._registry, self._adapter, incoming, before, partial(self._chats.save, chat), self.passwords
         )
         secrets = self._secrets.setdefault(chat, {})
         on_reply = self._chats.on_reply(chat, incoming.reply_to) if incoming.reply_to else ""

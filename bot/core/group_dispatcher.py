@@ -17,12 +17,13 @@ from bot.core.chat_state import Dialog
 from bot.core.command import BadValue, Command, Registry
 from bot.core.conversation import ChatConversation
 from bot.core.dialog_runner import DialogRunner
-from bot.core.dispatcher import HELP_OR_QUESTION, parse_command, parse_linked_command
+from bot.core.dispatcher import parse_command, parse_linked_command
 from bot.core.i18n import _
-from bot.core.messages import Button, Opens, Reply, Role
+from bot.core.messages import Button, Opens, Reply
 from bot.core.parser import BadLine, Call
+from bot.core.plain_messages import NOT_UNDERSTOOD
 from bot.core.richtext import plain
-from bot.core.vocabulary import is_thanks
+from bot.core.understanding import Sense
 
 _INTRODUCTIONS = frozenset({"help", "start"})
 
@@ -57,12 +58,26 @@ class GroupDispatcher:
         if call is not None and self._may_hold_secret(call, line):
             await self._remove_secret(line)
             return
-        call = call or self._question(line)
         if call is not None:
             parser.clean_line(line)
             await self._start(call)
-        elif self._incoming.addressed and not is_thanks(line):
-            await self._runner.refuse(HELP_OR_QUESTION)
+        elif self._incoming.addressed or (self._on_reply and self._is_question(line)):
+            await self._plain(parser.clean_line(line))
+
+    def _is_question(self, line: str) -> bool:
+        """Other replies to the bot's messages are probably meant for classmates."""
+        return (self._incoming.unformatted or line).endswith("?")
+
+    async def _plain(self, line: str) -> None:
+        """A command that does not work in groups offers the private chat."""
+        understanding = self._registry.understanding
+        readings = await understanding.read(self._conversation, line) if understanding and line else ()
+        if not readings:
+            await self._runner.refuse(NOT_UNDERSTOOD)
+        elif readings[0].sense is Sense.SECRET:
+            await self._remove_secret(line)
+        elif readings[0].command:
+            await self._start(parser.call_with(self._commands[readings[0].command], readings[0].words))
 
     async def _press(self, data: str) -> None:
         """A button contains a command line, or the request id of a command to run again."""
@@ -74,16 +89,6 @@ class GroupDispatcher:
             await self._start(call)
         else:
             await self._runner.refuse_press(OLD_BUTTON)
-
-    def _question(self, line: str) -> Call | None:
-        """A question that names the bot, or replies to an answer of the tutor."""
-        if not (line.endswith("?") or self._incoming.unformatted.endswith("?")):
-            return None
-        if self._on_reply.partition(":")[0] in self._commands:
-            return parser.parse_reply(self._on_reply, line)
-        usable = self._registry.for_roles(frozenset({Role.GROUP}))
-        asked = next((each.name for each in usable if each.begun_by_question), "")
-        return Call(asked, parser.quote(line)) if asked and self._incoming.addressed else None
 
     async def _start(self, call: Call) -> None:
         command = self._commands.get(call.name)

@@ -13,7 +13,7 @@ import unicodedata
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from bot.core.command import Arg, BadValue, NotThisArgument
+from bot.core.command import Arg, BadValue, Command, NotThisArgument
 from bot.core.i18n import _
 from bot.core.messages import FileRef
 from bot.core.richtext import changes_direction
@@ -135,6 +135,12 @@ def parse_reply(on_reply: str, words: str, names: Collection[str] = ()) -> Call:
     """The call of a reply with these `words` to a message with this Reply.on_reply."""
     call = parse_button(on_reply, names)
     return Call(call.name, f"{call.body} {quote(words)}")
+
+
+def call_with(command: Command, words: Mapping[str, str]) -> Call:
+    """The call with these words, by argument."""
+    args = sorted((arg for arg in command.args if arg.name in words), key=lambda arg: arg.rest)
+    return Call(command.name, " ".join(f"{arg.name}={quote(words[arg.name])}" for arg in args))
 
 
 def quote(word: str) -> str:

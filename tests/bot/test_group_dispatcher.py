@@ -62,14 +62,6 @@ def group(tmp_path: Path) -> Group:
     return Group(tmp_path)
 
 
-async def test_who_names_the_bot_gets_an_answer(group: Group) -> None:
-    hint = 'I did not understand that. Type /help, or ask a question that ends in "?".'
-    assert as_shown(await group.hear("Why?", addressed=True)) == ["Asked: Why?"]
-    assert as_shown(await group.hear("when is it due", addressed=True)) == [hint]
-    assert await group.hear("thanks", addressed=True) == []
-    assert await group.hear("when is it due") == []
-
-
 async def test_a_question_with_an_unknown_outcome_can_be_sent_again(group: Group) -> None:
     group.failures = [LmsError("UNKNOWN", "OUTCOME_UNKNOWN", "")]
     (unknown,) = await group.hear("/ask Why?")

@@ -5,18 +5,22 @@ from __future__ import annotations
 import asyncio
 import json
 import os
+import re
 import sys
 from collections.abc import AsyncIterator
 from dataclasses import dataclass
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
 import pytest
 import pytest_asyncio
 
+from bot.client import AssignmentRules, QuizQuestion
 from tests.solo.classroom import SoloClassroom, seated
 from tests.transcripts.plays import FOLDER
-from tests.world import PEOPLE
+from tests.transcripts.quoting_tutor import quoting_tutor
+from tests.world import PEOPLE, sign_in
 
 
 @dataclass(frozen=True, slots=True)
@@ -136,3 +140,34 @@ async def test_a_confirmation_without_any_node_says_that_the_servers_are_not_ava
     await classroom.stop_serving()
     said = (await pipe.console("yes\n")).replies
     assert said.startswith("The course servers are not available right now. Nothing was saved.")
+
+
+async def test_a_student_gets_through_a_week_without_a_slash(pipe: Pipe, classroom: SoloClassroom) -> None:
+    grace = classroom.client.as_user(await sign_in(classroom.client, "grace"))
+    due = datetime.now(UTC) + timedelta(days=5)
+    file = await grace.upload("raft.md", "text/markdown", (FOLDER / "files" / "raft.md").read_bytes())
+    await grace.add_material("request-1", "Leader election", "", file)
+    await grace.add_assignment("request-2", "Counting votes", "Why do majorities meet?", 20, due)
+    questions = [QuizQuestion("How many of 5 servers can fail?", 1, number="2")]
+    await grace.add_quiz("request-3", "Raft basics", "", due, AssignmentRules(cutoff=due), questions)
+    classroom.set_tutor(quoting_tutor)
+    week = {
+        "sign in as ada": "What is your password?",
+        PEOPLE["ada"].password: "Welcome, Ada",
+        "whats due": "2 assignments",
+        "open week 1": "Leader election",
+        "how is a leader elected": "majority",
+        "why?": "",
+        "hand in hw1": "Send your work",
+        "They share a server.": "Hand in A1",
+        "yes": "Handed in S1",
+        "take the quiz": "Question 1 of 1",
+        "2": "1 / 1",
+        "my grades": "1 of 1 points",
+        "please regrade raft basics: the question is unclear": "Request a regrade?",
+        ":press Confirm": "R1",
+    }
+    ended = await pipe.console("\n".join([*week, ""]), "--strict")
+    assert ended.status == 0, ended.replies
+    assert re.search(".*".join(map(re.escape, week.values())), ended.replies, re.DOTALL), ended.replies
+    assert classroom.kinds["ask"] == 2

@@ -133,6 +133,12 @@ def _overview(
     # Not formatted as code: Telegram makes commands in ordinary text tappable.
     lines = [f"/{name}  {available[name].summary}" for name in shown]
     hint = _("For details, type /help and the name of a command.")
+    if topic not in offered and roles & (STUDENTS | INSTRUCTORS):
+        hint += " " + (
+            _("Or just write, for example “what is due”, “I want to hand in my homework”, or any question.")
+            if Role.STUDENT in roles
+            else _("Or just write, for example “what is left to grade” or “tell everybody: no class today”.")
+        )
     others = [button(titles[key], "help", f"topic={key}") for key in offered if key != topic]
     if topic in offered:
         others.append(button(_("◀ Most important"), "help", "topic=-"))

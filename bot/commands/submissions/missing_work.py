@@ -1,4 +1,4 @@
-"""/missing: who has handed in nothing, and 0 points for them."""
+"""/outstanding and /missing: who has handed in nothing, and 0 points for them."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from bot.commands.assignments.assignments import (
     find_assignment,
     require_not_withdrawn,
 )
-from bot.commands.common.replies import all_pages, card, menu_button, saved_card
+from bot.commands.common.replies import all_pages, button, card, menu_button, saved_card
 from bot.commands.gradebook.grade_requests import import_all
 from bot.commands.grading.grading import count_drafts, release_button
 from bot.commands.routing import Chat
@@ -25,6 +25,38 @@ from bot.core.messages import Reply
 
 STUDENTS_SHOWN = 50
 _ARE_DRAFTS = N_("These grades are drafts: students see them after you release them.")
+
+
+@router.command(
+    "outstanding",
+    N_("list who has not handed in an assignment"),
+    "/outstanding A1",
+    INSTRUCTORS,
+    replace(ASSIGNMENT, choices=assignment_choices),
+)
+async def list_outstanding(chat: Chat, values: Values) -> Reply:
+    assignment = await find_assignment(chat, values["assignment"])
+    label = phrases.item_label(assignment.id, assignment.title)
+    names = await _missing(chat, assignment)
+    submissions = menu_button("submissions", assignment.id)
+    if not names:
+        return card(_("Everybody has handed in {assignment}.", assignment=label), buttons=[submissions])
+    extensions = await active_extensions(chat, assignment)
+    extended = [student for student, each in extensions.items() if each.due > chat.calendar.now()]
+    is_over = assignment.everybodys_due < chat.calendar.now() and not assignment.withdrawn
+    return card(
+        ngettext(
+            "{count} student has not handed in {assignment}",
+            "{count} students have not handed in {assignment}",
+            len(names),
+            assignment=label,
+        ),
+        _("Due {when}", when=chat.calendar.due(assignment.everybodys_due)),
+        *list(names.values())[:STUDENTS_SHOWN],
+        *phrases.and_more(len(names) - STUDENTS_SHOWN),
+        *_still_with_time([names[student] for student in extended if student in names]),
+        buttons=[submissions, *([button(_("Missing work"), "missing", assignment.id)] if is_over else [])],
+    )
 
 
 async def preview(chat: Chat, values: Values) -> Card:

@@ -100,8 +100,7 @@ async def list_submissions(chat: Chat, values: Values) -> Reply:
         return await _one_file(chat, values["submission"], values["file"])
     if values["submission"]:
         return await _open(chat, values["submission"])
-    if wanted:
-        await find_assignment(chat, wanted)
+    named = [phrases.item_label(wanted, (await find_assignment(chat, wanted)).title)] if wanted else []
     if values["waiting"]:
         if student:
             raise BadValue(too_many_words(student, "/submissions waiting=yes"))
@@ -126,9 +125,10 @@ async def list_submissions(chat: Chat, values: Values) -> Reply:
     waiting, waiting_buttons = await sent_earlier.waiting(chat, wanted)
     if not shown.total:
         buttons = [*waiting_buttons, *draft_buttons, menu_button("assignments")]
-        return card(_("No submissions yet."), *waiting, *drafts, buttons=buttons)
+        return card(_("No submissions yet."), *named, *waiting, *drafts, buttons=buttons)
     return card(
         ngettext("{count} submission", "{count} submissions", shown.total),
+        *named,
         *(submission_line(each, chat.calendar, instructor) for each in shown.items),
         *shown.place,
         *waiting,

@@ -60,7 +60,7 @@ async def test_a_linked_group_gets_the_news_and_asks_the_tutor_in_its_topics(
     reader.thread = news.thread
     reader.say("Who has notes?")
     question = reader.say(f"@homeroom_bot, when is {assignment} due?")
-    answer = await reader.hears("“Elections” is due")
+    answer = await reader.hears("20 points, due in 7 days")
     assert answer.thread == news.thread
     sent = [each for each in server.called("sendMessage") if "reply_parameters" in each]
     assert str(question["message"]["message_id"]) in sent[-1]["reply_parameters"]
@@ -70,7 +70,7 @@ async def test_a_linked_group_gets_the_news_and_asks_the_tutor_in_its_topics(
     reader.say("/ask Who elects a leader?")
     await reader.hears("The tutor is offline.")
     classroom.set_tutor(quoting_tutor)
-    late = await reader.hears("Q2 was answered")
+    late = await reader.hears("Q1 was answered")
     assert late.thread == news.thread
     reader.say("/grades")
     led = await reader.hears("/grades only works in a private chat with me.")

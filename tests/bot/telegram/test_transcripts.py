@@ -22,6 +22,7 @@ from tests.transcripts.quoting_tutor import quoting_tutor
 
 IN_EVERY_RUN = {
     "a_course_week",
+    "a_week_in_sentences",
     "auf_deutsch_tutor",
     "by_taps_alone",
     "error_outcome_unknown",

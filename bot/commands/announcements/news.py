@@ -1,0 +1,131 @@
+"""/news: what has happened in the course lately, and what a student has missed."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime, timedelta
+
+from bot.client import Part
+from bot.commands.announcements import router
+from bot.commands.common.replies import all_pages, button, card, menu_button
+from bot.commands.grading.grades import grade_points
+from bot.commands.routing import Chat
+from bot.core import phrases
+from bot.core.command import INSTRUCTORS, STUDENTS, Arg, Values
+from bot.core.dates import Calendar, continues_date
+from bot.core.i18n import N_, _, ngettext
+from bot.core.messages import Button, Reply, Role
+from bot.core.richtext import Text, bold, quote
+
+LATELY = timedelta(days=7)
+ITEMS_MAX = 3
+"""Of each kind."""
+QUESTIONS_READ = 50
+EXCERPT_CHARACTERS = 300
+
+_Entry = tuple[Text | str, Button | None]
+
+
+def _since(calendar: Calendar) -> Arg:
+    return Arg(
+        "since",
+        N_("Since when? For example 2026-11-30, fri 18:00 or -7d."),
+        parse=calendar.parse_since,
+        canonical=calendar.canonical,
+        goes_on=continues_date,
+        required=False,
+    )
+
+
+@router.command(
+    "news",
+    N_("show what is new, by default in the last seven days"),
+    "/news monday",
+    STUDENTS | INSTRUCTORS,
+    _since,
+    aside=True,
+)
+async def show_news(chat: Chat, values: Values) -> Reply:
+    since = values["since"] or chat.calendar.now() - LATELY
+    sections = {
+        _("Announcements"): await _announcements(chat, since),
+        **await _assignments(chat, since),
+        _("New materials"): await _materials(chat, since),
+        **await (_for_student(chat, since) if chat.role is Role.STUDENT else _for_instructor(chat)),
+    }
+    details: list[Text | str] = []
+    for heading, entries in sections.items():
+        if entries:
+            shown = (text for text, _button in entries[:ITEMS_MAX])
+            details += ["", bold(heading), *shown, *phrases.and_more(len(entries) - ITEMS_MAX)]
+    when = chat.calendar.absolute(since)
+    return card(
+        _("New since {when}", when=when) if details else _("Nothing is new since {when}", when=when),
+        *details,
+        buttons=[*_first_buttons(list(sections.values())), menu_button("announcements")],
+    )
+
+
+def _first_buttons(sections: Sequence[Sequence[_Entry]]) -> list[Button]:
+    return list(dict.fromkeys(first for entries in sections if entries and (first := entries[0][1])))
+
+
+def _entry(command: str, item_id: str, title: str, remark: str = "") -> _Entry:
+    label = phrases.item_label(item_id, title)
+    return f"{label}, {remark}" if remark else label, button(label, command, item_id)
+
+
+async def _announcements(chat: Chat, since: datetime) -> list[_Entry]:
+    latest = await chat.lms.announcements_part(Part(0, QUESTIONS_READ, newest_first=True))
+    new = (each for each in latest.items if each.announced_at >= since)
+    return [(quote(phrases.excerpt(each.text, EXCERPT_CHARACTERS)), None) for each in new]
+
+
+async def _materials(chat: Chat, since: datetime) -> list[_Entry]:
+    found = await all_pages(lambda page: chat.lms.materials(page=page))
+    new = (each for each in reversed(found) if each.published_at >= since and not each.withdrawn)
+    return [_entry("materials", each.id, each.title) for each in new]
+
+
+async def _assignments(chat: Chat, since: datetime) -> dict[str, list[_Entry]]:
+    """Missed ones count whenever they were due."""
+    found, now = await all_pages(lambda page: chat.lms.assignments(page=page)), chat.calendar.now()
+    missed: list[_Entry] = []
+    soon: list[_Entry] = []
+    new: list[_Entry] = []
+    for each in sorted((each for each in found if not each.withdrawn), key=lambda each: abs(each.due - now)):
+        entry = _entry("assignments", each.id, each.title, _("due {when}", when=chat.calendar.due(each.due)))
+        opened = each.rules.opens or each.created_at
+        if chat.role is Role.STUDENT and not each.submissions and each.due <= now + LATELY:
+            (missed if each.due < now else soon).append(entry)
+        elif opened is not None and since <= opened <= now:
+            new.append(entry)
+    return {_("Overdue"): missed, _("Due soon"): soon, _("New assignments"): new}
+
+
+async def _for_student(chat: Chat, since: datetime) -> dict[str, list[_Entry]]:
+    grades = await all_pages(lambda page: chat.lms.grades(page=page))
+    questions = await chat.lms.queries_part(Part(0, QUESTIONS_READ, newest_first=True))
+    return {
+        _("New grades"): [
+            _entry("grades", each.assignment_id, each.assignment_title, grade_points(each))
+            for each in reversed(grades)
+            if each.graded_at >= since
+        ],
+        _("Answered by an instructor"): [
+            _entry("questions", each.id, each.text)
+            for each in questions.items
+            if any(not one.by_tutor and one.answered_at and one.answered_at >= since for one in each.answers)
+        ],
+    }
+
+
+async def _for_instructor(chat: Chat) -> dict[str, list[_Entry]]:
+    ungraded = (await chat.lms.submissions_part(Part(0, 1, one_per_team=True), pending=True)).total
+    waiting = (await chat.lms.waiting_queries(Part(0, 1))).total
+    work = ngettext("{count} submission to grade", "{count} submissions to grade", ungraded)
+    questions = ngettext("{count} question", "{count} questions", waiting)
+    return {
+        _("To grade"): [(work, menu_button("pending"))] if ungraded else [],
+        _("Inbox"): [(questions, menu_button("inbox"))] if waiting else [],
+    }

@@ -1,0 +1,41 @@
+"""Recognises a password that a chat has used, if it is typed again at the wrong moment."""
+
+from __future__ import annotations
+
+import hmac
+import re
+import secrets
+
+PASSWORDS_MAX = 4
+"""For each chat."""
+
+
+class KnownPasswords:
+    """Keeps only digests, in memory, under a key of this process."""
+
+    def __init__(self) -> None:
+        self._key = secrets.token_bytes(32)
+        self._known: dict[str, list[tuple[int, bytes]]] = {}
+        """By chat: the length and the digest."""
+
+    def add(self, chat: str, password: str) -> None:
+        if len(password) > 1:
+            known = (len(password), self._digest(password))
+            others = [each for each in self._known.get(chat, ()) if each != known]
+            self._known[chat] = [*others, known][-PASSWORDS_MAX:]
+
+    def has_any(self, chat: str) -> bool:
+        return chat in self._known
+
+    def occurs_in(self, chat: str, line: str) -> bool:
+        """A password that is an ordinary word counts only if it is the whole line."""
+        starts = [found.start() for found in re.finditer(r"(?<!\w)\S", line)]
+        return any(
+            self._digest(part) == digest and (part == line or not part.isalpha())
+            for length, digest in self._known.get(chat, ())
+            for part in (line[start : start + length] for start in starts)
+        )
+
+    def _digest(self, text: str) -> bytes:
+        """Phones capitalise the first letter."""
+        return hmac.digest(self._key, text.lower().encode(errors="replace"), "sha256")

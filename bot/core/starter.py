@@ -1,0 +1,164 @@
+"""Starts a command in a private chat, and keeps the open dialog for afterwards."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+
+from bot.core import command as commands
+from bot.core import dialog as steps
+from bot.core import parser
+from bot.core.answers import OLD_BUTTON, AnswerHandler
+from bot.core.chat_state import Dialog
+from bot.core.command import BadValue, Command
+from bot.core.conversation import ChatConversation
+from bot.core.dialog_runner import DialogRunner
+from bot.core.i18n import _
+from bot.core.parser import Arguments, Call
+from bot.core.understanding import Reading
+
+
+class CommandStarter:
+    """`expired` is the dialog that has just expired."""
+
+    def __init__(
+        self, conversation: ChatConversation, runner: DialogRunner, answers: AnswerHandler, now: float
+    ) -> None:
+        self._commands = conversation.registry.commands
+        self._conversation = conversation
+        self._incoming = conversation.incoming
+        self._runner = runner
+        self._answers = answers
+        self._now = now
+
+    async def start(self, call: Call, expired: Dialog | None = None) -> None:
+        command = self._commands[call.name]
+        await self._start(command, parser.parse_arguments(call.body, command.args), expired)
+
+    async def start_reading(self, reading: Reading, expired: Dialog | None) -> None:
+        command = self._commands[reading.command]
+        await self._start(command, Arguments(dict(reading.words)), expired, reading.intent)
+
+    async def try_answer(self, expected: str, line: str) -> str:
+        """Run the command of a Reply.next_message. Returns why the line is no answer to it; empty if it is
+        one."""
+        self._runner.reports_bad_values = False
+        try:
+            await self.start(parser.parse_reply(expected, line, self.arg_names(expected)))
+        except BadValue as bad:
+            self._conversation.running = None
+            return str(bad)
+        finally:
+            self._runner.reports_bad_values = True
+        return ""
+
+    def new_dialog(self, command: Command, intent: str = "", suffix: str = "") -> Dialog:
+        """Each further dialog of one message needs a `suffix`."""
+        session = self._conversation.state.session
+        incoming = replace(self._incoming, request_id=self._incoming.request_id + suffix)
+        request_id = steps.request_id_of(incoming)
+        return Dialog(
+            command=command.name,
+            request_id=request_id,
+            username=session.username if session else "",
+            expires_at=self._now + steps.LIFETIME_SECONDS,
+            origin=request_id if command.collects else "",
+            intent=intent,
+        )
+
+    async def _start(
+        self, command: Command, given: Arguments, expired: Dialog | None, intent: str = ""
+    ) -> None:
+        takes_secret = commands.asks_secret(command)
+        code = any(arg.inline and arg.name in given.words for arg in command.args)
+        if code or (takes_secret and given.surplus):
+            await self._conversation.delete_incoming()
+        if expired is not None and expired.username:
+            await self._runner.send(
+                _("{command} expired after ten minutes; nothing was saved.", command=f"/{expired.command}")
+            )
+        error = commands.permission_error(command, self._conversation.state, self._incoming, self._now)
+        if not error and given.surplus and not takes_secret:
+            error = commands.too_many_words(given.surplus, command.example)
+        if error:
+            await self._runner.refuse(error)
+            await self.ask_secret_again()
+            return
+        await self._suspend_dialog(command, given.words, code=code)
+        if given.surplus:
+            await self._runner.send(_("I ignored the password in that line. I will ask for it."))
+        message = "" if code or takes_secret else self._incoming.message
+        dialog = replace(self.new_dialog(command, intent), message=message)
+        if any(arg.replaces_message and arg.name in given.words for arg in command.args):
+            self._conversation.replaces = self._incoming.pressed_on
+        await self._answers.fill(command, dialog, given.words)
+        await self.resume_dialog()
+
+    async def repeat(self, request_id: str) -> None:
+        state = self._conversation.state
+        dialog = next((each for each in state.repeatable if each.request_id == request_id), None)
+        if dialog is None or dialog.command not in self._commands:
+            await self._runner.refuse_press(_("This is already done."))
+            return
+        command = self._commands[dialog.command]
+        error = commands.permission_error(command, state, self._incoming, self._now)
+        if not error and dialog.username != (state.session.username if state.session else ""):
+            error = str(OLD_BUTTON)
+        if error:
+            await self._runner.refuse(error)
+            return
+        others = tuple(other for other in state.repeatable if other is not dialog)
+        self._conversation.state = replace(state, repeatable=others)
+        await self._suspend_dialog(command, dialog.words)
+        await self._runner.advance(dialog)
+        await self.resume_dialog()
+
+    async def _suspend_dialog(
+        self, command: Command, words: Mapping[str, str], *, code: bool = False
+    ) -> None:
+        """Make room for another command. The same command, or a sign-in with a `code`, replaces the open
+        dialog.
+
+        The user is notified only if input is lost, which the `words` of the new command do not contain.
+        """
+        dialog = self._dialog
+        if dialog is None:
+            return
+        self._runner.suspended.suspend()
+        if dialog.command == command.name and not _loses_input(command, dialog, words):
+            self._runner.suspended.dialog = None
+        elif dialog.command == command.name or code:
+            await self._runner.suspended.drop()
+
+    async def resume_dialog(self) -> None:
+        if self._runner.suspended.dialog is not None:
+            await self._runner.suspended.resume()
+            await self.ask_secret_again()
+
+    async def ask_secret_again(self) -> None:
+        """The adapter has to know that the next message is a password."""
+        if self._dialog is not None and self.asks_secret():
+            await self._runner.advance(self._dialog)
+
+    @property
+    def _dialog(self) -> Dialog | None:
+        return self._conversation.state.dialog
+
+    def arg_names(self, data: str) -> list[str]:
+        """The names of the arguments of a button's command."""
+        command = self._commands.get(parser.parse_button(data).name)
+        return [arg.name for arg in command.args] if command is not None else []
+
+    def asks_secret(self) -> bool:
+        dialog = self._dialog
+        command = self._commands.get(dialog.command) if dialog is not None else None
+        if dialog is None or command is None:
+            return False
+        return any(arg.secret and arg.name == dialog.asking for arg in command.args)
+
+
+def _loses_input(command: Command, dialog: Dialog, words: Mapping[str, str]) -> bool:
+    """Whether `dialog` has input that is not in the `words` of the same command, entered again."""
+    if command.aside or any(arg.secret for arg in command.args):
+        return False
+    return bool(dialog.files) or any(words.get(name) != word for name, word in dialog.words.items())

@@ -1,0 +1,57 @@
+"""The card for a command that has none of its own, when a plain message began it."""
+
+from __future__ import annotations
+
+import re
+
+from bot.client import LmsError
+from bot.commands.common.arguments import is_item_id
+from bot.commands.common.replies import card
+from bot.commands.routing import Chat
+from bot.core import phrases
+from bot.core.chat_state import Dialog
+from bot.core.i18n import N_, _
+from bot.core.messages import Reply
+from bot.core.richtext import Text, quote
+from bot.understanding.intents import Intent
+
+TEXT_CHARACTERS_MAX = 2_000
+_NAMED = {"points": N_("Points"), "mute": N_("Notifications")}
+"""The arguments whose values do not speak for themselves."""
+
+
+async def plain_card(chat: Chat, dialog: Dialog, intent: Intent | None) -> Reply:
+    """Shows the values that the intent does not imply. `intent` is None if an upgrade has removed it."""
+    command = chat.registry.commands[dialog.command]
+    implied = intent.templates[0].words if intent else {}
+    details: list[Text | str] = []
+    for arg in command.args:
+        word = dialog.words.get(arg.name)
+        if not word or word == implied.get(arg.name):
+            continue
+        if arg.rest:
+            details.append(quote(phrases.excerpt(word, TEXT_CHARACTERS_MAX)))
+        elif arg.name in _NAMED:
+            details.append(f"{_NAMED[arg.name]}: {word}")
+        elif not re.fullmatch(r"v\d.*", word):  # the version of a grade
+            details.append(await _described(chat, word))
+    headline = _(intent.label) if intent else phrases.capitalize(command.summary)
+    return card(f"{headline}?", *details, *(file.name for file in dialog.files))
+
+
+async def _described(chat: Chat, word: str) -> str:
+    """An id with its title, and "A1 ada" with the student's name."""
+    item, _space, student = word.partition(" ")
+    try:
+        if is_item_id(item, "S"):
+            submission = await chat.lms.submission(item)
+            return f"{await _described(chat, submission.assignment_id)}, {submission.student_name}"
+        if is_item_id(item, "A"):
+            label = phrases.item_label(item, (await chat.lms.assignment(item)).title)
+            return f"{label}, {(await chat.lms.user(student)).name}" if student else label
+        if is_item_id(item, "Q"):
+            return phrases.item_label(item, (await chat.lms.query(item)).text)
+    except LmsError as error:
+        if error.code not in {"NOT_FOUND", "INVALID_ARGUMENT"}:
+            raise
+    return word

@@ -1,0 +1,81 @@
+"""Intents, as the files `*.examples.txt` beside the commands declare them. bot/DESIGN.md has the format."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+from functools import cache
+from pathlib import Path
+
+from bot.core.messages import Role
+
+FOLDER = Path(__file__).parents[1] / "commands"
+QUESTION = "tutor"
+"""The intent of everything that has no other."""
+
+_HEADING = re.compile(r"^\[([a-z_.]+)\]\n(?=[a-z]+: )", re.MULTILINE)
+_ROLES = {"students": Role.STUDENT, "instructors": Role.INSTRUCTOR, "administrators": Role.ADMINISTRATOR}
+_KEYS = frozenset({"for", "command", "otherwise", "label", "saves", "reply"})
+
+
+@dataclass(frozen=True, slots=True)
+class Template:
+    """A command line such as `/extend student={student} due={later}`."""
+
+    command: str
+    words: Mapping[str, str]
+    """By argument: a fixed word, or names of values in braces. The first value that is found counts."""
+
+
+@dataclass(frozen=True, slots=True)
+class Intent:
+    name: str
+    roles: frozenset[Role]
+    templates: tuple[Template, ...]
+    """The first one counts whose command the user may use. None for small talk."""
+    label: str
+    """Of its button, and the headline of its card. In English, as `reply`."""
+    saves: bool
+    """It needs a tap."""
+    reply: str
+    examples: tuple[str, ...]
+
+
+@cache
+def intents() -> Mapping[str, Intent]:
+    """By name, sorted. Raises ValueError for a faulty file."""
+    found: dict[str, Intent] = {}
+    for path in FOLDER.rglob("*.examples.txt"):
+        _comment, *parts = _HEADING.split(path.read_text(encoding="utf-8"))
+        for name, body in zip(parts[::2], parts[1::2], strict=True):
+            if name in found:
+                raise ValueError(f"{path}: another file declares [{name}] too")
+            try:
+                found[name] = _intent(name, body)
+            except (KeyError, ValueError) as error:
+                raise ValueError(f"{path}: the header of [{name}] is faulty: {error}") from error
+    return dict(sorted(found.items()))
+
+
+def _intent(name: str, body: str) -> Intent:
+    header, _blank, examples = body.partition("\n\n")
+    fields = dict(line.split(": ", 1) for line in header.splitlines())
+    if unknown := fields.keys() - _KEYS:
+        raise KeyError(*unknown)
+    people = _ROLES if fields["for"] == "everybody" else fields["for"].split(", ")
+    templates = tuple(_template(fields[key]) for key in ("command", "otherwise") if key in fields)
+    return Intent(
+        name,
+        frozenset(_ROLES[each] for each in people),
+        templates,
+        label=fields["label"] if templates else "",
+        saves=bool(templates) and fields.get("saves") != "no",
+        reply="" if templates else fields.get("reply", ""),
+        examples=tuple(line for line in examples.splitlines() if line.strip() and not line.startswith("# ")),
+    )
+
+
+def _template(line: str) -> Template:
+    command, *words = line.split()
+    return Template(command.removeprefix("/"), dict(word.split("=", 1) for word in words))

@@ -1,0 +1,63 @@
+"""A message as the model reads it: with placeholders instead of the names and dates in it."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from bot.understanding.mentions import Kind, Mention
+from bot.understanding.names import Names, find_names
+from bot.understanding.times import find_times
+from bot.understanding.vocabulary import Vocabulary
+from bot.understanding.words import Word, split
+
+WORDS_MAX = 80
+"""The beginning of a longer message says what it is for."""
+
+
+@dataclass(frozen=True, slots=True)
+class Sentence:
+    text: str
+    words: Sequence[Word]
+    mentions: Sequence[Mention]
+    tokens: Sequence[Word]
+    """The words without typos, and placeholders. The last one reaches to the end of the text."""
+
+    def place(self, mention: Mention) -> range:
+        """Its characters in the text."""
+        return range(self.words[mention.start].start, self.words[mention.end - 1].end)
+
+
+def read_sentence(text: str, names: Names, vocabulary: Vocabulary) -> Sentence:
+    words = split(text)[:WORDS_MAX]
+    mentions = [*find_names(text, words, names, vocabulary), *find_times(words, vocabulary)]
+    shown = _longest([each for each in mentions if not each.hidden])
+    tokens, at = [], 0
+    while at < len(words):
+        word, mention = words[at], shown.get(at)
+        at = at + 1 if mention is None else mention.end
+        if mention is not None:
+            kinds = {each.kind for each in mentions if (each.start, each.end) == (mention.start, at)}
+            token = (Kind.EITHER if kinds >= {Kind.TITLE, Kind.TOPIC} else mention.kind).value
+        else:
+            token = Kind.NUMBER.value if word.text[0].isdigit() else vocabulary.corrected(word.text)
+        tokens.append(Word(token, word.start, words[at - 1].end if at < len(words) else len(text)))
+    # "Clocks" in "Clocks on paper" does not mention the material "Time and clocks".
+    free = [each for each in mentions if not any(_is_within(each, other) for other in shown.values())]
+    return Sentence(text, words, free, tokens)
+
+
+def _longest(mentions: Sequence[Mention]) -> dict[int, Mention]:
+    """Those that no longer one overlaps, by their start."""
+    chosen: dict[int, Mention] = {}
+    for each in sorted(mentions, key=lambda each: (each.start - each.end, -each.weight, each.start)):
+        if all(each.end <= other.start or other.end <= each.start for other in chosen.values()):
+            chosen[each.start] = each
+    return chosen
+
+
+def _is_within(inner: Mention, outer: Mention) -> bool:
+    is_shorter = inner.end - inner.start < outer.end - outer.start
+    return (
+        is_shorter and outer.start <= inner.start and inner.end <= outer.end and outer.kind is not Kind.TOPIC
+    )

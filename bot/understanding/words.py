@@ -1,0 +1,87 @@
+"""The words of a message, with their places in it."""
+
+from __future__ import annotations
+
+import re
+import unicodedata
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+_WORD = re.compile(r"<[a-z]+>|\d+(?:[.,:/-]\d+)*|[^\W\d_]+(?:['’`´][^\W\d_]{1,2}\b)?|\n|\S")
+_PLAIN = str.maketrans({"'": "", "’": "", "`": "", "´": "", "ä": "ae", "ö": "oe", "ü": "ue"})
+_QUOTES = dict.fromkeys("“”„«»", '"') | dict.fromkeys("–—", "-")
+
+
+def _counted(*lists: str) -> dict[str, int]:
+    return {word: count for listed in lists for count, word in enumerate(listed.split(), start=1)}
+
+
+_NUMBERS = _counted(
+    "one two three four five six seven eight nine ten eleven twelve",
+    "eins zwei drei vier fuenf sechs sieben acht neun zehn elf zwoelf",
+)
+_ORDINALS = _counted("first second third fourth fifth sixth seventh eighth ninth tenth eleventh twelfth") | {
+    stem + ending: count
+    for stem, count in _counted("erst zweit dritt viert fuenft sechst siebt acht neunt zehnt").items()
+    for ending in ("e", "en", "es", "er")
+}
+_ORDINAL_ENDINGS = frozenset({"st", "nd", "rd", "th", "."})
+
+
+@dataclass(frozen=True, slots=True)
+class Word:
+    """Also a number, a punctuation mark, or a placeholder such as "<date>"."""
+
+    text: str
+    """Folded."""
+    start: int
+    end: int
+
+
+def folded(word: str) -> str:
+    """As typed in a hurry: "whats" for "What's", "faellig" for "fällig", "jon" for "Jón"."""
+    letters = unicodedata.normalize("NFC", word).casefold().translate(_PLAIN)
+    if letters.isascii():
+        return letters
+    return "".join(each for each in unicodedata.normalize("NFKD", letters) if not unicodedata.combining(each))
+
+
+def split(text: str) -> list[Word]:
+    """Letters and digits are separate words: "hw1" is "hw" and "1"."""
+    return [
+        Word(_QUOTES.get(found[0]) or folded(found[0]) or found[0], found.start(), found.end())
+        for found in _WORD.finditer(text)
+    ]
+
+
+def is_typo(typed: str, word: str) -> bool:
+    """Whether one letter is missing, added or wrong, or two are swapped. Short words have no typos: too many
+    other words are so near."""
+    if len(word) < 5 or len(typed) < 4 or abs(len(typed) - len(word)) > 1 or typed[0] != word[0]:
+        return False
+    same = next((at for at, pair in enumerate(zip(typed, word, strict=False)) if pair[0] != pair[1]), None)
+    if same is None:
+        return True
+    one, other = typed[same:], word[same:]
+    swapped = one[:2] == other[1::-1] and one[2:] == other[2:]
+    return swapped or one[1:] in (other, other[1:]) or one == other[1:]
+
+
+def words_of(listed: str) -> frozenset[str]:
+    return frozenset(listed.split())
+
+
+def number(word: str) -> int | None:
+    """Of "3", "three" and "drei"."""
+    if word.isascii() and word.isdecimal():
+        return int(word) if len(word) < 7 else None
+    return _NUMBERS.get(word)
+
+
+def ordinal(words: Sequence[str]) -> tuple[int, int] | None:
+    """The number at the end of `words`, as in "second", "2nd" and "2.", and how many words it has."""
+    if len(words) > 1 and words[-1] in _ORDINAL_ENDINGS and words[-2].isdecimal():
+        count = number(words[-2])
+        return None if count is None else (count, 2)
+    count = _ORDINALS.get(words[-1]) if words else None
+    return None if count is None else (count, 1)

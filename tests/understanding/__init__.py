@@ -1,0 +1,1 @@
+"""Plain messages through the real engine, in the demo course."""

@@ -1,0 +1,76 @@
+"""The example files, and the model that is built from them."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import numpy as np
+import pytest
+
+from bot.generate import full_registry
+from bot.understanding.intents import QUESTION, intents
+from bot.understanding.model import load_model
+from bot.understanding.training import digest, train
+from bot.understanding.values import VALUES, value_names
+from bot.understanding.variation import FILLINGS, PLACEHOLDER
+from tests.understanding.__main__ import MESSAGES
+from tests.understanding.course import Course
+from tests.understanding.measure import Case, Outcome, play, read_cases
+
+
+def test_the_model_was_built_from_the_current_examples() -> None:
+    assert load_model().digest == digest(intents()), "run `python -m bot.understanding`"
+
+
+def test_every_intent_fits_its_command() -> None:
+    commands = full_registry().commands
+    for intent in intents().values():
+        for template in intent.templates:
+            args = {arg.name: arg for arg in commands[template.command].args}
+            for name, word in template.words.items():
+                if intent.name == "practice":
+                    continue
+                assert not (args[name].secret or args[name].files)
+                assert (
+                    VALUES.keys() >= set(value_names(word)) if value_names(word) else args[name].takes(word)
+                )
+        if intent.templates:
+            assert all(
+                any(role in commands[each.command].roles for each in intent.templates)
+                for role in intent.roles
+            )
+        if intent.name != QUESTION:
+            assert {*PLACEHOLDER.findall(" ".join(intent.examples))} <= {*FILLINGS, "text", "term"}, (
+                intent.name
+            )
+
+
+def test_the_same_examples_give_the_same_model() -> None:
+    few = {
+        name: replace(intents()[name], examples=intents()[name].examples[-9:])
+        for name in ("announce", QUESTION)
+    }
+    first, second = train(few), train(few)
+    assert first.intent_weights.any()
+    assert np.array_equal(first.intent_weights, second.intent_weights)
+    assert np.array_equal(first.text_weights, second.text_weights)
+
+
+async def test_the_measure_is_strict_about_commands_and_values(course: Course) -> None:
+    message = "give bilal two more days for five logs"
+    right = {"assignment": "A3", "student": "bilal", "due": "2026-11-19"}
+    cases = [
+        Case("okonkwo", message, "extend", right),
+        Case("okonkwo", message, "extend", right | {"due": "2026-11-05"}),
+        Case("okonkwo", message, "extend", {"assignment": "A3", "student": "bilal"}),
+        Case("okonkwo", message, "move_due", right),
+    ]
+    outcomes = [each.outcome for each in await play(course, cases)]
+    assert outcomes == [Outcome.RIGHT, Outcome.WRONG_VALUES, Outcome.WRONG_VALUES, Outcome.WRONG]
+
+
+@pytest.mark.long
+async def test_the_development_messages_get_what_they_ask_for(course: Course) -> None:
+    results = await play(course, read_cases(MESSAGES))
+    failures = [str(each) for each in results if each.outcome is not Outcome.RIGHT]
+    assert len(failures) <= 0.08 * len(results), "\n".join(failures)

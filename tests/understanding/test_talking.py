@@ -1,0 +1,151 @@
+"""Plain messages within a conversation: cards, open dialogs, quizzes, passwords, groups."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+from bot.core.understanding import Reading, Sense
+from tests.bot.place import as_shown
+from tests.understanding.course import Course, Person, password_of
+
+NOT_KEPT = "That looks like a password"
+
+
+async def test_a_command_without_a_card_of_its_own_gets_one(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    course.saved.clear()
+    card = await amara.say('tell the professor: my "final" PDF is  2 MB, x=1')
+    assert card.startswith('Send to the instructors? my "final" PDF is 2 MB, x=1')
+    assert amara.state.dialog.words["question"] == 'my "final" PDF is  2 MB, x=1'
+    assert (await amara.say("sounds good")).startswith("Please confirm or cancel first.")
+    course.restart()
+    assert course.saved == []
+    await amara.press("Confirm")
+    assert course.saved == ["ask"]
+
+
+async def test_what_is_missing_is_asked_for_and_the_card_can_be_corrected(course: Course) -> None:
+    okonkwo = await course.sign_in("okonkwo")
+    assert "Which assignment?" in await okonkwo.say("Carmen needs an extension")
+    assert "When is it due" in await okonkwo.say("for the logs one")
+    assert "3 submissions to grade" in await okonkwo.say("what is left to grade")
+    card = await okonkwo.say("two more days please")
+    assert all(part in card for part in ("Five logs", "Carmen Quispe", "Thu 19 Nov 2026 18:00"))
+    assert "Fri 20 Nov 2026" in await okonkwo.say("no, until friday")
+    assert (await okonkwo.say("never mind")).startswith("Cancelled /extend")
+
+
+async def test_questions_during_a_hand_in_are_answered_and_are_no_part_of_the_work(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    await amara.say("I want to hand in five logs")
+    await amara.say("S1 can win, because its log is the newest.")
+    assert "17 Nov" in await amara.say("when is five logs due")
+    await amara.say("what is a quorum?")
+    assert await amara.say("thanks a lot") == "You are welcome."
+    assert "[Hand in]" in await amara.say("hand it in")
+    assert amara.state.dialog.words["text"] == "S1 can win, because its log is the newest."
+    assert course.asked[-1] == "what is a quorum?"
+
+
+async def test_a_caption_says_what_a_file_is_for(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    assert "Hand in A3: Five logs" in await amara.say("here is my solution for five logs", "logs.pdf")
+    assert "text" not in amara.state.dialog.words
+
+
+async def test_a_quiz_takes_its_answers_and_lets_other_messages_through(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    assert "Question 1 of 2" in await amara.say("start the second quiz")
+    assert (await amara.say("z")).startswith("Type one letter")
+    assert "16 / 20" in await amara.say("what are my grades")
+    assert "Question 2 of 2" in await amara.say("the primary")
+    assert "2 / 2" in await amara.say("2")
+    assert (await amara.say("2")).startswith("I did not understand")
+    assert course.asked == []
+
+
+async def test_a_late_answer_is_not_sent_to_the_tutor(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    await amara.say("I want a regrade for clocks on paper")
+    course.clock.time += timedelta(minutes=11)
+    assert "expired" in await amara.say("the second diagram has all eleven events")
+    assert course.asked == []
+
+
+async def test_two_readings_are_offered_and_the_chosen_one_still_needs_its_tap(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    reader = course.registry.understanding
+
+    class Undecided:
+        card = reader.card
+
+        async def read(self, *_given: object) -> list[Reading]:
+            regrade = {"assignment": "A1", "reason": "Too few."}
+            return [
+                Reading(Sense.COMMAND, 0.5, "grades", "My grades", "grades"),
+                Reading(Sense.COMMAND, 0.45, "regrade", "Request a regrade", "regrade", regrade),
+            ]
+
+    course.registry.understanding = Undecided()
+    course.saved.clear()
+    assert await amara.say("points") == "What do you mean? [My grades] [Request a regrade]"
+    assert (await amara.press("Request a regrade")).startswith("Request a regrade? A1: Clocks on paper")
+    assert course.saved == []
+
+
+async def test_a_password_at_the_wrong_moment_is_deleted_and_stored_nowhere(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    own = password_of("amara")
+
+    async def is_refused(message: str) -> bool:
+        deleted = len(course.place.deleted)
+        return (await amara.say(message)).startswith(NOT_KEPT) and len(course.place.deleted) == deleted + 1
+
+    for message in (own, own.capitalize(), f"is it {own}?", "Tr0ub4dor&3", "my password is swordfish"):
+        assert await is_refused(message), message
+    await amara.say("/ask tutor")
+    assert await is_refused(own)
+    await amara.say("/cancel")
+    course.restart()
+    for message in (own, "correct horse battery staple", "xkqzvbnwpl", "sommer2026"):
+        assert await is_refused(message), message
+    assert course.asked == []
+    assert "walrus" not in repr(amara.state)
+    questions = ["linearizability", "raft election timeout", "IndexError", "sommer2026?"]
+    for message in questions:
+        await amara.say(message)
+    assert len(course.asked) == len(questions)
+
+
+async def test_a_stranger_is_welcomed_and_can_sign_in(course: Course) -> None:
+    stranger = Person(course, "stranger")
+    assert "[Sign in]" in await stranger.say("what is a quorum")
+    assert await stranger.say("log in as bilal") == "What is your password?"
+
+
+async def test_an_instructors_question_searches_the_materials(course: Course) -> None:
+    okonkwo = await course.sign_in("okonkwo")
+    assert "M11: Transactions" in await okonkwo.say("what is write skew")
+
+
+async def test_a_group_is_answered_only_if_it_names_the_bot_and_shows_nothing_private(course: Course) -> None:
+    okonkwo = await course.sign_in("okonkwo")
+
+    async def say(text: str, *, addressed: bool = True) -> str:
+        content = {
+            "text": text,
+            "private": False,
+            "addressed": addressed,
+            "sender": okonkwo.chat,
+            "group": "Class",
+        }
+        return "\n".join(as_shown(await course.hear("class", **content)))
+
+    await say("/linkgroup")
+    course.saved.clear()
+    assert "17 Nov" in await say("when is five logs due")
+    assert await say("when is five logs due", addressed=False) == await say("thanks") == ""
+    assert "only works in a private chat" in await say("what are my grades")
+    await say("tell the professor that I am ill")
+    await say("what is a quorum")
+    assert (course.saved, course.asked) == ([], ["what is a quorum"])
