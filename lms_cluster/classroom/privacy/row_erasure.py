@@ -37,9 +37,9 @@ def shared_submissions(erased: Any) -> ModelSelect[Submission]:
 def erase_rows() -> list[str]:
     """Of all erased users, because work that was shared at an earlier erasure may no longer be. Returns the
     ids of their questions. Afterwards, the index of the FAQ must be rebuilt."""
-    questions = list(Query.select().where(belongs_to(Query, erased_usernames()), Query.past_term != NO_TERM))
-    for question in questions:
-        _erase_copies(question)
+    questions = Query.select().where(belongs_to(Query, erased_usernames()), Query.past_term != NO_TERM)
+    question_ids = [ids.QUERY.id(question.number) for question in questions]
+    _erase_copies(questions)
     files: set[str] = set()
     spared = _spared()
     for model, owned in reversed(list(owned_models())):
@@ -56,7 +56,7 @@ def erase_rows() -> list[str]:
     _close_questions()
     Regrade.update(resolved=True).where(belongs_to(Regrade, erased_usernames())).execute()
     _delete_uploads(files)
-    return [ids.QUERY.id(question.number) for question in questions]
+    return question_ids
 
 
 def _spared() -> Mapping[type[BaseModel], Expression]:
@@ -79,12 +79,15 @@ def _spared() -> Mapping[type[BaseModel], Expression]:
     }
 
 
-def _erase_copies(question: Query) -> None:
-    """In rows that refer to the question by its id: earlier wordings, and answers that quote the FAQ."""
-    id_ = ids.QUERY.id(question.number)
-    TextVersion.delete().where(TextVersion.item_id == id_).execute()
-    if question.wording != question.text:
-        quoting = AnswerCitation.select(AnswerCitation.query).where(AnswerCitation.material_id == id_)
+def _erase_copies(questions: ModelSelect[Query]) -> None:
+    """In rows that refer to a question by its id: earlier wordings, events, and quotes of the FAQ."""
+    item_id = fn.PRINTF(f"{ids.QUERY.letter}%d", Query.number)
+    TextVersion.delete().where(TextVersion.item_id.in_(questions.select(item_id))).execute()
+    Event.delete().where(Event.item_id.in_(questions.select(item_id))).execute()
+    is_quoted = item_id.in_(AnswerCitation.select(AnswerCitation.material_id))
+    for question in list(questions.where(is_quoted, Query.wording != Query.text).order_by(Query.number)):
+        cited = AnswerCitation.material_id == ids.QUERY.id(question.number)
+        quoting = AnswerCitation.select(AnswerCitation.query).where(cited)
         for model, column in (
             (AnswerCitation, AnswerCitation.heading),
             (Answer, Answer.text),
@@ -106,8 +109,6 @@ def _close_questions() -> None:
     Query.update(answered=True, resolved=True).where(own).execute()
     Query.update(text=Query.wording).where(own, in_faq).execute()
     Query.update(past_term=NO_TERM).where(own, ~in_faq).execute()
-    item_ids = Query.select(fn.PRINTF(f"{ids.QUERY.letter}%d", Query.number)).where(own)
-    Event.delete().where(Event.item_id.in_(item_ids)).execute()
 
 
 def _delete_uploads(files: set[str]) -> None:
