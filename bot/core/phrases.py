@@ -18,8 +18,9 @@ ROLES = {
 
 
 def name_and_username(name: str, username: str) -> str:
-    """ "Ada (ada)", if the user name may have to be typed next. `name` can already contain it."""
-    return name if name.endswith(f"({username})") else f"{name} ({username})"
+    """ "Ada (ada)", if the user name may have to be typed next. `name` can already contain it. Nobody
+    types that of a group or an erased person, which is in parentheses."""
+    return name if name.endswith(f"({username})") or username.startswith("(") else f"{name} ({username})"
 
 
 def published(item_id: str, title: str) -> str:

@@ -80,6 +80,7 @@ def _filters(course: Course, kind: int) -> list[Filter]:
         "without_team": ["A1", "A9"],
         "without_work": ["A1", "A9"],
         "people": [["ann"], ["bob", "cid"]],
+        "sections": [["Lab"]],
     }
     assert known <= set(values), "a filter that nobody tries"
     one = [_filter(name, value) for name in values for value in values[name]]

@@ -19,6 +19,7 @@ from lms_cluster.tutor_client.meaning_search import MeaningSearch
 from protos import lms_pb2 as lms
 from protos.command_pb2 import PublishMaterial, ReplaceMaterial, Section
 from protos.tutor_pb2 import ANSWER_MODE_ABSTAINED, GetLLMAnswerResponse
+from tests.lms_cluster.classroom.privacy.conftest import erase
 from tests.lms_cluster.cluster import Person, RunningCluster, eventually
 from tests.lms_cluster.course import Course
 from tests.lms_cluster.test_tutor_dispatcher import answered, ask
@@ -210,3 +211,16 @@ async def test_a_cluster_rebuilds_a_lost_index_and_every_node_searches_it(
         assert await ids(other, lms.KIND_FAQ, "And the price?", "n2") == ["Q2"]
     finally:
         await cluster.stop()
+
+
+async def test_after_an_erasure_the_tutor_keeps_only_what_the_classroom_has(
+    course: Course, search: MeaningSearch, tutor: SmallTutor
+) -> None:
+    course.material("Notes", PARKING)
+    question = course.question("ann", text=QUESTION)
+    course.accepted("grace", answer={"query_id": question, "text": "Outside.", "publish": True})
+    await search.complete_index(course.now_ms)
+    assert len(tutor.index) == 2
+    erase(course, "ann")
+    await search.forget_others(course.now_ms)
+    assert list(tutor.index) == (await search.catalog(course.now_ms)).keys

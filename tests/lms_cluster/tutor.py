@@ -19,6 +19,8 @@ from protos.tutor_pb2 import (
     POLICY_HINT,
     FindSimilarQuestionsRequest,
     FindSimilarQuestionsResponse,
+    ForgetRequest,
+    ForgetResponse,
     GetLLMAnswerRequest,
     GetLLMAnswerResponse,
     GetTutorStatusRequest,
@@ -193,6 +195,10 @@ class SmallTutor(TutorServiceServicer):
         await self._require_embedder(context)
         meanings = [subjects(each) or each for each in request.questions]
         return GroupQuestionsResponse(groups=[meanings.index(each) for each in meanings])
+
+    async def Forget(self, request: ForgetRequest, context: Context) -> ForgetResponse:  # noqa: N802
+        self.index = {key: text for key, text in self.index.items() if key in request.kept_keys}
+        return ForgetResponse()
 
     async def _require_embedder(self, context: Context) -> None:
         if self.failure is not None or not self.index_id:

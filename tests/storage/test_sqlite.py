@@ -8,7 +8,8 @@ from peewee import Database, SqliteDatabase
 
 from raft import StorageFailed
 from storage.errors import UnsupportedSchema
-from storage.sqlite import Schema, schema_version
+from storage.sqlite import Schema, connection, empty_wal, schema_version, vacuum
+from tests.markers import markers_below
 
 
 def create_shelves(database: Database) -> None:
@@ -86,3 +87,18 @@ def test_tables_are_compared_with_those_of_the_files_version(database: Database)
     assert THIRD.matches(database)
     database.execute_sql("ALTER TABLE shelf RENAME COLUMN label TO lebal")
     assert not THIRD.matches(database)
+
+
+def test_deleted_rows_leave_the_files_when_no_reader_needs_them(tmp_path: Path) -> None:
+    writer, reader = (
+        connection(tmp_path / "a.db", {"journal_mode": "wal", "secure_delete": 0}) for _ in "ab"
+    )
+    with writer.connection_context(), reader.connection_context():
+        writer.execute_sql("CREATE TABLE note AS SELECT 'zqxnote' AS text")
+        with reader.atomic():
+            reader.execute_sql("SELECT * FROM note").fetchall()
+            writer.execute_sql("DELETE FROM note")
+            assert vacuum(writer)
+            assert not empty_wal(writer, 0.01)
+        assert empty_wal(writer, 0.01)
+        assert markers_below(tmp_path) == {}
