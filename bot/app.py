@@ -92,6 +92,7 @@ async def run_adapter(
     for chat, password in (passwords or {}).items():
         engine.passwords.add(chat, password)
     notifier.listeners.renamed = engine.rename_user
+    notifier.listeners.roles_changed = engine.change_roles
     notifier.listeners.unlinked = engine.end_session
 
     active: set[str] = set()
@@ -276,7 +277,7 @@ async def sign_in(client: LmsClient, store: BotStore, chat: str, username: str, 
                 raise
         else:
             # The user may have got another role in another chat.
-            own = replace(known.session, role=Role(user.role), administers=user.administers)
+            own = known.session.with_roles_of(user)
             store.save(chat, replace(known, session=own))
             return
     session = await client.login(username, password, chat)
@@ -286,9 +287,8 @@ async def sign_in(client: LmsClient, store: BotStore, chat: str, username: str, 
         user.username,
         Role(user.role),
         session.cursor,
-        user.administers,
-        user.former_usernames,
-    )
+        former_usernames=user.former_usernames,
+    ).with_roles_of(user)
     store.save(chat, replace(known, session=own))
 
 

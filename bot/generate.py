@@ -23,7 +23,7 @@ from bot.commands.registry import build_registry
 from bot.core.command import EVERYONE, GROUP, SIGNED_IN, Command, Registry
 from bot.core.dates import Calendar
 from bot.core.i18n import DOMAIN, LOCALE
-from bot.core.messages import Role
+from bot.core.messages import PERMISSIONS, Role
 from bot.core.phrases import capitalize
 from bot.core.shown_answers import ShownAnswers
 from bot.understanding.intents import intents
@@ -47,7 +47,12 @@ OPENING = """\
 This page is generated: after changing a command, run `python -m bot.generate`.
 """
 
-_NAMES = {Role.STUDENT: "students", Role.INSTRUCTOR: "instructors", Role.ADMINISTRATOR: "administrators"}
+_NAMES = {
+    Role.STUDENT: "students",
+    Role.INSTRUCTOR: "instructors",
+    Role.ASSISTANT: "assistants",
+    Role.ADMINISTRATOR: "administrators",
+}
 
 
 def full_registry() -> Registry:
@@ -86,8 +91,9 @@ def people(roles: frozenset[Role]) -> str:
         return "everyone"
     if roles == SIGNED_IN:
         return "everyone who is signed in"
-    names = [_NAMES.get(role, "people who are not signed in") for role in Role if role in roles]
-    return " and ".join(names)
+    names = [_NAMES.get(role, "people who are not signed in") for role in Role if role in roles - PERMISSIONS]
+    names += [f"assistants with “{role.value}”" for role in Role if role in roles & PERMISSIONS]
+    return " and ".join(filter(None, (", ".join(names[:-1]), names[-1])))
 
 
 def _described(command: Command) -> str:

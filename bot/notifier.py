@@ -63,12 +63,16 @@ RenamedListener = Callable[[str, str], Awaitable[None]]
 """Called with a chat and the new user name of the user who is signed in there."""
 
 
+RolesListener = Callable[[str, User], Awaitable[None]]
+"""Called with a chat and the account of the user who is signed in there, whose roles may have changed."""
+
+
 UnlinkedListener = Callable[[str, str], Awaitable[bool]]
 """Called with a group and the token of its session, which has ended. Returns whether the group is to be
 notified."""
 
 
-async def _ignore(chat: str, username: str) -> None:
+async def _ignore(chat: str, change: object) -> None:
     pass
 
 
@@ -79,6 +83,7 @@ async def _ignore_unlinked(chat: str, token: str) -> bool:
 @dataclass(slots=True)
 class Listeners:
     renamed: RenamedListener = _ignore
+    roles_changed: RolesListener = _ignore
     unlinked: UnlinkedListener = _ignore_unlinked
 
 
@@ -266,6 +271,9 @@ class ChatStream:
             # Relative dates count from the time when the notification is read.
             calendar = replace(self._services.calendar, now=lambda: due)
             reply = None if topic(event) in state.settings.muted else self._notice(event, calendar)
+        if isinstance(event.item, User) and event.kind == lms_pb2.EVENT_KIND_ACCOUNT_CHANGED:
+            await self._listeners.roles_changed(self._chat, event.item)
+            reply = reply and replace(reply, menu=self._session.with_roles_of(event.item).roles)
         outdated = event if due > now and may_be_outdated(event) else None
         pending = _Pending(
             event.cursor,

@@ -222,6 +222,7 @@ class BotStore:
         del document["session"]
         document["dialogue"] = document.pop("dialog")
         document["administers"] = session.administers
+        document["assistant"], document["permissions"] = session.assistant, session.permissions
         self._database.execute(
             "INSERT OR REPLACE INTO chat (adapter, chat, token, username, role, state)"
             " VALUES (?, ?, ?, ?, ?, ?)",
@@ -459,8 +460,15 @@ class BotStore:
 
 
 def _session(token: str, username: str, role: str, document: dict[str, Any]) -> Session:
-    """0.1.0 stored no "administers"."""
-    return Session(token, username, Role(role), administers=document.get("administers", False))
+    """0.1.0 stored no "administers", 0.2.0 no "assistant"."""
+    return Session(
+        token,
+        username,
+        Role(role),
+        administers=document.get("administers", False),
+        assistant=document.get("assistant", False),
+        permissions=tuple(document.get("permissions", ())),
+    )
 
 
 def _state(session: Session | None, document: dict[str, Any]) -> ChatState:

@@ -653,6 +653,7 @@ class User(_message.Message):
     ASSISTANT_FIELD_NUMBER: _builtins.int
     PERMISSIONS_FIELD_NUMBER: _builtins.int
     SECTIONS_FIELD_NUMBER: _builtins.int
+    DUE_FIELD_NUMBER: _builtins.int
     username: _builtins.str
     display_name: _builtins.str
     role: Global___Role.ValueType
@@ -681,6 +682,10 @@ class User(_message.Message):
     def sections(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The sections that a student is in, or that an assistant or instructor looks after. Sorted."""
 
+    @_builtins.property
+    def due(self) -> _timestamp_pb2.Timestamp:
+        """Only with Filter.without_work: the student's own due date."""
+
     def __init__(
         self,
         *,
@@ -697,10 +702,11 @@ class User(_message.Message):
         assistant: _builtins.bool = ...,
         permissions: _abc.Iterable[Global___Permission.ValueType] | None = ...,
         sections: _abc.Iterable[_builtins.str] | None = ...,
+        due: _timestamp_pb2.Timestamp | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["due", b"due"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["administers", b"administers", "assistant", b"assistant", "disabled", b"disabled", "display_name", b"display_name", "distinct_name", b"distinct_name", "former_usernames", b"former_usernames", "left", b"left", "permissions", b"permissions", "role", b"role", "sections", b"sections", "sourced_id", b"sourced_id", "username", b"username", "without_password", b"without_password"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["administers", b"administers", "assistant", b"assistant", "disabled", b"disabled", "display_name", b"display_name", "distinct_name", b"distinct_name", "due", b"due", "former_usernames", b"former_usernames", "left", b"left", "permissions", b"permissions", "role", b"role", "sections", b"sections", "sourced_id", b"sourced_id", "username", b"username", "without_password", b"without_password"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -71,6 +71,7 @@ from bot.client.quizzes import (
     QuizQuestion,
     quiz_change,
 )
+from bot.client.sections import Section, SectionCalls
 from bot.client.teams import Team, TeamCalls, TeamMember, team_change
 from bot.client.terms import (
     CopiedAssignment,
@@ -97,6 +98,7 @@ class LmsClient(
     CourseTotalCalls,
     QuestionCalls,
     TermCalls,
+    SectionCalls,
     EventCalls,
     ClusterCalls,
 ):
@@ -173,6 +175,7 @@ __all__ = [
     "RubricLine",
     "RubricScore",
     "SavedBackup",
+    "Section",
     "Session",
     "Spelling",
     "StartedTerm",

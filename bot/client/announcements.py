@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
@@ -20,6 +21,8 @@ class Announcement:
     announced_at: datetime
     edits: tuple[TextEdit, ...] = ()
     """The newest last."""
+    sections: tuple[str, ...] = ()
+    """Empty: for the whole class."""
 
 
 class AnnouncementCalls(Calls):
@@ -32,8 +35,10 @@ class AnnouncementCalls(Calls):
     async def announcement(self, announcement_id: str) -> Announcement:
         return await self._one(Announcement, lms_pb2.KIND_ANNOUNCEMENT, announcement_id)
 
-    async def announce(self, request_id: str, text: str) -> Receipt[Announcement]:
-        new = lms_pb2.NewAnnouncement(text=text)
+    async def announce(
+        self, request_id: str, text: str, sections: Sequence[str] = ()
+    ) -> Receipt[Announcement]:
+        new = lms_pb2.NewAnnouncement(text=text, sections=sections)
         return await self._write(Announcement, PostRequest(request_id=request_id, announcement=new))
 
     async def edit_announcement(

@@ -19,7 +19,7 @@ from google.protobuf.message import DecodeError
 from google.rpc import error_details_pb2, status_pb2
 
 from bot.client.types import FETCHED_PAGES_MAX, Page, Part, Receipt, Window, from_message, translation
-from bot.core.command import FIRST_SENT, PAST_TERM
+from bot.core.command import FIRST_SENT, PAST_TERM, SECTIONS
 from bot.core.errors import UNKNOWN_FIELD, LmsError
 from protos import lms_pb2
 from protos.errors import ERRORS, FIELD_ERRORS
@@ -65,6 +65,12 @@ _CHANNEL_OPTIONS = (
     ("grpc.min_reconnect_backoff_ms", 500),
     ("grpc.max_reconnect_backoff_ms", 1000),
     ("grpc.max_receive_message_length", 4 * 1024 * 1024),
+)
+_BY_SECTION = frozenset(
+    {
+        *(lms_pb2.KIND_USER, lms_pb2.KIND_SUBMISSION, lms_pb2.KIND_GRADE, lms_pb2.KIND_REGRADE),
+        *(lms_pb2.KIND_EXTENSION, lms_pb2.KIND_TEAM, lms_pb2.KIND_PROGRESS, lms_pb2.KIND_STATISTICS),
+    }
 )
 _BEFORE_REQUEST_ID = frozenset({"INTERNAL", "RESOURCE_EXHAUSTED", "UNAUTHENTICATED"})
 """Codes that a node returns before it looks up the request id: they do not show what an earlier attempt did.
@@ -295,8 +301,7 @@ class Calls:
     async def _list(
         self, value: type[T], kind: lms_pb2.Kind.ValueType, wanted: lms_pb2.Filter, page: str
     ) -> Page[T]:
-        if past_term := PAST_TERM.get():
-            wanted.past_term = past_term
+        _limit(wanted, kind)
         request = lms_pb2.GetRequest(kind=kind, filter=wanted, page_size=PAGE_SIZE, page_token=page)
         response = await self._get(request)
         return Page(tuple(item_of(value, item) for item in response.items), response.next_page_token)
@@ -331,8 +336,7 @@ class Calls:
     async def _get_part(
         self, kind: lms_pb2.Kind.ValueType, wanted: lms_pb2.Filter, part: Part
     ) -> lms_pb2.GetResponse:
-        if past_term := PAST_TERM.get():
-            wanted.past_term = past_term
+        _limit(wanted, kind)
         window = lms_pb2.Window(
             skip=part.skip,
             newest_first=part.newest_first,
@@ -367,6 +371,13 @@ class Calls:
         response = await self._post(request)
         skipped = tuple(response.skipped_files), response.skipped_count
         return Receipt(item_of(value, response.item), response.index, response.term, *skipped)
+
+
+def _limit(wanted: lms_pb2.Filter, kind: lms_pb2.Kind.ValueType) -> None:
+    """To the term and the sections that lists show."""
+    wanted.past_term = PAST_TERM.get() or wanted.past_term
+    if kind in _BY_SECTION:
+        wanted.sections[:] = SECTIONS.get()
 
 
 def bearer(token: str) -> tuple[tuple[str, str], ...]:

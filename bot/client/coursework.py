@@ -98,6 +98,12 @@ class AssignmentRules:
 NO_RULES = AssignmentRules()
 
 
+@dataclass(frozen=True, slots=True)
+class SectionDue:
+    section: str
+    due: datetime
+
+
 @event_item
 @dataclass(frozen=True, slots=True)
 class Assignment:
@@ -112,7 +118,7 @@ class Assignment:
     """For a student: their attempts. For an instructor: the number of students who submitted."""
     rules: AssignmentRules
     extended_due: datetime | None
-    """The caller's own due date if they have an extension."""
+    """The caller's own due date if they have an extension, or their section has a later one."""
     version: int = 0
     """The number of changes. 0 in lists."""
     changes: tuple[AssignmentChange, ...] = ()
@@ -138,6 +144,10 @@ class Assignment:
     """For a student: that of work which they hand in now. Not in lists, and not from nodes of 0.2.0."""
     lateness_since: datetime | None = None
     """If that is late: since when work has had this lateness."""
+    due_section: str = ""
+    """The section whose date `extended_due` is; empty for an extension."""
+    section_dues: tuple[SectionDue, ...] = ()
+    """Not for students."""
 
     @property
     def maximum(self) -> int:

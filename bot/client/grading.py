@@ -18,6 +18,7 @@ from bot.client.types import (
     from_message,
     to_file,
 )
+from bot.core.command import SECTIONS
 from protos import lms_pb2
 from protos.lms_pb2 import PostRequest
 
@@ -314,8 +315,8 @@ class GradingCalls(Calls):
         return await self._write(Grade, request)
 
     async def release(self, request_id: str, assignment_id: str) -> Receipt[int]:
-        """Returns the number of grades released."""
-        new = lms_pb2.NewRelease(assignment_id=assignment_id)
+        """Those of the sections that lists show. Returns the number of grades released."""
+        new = lms_pb2.NewRelease(assignment_id=assignment_id, sections=SECTIONS.get())
         response = await self._post(PostRequest(request_id=request_id, release=new))
         return Receipt(response.released, response.index, response.term)
 
@@ -376,7 +377,10 @@ class GradingCalls(Calls):
         return await self._one(Regrade, lms_pb2.KIND_REGRADE, regrade_id)
 
     async def statistics(self, assignment_id: str) -> Statistics:
-        return await self._one(Statistics, lms_pb2.KIND_STATISTICS, assignment_id)
+        if not SECTIONS.get():
+            return await self._one(Statistics, lms_pb2.KIND_STATISTICS, assignment_id)
+        wanted = lms_pb2.Filter(assignment_id=assignment_id)
+        return (await self._list(Statistics, lms_pb2.KIND_STATISTICS, wanted, page="")).items[0]
 
 
 def _import_receipt(response: lms_pb2.PostResponse) -> Receipt[GradeImportOutcome]:

@@ -52,6 +52,17 @@ class User:
     """A student of a past term, who is no longer in the class."""
     former_usernames: tuple[str, ...] = ()
     distinct_name: str = ""
+    assistant: bool = False
+    """`role` is "instructor" then."""
+    permissions: tuple[str, ...] = ()
+    """Of an assistant, such as "release"."""
+    sections: tuple[str, ...] = ()
+    due: datetime | None = None
+    """Only in lists of students without work: their own due date. Not from nodes of 0.2.0."""
+
+    @property
+    def shown_role(self) -> str:
+        return "assistant" if self.assistant else self.role
 
     @property
     def name(self) -> str:
@@ -73,6 +84,7 @@ class RosterRow:
     display_name: str
     role: str
     sourced_id: str = ""
+    sections: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -222,6 +234,7 @@ class UserCalls(Calls):
                 display_name=row.display_name,
                 role=_role(row.role),
                 sourced_id=row.sourced_id,
+                sections=row.sections,
             )
             for row in rows
         ]

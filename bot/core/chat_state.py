@@ -11,12 +11,28 @@ from typing import Protocol
 from zoneinfo import ZoneInfo
 
 from bot.core.i18n import set_language, set_time_zone, using_language, using_time_zone
-from bot.core.messages import FileRef, Role
+from bot.core.messages import PERMISSIONS, FileRef, Role
 
 NEXT_MESSAGE = "next"
 """Instead of a message's id: ChatStore.on_reply returns the latest Reply.next_message."""
 WRONG_PASSWORDS_MAX = 5
 LOCK_SECONDS = 600.0
+
+
+class Account(Protocol):
+    """What the core knows of a user of the classroom."""
+
+    @property
+    def role(self) -> str: ...
+
+    @property
+    def administers(self) -> bool: ...
+
+    @property
+    def assistant(self) -> bool: ...
+
+    @property
+    def permissions(self) -> tuple[str, ...]: ...
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,10 +46,27 @@ class Session:
     """An instructor who is also an administrator."""
     former_usernames: tuple[str, ...] = ()
     """As `since`."""
+    assistant: bool = False
+    """`role` is that of an instructor then: both are shown the same."""
+    permissions: tuple[str, ...] = ()
+    """Of an assistant."""
 
     @property
     def roles(self) -> frozenset[Role]:
+        if self.assistant:
+            return frozenset(
+                {Role.ASSISTANT, *(role for role in PERMISSIONS if role.value in self.permissions)}
+            )
         return frozenset({self.role, Role.ADMINISTRATOR} if self.administers else {self.role})
+
+    def with_roles_of(self, account: Account) -> Session:
+        return replace(
+            self,
+            role=Role(account.role),
+            administers=account.administers,
+            assistant=account.assistant,
+            permissions=account.permissions,
+        )
 
 
 @dataclass(frozen=True, slots=True)

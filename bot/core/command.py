@@ -8,13 +8,22 @@ from __future__ import annotations
 import difflib
 from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
 from contextvars import ContextVar
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any, Protocol, Self, TypeVar
 
-from bot.core.chat_state import ChatState, Dialog, Session, Settings
+from bot.core.chat_state import Account, ChatState, Dialog, Session, Settings
 from bot.core.i18n import N_, AnyText, LazyText, _, duration
 from bot.core.known_passwords import KnownPasswords
-from bot.core.messages import FILE_BYTES_MAX, Button, FileRef, Incoming, Reply, Role, StreamedReply
+from bot.core.messages import (
+    FILE_BYTES_MAX,
+    PERMISSIONS,
+    Button,
+    FileRef,
+    Incoming,
+    Reply,
+    Role,
+    StreamedReply,
+)
 from bot.core.phrases import shorten
 from bot.core.shown_answers import ShownAnswers
 from bot.core.understanding import Understanding
@@ -28,6 +37,9 @@ Otherwise 0."""
 
 PAST_TERM: ContextVar[int] = ContextVar("past_term", default=0)
 """The number of the past term that lists show; 0 for the current one."""
+
+SECTIONS: ContextVar[tuple[str, ...]] = ContextVar("sections", default=())
+"""The sections to which lists of students and of their work are limited; empty for the whole class."""
 
 
 class BadValue(ValueError):
@@ -168,7 +180,7 @@ class Conversation(Protocol[Client_co]):
 
     @property
     def role(self) -> Role:
-        """That of an instructor for somebody who is also an administrator."""
+        """That of an instructor for somebody who is also an administrator, and for an assistant."""
         ...
 
     @property
@@ -232,14 +244,13 @@ class Conversation(Protocol[Client_co]):
         role: Role,
         since: str = "",
         *,
-        administers: bool = False,
         former_usernames: tuple[str, ...] = (),
     ) -> None:
         """`since`: the cursor of the event stream, from which notifications start, unless the chat has got
         some under this or a former user name."""
         ...
 
-    def change_role(self, role: Role, *, administers: bool) -> None:
+    def change_role(self, account: Account) -> None:
         """The user is still signed in, with other permissions."""
         ...
 
@@ -365,10 +376,19 @@ class Command:
 
 GROUP = frozenset({Role.GROUP})
 """Everybody in a group that is linked to the course."""
-EVERYONE = frozenset(Role) - GROUP
+EVERYONE = frozenset(Role) - GROUP - PERMISSIONS
 SIGNED_IN = EVERYONE - {Role.ANYONE}
 STUDENTS = frozenset({Role.STUDENT})
 INSTRUCTORS = frozenset({Role.INSTRUCTOR})
+ASSISTANTS = frozenset({Role.ASSISTANT})
+STAFF = INSTRUCTORS | ASSISTANTS
+MAY_ASSIGN = INSTRUCTORS | {Role.MAY_ASSIGN}
+"""Instructors, and assistants with the permission. The same is true of the following."""
+MAY_EXTEND = INSTRUCTORS | {Role.MAY_EXTEND}
+MAY_RELEASE = INSTRUCTORS | {Role.MAY_RELEASE}
+MAY_PUBLISH = INSTRUCTORS | {Role.MAY_PUBLISH}
+MAY_ANNOUNCE = INSTRUCTORS | {Role.MAY_ANNOUNCE}
+MAY_END_TERM = INSTRUCTORS | {Role.MAY_END_TERM}
 ADMINISTRATORS = frozenset({Role.ADMINISTRATOR})
 NOT_SIGNED_IN = frozenset({Role.ANYONE})
 
@@ -401,8 +421,20 @@ class Registry:
         """The commands that one of the roles may use: the essential ones first, the others in the order they
         were added."""
         usable = {name: command for name, command in self.commands.items() if roles & command.roles}
-        first = [usable.pop(name) for name in self.essentials.get(roles, ()) if name in usable]
+        first = [usable.pop(name) for name in self.essentials.get(roles - PERMISSIONS, ()) if name in usable]
         return [*first, *usable.values()]
+
+    def without_forbidden(self, reply: Reply, roles: frozenset[Role]) -> Reply:
+        """An assistant gets the replies of an instructor, without the buttons that need a permission."""
+        if Role.ASSISTANT not in roles:
+            return reply
+
+        def is_usable(button: Button) -> bool:
+            command = self.commands.get(button.data.partition(":")[0])
+            return command is None or bool(roles & command.roles)
+
+        rows = (tuple(filter(is_usable, row)) for row in reply.buttons)
+        return replace(reply, buttons=tuple(row for row in rows if row))
 
 
 _ROLES = {
@@ -420,7 +452,7 @@ def permission_error(command: Command, state: ChatState, incoming: Incoming, now
         return _("{command} only works in a private chat with me.", command=f"/{command.name}")
     roles = state.session.roles if state.session else NOT_SIGNED_IN
     if not roles & command.roles:
-        return wrong_role(command) if state.session else sign_in_first(command)
+        return wrong_role(command, roles) if state.session else sign_in_first(command)
     if signs_in(command) and now < state.locked_until:
         return _(
             "Too many wrong attempts. You can sign in again in {span}.",
@@ -433,7 +465,14 @@ def sign_in_first(command: Command) -> str:
     return _("Please /login first, then {command}.", command=f"/{command.name}")
 
 
-def wrong_role(command: Command) -> str:
+def wrong_role(command: Command, roles: frozenset[Role]) -> str:
+    if Role.ASSISTANT in roles and (needed := command.roles & PERMISSIONS):
+        return _(
+            "For {command} you need the permission “{permission}”. An instructor can give it with "
+            "/assistants.",
+            command=f"/{command.name}",
+            permission=min(each.value for each in needed),
+        )
     people = [str(name) for role, name in _ROLES.items() if role in command.roles]
     return _("Only {people} can use {command}.", people=_(" and ").join(people), command=f"/{command.name}")
 

@@ -14,7 +14,7 @@ from itertools import count
 from typing import Any, TypeVar
 
 from bot.core import dialog as steps
-from bot.core.chat_state import NEXT_MESSAGE, ChatState, Dialog, Session, Settings, set_locale
+from bot.core.chat_state import NEXT_MESSAGE, Account, ChatState, Dialog, Session, Settings, set_locale
 from bot.core.command import Registry, Services
 from bot.core.dates import Calendar
 from bot.core.errors import NotSignedIn
@@ -170,16 +170,15 @@ class ChatConversation:
         role: Role,
         since: str = "",
         *,
-        administers: bool = False,
         former_usernames: tuple[str, ...] = (),
     ) -> None:
-        session = Session(token, username, role, since, administers, former_usernames)
+        session = Session(token, username, role, since, former_usernames=former_usernames)
         self.state = replace(self.state, session=session, wrong_passwords=0)
         self.show_term(0, "")
         self._menu = self.roles
 
-    def change_role(self, role: Role, *, administers: bool) -> None:
-        session = replace(self.session, role=role, administers=administers)
+    def change_role(self, account: Account) -> None:
+        session = self.session.with_roles_of(account)
         if session != self.session:
             self.state = replace(self.state, session=session)
             self._menu = self.roles
@@ -245,6 +244,8 @@ class ChatConversation:
     async def send_in_place(self, reply: Reply | StreamedReply, replaced: str) -> tuple[str, ...]:
         """As `show`. `replaced` is the bot's message that the reply replaces; empty for a new one."""
         messages: tuple[str, ...] = ()
+        if isinstance(reply, Reply):
+            reply = self.registry.without_forbidden(reply, self.roles)
         try:
             if isinstance(reply, StreamedReply):
                 messages = await self._stream(reply)

@@ -383,7 +383,7 @@ class DialogRunner:
             return
         command = self._registry.commands[waiting.command]
         if not state.session.roles & command.roles:
-            await self.refuse(wrong_role(command))
+            await self.refuse(wrong_role(command, state.session.roles))
         elif self._now < waiting.expires_at:
             self._secrets.clear()
             await self.advance(replace(waiting, username=state.session.username))
@@ -410,7 +410,7 @@ class DialogRunner:
             case _ if error.needs_upgrade:
                 await self.refuse(_upgrade_first(command))
             case "PERMISSION_DENIED" if not self._conversation.roles & command.roles:
-                await self.refuse(wrong_role(command))
+                await self.refuse(wrong_role(command, self._conversation.roles))
             case "INVALID_ARGUMENT" if error.violations:
                 await self._report_fields(command, dialog, error)
             case "RESOURCE_EXHAUSTED":

@@ -14,7 +14,7 @@ from contextlib import asynccontextmanager
 from dataclasses import dataclass, field, replace
 from functools import partial
 
-from bot.core.chat_state import NEXT_MESSAGE, ChatStore, Session, using_locale, with_username
+from bot.core.chat_state import NEXT_MESSAGE, Account, ChatStore, Session, using_locale, with_username
 from bot.core.command import PAST_TERM, Registry
 from bot.core.conversation import ChatConversation
 from bot.core.dispatcher import Dispatcher
@@ -142,6 +142,13 @@ class Engine:
             state = self._chats.load(chat)
             if state.session is not None:
                 self._chats.save(chat, with_username(state, username))
+
+    async def change_roles(self, chat: str, account: Account) -> None:
+        """Somebody else has changed the roles of the user who is signed in here."""
+        async with self.turn(chat):
+            state = self._chats.load(chat)
+            if state.session is not None:
+                self._chats.save(chat, replace(state, session=state.session.with_roles_of(account)))
 
     async def end_session(self, chat: str, token: str) -> bool:
         """Forget a session that has ended. Returns False if it was forgotten before, as after a sign-out."""

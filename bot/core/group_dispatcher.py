@@ -139,7 +139,7 @@ class GroupDispatcher:
                 "Sign in in the private chat with me first, then type {command} here again.",
                 command=f"/{command.name}",
             )
-        return "" if sender.roles & command.roles else commands.wrong_role(command)
+        return "" if sender.roles & command.roles else commands.wrong_role(command, sender.roles)
 
     def _may_hold_secret(self, call: Call, line: str) -> bool:
         command = self._commands.get(call.name)

@@ -21,13 +21,26 @@ FILE_BYTES_MAX = 20 * 1024 * 1024
 
 
 class Role(Enum):
+    """Decides which commands somebody has."""
+
     ANYONE = "anyone"
     """Not signed in."""
     GROUP = "group"
     """A group chat. Its members need not sign in there."""
     STUDENT = "student"
     INSTRUCTOR = "instructor"
+    ASSISTANT = "assistant"
     ADMINISTRATOR = "administrator"
+    # An assistant has a further role for each permission.
+    MAY_ASSIGN = "assignments"
+    MAY_EXTEND = "extensions"
+    MAY_RELEASE = "release"
+    MAY_PUBLISH = "materials"
+    MAY_ANNOUNCE = "announcements"
+    MAY_END_TERM = "terms"
+
+
+PERMISSIONS = frozenset(role for role in Role if role.name.startswith("MAY_"))
 
 
 class Mark(Enum):

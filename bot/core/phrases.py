@@ -13,6 +13,7 @@ _USERNAME_AT_END = re.compile(r" \(([a-z0-9._-]{2,32})\)$")
 ROLES = {
     "student": N_("student"),
     "instructor": N_("instructor"),
+    "assistant": N_("assistant"),
     "administrator": N_("administrator"),
 }
 

@@ -28,7 +28,7 @@ SIMILARITY_MIN = 0.8
 PREFIX_CHARACTERS_MIN = 4
 """`latedays` resembles `late`, but `minimize` does not resemble `min`."""
 
-_WRITE_FOR_THE_CLASS = frozenset({Role.INSTRUCTOR, Role.ADMINISTRATOR})
+_WRITE_FOR_THE_CLASS = frozenset({Role.INSTRUCTOR, Role.ASSISTANT, Role.ADMINISTRATOR})
 _CODE = re.compile(r"(`+)[^`].*?\1", re.DOTALL)
 # A value without quotes can go on with a time, as in `at=mon 9:00`.
 _OPTION = re.compile(

@@ -6,13 +6,24 @@ from bot.client import Announcement, Part, current_term
 from bot.commands.announcements import router
 from bot.commands.common import arguments
 from bot.commands.common.replies import PAGE, button, card, menu_button, read_page, saved_card
+from bot.commands.common.sections import SECTION, by_section, describe_sections
 from bot.commands.common.text_edits import describe_edits
 from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import GROUP, INSTRUCTORS, STUDENTS, Arg, Values
-from bot.core.i18n import N_, _, ngettext
+from bot.core.command import (
+    GROUP,
+    MAY_ANNOUNCE,
+    SECTIONS,
+    STAFF,
+    STUDENTS,
+    Arg,
+    BadValue,
+    Values,
+)
+from bot.core.i18n import N_, LazyText, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, bold, lines, quote
+from protos.errors import ERRORS
 from protos.limits import TEXT_CHARACTERS_MAX
 
 EXCERPT_CHARACTERS = 300
@@ -23,7 +34,7 @@ EXCERPT_CHARACTERS = 300
     "announcements",
     N_("list announcements, newest first"),
     "/announcements N1",
-    STUDENTS | INSTRUCTORS | GROUP,
+    STUDENTS | STAFF | GROUP,
     PAGE,
     Arg(
         "announcement",
@@ -59,6 +70,7 @@ async def list_announcements(chat: Chat, values: Values) -> Reply:
 def _show(chat: Chat, announcement: Announcement) -> Reply:
     return card(
         _headline(chat, announcement),
+        *_for_whom(announcement),
         quote(announcement.text),
         *describe_edits(announcement.edits, chat.calendar),
         buttons=[
@@ -71,6 +83,7 @@ def _show(chat: Chat, announcement: Announcement) -> Reply:
 def _excerpt(chat: Chat, announcement: Announcement) -> Text:
     return lines(
         bold(_headline(chat, announcement)),
+        *_for_whom(announcement),
         quote(_excerpt_of(announcement)),
         *describe_edits(announcement.edits, chat.calendar),
     )
@@ -86,6 +99,10 @@ def _headline(chat: Chat, announcement: Announcement) -> str:
     )
 
 
+def _for_whom(announcement: Announcement) -> list[str]:
+    return [describe_sections(announcement.sections)] if announcement.sections else []
+
+
 def _edit_button(announcement: Announcement) -> Button:
     return button(_("Correct it"), "edit", announcement.id)
 
@@ -94,12 +111,25 @@ def _excerpt_of(announcement: Announcement) -> str:
     return phrases.excerpt(announcement.text, EXCERPT_CHARACTERS)
 
 
+@by_section("announce")
 async def preview(chat: Chat, values: Values) -> Reply:
+    sections = SECTIONS.get()
+    if not chat.roles & MAY_ANNOUNCE and not (
+        sections and {*sections} <= {*(await chat.lms.account()).sections}
+    ):
+        raise BadValue(str(LazyText(ERRORS["NOT_OWN_SECTIONS"][1])))
     with current_term():
         students, instructors = [
             (await chat.lms.enabled_users(role.value, Part(0, 1))).total
             for role in (Role.STUDENT, Role.INSTRUCTOR)
         ]
+    if sections:
+        question = ngettext(
+            "Send this announcement to {count} student?",
+            "Send this announcement to {count} students?",
+            students,
+        )
+        return card(question, quote(values["text"]))
     return card(
         _("Send this announcement to the whole course?"),
         quote(values["text"]),
@@ -114,18 +144,20 @@ async def preview(chat: Chat, values: Values) -> Reply:
 
 @router.command(
     "announce",
-    N_("send an announcement to the whole course"),
+    N_("send an announcement to the course or a section"),
     "/announce The lecture on Friday starts at 10:15.",
-    INSTRUCTORS,
+    STAFF,
     Arg(
         "text",
         N_("What is the announcement?"),
         parse=arguments.bounded(TEXT_CHARACTERS_MAX),
         rest=True,
     ),
+    SECTION,
     confirm=preview,
 )
+@by_section("announce")
 async def announce(chat: Chat, values: Values) -> Reply:
-    receipt = await chat.lms.announce(chat.request_id, values["text"])
+    receipt = await chat.lms.announce(chat.request_id, values["text"], SECTIONS.get())
     title = _("Sent announcement {item}", item=receipt.item.id)
     return saved_card(receipt, title, buttons=[_edit_button(receipt.item), menu_button("inbox")])

@@ -19,7 +19,7 @@ from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
     BASIS,
-    INSTRUCTORS,
+    STAFF,
     Arg,
     BadValue,
     Card,
@@ -84,7 +84,7 @@ async def _announcements(chat: Chat, values: Values) -> list[Choice]:
     "edit",
     N_("correct an announcement or an answer"),
     "/edit N1 10:15 -> 11:15",
-    INSTRUCTORS,
+    STAFF,
     Arg(
         "item",
         N_("Which announcement or question? Its id, for example N1 or Q1."),
@@ -163,7 +163,7 @@ async def _ask_for_question(chat: Chat, values: Values) -> Part | None:
     "rephrase",
     N_("change how the FAQ shows a question"),
     "/rephrase Q1 Ben -> my partner",
-    INSTRUCTORS,
+    STAFF,
     Arg("question", WHICH_QUESTION, parse=QUESTION_ID),
     Arg(
         "text",

@@ -8,6 +8,7 @@ from bot.client import (
 )
 from bot.commands.announcements import router
 from bot.commands.common.notices import new_sentences, open_item_button
+from bot.commands.common.sections import listed
 from bot.commands.routing import Notice
 from bot.core.dates import Calendar
 from bot.core.i18n import _
@@ -20,6 +21,12 @@ from protos import lms_pb2 as lms
 def announced(event: Event, announcement: Announcement, calendar: Calendar) -> Notice:
     if event.kind == lms.EVENT_KIND_ANNOUNCEMENT:
         headline = _("Announcement by {author}", author=announcement.author)
+        if announcement.sections:
+            headline = _(
+                "Announcement by {author} for {sections}",
+                author=announcement.author,
+                sections=listed(announcement.sections),
+            )
         return Notice(headline, announcement.text)
     headline = _(
         "{announcement} by {author} was corrected", announcement=announcement.id, author=announcement.author

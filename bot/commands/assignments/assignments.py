@@ -234,7 +234,8 @@ def _state(chat: Chat, assignment: Assignment, own: _Own) -> list[str]:
             )
         )
     if assignment.extended_due is not None:
-        state.append(_("extended for you"))
+        section = assignment.due_section
+        state.append(_("date of {section}", section=section) if section else _("extended for you"))
     return state
 
 
@@ -286,7 +287,12 @@ async def _card(chat: Chat, assignment: Assignment) -> Reply:
 
 def _extended(chat: Chat, assignment: Assignment) -> list[str]:
     if assignment.extended_due is None:
-        return []
+        return [
+            _("For {section}: due {when}", section=each.section, when=chat.calendar.absolute(each.due))
+            for each in assignment.section_dues
+        ]
+    if assignment.due_section:
+        return [_("This is the due date of {section}.", section=assignment.due_section)]
     return [
         _(
             "You have an extension. For everyone else it is due {when}",

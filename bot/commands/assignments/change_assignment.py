@@ -34,7 +34,7 @@ from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
     BASIS,
-    INSTRUCTORS,
+    MAY_ASSIGN,
     Arg,
     BadFiles,
     BadValue,
@@ -142,7 +142,7 @@ async def _values_as_choices(chat: Chat, values: Values) -> list[Choice]:
     "changeassignment",
     N_("change a published assignment"),
     "/changeassignment A1 due fri 18:00",
-    INSTRUCTORS,
+    MAY_ASSIGN,
     _ASSIGNMENT,
     Arg(
         "field",
@@ -197,7 +197,7 @@ async def preview_withdrawal(chat: Chat, values: Values) -> Reply:
     "withdrawassignment",
     N_("withdraw an assignment"),
     "/withdrawassignment A1",
-    INSTRUCTORS,
+    MAY_ASSIGN,
     _ASSIGNMENT,
     confirm=preview_withdrawal,
     confirm_label=N_("Withdraw"),

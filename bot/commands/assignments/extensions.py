@@ -17,6 +17,7 @@ from bot.commands.assignments.assignments import (
     open_button,
     require_not_withdrawn,
 )
+from bot.commands.assignments.section_dates import extend_for, preview_for, section_called
 from bot.commands.common import arguments, people
 from bot.commands.common.replies import button, card, saved_card
 from bot.commands.grading.grades import grade_points
@@ -24,7 +25,7 @@ from bot.commands.routing import Chat
 from bot.commands.submissions.submissions import grade_of
 from bot.commands.teams.teams import names_together
 from bot.core import phrases
-from bot.core.command import INSTRUCTORS, Arg, BadValue, Choice, Part, Values
+from bot.core.command import MAY_EXTEND, Arg, BadValue, Choice, Part, Values
 from bot.core.dates import continues_date
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _, ngettext
@@ -57,6 +58,11 @@ async def _require_student(chat: Chat, username: str) -> None:
     await _student(chat, username)
 
 
+async def _require_student_or_section(chat: Chat, words: str) -> None:
+    if await section_called(chat, words) is None:
+        await _student(chat, words)
+
+
 async def _count_students(chat: Chat, values: Values) -> int:
     return (await chat.lms.enabled_users(Role.STUDENT.value, ListPart(0, 1))).total
 
@@ -81,10 +87,12 @@ _STUDENT = Arg(
 
 async def preview(chat: Chat, values: Values) -> Reply:
     assignment = await _assignment(chat, values["assignment"])
-    student = await _student(chat, values["student"])
     everybodys = chat.calendar.absolute(assignment.everybodys_due)
     if values["due"] < assignment.everybodys_due:
         raise _before_everybodys(chat, assignment, values["due"])
+    if section := await section_called(chat, values["student"]):
+        return preview_for(chat, assignment, section, values["due"])
+    student = await _student(chat, values["student"])
     active = await active_extensions(chat, assignment)
     earlier = active.get(values["student"])
     team = await _with_team(chat, assignment.id, values["student"], student)
@@ -135,11 +143,15 @@ def _before_everybodys(chat: Chat, assignment: Assignment, given: datetime) -> L
 
 @router.command(
     "extend",
-    N_("extend a due date for one student"),
+    N_("extend a due date for a student or a section"),
     '/extend A1 ada "fri 18:00"',
-    INSTRUCTORS,
+    MAY_EXTEND,
     _ASSIGNMENT,
-    _STUDENT,
+    replace(
+        _STUDENT,
+        prompt=N_("For whom? A student's user name, or a section."),
+        check=_require_student_or_section,
+    ),
     lambda calendar: Arg(
         "due",
         due_question(calendar),
@@ -150,6 +162,8 @@ def _before_everybodys(chat: Chat, assignment: Assignment, given: datetime) -> L
     confirm=preview,
 )
 async def extend(chat: Chat, values: Values) -> Reply:
+    if section := await section_called(chat, values["student"]):
+        return await extend_for(chat, values["assignment"], section, values["due"])
     receipt = await chat.lms.extend(chat.request_id, values["assignment"], values["student"], values["due"])
     extension = receipt.item
     assignment = await _read_assignment(chat, extension.assignment_id)
@@ -253,7 +267,7 @@ async def _keep_due_date(chat: Chat, values: Values) -> list[Choice]:
     "allowattempt",
     N_("allow one student another attempt"),
     "/allowattempt A1 ada",
-    INSTRUCTORS,
+    MAY_EXTEND,
     _ASSIGNMENT,
     _STUDENT,
     lambda calendar: Arg(

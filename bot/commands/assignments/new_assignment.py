@@ -15,7 +15,7 @@ from bot.commands.common.replies import card, menu_button, saved_card, upload_fi
 from bot.commands.gradebook.course_total import new_in_no_group
 from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import INSTRUCTORS, Arg, Values
+from bot.core.command import MAY_ASSIGN, Arg, Values
 from bot.core.dates import Calendar, date_arg
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, AnyText, _, ngettext
@@ -56,7 +56,7 @@ async def preview(chat: Chat, values: Values) -> Reply:
     "newassignment",
     N_("create an assignment"),
     '/newassignment "Elections" 20 "fri 18:00" cutoff=+10d late=10%/day Explain PreVote.',
-    INSTRUCTORS,
+    MAY_ASSIGN,
     Arg("title", N_("What is the title?"), parse=_TITLE),
     Arg("points", N_("How many points is it worth?"), parse=_POINTS),
     _due_arg,
@@ -121,7 +121,7 @@ async def preview_copy(chat: Chat, values: Values) -> Reply:
     "copyassignment",
     N_("create an assignment like another one"),
     '/copyassignment A1 "Elections, part 2" fri 18:00',
-    INSTRUCTORS,
+    MAY_ASSIGN,
     replace(
         ASSIGNMENT,
         prompt=N_("Which assignment do you want to copy?"),

@@ -63,6 +63,13 @@ def extended(event: Event, extension: Extension, calendar: Calendar) -> Notice:
     return Notice(headline, details, open_item_button("assignments", extension.assignment_id))
 
 
+@router.notification(Assignment, lms.EVENT_KIND_SECTION_DUE_CHANGED, muted_with="assignments")
+def moved_for_section(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
+    headline = _("Your due date for {assignment} has changed", assignment=quoted(assignment.title))
+    details = _("Due {when}", when=calendar.due(assignment.due))
+    return Notice(headline, details, open_item_button("assignments", assignment.id))
+
+
 @router.notification(Assignment, lms.EVENT_KIND_ATTEMPT_ALLOWED, muted_with="assignments")
 def attempt_allowed(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
     if assignment.questions:

@@ -7,5 +7,5 @@ _COMMANDS = (
     *("settings", "login", "logout", "password", "whoami", "start", "help", "cancel", "term", "teach"),
     *("status", "cluster", "backup"),
 )
-TOPIC = Topic(7, "chat", N_("Sign-in and settings"), _COMMANDS)
+TOPIC = Topic(9, "chat", N_("Sign-in and settings"), _COMMANDS)
 router = Router(TOPIC)

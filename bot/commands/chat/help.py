@@ -12,6 +12,7 @@ from bot.commands.routing import Chat, topics
 from bot.core import phrases
 from bot.core.command import (
     ADMINISTRATORS,
+    ASSISTANTS,
     EVERYONE,
     GROUP,
     INSTRUCTORS,
@@ -25,13 +26,14 @@ from bot.core.command import (
     Values,
 )
 from bot.core.i18n import N_, _
-from bot.core.messages import Button, Reply, Role
+from bot.core.messages import PERMISSIONS, Button, Reply, Role
 from bot.core.richtext import code, join
 
 ESSENTIALS: Mapping[frozenset[Role], Sequence[str]] = {
     NOT_SIGNED_IN: ("login",),
     STUDENTS: ("assignments", "submit", "grades", "materials", "ask", "questions", "settings"),
     INSTRUCTORS: ("pending", "inbox", "gradebook", "newassignment", "upload", "announce", "settings"),
+    ASSISTANTS: ("pending", "inbox", "submissions", "regrades", "sections", "announce", "settings"),
     ADMINISTRATORS: ("users", "adduser", "importusers", "status", "teach", "settings"),
     INSTRUCTORS | ADMINISTRATORS: (
         *("pending", "inbox", "gradebook", "newassignment", "upload", "announce", "users", "adduser"),
@@ -93,7 +95,7 @@ async def show_help(chat: Chat, values: Values) -> Reply:
     available = {command.name: command for command in chat.registry.for_roles(chat.roles)}
     name = values["command"]
     if name is None:
-        return _overview(chat.registry, available, chat.roles, values["topic"])
+        return _overview(chat.registry, available, chat.roles - PERMISSIONS, values["topic"])
     if name not in available:
         raise BadValue(
             _(

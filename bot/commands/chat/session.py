@@ -11,10 +11,12 @@ from bot.commands.chat import router
 from bot.commands.chat.own_data import EXPORT, export
 from bot.commands.common import arguments
 from bot.commands.common.replies import button, card, menu_button, saved_card
+from bot.commands.common.sections import describe_place
 from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
     ADMINISTRATORS,
+    ASSISTANTS,
     EVERYONE,
     GROUP,
     INSTRUCTORS,
@@ -27,7 +29,7 @@ from bot.core.command import (
 )
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
-from bot.core.messages import Button, Opens, Reply, Role
+from bot.core.messages import PERMISSIONS, Button, Opens, Reply, Role
 
 _NO_PASSWORD_YET = N_("You have no password yet. Choose one with /password: a sign-in link works only once.")
 _LINK_FIRST = N_("An instructor can link this group to the course with /linkgroup.")
@@ -45,6 +47,7 @@ _START_DETAILS = {
     ),
     STUDENTS: N_("Read materials, hand in work, see your grades, ask the tutor or an instructor."),
     INSTRUCTORS: N_("Publish materials and assignments, grade, release, answer, announce."),
+    ASSISTANTS: N_("Grade, answer questions, and write to your sections."),
     ADMINISTRATORS: N_(
         "Add users and monitor the course servers. If you also teach this course, type /teach."
     ),
@@ -63,6 +66,7 @@ FIRST_STEPS: dict[frozenset[Role], Sequence[str]] = {
     NOT_SIGNED_IN: ("login", "help"),
     STUDENTS: ("assignments", "materials", "ask", "help"),
     INSTRUCTORS: ("pending", "inbox", "upload", "help"),
+    ASSISTANTS: ("pending", "inbox", "sections", "help"),
     ADMINISTRATORS: ("users", "adduser", "status", "teach", "help"),
     GROUP: ("assignments", "materials", "help"),
     INSTRUCTORS | ADMINISTRATORS: ("pending", "inbox", "upload", "users", "adduser", "help"),
@@ -100,7 +104,7 @@ async def start(chat: Chat, values: Values) -> Reply:
     buttons = first_steps(roles)
     if roles == GROUP:
         buttons = [*buttons, Button(_("Open the private chat"), "start", Opens.PRIVATE)]
-    return card(welcome, _START_DETAILS[roles], buttons=buttons, menu=roles)
+    return card(welcome, _START_DETAILS[roles - PERMISSIONS], buttons=buttons, menu=roles)
 
 
 @router.command(
@@ -157,12 +161,13 @@ async def _signed_in(chat: Chat, session: Session) -> Reply:
         user.username,
         Role(user.role),
         session.cursor,
-        administers=user.administers,
         former_usernames=user.former_usernames,
     )
+    chat.change_role(user)
     return card(
         _("Welcome, {name}", name=user.display_name),
         _signed_in_as(user),
+        *describe_place(user),
         *([_LEFT_CLASS] if user.left else []),
         *([_NO_PASSWORD_YET] if user.without_password else []),
         buttons=[
@@ -249,10 +254,11 @@ async def whoami(chat: Chat, values: Values) -> Reply:
         return await export(chat)
     user = await chat.lms.account()
     # It may have changed in another chat.
-    chat.change_role(Role(user.role), administers=user.administers)
+    chat.change_role(user)
     return card(
         user.display_name,
         _signed_in_as(user),
+        *describe_place(user),
         *([_NO_PASSWORD_YET] if user.without_password else []),
         buttons=[
             menu_button("password") if user.without_password else button(_("Change password"), "password"),
@@ -288,9 +294,9 @@ def _password_error(error: LmsError) -> LmsError:
 
 
 def first_steps(roles: frozenset[Role]) -> list[Button]:
-    return [menu_button(name) for name in FIRST_STEPS[roles]]
+    return [menu_button(name) for name in FIRST_STEPS[roles - PERMISSIONS]]
 
 
 def _signed_in_as(user: User) -> str:
-    roles = phrases.role_names(user.role, administers=user.administers)
+    roles = phrases.role_names(user.shown_role, administers=user.administers)
     return _("Signed in as {username}, {role}.", username=user.username, role=roles)

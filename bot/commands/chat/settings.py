@@ -373,7 +373,7 @@ async def tutor(chat: Chat, values: Values) -> Reply:
         ask = menu_button("ask")
         return card(
             *_policy_lines(chat, current),
-            buttons=_other_policies(current) if _may_set_policy(chat.role) else [ask],
+            buttons=_other_policies(current) if _may_set_policy(chat.roles) else [ask],
         )
     receipt = await chat.lms.set_tutoring(chat.request_id, values["policy"])
     details = (
@@ -399,8 +399,8 @@ def _policy_lines(chat: Chat, current: Tutoring) -> list[AnyText]:
     return lines
 
 
-def _may_set_policy(role: Role) -> bool:
-    return role in (Role.INSTRUCTOR, Role.ADMINISTRATOR)
+def _may_set_policy(roles: frozenset[Role]) -> bool:
+    return not roles.isdisjoint({Role.INSTRUCTOR, Role.ADMINISTRATOR})
 
 
 def _other_policies(current: Tutoring) -> Sequence[Button]:

@@ -36,7 +36,7 @@ def role(word: str) -> str:
     if not found:
         raise BadValue(
             _(
-                "“{word}” is not a role. Choose student, instructor or administrator.",
+                "“{word}” is not a role. Choose student, assistant, instructor or administrator.",
                 word=phrases.shorten(word),
             )
         )
@@ -46,10 +46,34 @@ def role(word: str) -> str:
 ROLE_NAMES = {
     name: role
     for role, names in {
-        "student": ("student", "learner", "studentin", "studierende", "schüler", "schülerin"),
+        "student": (
+            "student",
+            "learner",
+            "studentenrollment",
+            "teilnehmer/in",
+            "studentin",
+            "studierende",
+            "schüler",
+            "schülerin",
+        ),
         "instructor": (
-            *("instructor", "teacher", "lecturer", "professor", "faculty", "ta", "teachingassistant"),
-            *("editingteacher", "dozent", "dozentin", "lehrer", "lehrerin", "tutor", "tutorin"),
+            *("instructor", "teacher", "lecturer", "professor", "faculty", "teacherenrollment"),
+            *("editingteacher", "dozent", "dozentin", "lehrer", "lehrerin", "lehrkraft", "trainer/in"),
+        ),
+        "assistant": (
+            *(
+                "assistant",
+                "ta",
+                "t.a.",
+                "teachingassistant",
+                "courseassistant",
+                "graduateassistant",
+                "gta",
+                "uta",
+            ),
+            *("gsi", "headta", "grader", "marker", "demonstrator", "noneditingteacher", "taenrollment"),
+            *("tutor", "tutorin", "tutor/in", "hilfskraft", "hiwi", "übungsleiter", "übungsleiterin"),
+            "trainer/inohnebearbeitungsrecht",
         ),
         "administrator": ("administrator", "admin", "administratorin"),
     }.items()

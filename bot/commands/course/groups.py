@@ -111,6 +111,6 @@ async def instructor_in_group(chat: Chat) -> Session:
         raise BadValue(
             _("Your session ended. Sign in in the private chat with me, then type the command here again.")
         ) from error
-    if user.role != Role.INSTRUCTOR.value:
+    if user.shown_role != Role.INSTRUCTOR.value:
         raise BadValue(_("You are no longer an instructor."))
     return sender

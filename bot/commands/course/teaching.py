@@ -8,7 +8,7 @@ from bot.commands.course import router
 from bot.commands.routing import Chat
 from bot.core.command import ADMINISTRATORS, Values
 from bot.core.i18n import N_, _
-from bot.core.messages import Reply, Role
+from bot.core.messages import Reply
 
 
 async def _card(chat: Chat, values: Values) -> Reply | None:
@@ -36,7 +36,7 @@ async def _card(chat: Chat, values: Values) -> Reply | None:
 async def teach(chat: Chat, values: Values) -> Reply:
     receipt = await chat.lms.start_teaching(chat.request_id)
     user = receipt.item
-    chat.change_role(Role(user.role), administers=user.administers)
+    chat.change_role(user)
     return saved_card(
         receipt,
         _("You can now teach this course, too."),

@@ -20,7 +20,7 @@ from bot.core import phrases
 from bot.core.command import (
     ADMINISTRATORS,
     BASIS,
-    INSTRUCTORS,
+    MAY_END_TERM,
     SIGNED_IN,
     Arg,
     BadValue,
@@ -96,7 +96,7 @@ async def preview(chat: Chat, values: Values) -> Card:
     "newterm",
     N_("start a new term with the same assignments and materials"),
     '/newterm "Spring 2027" 2027-02-15',
-    INSTRUCTORS | ADMINISTRATORS,
+    MAY_END_TERM | ADMINISTRATORS,
     Arg(
         "term",
         N_("What is the name of the new term? For example Spring 2027."),

@@ -21,7 +21,7 @@ from bot.commands.common.replies import all_pages, button, card, saved_card
 from bot.commands.gradebook import router
 from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import BASIS, INSTRUCTORS, Arg, BadValue, Card, Values
+from bot.core.command import BASIS, MAY_ASSIGN, Arg, BadValue, Card, Values
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _, ngettext, percentage, words_in_all_languages
 from bot.core.messages import Reply
@@ -193,7 +193,7 @@ async def preview(chat: Chat, values: Values) -> Card | None:
     "weights",
     N_("define the course total, or show its definition"),
     EXAMPLE,
-    INSTRUCTORS,
+    MAY_ASSIGN,
     Arg(
         "groups",
         N_("Which groups of assignments, with weights that add up to 100? “none” removes the course total."),

@@ -40,7 +40,7 @@ from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
     BASIS,
-    INSTRUCTORS,
+    STAFF,
     Arg,
     BadValue,
     Card,
@@ -118,7 +118,7 @@ async def preview(chat: Chat, values: Values) -> Card:
     "importgrades",
     N_("import grades from a CSV file or workbook"),
     "/importgrades",
-    INSTRUCTORS,
+    STAFF,
     Arg(
         "file",
         N_(

@@ -12,11 +12,12 @@ from bot.commands.common import csv_files, workbooks
 from bot.commands.common.arguments import EXCUSED
 from bot.commands.common.people import all_users
 from bot.commands.common.replies import PAGE, ListPage, all_pages, button, card, menu_button, read_page
+from bot.commands.common.sections import SECTION, by_section
 from bot.commands.gradebook import router
 from bot.commands.gradebook.course_total import not_counted, total_percent
 from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import INSTRUCTORS, Arg, BadValue, Values
+from bot.core.command import STAFF, Arg, BadValue, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply
 
@@ -134,7 +135,8 @@ def canvas_rows(book: Gradebook) -> list[list[str]]:
             for assignment in book.assignments
         ]
         totals = [_plain_total(book, student.username)] if book.totals else []
-        rows.append([student.display_name, "", student.sourced_id, student.username, "", *scores, *totals])
+        person = (student.display_name, "", student.sourced_id, student.username, ", ".join(student.sections))
+        rows.append([*person, *scores, *totals])
     return rows
 
 
@@ -210,7 +212,7 @@ def _form(word: str) -> str:
     "gradebook",
     N_("show all grades, or export them as a spreadsheet"),
     "/gradebook csv",
-    INSTRUCTORS,
+    STAFF,
     Arg(
         "form",
         N_("Type xlsx for Excel, csv for Canvas, or long for one row per grade."),
@@ -218,8 +220,10 @@ def _form(word: str) -> str:
         required=False,
     ),
     PAGE,
+    SECTION,
     aside=True,
 )
+@by_section("gradebook")
 async def show_gradebook(chat: Chat, values: Values) -> Reply:
     if values["form"] is None:
         return await _in_the_chat(chat, values["page"])

@@ -17,11 +17,12 @@ from bot.commands.common.people import (
     unknown_student,
 )
 from bot.commands.common.replies import PAGE, button, card, menu_button, read_page
+from bot.commands.common.sections import SECTION, by_section
 from bot.commands.gradebook import router
 from bot.commands.gradebook.course_total import total_lines, total_percent
 from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import INSTRUCTORS, STUDENTS, Values
+from bot.core.command import STAFF, STUDENTS, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply, Role
 from bot.core.richtext import code
@@ -34,9 +35,11 @@ CHART_NAME = "progress.png"
     "stats",
     N_("show the statistics of an assignment"),
     "/stats A1",
-    INSTRUCTORS,
+    STAFF,
     replace(ASSIGNMENT, choices=assignment_choices),
+    SECTION,
 )
+@by_section("stats")
 async def show_statistics(chat: Chat, values: Values) -> Reply:
     assignment = await find_assignment(chat, values["assignment"])
     found = await chat.lms.statistics(assignment.id)
@@ -91,12 +94,14 @@ async def show_statistics(chat: Chat, values: Values) -> Reply:
     "progress",
     N_("show what was read, handed in and graded"),
     EXAMPLE,
-    STUDENTS | INSTRUCTORS,
+    STUDENTS | STAFF,
     PAGE,
     STUDENT,
+    SECTION,
     aside=True,
     label=N_("Progress"),
 )
+@by_section("progress", unless=("student",))
 async def show_progress(chat: Chat, values: Values) -> Reply:
     if values["student"]:
         require_instructor(chat, values["student"], EXAMPLE)

@@ -22,7 +22,7 @@ from bot.commands.grading.returned_feedback import Contents, FeedbackFile, Match
 from bot.commands.routing import Chat
 from bot.commands.submissions.submission_folders import Work
 from bot.core import phrases
-from bot.core.command import BASIS, INSTRUCTORS, Arg, BadFiles, BadValue, Card, Values
+from bot.core.command import BASIS, STAFF, Arg, BadFiles, BadValue, Card, Values
 from bot.core.i18n import N_, _, duration, ngettext
 from bot.core.messages import Button, Reply
 
@@ -85,7 +85,7 @@ async def _check_sheets(chat: Chat, contents: Contents) -> tuple[int, CheckedShe
     "importfeedback",
     N_("return feedback files to many students in a zip archive"),
     "/importfeedback",
-    INSTRUCTORS,
+    STAFF,
     Arg(
         "files",
         N_(

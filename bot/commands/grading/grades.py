@@ -22,11 +22,12 @@ from bot.commands.common.replies import (
     read_page,
     saved_card,
 )
+from bot.commands.common.sections import SECTION, by_section
 from bot.commands.gradebook.course_total import total_lines
 from bot.commands.grading import router
 from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import INSTRUCTORS, STUDENTS, Arg, BadValue, Choice, Values
+from bot.core.command import STAFF, STUDENTS, Arg, BadValue, Choice, Values
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Button, Reply, Role
@@ -227,13 +228,15 @@ async def request_regrade(chat: Chat, values: Values) -> Reply:
     "regrades",
     N_("list regrade requests"),
     "/regrades R1",
-    STUDENTS | INSTRUCTORS,
+    STUDENTS | STAFF,
     Arg("request", N_("Which regrade request?"), parse=REGRADE_ID, required=False),
     PAGE,
+    SECTION,
     aside=True,
     lists=("regrades",),
     label=N_("Regrade requests"),
 )
+@by_section("regrades", unless=("request",))
 async def list_regrades(chat: Chat, values: Values) -> Reply:
     if values["request"]:
         regrade = await chat.lms.regrade(values["request"])

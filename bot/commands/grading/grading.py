@@ -43,7 +43,7 @@ from bot.commands.submissions.submissions import (
     submission_line,
 )
 from bot.core import phrases
-from bot.core.command import INSTRUCTORS, Arg, BadFiles, BadValue, Choice, Values
+from bot.core.command import STAFF, Arg, BadFiles, BadValue, Choice, Values
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyText, _, ngettext
 from bot.core.messages import Button, Reply
@@ -233,7 +233,7 @@ _VERSION_FOR_FEEDBACK = VersionArgument(
     "feedback",
     N_("add feedback to a grade, as text or files"),
     "/feedback S1 See my remarks on page 2.",
-    INSTRUCTORS,
+    STAFF,
     Arg("submission", N_("Which submission?"), parse=SUBMISSION_ID),
     _VERSION_FOR_FEEDBACK.arg(),
     points_arg(required=False),
@@ -307,7 +307,7 @@ _VERSION_TO_OVERWRITE = VersionArgument(
     "pending",
     N_("list submissions to grade"),
     "/pending A1",
-    INSTRUCTORS,
+    STAFF,
     replace(ASSIGNMENT, required=False),
     PAGE,
     aside=True,
@@ -363,7 +363,7 @@ async def _ungraded(chat: Chat, values: Values) -> list[Choice]:
     "grade",
     N_("grade a submission; the grade is a draft until released"),
     "/grade S1 18 Clear and complete.",
-    INSTRUCTORS,
+    STAFF,
     work_arg(_ungraded),
     points_arg(required=True),
     _VERSION_TO_OVERWRITE.arg(),

@@ -6,6 +6,7 @@ from bot.client import LmsError
 from bot.commands.assignments.assignments import find_assignment
 from bot.commands.common import arguments
 from bot.commands.common.replies import all_pages, card, menu_button, saved_card
+from bot.commands.common.sections import SECTION, by_section
 from bot.commands.grading import router
 from bot.commands.grading.grades import grade_details, grade_points
 from bot.commands.grading.grading import (
@@ -19,7 +20,7 @@ from bot.commands.grading.team_grades import recipients_in, team_grades
 from bot.commands.routing import Chat
 from bot.commands.submissions.submissions import grade_of
 from bot.core import phrases
-from bot.core.command import INSTRUCTORS, Arg, BadValue, Choice, Values
+from bot.core.command import MAY_RELEASE, SECTIONS, Arg, BadValue, Choice, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
 
@@ -33,13 +34,14 @@ _VERSION = VersionArgument(
 )
 
 
+@by_section("release")
 async def preview(chat: Chat, values: Values) -> Reply | None:
     """None for a single grade, and if the user has typed the correct number of grades."""
     item: str = values["item"]
     if item.startswith("S"):
         return None
     assignment = await find_assignment(chat, item)
-    count = (await count_drafts(chat, item)).get(item, 0)
+    count = await _count_drafts(chat, item)
     if count in {0, values["count"]}:
         return None
     _next, ungraded = await next_ungraded(chat, item)
@@ -53,6 +55,14 @@ async def preview(chat: Chat, values: Values) -> Reply | None:
         _("The students are notified and see their points and feedback."),
         *_not_graded_yet(ungraded),
     )
+
+
+async def _count_drafts(chat: Chat, assignment_id: str) -> int:
+    if not SECTIONS.get():
+        return (await count_drafts(chat, assignment_id)).get(assignment_id, 0)
+    grades = await all_pages(lambda page: chat.lms.grades(assignment_id, page=page))
+    # Sorted by submission: a later attempt overwrites an earlier one.
+    return sum(not each.released for each in {grade.student: grade for grade in grades}.values())
 
 
 async def _assignments(chat: Chat, values: Values) -> list[Choice]:
@@ -79,7 +89,7 @@ async def _assignments(chat: Chat, values: Values) -> list[Choice]:
     "release",
     N_("release draft grades to the students"),
     "/release A1",
-    INSTRUCTORS,
+    MAY_RELEASE,
     Arg(
         "item",
         N_("Which assignment or submission?"),
@@ -94,17 +104,20 @@ async def _assignments(chat: Chat, values: Values) -> list[Choice]:
         named=True,
     ),
     _VERSION.arg(),
+    SECTION,
     confirm=preview,
     confirms=N_("Asks for confirmation before it releases the grades of an assignment."),
     confirm_label=N_("Release"),
     lists=("pending",),
 )
 async def release(chat: Chat, values: Values) -> Reply:
-    item: str = values["item"]
+    return await (_release_one if values["item"].startswith("S") else _release_all)(chat, values)
+
+
+@by_section("release")
+async def _release_all(chat: Chat, values: Values) -> Reply:
     pending = menu_button("pending")
-    if item.startswith("S"):
-        return await _release_one(chat, values)
-    assignment = await find_assignment(chat, item)
+    assignment = await find_assignment(chat, values["item"])
     receipt = await chat.lms.release(chat.request_id, assignment.id)
     headline = _released(receipt.item, assignment.id)
     title = phrases.item_label(assignment.id, assignment.title)

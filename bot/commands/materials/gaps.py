@@ -18,7 +18,7 @@ from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
     BASIS,
-    INSTRUCTORS,
+    STAFF,
     Arg,
     BadValue,
     Card,
@@ -61,7 +61,7 @@ _GAP = Arg("question", _WHICH_GAP, parse=QUESTION_ID, choices=_choices, check=_g
     "gaps",
     N_("list what the materials do not answer"),
     "/gaps",
-    INSTRUCTORS,
+    STAFF,
     Arg("question", _WHICH_GAP, parse=QUESTION_ID, required=False),
     PAGE,
     aside=True,
@@ -135,7 +135,7 @@ async def _faq_choices(chat: Chat, values: Values) -> list[Choice]:
     "answergap",
     N_("answer all questions of a gap, and teach the tutor"),
     "/answergap Q1 Yes, you may bring a calculator.",
-    INSTRUCTORS,
+    STAFF,
     _GAP,
     Arg(
         "text",
@@ -180,7 +180,7 @@ async def dismiss_card(chat: Chat, values: Values) -> Card:
     "dismissgap",
     N_("remove a gap from the list without an answer"),
     "/dismissgap Q1",
-    INSTRUCTORS,
+    STAFF,
     _GAP,
     confirm=dismiss_card,
 )

@@ -31,7 +31,7 @@ from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
     GROUP,
-    INSTRUCTORS,
+    MAY_PUBLISH,
     SIGNED_IN,
     Arg,
     BadValue,
@@ -228,7 +228,7 @@ async def _notify_choices(chat: Chat, values: Values) -> list[Choice]:
     "upload",
     N_("publish a material"),
     '/upload "Leader election" topic=Raft notify=yes',
-    INSTRUCTORS,
+    MAY_PUBLISH,
     Arg(
         "title",
         N_("What is the title? The default is the file name."),

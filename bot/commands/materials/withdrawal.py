@@ -8,7 +8,7 @@ from bot.commands.common.replies import all_pages, button, card, menu_button, sa
 from bot.commands.materials import router
 from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import INSTRUCTORS, Arg, BadValue, Choice, Values
+from bot.core.command import MAY_PUBLISH, Arg, BadValue, Choice, Values
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 
@@ -51,7 +51,7 @@ async def _card(chat: Chat, values: Values) -> Reply:
     "withdrawmaterial",
     N_("hide a material that was published by mistake"),
     "/withdrawmaterial M14",
-    INSTRUCTORS,
+    MAY_PUBLISH,
     Arg(
         "material",
         N_("Which material? For example M1."),

@@ -11,9 +11,11 @@ from types import MappingProxyType
 from bot.client import RosterRow
 from bot.commands.common import arguments, csv_files, workbooks
 from bot.commands.common.archives import ReceivedArchive
-from bot.commands.common.columns import PERSON_COLUMNS, UNUSED_COLUMNS, find_columns, plain
+from bot.commands.common.columns import PERSON_COLUMNS, UNUSED_COLUMNS, find_columns, plain, unknown_column
 from bot.commands.common.csv_files import BadSheet, Problem, Row, Sheet
+from bot.commands.common.sections import listed
 from bot.commands.gradebook.gradebook import POINTS_POSSIBLE
+from bot.commands.people.roster_sections import count_members, read_sections, section_columns
 from bot.core import phrases
 from bot.core.command import BadFiles
 from bot.core.i18n import N_, AnyText, LazyText, _, ngettext
@@ -137,17 +139,56 @@ def read_roster(content: bytes, chosen: Mapping[str, str] = MappingProxyType({})
         remarks.append(_("User names are the part of the e-mail address before the @."))
     if any(each.get("password") for _, each in cells):
         remarks.append(_("The file contains passwords. They are not imported; please delete the file."))
-    if unused := _unused(sheet.columns, columns):
+    places = _section_places(sheet.columns, chosen)
+    sections = _sections(sheet, places)
+    remarks += _sections_remark([sheet.columns[place] for place in places], sections, people)
+    if unused := _unused(sheet.columns, [*columns.values(), *places]):
         remarks.append(_("Not used: {columns}.", columns=", ".join(map(phrases.shorten, unused))))
     id_column = phrases.shorten(sheet.columns[columns["sourced_id"]]) if "sourced_id" in columns else ""
+    rows = _rows(people, id_column, sections)
     return Roster(
-        _rows(people, id_column),
-        tuple(line for line, _ in people),
+        tuple(rows.values()),
+        tuple(rows),
         "role" in columns,
         len(cells) - len(enabled),
         tuple(remarks),
         id_column,
     )
+
+
+def _section_places(names: Sequence[str], chosen: Mapping[str, str]) -> list[int]:
+    """Raises BadFiles."""
+    if "section" not in chosen:
+        return section_columns(names)
+    places = [place for place, name in enumerate(names) if plain(name) == plain(chosen["section"])]
+    if not places and chosen["section"] != arguments.NONE:
+        raise BadFiles(unknown_column(chosen["section"], names))
+    return places
+
+
+def _sections(sheet: Sheet, places: Sequence[int]) -> Mapping[int, tuple[str, ...]]:
+    """By line."""
+    cells = [[row.cells[place] for place in places] for row in sheet.rows]
+    found = read_sections([sheet.columns[place] for place in places], cells)
+    return {row.line: own for row, own in zip(sheet.rows, found, strict=True)}
+
+
+def _sections_remark(
+    columns: Sequence[str], sections: Mapping[int, Sequence[str]], people: Sequence[tuple[int, object]]
+) -> list[str]:
+    counts = [
+        f"{phrases.shorten(name)} ({count})"
+        for name, count in count_members(sections[line] for line, _ in people)
+    ]
+    if not counts:
+        return []
+    return [
+        _(
+            "Sections, from {columns}: {sections}",
+            columns=", ".join(f"“{name}”" for name in columns),
+            sections=listed(counts),
+        )
+    ]
 
 
 def _sheet(content: bytes) -> Sheet:
@@ -189,10 +230,9 @@ def _with_roles(users: Sheet, roles: Sheet) -> Sheet:
     return replace(users, columns=(*users.columns, "role"), rows=tuple(rows))
 
 
-def _unused(names: Sequence[str], columns: Mapping[str, int]) -> list[str]:
+def _unused(names: Sequence[str], places: Sequence[int]) -> list[str]:
     """Columns that may mean something, but not to us."""
     known = {*UNUSED_COLUMNS, *chain.from_iterable(_COLUMNS.values())}
-    places = set(columns.values())
     return [name for place, name in enumerate(names) if place not in places and plain(name) not in known]
 
 
@@ -242,12 +282,21 @@ def _role(cells: Mapping[str, str]) -> str | None:
     return "" if word in _OTHER_ROLES else arguments.ROLE_NAMES.get(word)
 
 
-def _rows(enabled: Sequence[tuple[int, Mapping[str, str]]], id_column: str) -> tuple[RosterRow, ...]:
+def _rows(
+    enabled: Sequence[tuple[int, Mapping[str, str]]], id_column: str, sections: Mapping[int, tuple[str, ...]]
+) -> dict[int, RosterRow]:
+    """By line. Some systems write a row for each section of a person."""
     problems: list[Problem] = []
-    rows = []
+    rows: dict[int, RosterRow] = {}
     seen: dict[str, int] = {}
     for line, cells in enabled:
-        row = _row(line, cells, id_column, problems)
+        row = replace(_row(line, cells, id_column, problems), sections=sections[line])
+        first = rows.get(seen.get(row.username, 0))
+        if first and row.sections and replace(first, sections=row.sections) == row:
+            rows[seen[row.username]] = replace(
+                first, sections=tuple(dict.fromkeys(first.sections + row.sections))
+            )
+            continue
         if row.username in seen:
             problems.append(
                 Problem(
@@ -264,10 +313,10 @@ def _rows(enabled: Sequence[tuple[int, Mapping[str, str]]], id_column: str) -> t
             )
         elif row.username:
             seen[row.username] = line
-        rows.append(row)
+        rows[line] = row
     if problems:
         raise BadSheet(problems)
-    return tuple(rows)
+    return rows
 
 
 def _row(line: int, cells: Mapping[str, str], id_column: str, problems: list[Problem]) -> RosterRow:
@@ -299,11 +348,11 @@ def _row(line: int, cells: Mapping[str, str], id_column: str, problems: list[Pro
         wrong(
             "role",
             _(
-                "“{value}” is not a role; write student, instructor or administrator",
+                "“{value}” is not a role; write student, assistant, instructor or administrator",
                 value=phrases.shorten(cells["role"]),
             )
             if cells["role"]
-            else _("the role is missing; write student, instructor or administrator"),
+            else _("the role is missing; write student, assistant, instructor or administrator"),
         )
     enabled = cells.get("enabled", "")
     if enabled.casefold() not in _YES:

@@ -10,6 +10,7 @@ from bot.client import ImportCounts, LmsError, Receipt
 from bot.commands.common.columns import parse_columns, unknown_column
 from bot.commands.common.csv_files import BadSheet, row_problems
 from bot.commands.common.replies import button, card, menu_button, saved_card
+from bot.commands.common.sections import listed
 from bot.commands.people import router
 from bot.commands.people.roster_files import Roster, UnknownColumn, find_unknown_column, read_roster
 from bot.commands.people.roster_renames import Rename, find_renames
@@ -90,6 +91,7 @@ async def _card(chat: Chat, values: Values) -> Card:
             role=phrases.ROLES[first.role],
         ),
         *_renames_listed(renames, roster),
+        *await _kept_roles(chat, roster),
         *_remarks(counts, roster),
         _("Either all rows are imported or none. New users have no password: send them sign-in links."),
     ]
@@ -105,8 +107,8 @@ async def _card(chat: Chat, values: Values) -> Card:
         "file",
         N_(
             "Please send the list of people, as a CSV file or Excel workbook. It needs "
-            "names, and user names or e-mail addresses. Roles and student numbers are "
-            "optional."
+            "names, and user names or e-mail addresses. Roles, sections and student numbers "
+            "are optional."
         ),
         files=True,
         files_max=1,
@@ -114,7 +116,7 @@ async def _card(chat: Chat, values: Values) -> Card:
     Arg(
         "columns",
         N_("Which columns? For example username: Login, name: Person"),
-        parse=lambda words: parse_columns(words, ("username", "name"), _COLUMNS_EXAMPLE),
+        parse=lambda words: parse_columns(words, ("username", "name", "section"), _COLUMNS_EXAMPLE),
         required=False,
         named=True,
         after_files=True,
@@ -175,6 +177,20 @@ def _renames_listed(renames: Sequence[Rename], roster: Roster) -> list[str]:
         column=f"“{roster.id_column}”",
     )
     return [heading, *map(str, renames), _("They keep their work and their password, and are notified.")]
+
+
+async def _kept_roles(chat: Chat, roster: Roster) -> list[str]:
+    staff = (Role.INSTRUCTOR.value, Role.ASSISTANT.value)
+    roles = {row.username: row.role for row in roster.rows if roster.with_roles and row.role in staff}
+    users = await chat.lms.users_among(roles)
+    kept = [
+        f"{user.username} ({phrases.role_name(user.shown_role)})"
+        for user in users
+        if roles.get(user.username, user.shown_role) != user.shown_role
+    ]
+    return (
+        [_("These keep their role, which /assistants changes: {users}", users=listed(kept))] if kept else []
+    )
 
 
 def _import_question(added: int, changed: int) -> str:

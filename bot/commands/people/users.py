@@ -16,6 +16,7 @@ from bot.commands.common.replies import (
     read_page,
     saved_card,
 )
+from bot.commands.common.sections import SECTION, by_section
 from bot.commands.people import router
 from bot.commands.people.sign_in_links import one_link
 from bot.commands.routing import Chat
@@ -96,7 +97,7 @@ async def add(chat: Chat, values: Values) -> Reply:
     way_in = await _sign_in_link(chat, user.username) if not values["password"] else []
     return saved_card(
         receipt,
-        _("Added {username} as {role}", username=user.username, role=phrases.role_name(user.role)),
+        _("Added {username} as {role}", username=user.username, role=phrases.role_name(user.shown_role)),
         _describe_user(user),
         *way_in,
         buttons=[
@@ -140,9 +141,11 @@ async def _new_link(chat: Chat, username: str) -> LinkCode:
         required=False,
         rest=True,
     ),
+    SECTION,
     aside=True,
     label=N_("Users"),
 )
+@by_section("users")
 async def list_users(chat: Chat, values: Values) -> Reply:
     who = values["who"] or ""
     if who and (user := await chat.lms.user_once_named(who.lower())):
@@ -258,8 +261,8 @@ def _describe_user(user: User) -> str:
         )
         if true
     ]
-    roles = phrases.role_names(user.role, administers=user.administers)
-    return ", ".join([f"{user.username}: {user.display_name}", roles, *states])
+    roles = phrases.role_names(user.shown_role, administers=user.administers)
+    return ", ".join([f"{user.username}: {user.display_name}", roles, *user.sections, *states])
 
 
 def _people_with(count: int, words: str) -> str:

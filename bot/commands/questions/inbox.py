@@ -22,7 +22,7 @@ from bot.commands.questions.questions import (
 )
 from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import ADMINISTRATORS, INSTRUCTORS, Arg, BadValue, Choice, Values
+from bot.core.command import ADMINISTRATORS, STAFF, Arg, BadValue, Choice, Values
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import Button, Reply
 from bot.core.richtext import Text, italic, lines, quote
@@ -49,7 +49,7 @@ _INTO_FAQ = Arg(
     "inbox",
     N_("list questions that wait for an instructor"),
     "/inbox",
-    INSTRUCTORS,
+    STAFF,
     PAGE,
     aside=True,
     label=N_("Inbox"),
@@ -98,7 +98,7 @@ async def _draft_choice(chat: Chat, values: Values) -> list[Choice]:
     "answer",
     N_("answer a question"),
     "/answer Q1 A term is a period with at most one leader.",
-    INSTRUCTORS,
+    STAFF,
     replace(_QUESTION, choices=_waiting_choices, count_choices=_count_waiting),
     _INTO_FAQ,
     Arg("text", N_("What is your answer?"), parse=_WORDS, rest=True, choices=_draft_choice),
@@ -153,7 +153,7 @@ async def _names_card(chat: Chat, values: Values) -> Reply | None:
     "publish",
     N_("add an answered question to the FAQ, or remove it"),
     "/publish Q1",
-    INSTRUCTORS,
+    STAFF,
     _QUESTION,
     _INTO_FAQ,
     confirm=publish_card,
@@ -189,7 +189,7 @@ async def _withdraw(chat: Chat, query_id: str) -> Reply:
     "endorse",
     N_("endorse an answer of the tutor"),
     "/endorse Q1",
-    INSTRUCTORS,
+    STAFF,
     _QUESTION,
     confirm=_names_card,
     confirms=N_("Asks for confirmation if the question names a student."),
@@ -210,7 +210,7 @@ async def endorse(chat: Chat, values: Values) -> Reply:
     "correct",
     N_("correct an answer of the tutor"),
     "/correct Q1 A candidate needs a majority of all voters.",
-    INSTRUCTORS,
+    STAFF,
     _QUESTION,
     Arg("text", N_("What is the correct answer?"), parse=_WORDS, rest=True),
     confirm=_names_card,

@@ -26,8 +26,8 @@ from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
     GROUP,
-    INSTRUCTORS,
     SIGNED_IN,
+    STAFF,
     STUDENTS,
     Arg,
     BadValue,
@@ -72,7 +72,7 @@ DRAFT = "draft"
     "questions",
     N_("list questions and answers"),
     "/questions Q1",
-    STUDENTS | INSTRUCTORS,
+    STUDENTS | STAFF,
     Arg("question", WHICH_QUESTION, parse=QUESTION_ID, required=False),
     PAGE,
     aside=True,
@@ -342,7 +342,7 @@ def _own_headline(query_id: str, recipient: str, when: str) -> str:
     "resolve",
     N_("close a question or a regrade request"),
     "/resolve Q1",
-    STUDENTS | INSTRUCTORS,
+    STUDENTS | STAFF,
     Arg(
         "item",
         N_("Which question or regrade request?"),

@@ -18,7 +18,7 @@ from bot.commands.quizzes import router
 from bot.commands.quizzes.quiz_text import source
 from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import INSTRUCTORS, Arg, BadValue, Choice, Values
+from bot.core.command import MAY_ASSIGN, Arg, BadValue, Choice, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply
 
@@ -60,7 +60,7 @@ async def _choices(chat: Chat, values: Values) -> list[Choice]:
     "draftquiz",
     N_("draft the questions of a quiz from a material"),
     "/draftquiz M1",
-    INSTRUCTORS,
+    MAY_ASSIGN,
     Arg(
         "material",
         N_("Which material?"),

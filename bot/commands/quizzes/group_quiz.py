@@ -16,7 +16,7 @@ from bot.commands.quizzes.display import asked, explained, lettered, right_answe
 from bot.commands.quizzes.quiz import poll_of
 from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import INSTRUCTORS, Arg, BadValue, Values
+from bot.core.command import STAFF, Arg, BadValue, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply, Role
 from bot.core.richtext import bold, join, lines, spoiler
@@ -30,7 +30,7 @@ AT_ONCE = 10
     "groupquiz",
     N_("ask a practice quiz in a group, as polls"),
     "/groupquiz A1",
-    INSTRUCTORS,
+    STAFF,
     replace(ASSIGNMENT, prompt=N_("Which practice quiz?")),
     Arg(
         "first",

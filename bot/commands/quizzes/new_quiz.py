@@ -32,7 +32,7 @@ from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
     BASIS,
-    INSTRUCTORS,
+    MAY_ASSIGN,
     Arg,
     BadFiles,
     BadValue,
@@ -87,7 +87,7 @@ def _checked_text(words: str) -> str:
     "newquiz",
     N_("create a quiz"),
     '/newquiz "Raft basics" fri 18:00',
-    INSTRUCTORS,
+    MAY_ASSIGN,
     Arg(
         "title",
         N_("What is the title?"),
@@ -192,7 +192,7 @@ async def _current_questions(chat: Chat, values: Values) -> Part | None:
     "changequiz",
     N_("correct the questions of a quiz"),
     "/changequiz A1",
-    INSTRUCTORS,
+    MAY_ASSIGN,
     replace(
         ASSIGNMENT,
         prompt=N_("Which quiz?"),

@@ -30,7 +30,7 @@ from bot.commands.quizzes.quiz_text import parse_choices, parse_number
 from bot.commands.routing import Chat
 from bot.commands.submissions.submissions import receipt_line
 from bot.core import phrases
-from bot.core.command import INSTRUCTORS, STUDENTS, Arg, BadValue, Choice, Values
+from bot.core.command import STAFF, STUDENTS, Arg, BadValue, Choice, Values
 from bot.core.i18n import N_, AnyText, _, decimal, ngettext, percentage
 from bot.core.messages import Button, Poll, Reply, Role
 from bot.core.richtext import Text, bold, join, lines, plain, units
@@ -68,7 +68,7 @@ async def _only_one(chat: Chat) -> str | None:
     "quiz",
     N_("answer a quiz, or see its results"),
     "/quiz A1",
-    STUDENTS | INSTRUCTORS,
+    STUDENTS | STAFF,
     replace(
         ASSIGNMENT,
         prompt=N_("Which quiz?"),

@@ -10,6 +10,7 @@ from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices,
 from bot.commands.common import csv_files, people
 from bot.commands.common.archives import ArchiveWriter, divided, numbered, packed_size
 from bot.commands.common.replies import all_pages, button, card
+from bot.commands.common.sections import SECTION, by_section
 from bot.commands.routing import Chat
 from bot.commands.submissions import router
 from bot.commands.submissions.submission_folders import (
@@ -20,7 +21,7 @@ from bot.commands.submissions.submission_folders import (
     works_of,
 )
 from bot.core import phrases
-from bot.core.command import INSTRUCTORS, Arg, BadValue, Values
+from bot.core.command import STAFF, Arg, BadValue, Values
 from bot.core.i18n import N_, _, megabytes, ngettext
 from bot.core.messages import Button, OutgoingFile, Reply
 
@@ -41,7 +42,7 @@ def _all(word: str) -> bool:
     "download",
     N_("download all submissions of an assignment as a zip archive"),
     "/download A1",
-    INSTRUCTORS,
+    STAFF,
     replace(ASSIGNMENT, choices=assignment_choices),
     Arg(
         "attempts",
@@ -56,8 +57,10 @@ def _all(word: str) -> bool:
         required=False,
         named=True,
     ),
+    SECTION,
     lists=("assignments",),
 )
+@by_section("download")
 async def download(chat: Chat, values: Values) -> Reply:
     """Sends several messages if there are several archives."""
     assignment = await find_assignment(chat, values["assignment"])

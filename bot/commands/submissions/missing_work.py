@@ -14,12 +14,13 @@ from bot.commands.assignments.assignments import (
     require_not_withdrawn,
 )
 from bot.commands.common.replies import all_pages, button, card, menu_button, saved_card
+from bot.commands.common.sections import SECTION, by_section
 from bot.commands.gradebook.grade_requests import import_all
 from bot.commands.grading.grading import count_drafts, release_button
 from bot.commands.routing import Chat
 from bot.commands.submissions import router
 from bot.core import phrases
-from bot.core.command import BASIS, INSTRUCTORS, BadValue, Card, Values
+from bot.core.command import BASIS, STAFF, BadValue, Card, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
 
@@ -31,18 +32,18 @@ _ARE_DRAFTS = N_("These grades are drafts: students see them after you release t
     "outstanding",
     N_("list who has not handed in an assignment"),
     "/outstanding A1",
-    INSTRUCTORS,
+    STAFF,
     replace(ASSIGNMENT, choices=assignment_choices),
+    SECTION,
 )
+@by_section("outstanding")
 async def list_outstanding(chat: Chat, values: Values) -> Reply:
     assignment = await find_assignment(chat, values["assignment"])
     label = phrases.item_label(assignment.id, assignment.title)
-    names = await _missing(chat, assignment)
+    names, extended = await _missing(chat, assignment)
     submissions = menu_button("submissions", assignment.id)
     if not names:
         return card(_("Everybody has handed in {assignment}.", assignment=label), buttons=[submissions])
-    extensions = await active_extensions(chat, assignment)
-    extended = [student for student, each in extensions.items() if each.due > chat.calendar.now()]
     is_over = assignment.everybodys_due < chat.calendar.now() and not assignment.withdrawn
     return card(
         ngettext(
@@ -54,20 +55,19 @@ async def list_outstanding(chat: Chat, values: Values) -> Reply:
         _("Due {when}", when=chat.calendar.due(assignment.everybodys_due)),
         *list(names.values())[:STUDENTS_SHOWN],
         *phrases.and_more(len(names) - STUDENTS_SHOWN),
-        *_still_with_time([names[student] for student in extended if student in names]),
+        *_still_with_time([names[student] for student in names if student in extended]),
         buttons=[submissions, *([button(_("Missing work"), "missing", assignment.id)] if is_over else [])],
     )
 
 
+@by_section("missing")
 async def preview(chat: Chat, values: Values) -> Card:
     assignment = await find_assignment(chat, values["assignment"])
     require_not_withdrawn(assignment)
     if chat.calendar.now() <= assignment.everybodys_due:
         when = chat.calendar.absolute(assignment.everybodys_due)
         raise BadValue(_("{assignment} is not due until {when}.", assignment=assignment.id, when=when))
-    names = await _missing(chat, assignment)
-    extensions = await active_extensions(chat, assignment)
-    extended = {student for student, each in extensions.items() if each.due > chat.calendar.now()}
+    names, extended = await _missing(chat, assignment)
     students = [student for student in names if student not in extended]
     if not students:
         raise BadValue(
@@ -96,11 +96,13 @@ async def preview(chat: Chat, values: Values) -> Card:
     "missing",
     N_("give 0 points to everybody who has handed in nothing"),
     "/missing A1",
-    INSTRUCTORS,
+    STAFF,
     replace(ASSIGNMENT, choices=assignment_choices),
+    SECTION,
     confirm=preview,
     confirm_label=N_("Give 0 points"),
 )
+@by_section("missing")
 async def grade_missing_work(chat: Chat, values: Values) -> Reply:
     assignment_id: str = values["assignment"]
     zeros = [
@@ -128,11 +130,25 @@ async def grade_missing_work(chat: Chat, values: Values) -> Reply:
     )
 
 
-async def _missing(chat: Chat, assignment: Assignment) -> dict[str, str]:
-    """The students without a submission and a grade: by user name, as the card shows them."""
-    found = await all_pages(lambda page: chat.lms.students_without_work(assignment.id, page=page))
-    return {user.username: phrases.name_and_username(user.display_name, user.username) for user in found}
+async def _missing(chat: Chat, assignment: Assignment) -> tuple[dict[str, str], set[str]]:
+    """The students without a submission and a grade: by user name, as the card shows them. And the user names
+    of those whose own, later due date has not passed."""
+    users = await all_pages(lambda page: chat.lms.students_without_work(assignment.id, page=page))
+    dates = {user.username: user.due for user in users if user.due}
+    if not dates:
+        # Nodes of 0.2.0 do not send them.
+        dates = {student: each.due for student, each in (await active_extensions(chat, assignment)).items()}
+    passed = max(chat.calendar.now(), assignment.everybodys_due)
+    names = {user.username: phrases.name_and_username(user.display_name, user.username) for user in users}
+    return names, {student for student, due in dates.items() if due > passed}
 
 
 def _still_with_time(students: Sequence[str]) -> list[str]:
-    return [_("Extended, still has time: {students}", students=", ".join(students))] if students else []
+    return [
+        *(
+            [_("Extended, still has time: {students}", students=", ".join(students[:STUDENTS_SHOWN]))]
+            if students
+            else []
+        ),
+        *phrases.and_more(len(students) - STUDENTS_SHOWN),
+    ]

@@ -21,6 +21,7 @@ from bot.commands.common.replies import (
     read_page,
     saved_card,
 )
+from bot.commands.common.sections import SECTION, by_section
 from bot.commands.grading.grades import grade_details, grade_points
 from bot.commands.routing import Chat
 from bot.commands.submissions import router, sent_earlier
@@ -28,7 +29,7 @@ from bot.commands.submissions.submission_drafts import describe_drafts
 from bot.commands.teams.teams import member_names
 from bot.core import phrases
 from bot.core.command import (
-    INSTRUCTORS,
+    STAFF,
     STUDENTS,
     Arg,
     BadValue,
@@ -61,7 +62,7 @@ def _submission_id(word: str) -> str:
     "submissions",
     N_("list submissions"),
     EXAMPLE,
-    STUDENTS | INSTRUCTORS,
+    STUDENTS | STAFF,
     PAGE,
     Arg("submission", N_("Which submission?"), parse=_submission_id, required=False),
     Arg(
@@ -86,10 +87,12 @@ def _submission_id(word: str) -> str:
         named=True,
     ),
     STUDENT,
+    SECTION,
     aside=True,
     lists=("submissions",),
     label=N_("Submissions"),
 )
+@by_section("submissions", unless=("submission", "student", "accept"))
 async def list_submissions(chat: Chat, values: Values) -> Reply:
     wanted, student = values["assignment"] or "", values["student"] or ""
     if values["accept"]:

@@ -22,13 +22,15 @@ from bot.commands.common.columns import PERSON_COLUMNS, find_columns
 from bot.commands.common.csv_files import BadSheet, Problem, Sheet
 from bot.commands.common.people import find_student, student_names
 from bot.commands.common.replies import PAGE, all_pages, button, card, menu_button, read_page, saved_card
+from bot.commands.common.sections import SECTION, by_section
 from bot.commands.common.student_rows import StudentRows, users_in_rows
 from bot.commands.routing import Chat
 from bot.commands.teams import router
 from bot.core import phrases
 from bot.core.command import (
     BASIS,
-    INSTRUCTORS,
+    MAY_ASSIGN,
+    STAFF,
     STUDENTS,
     Arg,
     BadFiles,
@@ -59,12 +61,14 @@ _ASSIGNMENT = replace(ASSIGNMENT, parse=arguments.never_text(ASSIGNMENT.parse))
     "teams",
     N_("list teams"),
     "/teams A1",
-    STUDENTS | INSTRUCTORS,
+    STUDENTS | STAFF,
     replace(ASSIGNMENT, required=False),
     PAGE,
+    SECTION,
     aside=True,
     label=N_("Teams"),
 )
+@by_section("teams")
 async def list_teams(chat: Chat, values: Values) -> Reply:
     wanted = values["assignment"] or ""
     details = []
@@ -171,7 +175,7 @@ async def preview(chat: Chat, values: Values) -> Card:
     "setteams",
     N_("set the teams for an assignment, or let students form them"),
     "/setteams A1 ada linus, edsger barbara",
-    INSTRUCTORS,
+    MAY_ASSIGN,
     replace(_ASSIGNMENT, choices=assignment_choices),
     Arg(
         "teams",

@@ -35,8 +35,8 @@ from storage.state.models.sections import SectionDue
 def _move_cutoff(data: lms.NewSectionDue, zone: ZoneInfo) -> lms.PostResponse:
     """Apply refuses an unknown assignment and an invalid due date."""
     row = Assignment.get_or_none(Assignment.number == ids.ASSIGNMENT.number(data.assignment_id))
-    has_cutoff = row is not None and row.cutoff_ms is not None
-    if has_cutoff and not data.HasField("cutoff") and instant_ms(data.due) is not None:
+    moves = not data.HasField("cutoff") and instant_ms(data.due) is not None
+    if moves and row is not None and row.cutoff_ms is not None:
         try:
             cutoff = moved_cutoff(utc(row.cutoff_ms), utc(row.due_ms), data.due.ToDatetime(UTC), zone)
         except OverflowError:
@@ -54,7 +54,7 @@ def _without_cutoff(data: lms.NewSectionDue) -> lms.NewSectionDue:
     "set_section_due",
     posted="section_due",
     roles=INSTRUCTOR,
-    assistants=lms.PERMISSION_ASSIGNMENTS,
+    assistants=lms.PERMISSION_EXTENSIONS,
     action="give sections their own due date",
     label="a section gets its own due date for {assignment_id}",
     fingerprint=_without_cutoff,

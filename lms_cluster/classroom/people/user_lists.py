@@ -8,6 +8,7 @@ from itertools import islice
 from peewee import Expression, ModelSelect, fn
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.assignments.assignments import Extensions, existing_assignment
 from lms_cluster.classroom.context import Search, without_index
 from lms_cluster.classroom.operations import COLLECTIONS, COMMANDS, collection
 from lms_cluster.classroom.people.accounts import (
@@ -26,6 +27,7 @@ from lms_cluster.classroom.permissions import (
     STAFF,
     roles_of,
 )
+from lms_cluster.classroom.times import timestamp
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.texts import search_words, without_umlauts
@@ -119,7 +121,15 @@ def find_users(search: Search) -> list[lms.Item]:
         if past_term and item.user.role == lms.ROLE_STUDENT:
             # As they were in that term.
             item.user.disabled = item.user.left = False
+    if search.filter.without_work:
+        _add_due_dates(items, existing_assignment(search.filter.without_work))
     return items
+
+
+def _add_due_dates(items: Sequence[lms.Item], assignment: Assignment) -> None:
+    extensions = Extensions([assignment.number])
+    for item in items:
+        item.user.due.CopyFrom(timestamp(extensions.dates(assignment, item.id).due_ms))
 
 
 def _of_people(query: ModelSelect[User], search: Search) -> ModelSelect[User]:
@@ -151,12 +161,14 @@ def _term_of(assignment_id: str) -> int:
 
 
 def _is_enabled(role: lms.Role.ValueType, past_term: int) -> Expression:
-    """An administrator who teaches has both roles."""
+    """An administrator who teaches has both roles. Assistants count as instructors, as in their items."""
     if role == lms.ROLE_STUDENT:
         return is_in_class(past_term)
     has_role: Expression = User.role == role
     if role == lms.ROLE_ADMINISTRATOR:
         has_role |= User.teaching_since > 0
+    elif role == lms.ROLE_INSTRUCTOR:
+        has_role |= User.role == lms.ROLE_ASSISTANT
     return has_role & (User.disabled == 0)
 
 

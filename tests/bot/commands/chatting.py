@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import secrets
 from collections.abc import Awaitable, Callable
+from dataclasses import replace
 from typing import Any
 
-from bot.client import LmsClient
-from bot.core.chat_state import Dialog, Settings
+from bot.client import LmsClient, User
+from bot.core.chat_state import Account, Dialog, Session, Settings
 from bot.core.command import PAST_TERM, Card, Command, NoCard, Registry, Values
 from bot.core.errors import NotSignedIn
 from bot.core.i18n import AnyText
@@ -23,7 +24,7 @@ class Chat:
         self.contents: dict[str, bytes] = {}
         """By file handle."""
         self.role = Role.ANYONE
-        self.administers = False
+        self._session = Session("", "", Role.ANYONE)
         self.settings = Settings()
         self.bases: dict[str, str] = {}
         """Of the buttons that do a command again, by label."""
@@ -74,7 +75,7 @@ class Chat:
 
     @property
     def roles(self) -> frozenset[Role]:
-        return frozenset({self.role, Role.ADMINISTRATOR} if self.administers else {self.role})
+        return replace(self._session, role=self.role).roles
 
     def sign_in(
         self,
@@ -83,18 +84,17 @@ class Chat:
         role: Role,
         since: str = "",
         *,
-        administers: bool = False,
         former_usernames: tuple[str, ...] = (),
     ) -> None:
         self._token, self._username = token, username
-        self.change_role(role, administers=administers)
+        self.change_role(User(username, username, role.value))
 
-    def change_role(self, role: Role, *, administers: bool) -> None:
-        self.role, self.administers = role, administers
+    def change_role(self, account: Account) -> None:
+        self._session = self._session.with_roles_of(account)
+        self.role = self._session.role
 
     def sign_out(self) -> None:
-        self._token, self._username = "", ""
-        self.change_role(Role.ANYONE, administers=False)
+        self.sign_in("", "", Role.ANYONE)
 
     def page_read(self, material_id: str) -> int:
         return self.pages_read.get(material_id, 1)

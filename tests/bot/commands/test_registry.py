@@ -8,6 +8,7 @@ import pytest
 
 from bot import generate
 from bot.app import menus
+from bot.client import User
 from bot.commands.chat.help import usage
 from bot.commands.routing import labels, notifications, topics
 from bot.core import parser, phrases
@@ -16,13 +17,17 @@ from bot.core.command import Registry
 from bot.core.completion import Completer
 from bot.core.conversation import ChatConversation
 from bot.core.i18n import LANGUAGES, using_language
-from bot.core.messages import Incoming, Reply, Role
+from bot.core.messages import PERMISSIONS, Incoming, Reply, Role
 from protos import lms_pb2
 from tests.bot.commands.chatting import Chat
 from tests.bot.place import Place
 
 INSTRUCTOR_AND_ADMINISTRATOR = frozenset({Role.INSTRUCTOR, Role.ADMINISTRATOR})
-ROLES = [*(frozenset({role}) for role in Role), INSTRUCTOR_AND_ADMINISTRATOR]
+ROLES = [
+    *(frozenset({role}) for role in Role if role not in PERMISSIONS),
+    INSTRUCTOR_AND_ADMINISTRATOR,
+    frozenset({Role.ASSISTANT, *PERMISSIONS}),
+]
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
@@ -68,8 +73,13 @@ async def test_help_menus_and_completion_offer_the_same(
         expected = [(f"/{command.name}", str(command.summary)) for command in registry.for_roles(roles)]
         visitor = Chat(registry)
         administers = roles == INSTRUCTOR_AND_ADMINISTRATOR
-        role = Role.INSTRUCTOR if administers else next(iter(roles))
-        visitor.change_role(role, administers=administers)
+        assists = Role.ASSISTANT in roles
+        role = Role.INSTRUCTOR if administers or assists else next(iter(roles))
+        permissions = tuple(each.value for each in roles & PERMISSIONS)
+        user = User(
+            "ada", "Ada", role.value, administers=administers, assistant=assists, permissions=permissions
+        )
+        visitor.change_role(user)
         first = await visitor.run("help")
         helped = [_listed(first)]
         for topic in (button.data.partition("topic=")[2] for row in first.buttons for button in row):
@@ -79,7 +89,7 @@ async def test_help_menus_and_completion_offer_the_same(
         assert {line for listed in helped for line in listed} == set(expected)
         assert all(len(listed) <= 13 for listed in helped)
         assert [(f"/{name}", summary) for name, summary in menus(registry)(roles)] == expected
-        session = Session("", "ada", role, administers=administers)
+        session = Session("", "ada", role).with_roles_of(user)
         state = ChatState(session=session if role is not Role.ANYONE else None)
         conversation = ChatConversation(registry, Place(), Incoming("place", "chat", "1"), state)
         suggested = await Completer(registry, lambda: 0.0).suggestions(conversation, "/")

@@ -196,8 +196,8 @@ def test_every_mistake_is_named_by_its_line() -> None:
         "use 2 to 32 of a-z, 0-9, dot, underscore and hyphen",
         "line 5: name: the name is missing",
         "line 6: name: a name has at most 100 characters",
-        "line 7: role: “dean” is not a role; write student, instructor or administrator",
-        "line 8: role: the role is missing; write student, instructor or administrator",
+        "line 7: role: “dean” is not a role; write student, assistant, instructor or administrator",
+        "line 8: role: the role is missing; write student, assistant, instructor or administrator",
         "line 9: sourcedId: an id has at most 100 characters",
         "line 10: username: ida is already in line 9",
     ]

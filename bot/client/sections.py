@@ -1,0 +1,61 @@
+"""Sections, their due dates, and the permissions of assistants."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from datetime import datetime
+
+from bot.client.connection import Calls
+from bot.client.coursework import AssignmentEffects
+from bot.client.types import Page, Receipt, from_message, to_timestamp
+from bot.client.users import User
+from protos import lms_pb2
+from protos.lms_pb2 import PostRequest
+
+
+@dataclass(frozen=True, slots=True)
+class Section:
+    id: str
+    """Its name."""
+    students: int
+    staff: tuple[str, ...]
+    """Display names."""
+
+
+@dataclass(frozen=True, slots=True)
+class MovedDue:
+    changed: int
+    """The number of students with another due date."""
+    effects: AssignmentEffects
+
+
+class SectionCalls(Calls):
+    async def sections(self, *, page: str = "") -> Page[Section]:
+        return await self._list(Section, lms_pb2.KIND_SECTION, lms_pb2.Filter(), page)
+
+    async def set_sections(self, request_id: str, username: str, sections: Sequence[str]) -> Receipt[None]:
+        """Replaces the user's sections."""
+        new = lms_pb2.NewSections(usernames=[username], sections=sections)
+        response = await self._post(PostRequest(request_id=request_id, sections=new))
+        return Receipt(None, response.index, response.term)
+
+    async def set_section_due(
+        self, request_id: str, assignment_id: str, section: str, due: datetime
+    ) -> Receipt[MovedDue]:
+        """The cut-off moves with it."""
+        new = lms_pb2.NewSectionDue(assignment_id=assignment_id, sections=[section], due=to_timestamp(due))
+        response = await self._post(PostRequest(request_id=request_id, section_due=new))
+        return Receipt(from_message(MovedDue, response), response.index, response.term)
+
+    async def change_staff(
+        self, request_id: str, username: str, allow: Iterable[str], forbid: Iterable[str], role: str = ""
+    ) -> Receipt[User]:
+        """An empty `role` does not change it."""
+        new = lms_pb2.NewStaffChange(
+            username=username,
+            allow=[f"PERMISSION_{each.upper()}" for each in allow],
+            forbid=[f"PERMISSION_{each.upper()}" for each in forbid],
+            role=f"ROLE_{role.upper()}" if role else None,
+        )
+        return await self._write(User, PostRequest(request_id=request_id, staff_change=new))

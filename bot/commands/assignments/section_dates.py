@@ -1,0 +1,65 @@
+"""/extend for a whole section."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from bot.client import Assignment, Section
+from bot.commands.common import people
+from bot.commands.common.replies import button, card, saved_card
+from bot.commands.common.sections import all_sections, find_section, sections_called
+from bot.commands.routing import Chat
+from bot.core import phrases
+from bot.core.i18n import _, ngettext
+from bot.core.messages import Reply
+
+
+async def section_called(chat: Chat, words: str) -> Section | None:
+    """None if the words are a student's user name, or mean no section. Raises BadValue for several."""
+    if people.names_of_students(await chat.lms.users_among([words])).get(words):
+        return None
+    sections = {each.id: each for each in await all_sections(chat)}
+    return sections[find_section(words, sections)] if sections_called(words, sections) else None
+
+
+def preview_for(chat: Chat, assignment: Assignment, section: Section, due: datetime) -> Reply:
+    return card(
+        _(
+            "Give {section} its own due date for {assignment}? It will be due {when}",
+            section=section.id,
+            assignment=phrases.item_label(assignment.id, assignment.title),
+            when=chat.calendar.due(due),
+        ),
+        ngettext("{count} student", "{count} students", section.students),
+        _("Due date for everyone else: {when}", when=chat.calendar.absolute(assignment.everybodys_due)),
+        *([_("The cut-off moves with it.")] if assignment.closes else []),
+        _("Later extensions stay. A team has the latest date of its members' sections."),
+    )
+
+
+async def extend_for(chat: Chat, assignment_id: str, section: Section, due: datetime) -> Reply:
+    receipt = await chat.lms.set_section_due(chat.request_id, assignment_id, section.id, due)
+    students, effects = receipt.item.changed, receipt.item.effects
+    grades = effects.released_grades + effects.draft_grades
+    details = []
+    if effects.notified:
+        details.append(ngettext("{count} student is notified.", "{count} students are notified.", students))
+    if grades:
+        details.append(
+            ngettext(
+                "The late penalty of {count} grade has changed.",
+                "The late penalties of {count} grades have changed.",
+                grades,
+            )
+        )
+    return saved_card(
+        receipt,
+        _(
+            "{section} has until {when} for {assignment}",
+            section=section.id,
+            when=chat.calendar.absolute(due),
+            assignment=assignment_id,
+        ),
+        *details,
+        buttons=[button(phrases.open_item(assignment_id), "assignments", assignment_id)],
+    )

@@ -1,0 +1,143 @@
+"""/assistants: lists them, and changes what one may do."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+
+from bot.client import User
+from bot.commands.common import arguments
+from bot.commands.common.people import require_user
+from bot.commands.common.replies import PAGE, as_saved, button, card, menu_button, read_page
+from bot.commands.common.sections import describe_place, describe_sections
+from bot.commands.routing import Chat
+from bot.commands.sections import router
+from bot.core import phrases
+from bot.core.command import ADMINISTRATORS, INSTRUCTORS, Arg, BadValue, Values
+from bot.core.i18n import N_, LazyText, _, ngettext
+from bot.core.messages import Button, Reply, Role
+
+MEANINGS: Mapping[str, LazyText] = {
+    Role.MAY_ASSIGN.value: N_("create, change and withdraw assignments; set teams and weights"),
+    Role.MAY_EXTEND.value: N_("extend due dates and allow attempts"),
+    Role.MAY_RELEASE.value: N_("release grades"),
+    Role.MAY_PUBLISH.value: N_("publish and withdraw materials"),
+    Role.MAY_ANNOUNCE.value: N_("write to the whole class"),
+    Role.MAY_END_TERM.value: N_("end the term"),
+}
+
+
+def _permissions(words: str) -> list[str]:
+    """The beginning of a name is enough."""
+    if words.casefold() == "all":
+        return list(MEANINGS)
+    found = []
+    for word in re.findall(r"[^\s,]+", words.casefold()) or [""]:
+        meant = [name for name in MEANINGS if name.startswith(word)]
+        if len(meant) != 1:
+            raise BadValue(
+                _(
+                    "“{word}” is not a permission. Choose from {permissions}.",
+                    word=phrases.shorten(word),
+                    permissions=", ".join(MEANINGS),
+                )
+            )
+        found += meant
+    return found
+
+
+def _goes_on(before: str, more: str) -> bool:
+    return before.endswith(",")
+
+
+@router.command(
+    "assistants",
+    N_("list the assistants, or change what one may do"),
+    "/assistants barbara allow=release",
+    INSTRUCTORS | ADMINISTRATORS,
+    PAGE,
+    Arg("username", N_("Which assistant? Their user name."), arguments.username, required=False),
+    Arg(
+        "allow",
+        N_("What may they do from now on? Permissions with commas, or all."),
+        _permissions,
+        required=False,
+        named=True,
+        goes_on=_goes_on,
+    ),
+    Arg(
+        "forbid",
+        N_("What may they no longer do?"),
+        _permissions,
+        required=False,
+        named=True,
+        goes_on=_goes_on,
+    ),
+    Arg(
+        "role", N_("For administrators: assistant or instructor?"), arguments.role, required=False, named=True
+    ),
+    aside=True,
+    label=N_("Assistants"),
+)
+async def assistants(chat: Chat, values: Values) -> Reply:
+    username, allow, forbid, role = (values[name] for name in ("username", "allow", "forbid", "role"))
+    if not (allow or forbid or role):
+        return (
+            _one(chat, await require_user(chat, username)) if username else await _list(chat, values["page"])
+        )
+    if username is None:
+        raise BadValue(_("Name the assistant first, for example /assistants barbara allow=release."))
+    receipt = await chat.lms.change_staff(chat.request_id, username, allow or (), forbid or (), role or "")
+    return as_saved(_one(chat, receipt.item), receipt)
+
+
+async def _list(chat: Chat, page: int | None) -> Reply:
+    shown = await read_page(
+        lambda part: chat.lms.enabled_users(Role.ASSISTANT.value, part), page, "assistants"
+    )
+    if not shown.total:
+        return card(
+            _("The course has no assistants."),
+            _("An administrator adds them with /adduser, or with the role TA in a roster."),
+            buttons=[menu_button("sections")],
+        )
+    return card(
+        ngettext("{count} assistant", "{count} assistants", shown.total),
+        *(". ".join([_called(each), *describe_place(each)]) for each in shown.items),
+        *shown.place,
+        buttons=[button(phrases.shorten(each.name), "assistants", each.username) for each in shown.items],
+        pager=shown.pager,
+    )
+
+
+def _called(user: User) -> str:
+    return phrases.name_and_username(user.display_name, user.username)
+
+
+def _one(chat: Chat, user: User) -> Reply:
+    headline = f"{_called(user)}, {phrases.role_name(user.shown_role)}"
+    sections = [describe_sections(user.sections)] if user.sections else []
+    if not user.assistant:
+        buttons = [menu_button("assistants")]
+        if Role.ADMINISTRATOR in chat.roles and user.role == Role.INSTRUCTOR.value and not user.administers:
+            buttons.insert(0, button(_("Make an assistant"), "assistants", user.username, "role=assistant"))
+        return card(headline, *sections, buttons=buttons)
+    return card(
+        headline,
+        *sections,
+        _("Assistants grade, answer questions, and write to their sections. The rest needs a permission:"),
+        *(
+            f"{'✓' if name in user.permissions else '✗'} {name}: {meaning}"
+            for name, meaning in MEANINGS.items()
+        ),
+        buttons=[_switch(user, name) for name in MEANINGS],
+    )
+
+
+def _switch(user: User, permission: str) -> Button:
+    """With the beginning of its name, which fits beside every user name."""
+    if permission in user.permissions:
+        label, option = _("Forbid {permission}", permission=permission), "forbid"
+    else:
+        label, option = _("Allow {permission}", permission=permission), "allow"
+    return button(label, "assistants", user.username, f"{option}={permission[:10]}")

@@ -1,0 +1,164 @@
+"""/sections: lists them, shows the members of one, and changes these."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+
+from bot.client import User, current_term
+from bot.commands.common import arguments, people
+from bot.commands.common.replies import PAGE, button, card, menu_button, paginate, read_page, saved_card
+from bot.commands.common.sections import (
+    all_sections,
+    find_section,
+    handle,
+    listed,
+    only_sections,
+    sections_called,
+)
+from bot.commands.routing import Chat
+from bot.commands.sections import router
+from bot.core import phrases
+from bot.core.command import ADMINISTRATORS, STAFF, Arg, BadValue, Values
+from bot.core.i18n import N_, _, ngettext
+from bot.core.messages import Reply, Role
+from protos.limits import SECTION_CHARACTERS_MAX
+
+MEMBERS_SHOWN = 30
+PEOPLE_MAX = 50
+"""In one change."""
+_CHANGES = ("add", "move", "remove")
+
+
+def _usernames(words: str) -> list[str]:
+    found = list(dict.fromkeys(arguments.username(each) for each in re.findall(r"[^\s,;]+", words)))
+    if not 1 <= len(found) <= PEOPLE_MAX:
+        raise BadValue(_("Give 1 to {count} user names, with commas.", count=PEOPLE_MAX))
+    return found
+
+
+def _goes_on(before: str, more: str) -> bool:
+    return before.endswith(",")
+
+
+_ADD = Arg(
+    "add",
+    N_("Who joins it? User names, with commas."),
+    _usernames,
+    required=False,
+    named=True,
+    goes_on=_goes_on,
+)
+
+
+@router.command(
+    "sections",
+    N_("list the sections, or change who is in one"),
+    "/sections Lab A add=ada",
+    STAFF | ADMINISTRATORS,
+    PAGE,
+    Arg(
+        "section", N_("Which section?"), arguments.bounded(SECTION_CHARACTERS_MAX), required=False, rest=True
+    ),
+    _ADD,
+    replace(_ADD, name="move", prompt=N_("Who joins it and leaves their other sections?")),
+    replace(_ADD, name="remove", prompt=N_("Who leaves it?")),
+    aside=True,
+    label=N_("Sections"),
+)
+async def sections(chat: Chat, values: Values) -> Reply:
+    if any(values[name] for name in _CHANGES):
+        with current_term():
+            return await _change(chat, values)
+    if values["section"] is None:
+        return await _list(chat, values["page"])
+    names = [each.id for each in await all_sections(chat)]
+    return await _members(chat, find_section(values["section"], names), values["page"])
+
+
+async def _list(chat: Chat, page: int | None) -> Reply:
+    shown = paginate(await all_sections(chat), page, "sections")
+    if not shown.total:
+        return card(
+            _("The course has no sections."),
+            _(
+                "They come from the column “section” of a roster. An instructor can also type "
+                "/sections Lab A add=ada,linus."
+            ),
+            buttons=[menu_button("importusers")]
+            if Role.ADMINISTRATOR in chat.roles
+            else [menu_button("help")],
+        )
+    rows = [
+        "; ".join([f"{each.id}: {_students(each.students)}", *([listed(each.staff)] if each.staff else [])])
+        for each in shown.items
+    ]
+    return card(
+        ngettext("{count} section", "{count} sections", shown.total),
+        *rows,
+        *shown.place,
+        buttons=[button(phrases.shorten(each.id), "sections", handle(each.id)) for each in shown.items],
+        pager=shown.pager,
+    )
+
+
+def _students(count: int) -> str:
+    return ngettext("{count} student", "{count} students", count)
+
+
+async def _members(chat: Chat, name: str, page: int | None) -> Reply:
+    with only_sections([name]):
+        shown = await read_page(chat.lms.users_part, page, "sections", handle(name), size=MEMBERS_SHOWN)
+    option = f"section={handle(name)}"
+    lists = [menu_button("submissions", option), button(_("Gradebook"), "gradebook", option)]
+    return card(
+        name,
+        *map(_member, shown.items),
+        *shown.place,
+        buttons=[*(lists if chat.roles & STAFF else []), menu_button("sections")],
+        pager=shown.pager,
+    )
+
+
+def _member(user: User) -> str:
+    role = [] if user.role == Role.STUDENT.value else [phrases.role_name(user.shown_role)]
+    disabled = [_("disabled")] if user.disabled else []
+    return ", ".join([phrases.name_and_username(user.display_name, user.username), *role, *disabled])
+
+
+async def _change(chat: Chat, values: Values) -> Reply:
+    """Each person is a write of their own, which a retry repeats with the same sections."""
+    if Role.ASSISTANT in chat.roles:
+        raise BadValue(_("Only instructors and administrators can change sections."))
+    if values["section"] is None:
+        raise BadValue(_("Name the section first, for example /sections Lab A add=ada."))
+    name = _name(values, [each.id for each in await all_sections(chat)])
+    changes = {username: change for change in _CHANGES for username in values[change] or ()}
+    users = await _users(chat, list(changes))
+    details = []
+    for place, (username, change) in enumerate(changes.items()):
+        kept = set() if change == "move" else {*users[username].sections} - {name}
+        new = sorted(kept if change == "remove" else {*kept, name})
+        receipt = await chat.lms.set_sections(f"{chat.request_id}-{place}", username, new)
+        details.append(f"{users[username].name}: {listed(new) or _('no section')}")
+    return saved_card(
+        receipt, _("Changed {section}", section=name), *details, buttons=[menu_button("sections")]
+    )
+
+
+def _name(values: Values, names: Sequence[str]) -> str:
+    """That of an existing section if the words can mean one. Raises BadValue."""
+    words: str = values["section"]
+    is_new = not sections_called(words, names) and (values["add"] or values["move"])
+    return words if is_new else find_section(words, names)
+
+
+async def _users(chat: Chat, usernames: Sequence[str]) -> Mapping[str, User]:
+    """Raises BadValue unless all are in the course."""
+    users = await people.named_users(chat.lms, usernames)
+    if unknown := [each for each in usernames if each not in users or users[each].left]:
+        raise BadValue(
+            _("Not in the course: {usernames}. Nothing was changed.", usernames=", ".join(unknown))
+        )
+    return users

@@ -1,0 +1,53 @@
+"""Commands that are limited to a section."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable
+from datetime import timedelta
+
+import pytest
+
+from bot.client import RosterRow
+from bot.commands.common.sections import handle, sections_called
+from tests.bot.commands.chatting import Chat
+from tests.bot.commands.conftest import Clock
+
+Chats = Callable[[str], Awaitable[Chat]]
+LONG = "Einführung in die Programmierung: Übung am Montag um 10:15"
+
+
+@pytest.mark.parametrize(
+    ("words", "found"),
+    [
+        ("lab 1", ["Lab 01"]),
+        ("1", ["Lab 01"]),
+        ("LAB 10", ["Lab 10"]),
+        ("lab", ["Lab 01", "Lab 10"]),
+        ("montag", [LONG]),
+        (handle(LONG), [LONG]),
+        ("?", []),
+    ],
+)
+def test_a_section_is_found_by_a_part_of_its_name(words: str, found: list[str]) -> None:
+    assert sections_called(words, ["Lab 01", "Lab 10", LONG]) == found
+
+
+async def test_the_next_page_stays_in_a_section_whose_name_fits_no_button(chat: Chats) -> None:
+    root = await chat("root")
+    rows = [RosterRow(f"st{number}", "Pat", "student", sections=(LONG,)) for number in range(9)]
+    await root.lms.import_roster("the-roster", rows, dry_run=False)
+    first = await root.run("users", section="montag")
+    assert first.buttons[-1][-1].data == f"users:section={handle(LONG)}:page=2"
+    second = await root.run("users", section=handle(LONG), page=2)
+    assert second.text.plain.startswith("9 users\nst8: Pat")
+
+
+async def test_missing_work_leaves_out_a_section_that_still_has_time(chat: Chats, clock: Clock) -> None:
+    grace = await chat("grace")
+    await grace.run("newassignment", title="Lab", points=10, due=clock() + timedelta(days=1))
+    await grace.run("sections", section="B", add=["linus"])
+    await grace.run("extend", assignment="A1", student="b", due=clock() + timedelta(days=3))
+    clock.pass_by(timedelta(days=2))
+    shown = (await grace.card("missing", assignment="A1")).text.plain
+    assert "Give 2 students" in shown
+    assert "still has time: Linus" in shown
