@@ -111,12 +111,12 @@ def test_the_gradebook_of_canvas_is_a_list_of_students_too() -> None:
         '"Lee, Ann",101,7,ann,DS,8.00',
         '"Student, Test",102,,5f2a0c,DS,',
     )
-    assert roster.rows == (RosterRow("ann", "Lee, Ann", "student", "7"),)
+    assert roster.rows == (RosterRow("ann", "Lee, Ann", "student", "7", ("DS",)),)
 
 
 def test_people_with_other_roles_are_left_out_and_counted() -> None:
     roster = read("username,name,role", "ann,Ann,learner", "lu,Lu,TA", "pa,Pa,parent", "mo,Mo,guardian")
-    assert [(row.username, row.role) for row in roster.rows] == [("ann", "student"), ("lu", "instructor")]
+    assert [(row.username, row.role) for row in roster.rows] == [("ann", "student"), ("lu", "assistant")]
     assert remarks(roster) == ["Skipped 2 people with other roles: guardian, parent."]
 
 
