@@ -14,7 +14,7 @@ from bot.core.command import Arg, BadValue, Command
 from bot.core.conversation import ChatConversation
 from bot.core.dialog_runner import DialogRunner, buttons_for
 from bot.core.i18n import N_, _
-from bot.core.messages import Button, Reply
+from bot.core.messages import PERMISSIONS, Button, Reply
 from bot.core.parser import Call
 from bot.core.starter import CommandStarter
 from bot.core.understanding import Reading, Sense
@@ -187,7 +187,7 @@ class PlainMessages:
 
     def _first_steps(self) -> list[Button]:
         roles = self._conversation.roles
-        return buttons_for(self._registry, self._registry.first_steps.get(roles, ()), roles)
+        return buttons_for(self._registry, self._registry.first_steps.get(roles - PERMISSIONS, ()), roles)
 
     async def _files(self, caption: str, expired: Dialog | None) -> None:
         """They are for the command that the caption asks for, or else for the only one that takes files."""

@@ -46,8 +46,9 @@ class Reader:
         if not sentence.tokens:
             return ()
         source = Source(conversation, course, sentence, model.vocabulary)
-        # Strangers and groups write what students write.
-        roles = STUDENTS if conversation.role in {Role.ANYONE, Role.GROUP} else conversation.roles
+        # Strangers and groups write what students write, assistants what instructors write.
+        is_stranger = conversation.role in {Role.ANYONE, Role.GROUP}
+        roles = STUDENTS if is_stranger else conversation.roles | {conversation.role}
         allowed = {name for name, each in declared.items() if roles & each.roles}
         ranked = model.ranked(sentence, allowed - {SECRET} if line.endswith("?") else allowed)
         (best, probability), *others = _by_family(ranked)

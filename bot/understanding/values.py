@@ -12,8 +12,10 @@ from datetime import datetime, timedelta
 from inspect import isawaitable
 
 from bot.client import Assignment, LmsError, Part
+from bot.commands.common.sections import all_sections, sections_called
 from bot.commands.routing import Chat
 from bot.core.command import BadValue
+from bot.core.messages import Role
 from bot.understanding.course import Course
 from bot.understanding.intents import Template
 from bot.understanding.mentions import Kind, Mention
@@ -28,6 +30,8 @@ log = logging.getLogger(__name__)
 KEYWORDS_MAX = 8
 QUESTIONS_READ = 50
 _QUOTES = "\"“”„«»'"
+_AFTER_SECTION = re.compile(r"\b(?:section|(?:übungs)?gruppe)((?: [\w.-]*\w){1,3})", re.IGNORECASE)
+_SHORT_WORDS = words_of("is in on of to by at as so it im am an zu")
 _POINTS = words_of("point points pt pts p marks punkt punkte punkten pkt out of von /")
 _EARLIER = words_of("earlier sooner forward frueher vor vorziehen vorverlegen")
 _TOPICS = words_of(
@@ -256,6 +260,23 @@ def _person(source: Source) -> str:
 def _student(source: Source) -> str:
     students = {each.username for each in source.course.users if each.role == "student"}
     return _best([each for each in source.mentions(Kind.PERSON) if each.value in students])
+
+
+@_value
+async def _section(source: Source) -> str:
+    """The words after "section". "Lab 1" alone could be an assignment."""
+    found = (
+        each for each in _AFTER_SECTION.finditer(source.sentence.text) if each.start() not in source.text
+    )
+    match = next(found, None)
+    if match is None or source.chat.role is Role.STUDENT:
+        return ""
+    names, words = [each.id for each in await all_sections(source.chat)], match[1].split()
+    for count in range(len(words), 0, -1):
+        if len(called := sections_called(" ".join(words[:count]), names)) == 1:
+            return called[0]
+    # The command then says that there is no such section, instead of using the whole class.
+    return words[0] if len(words[0]) < 3 and words[0].casefold() not in _SHORT_WORDS else ""
 
 
 @_value

@@ -11,7 +11,7 @@ from bot.commands.common.replies import all_pages, button, card, menu_button
 from bot.commands.grading.grades import grade_points
 from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import INSTRUCTORS, STUDENTS, Arg, Values
+from bot.core.command import STAFF, STUDENTS, Arg, Values
 from bot.core.dates import Calendar, continues_date
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
@@ -41,7 +41,7 @@ def _since(calendar: Calendar) -> Arg:
     "news",
     N_("show what is new, by default in the last seven days"),
     "/news monday",
-    STUDENTS | INSTRUCTORS,
+    STUDENTS | STAFF,
     _since,
     aside=True,
 )

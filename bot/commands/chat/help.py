@@ -17,6 +17,7 @@ from bot.core.command import (
     GROUP,
     INSTRUCTORS,
     NOT_SIGNED_IN,
+    STAFF,
     STUDENTS,
     Arg,
     BadValue,
@@ -135,7 +136,7 @@ def _overview(
     # Not formatted as code: Telegram makes commands in ordinary text tappable.
     lines = [f"/{name}  {available[name].summary}" for name in shown]
     hint = _("For details, type /help and the name of a command.")
-    if topic not in offered and roles & (STUDENTS | INSTRUCTORS):
+    if topic not in offered and roles & (STUDENTS | STAFF):
         hint += " " + (
             _("Or just write, for example “what is due”, “I want to hand in my homework”, or any question.")
             if Role.STUDENT in roles
