@@ -757,7 +757,10 @@ class RecordTutorAnswer(_message.Message):
 
     QUERY_ID_FIELD_NUMBER: _builtins.int
     ANSWER_FIELD_NUMBER: _builtins.int
+    CONTINUES_FIELD_NUMBER: _builtins.int
     query_id: _builtins.str
+    continues: _builtins.bool
+    """The tutor has read the question as a later turn of the asker's latest conversation."""
     @_builtins.property
     def answer(self) -> _lms_pb2.Answer: ...
     def __init__(
@@ -765,10 +768,11 @@ class RecordTutorAnswer(_message.Message):
         *,
         query_id: _builtins.str = ...,
         answer: _lms_pb2.Answer | None = ...,
+        continues: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["answer", b"answer"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer", b"answer", "query_id", b"query_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer", b"answer", "continues", b"continues", "query_id", b"query_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

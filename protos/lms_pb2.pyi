@@ -2113,6 +2113,8 @@ class Query(_message.Message):
     WORDING_FIELD_NUMBER: _builtins.int
     NAMED_STUDENTS_FIELD_NUMBER: _builtins.int
     WAITING_SINCE_FIELD_NUMBER: _builtins.int
+    CONTINUES_FIELD_NUMBER: _builtins.int
+    EARLIER_FIELD_NUMBER: _builtins.int
     text: _builtins.str
     recipient: Global___Recipient.ValueType
     state: Global___QueryState.ValueType
@@ -2130,6 +2132,10 @@ class Query(_message.Message):
     """The number of questions that the tutor answers first. Only set if students request their own question by its id."""
     wording: _builtins.str
     """How the FAQ shows the question, if an instructor has reworded it."""
+    continues: _builtins.bool
+    """A later turn of a conversation with the tutor. It is private, and only its asker sees it, until they forward it to the instructors
+    or rate its answer as wrong.
+    """
     @_builtins.property
     def answers(self) -> _containers.RepeatedCompositeFieldContainer[Global___Answer]: ...
     @_builtins.property
@@ -2145,6 +2151,10 @@ class Query(_message.Message):
     @_builtins.property
     def waiting_since(self) -> _timestamp_pb2.Timestamp:
         """When the oldest message was sent that waits for an instructor. Only in the instructors' lists of pending questions."""
+
+    @_builtins.property
+    def earlier(self) -> _containers.RepeatedCompositeFieldContainer[Global___Turn]:
+        """The turns before it, oldest first. Only set if one question is requested by its id."""
 
     def __init__(
         self,
@@ -2164,14 +2174,41 @@ class Query(_message.Message):
         wording: _builtins.str = ...,
         named_students: _abc.Iterable[_builtins.str] | None = ...,
         waiting_since: _timestamp_pb2.Timestamp | None = ...,
+        continues: _builtins.bool = ...,
+        earlier: _abc.Iterable[Global___Turn] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["asked_at", b"asked_at", "waiting_since", b"waiting_since"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["ahead", b"ahead", "answers", b"answers", "asked_at", b"asked_at", "follow_ups", b"follow_ups", "named_students", b"named_students", "own", b"own", "private", b"private", "pseudonym", b"pseudonym", "published", b"published", "rating", b"rating", "recipient", b"recipient", "state", b"state", "text", b"text", "waiting_since", b"waiting_since", "wording", b"wording"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["ahead", b"ahead", "answers", b"answers", "asked_at", b"asked_at", "continues", b"continues", "earlier", b"earlier", "follow_ups", b"follow_ups", "named_students", b"named_students", "own", b"own", "private", b"private", "pseudonym", b"pseudonym", "published", b"published", "rating", b"rating", "recipient", b"recipient", "state", b"state", "text", b"text", "waiting_since", b"waiting_since", "wording", b"wording"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___Query: _TypeAlias = Query  # noqa: Y015
+
+@_typing.final
+class Turn(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TEXT_FIELD_NUMBER: _builtins.int
+    ANSWER_FIELD_NUMBER: _builtins.int
+    text: _builtins.str
+    @_builtins.property
+    def answer(self) -> Global___Answer:
+        """The tutor's."""
+
+    def __init__(
+        self,
+        *,
+        text: _builtins.str = ...,
+        answer: Global___Answer | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["answer", b"answer"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer", b"answer", "text", b"text"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Turn: _TypeAlias = Turn  # noqa: Y015
 
 @_typing.final
 class Gap(_message.Message):

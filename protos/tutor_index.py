@@ -1,4 +1,4 @@
-"""The keys by which nodes name passages in the tutor's index, and the limits of the calls that use it."""
+"""The keys by which nodes name passages in the tutor's index, and the limits of calls to the tutor."""
 
 import hashlib
 
@@ -12,6 +12,8 @@ INDEXED_CHARS_MAX = 8_000
 QUESTIONS_MAX = 1_000
 """To compare or group in one call."""
 QUERY_CHARS_MAX = 2_000
+TURNS_MAX = 12
+CONVERSATION_PASSAGES_MAX = 24
 
 
 def passage_key(heading: str, text: str) -> bytes:

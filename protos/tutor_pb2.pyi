@@ -171,6 +171,95 @@ class Context(_message.Message):
 Global___Context: _TypeAlias = Context  # noqa: Y015
 
 @_typing.final
+class Place(_message.Message):
+    """A range of a material's text, in Unicode code points."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    MATERIAL_ID_FIELD_NUMBER: _builtins.int
+    START_FIELD_NUMBER: _builtins.int
+    END_FIELD_NUMBER: _builtins.int
+    material_id: _builtins.str
+    start: _builtins.int
+    end: _builtins.int
+    def __init__(
+        self,
+        *,
+        material_id: _builtins.str = ...,
+        start: _builtins.int = ...,
+        end: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["end", b"end", "material_id", b"material_id", "start", b"start"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Place: _TypeAlias = Place  # noqa: Y015
+
+@_typing.final
+class Turn(_message.Message):
+    """An earlier message of the student, and what the tutor replied."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    QUERY_FIELD_NUMBER: _builtins.int
+    QUOTED_FIELD_NUMBER: _builtins.int
+    SURE_FIELD_NUMBER: _builtins.int
+    query: _builtins.str
+    """At most 2,000 characters."""
+    sure: _builtins.bool
+    """The reply was an answer, not passages that may help."""
+    @_builtins.property
+    def quoted(self) -> _containers.RepeatedCompositeFieldContainer[Global___Place]:
+        """The sources of the reply in their order, at most 20. The tutor knows their text only if the request has their passages."""
+
+    def __init__(
+        self,
+        *,
+        query: _builtins.str = ...,
+        quoted: _abc.Iterable[Global___Place] | None = ...,
+        sure: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["query", b"query", "quoted", b"quoted", "sure", b"sure"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Turn: _TypeAlias = Turn  # noqa: Y015
+
+@_typing.final
+class Conversation(_message.Message):
+    """The student's latest conversation. The tutor decides whether the query continues it."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TURNS_FIELD_NUMBER: _builtins.int
+    PASSAGES_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def turns(self) -> _containers.RepeatedCompositeFieldContainer[Global___Turn]:
+        """Oldest first, at most 12."""
+
+    @_builtins.property
+    def passages(self) -> _containers.RepeatedCompositeFieldContainer[Global___Passage]:
+        """At most 24 in addition to the context: those around the last quotes, and those about the subject. Only used if the query continues."""
+
+    def __init__(
+        self,
+        *,
+        turns: _abc.Iterable[Global___Turn] | None = ...,
+        passages: _abc.Iterable[Global___Passage] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["passages", b"passages", "turns", b"turns"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Conversation: _TypeAlias = Conversation  # noqa: Y015
+
+@_typing.final
 class Source(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -218,11 +307,14 @@ class GetLLMAnswerRequest(_message.Message):
     QUERY_FIELD_NUMBER: _builtins.int
     CONTEXT_FIELD_NUMBER: _builtins.int
     POLICY_FIELD_NUMBER: _builtins.int
+    CONVERSATION_FIELD_NUMBER: _builtins.int
     query_id: _builtins.str
     query: _builtins.str
     policy: Global___Policy.ValueType
     @_builtins.property
     def context(self) -> Global___Context: ...
+    @_builtins.property
+    def conversation(self) -> Global___Conversation: ...
     def __init__(
         self,
         *,
@@ -230,10 +322,11 @@ class GetLLMAnswerRequest(_message.Message):
         query: _builtins.str = ...,
         context: Global___Context | None = ...,
         policy: Global___Policy.ValueType = ...,
+        conversation: Global___Conversation | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["context", b"context"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["context", b"context", "conversation", b"conversation"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["context", b"context", "policy", b"policy", "query", b"query", "query_id", b"query_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["context", b"context", "conversation", b"conversation", "policy", b"policy", "query", b"query", "query_id", b"query_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -252,6 +345,7 @@ class GetLLMAnswerResponse(_message.Message):
     SHORT_ANSWER_FIELD_NUMBER: _builtins.int
     WRONG_LANGUAGE_FIELD_NUMBER: _builtins.int
     PARTS_FIELD_NUMBER: _builtins.int
+    CONTINUES_FIELD_NUMBER: _builtins.int
     query_id: _builtins.str
     answer: _builtins.str
     """For a quoted answer: the short answer, if there is one, an empty line, and the quotes."""
@@ -264,6 +358,8 @@ class GetLLMAnswerResponse(_message.Message):
     """One sentence that GPT-2 wrote from the quotes. Empty if it is not sure enough."""
     wrong_language: _builtins.bool
     """The question is in another language than the materials. `answer` says so in the language of the question."""
+    continues: _builtins.bool
+    """The query was read as a later turn of the request's conversation."""
     @_builtins.property
     def sources(self) -> _containers.RepeatedCompositeFieldContainer[Global___Source]: ...
     @_builtins.property
@@ -284,10 +380,11 @@ class GetLLMAnswerResponse(_message.Message):
         short_answer: _builtins.str = ...,
         wrong_language: _builtins.bool = ...,
         parts: _abc.Iterable[Global___AnswerPart] | None = ...,
+        continues: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer", b"answer", "confidence", b"confidence", "mode", b"mode", "model", b"model", "parts", b"parts", "query_id", b"query_id", "short_answer", b"short_answer", "sources", b"sources", "wrong_language", b"wrong_language"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer", b"answer", "confidence", b"confidence", "continues", b"continues", "mode", b"mode", "model", b"model", "parts", b"parts", "query_id", b"query_id", "short_answer", b"short_answer", "sources", b"sources", "wrong_language", b"wrong_language"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -331,11 +428,14 @@ class StreamLLMAnswerRequest(_message.Message):
     QUERY_FIELD_NUMBER: _builtins.int
     CONTEXT_FIELD_NUMBER: _builtins.int
     POLICY_FIELD_NUMBER: _builtins.int
+    CONVERSATION_FIELD_NUMBER: _builtins.int
     query_id: _builtins.str
     query: _builtins.str
     policy: Global___Policy.ValueType
     @_builtins.property
     def context(self) -> Global___Context: ...
+    @_builtins.property
+    def conversation(self) -> Global___Conversation: ...
     def __init__(
         self,
         *,
@@ -343,10 +443,11 @@ class StreamLLMAnswerRequest(_message.Message):
         query: _builtins.str = ...,
         context: Global___Context | None = ...,
         policy: Global___Policy.ValueType = ...,
+        conversation: Global___Conversation | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["context", b"context"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["context", b"context", "conversation", b"conversation"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["context", b"context", "policy", b"policy", "query", b"query", "query_id", b"query_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["context", b"context", "conversation", b"conversation", "policy", b"policy", "query", b"query", "query_id", b"query_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -193,8 +193,10 @@ def _parser() -> argparse.ArgumentParser:
         metavar="DIR",
         help="a folder of files in any format that /upload takes",
     )
-    evaluate.add_argument(
-        "--questions", type=Path, required=True, metavar="FILE.jsonl", help="one JSON object per line"
+    asked = evaluate.add_mutually_exclusive_group(required=True)
+    asked.add_argument("--questions", type=Path, metavar="FILE.jsonl", help="one JSON object per line")
+    asked.add_argument(
+        "--conversations", type=Path, metavar="FILE.jsonl", help="one conversation per line; no baselines"
     )
     evaluate.add_argument(
         "--baseline",
@@ -491,15 +493,20 @@ def _evaluate(options: argparse.Namespace) -> int:
     _log_to_stderr()
     _avoid_busy_waiting()
     from tutor.backends.base import ModelUnusable
+    from tutor.evaluation.conversations import evaluate_conversations
     from tutor.evaluation.course import CourseUnreadable
     from tutor.evaluation.dataset import QuestionsUnreadable
-    from tutor.evaluation.run import evaluate
+    from tutor.evaluation.run import evaluate, load_tutor
     from tutor.evaluation.systems import ServerNotReady
     from tutor.ranking import CalibrationUnreadable
 
     try:
-        baselines = _baselines(options.baseline)
-        evaluate(options.course, options.questions, options.model, WEIGHTS, baselines, options.replies)
+        if options.conversations:
+            tutor = load_tutor(options.model, WEIGHTS)
+            evaluate_conversations(options.course, options.conversations, tutor, options.replies)
+        else:
+            baselines = _baselines(options.baseline)
+            evaluate(options.course, options.questions, options.model, WEIGHTS, baselines, options.replies)
     except (
         CourseUnreadable,
         QuestionsUnreadable,

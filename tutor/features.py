@@ -60,6 +60,8 @@ class Candidate:
     """The question or the passage is about how the course is run, rather than about its subject."""
     is_close: bool = False
     """The search by meaning would show its window."""
+    preference: float = 0.0
+    """Log odds that a conversation adds to its score."""
 
     @property
     def window_text(self) -> str:

@@ -7,16 +7,18 @@ quoted.
 
 import re
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import structlog
 
 from tutor.answer import cut_quote, passage_reference, render
 from tutor.backends.base import Generator
-from tutor.backends.chat_completion import NOT_COVERED
+from tutor.backends.chat_completion import NOT_COVERED, after_turns
 from tutor.cancellation import Stop
+from tutor.follow_ups import FollowUp
+from tutor.later_answers import without_repetition
 from tutor.pipeline import Part, Pipeline, Sources, Text, answer_parts
-from tutor.ranking import Calibration
+from tutor.ranking import Calibration, Ranking
 from tutor.selection import Selection, Span, select_suggestions
 from tutor.text import sentences, visible
 from tutor.types import Answer, Mode, Passage, Policy, Question
@@ -54,22 +56,32 @@ class FreePipeline(Pipeline):
         if not self.generates(question):
             yield from super().stream(question, stop)
             return
-        stop.check()
-        sources = tuple(passage_reference(number, each) for number, each in enumerate(question.passages))
+        turn = self._as_turn(question, stop)
+        passages = question.passages if turn else question.own_passages
+        sources = tuple(passage_reference(number, each) for number, each in enumerate(passages))
         yield Sources(sources)
+        texts = [each.text for each in _best_last(passages, self._ranking(question, turn, stop))]
         pieces = []
-        for piece in self._backend.generate(
-            question.query, [each.text for each in self._best_last(question, stop)], stop
-        ):
+        for piece in self._backend.generate(turn.query.text if turn else question.query, texts, stop):
             pieces.append(piece)
             yield Text(piece)
-        yield Answer(Mode.FREE, "".join(pieces).strip(), sources, 0.0)
+        yield Answer(Mode.FREE, "".join(pieces).strip(), sources, 0.0, continues=turn is not None)
 
-    def _best_last(self, question: Question, stop: Stop) -> list[Passage]:
-        """By words and meaning, because the first ones are dropped from a prompt that is too long."""
-        ranking = self.rank(as_one_query(question.query), question.passages, stop)
-        order = dict.fromkeys([*(each.candidate.passage for each in ranking), *range(len(question.passages))])
-        return [question.passages[number] for number in reversed(order)]
+    def _as_turn(self, question: Question, stop: Stop) -> FollowUp | None:
+        """None unless the message continues its conversation, as far as words and meaning show."""
+        stop.check()
+        return self.results(question, stop)[0].turn if question.turns else None
+
+    def _ranking(self, question: Question, turn: FollowUp | None, stop: Stop) -> Ranking:
+        if turn is None:
+            return self.rank(as_one_query(question.query), question.own_passages, stop)
+        return self.rank(turn.query, turn.conversation.passages, stop, turn=turn)
+
+
+def _best_last(passages: Sequence[Passage], ranking: Ranking) -> list[Passage]:
+    """The first ones are dropped from a prompt that is too long."""
+    order = dict.fromkeys([*(each.candidate.passage for each in ranking), *range(len(passages))])
+    return [passages[number] for number in reversed(order)]
 
 
 class GenerativePipeline(FreePipeline):
@@ -83,23 +95,29 @@ class GenerativePipeline(FreePipeline):
 
     def stream(self, question: Question, stop: Stop, *, quotes_only: bool = False) -> Iterator[Part]:
         """Raises Stopped, and what the backend raises."""
-        stop.check()
-        texts = [f"{passage.heading}\n{passage.text}" for passage in self._best_last(question, stop)]
+        turn = self._as_turn(question, stop)
+        ranking = self._ranking(question, turn, stop)
+        asked = question.query
+        if turn is None:
+            question = Question(question.query, question.own_passages, question.policy)
+        else:
+            asked = after_turns(question.query, turn.conversation.transcript())
+        texts = [f"{passage.heading}\n{passage.text}" for passage in _best_last(question.passages, ranking)]
         try:
-            answer = self._checked(question, "".join(self._backend.generate(question.query, texts, stop)))
+            reply = "".join(self._backend.generate(asked, texts, stop))
+            answer = replace(self._checked(question, reply, ranking, turn), continues=turn is not None)
         except TimeoutError:
             log.warning("the model is too slow: used lexical features; a lower --context-length is faster")
             answer = self.answer_lexically(question)
         yield from answer_parts(answer)
 
-    def _checked(self, question: Question, reply: str) -> Answer:
+    def _checked(self, question: Question, reply: str, ranking: Ranking, turn: FollowUp | None) -> Answer:
         found = () if _is_abstention(reply) else match_quotes(reply[:MAX_REPLY_CHARS], question.passages)
         if len(reply) > MAX_REPLY_CHARS and len(found) > 1:
             found = found[:-1]  # the last sentence is incomplete
         spans = tuple(each.span for each in found if each.span is not None)
         if len(spans) < len(found) and question.policy is not Policy.HINT:
             return mark_unquoted(found, question.passages)
-        ranking = self.rank(as_one_query(question.query), question.passages, Stop())
         if not spans:
             return render(question, select_suggestions(question.query, question.passages, ranking))
         quoted = (
@@ -111,7 +129,8 @@ class GenerativePipeline(FreePipeline):
                 for span in spans
             )
         )
-        return render(question, Selection(spans, max(quoted, default=0.0)))
+        selection = Selection(spans, max(quoted, default=0.0))
+        return render(question, without_repetition(turn.conversation, selection) if turn else selection)
 
 
 @dataclass(frozen=True, slots=True)

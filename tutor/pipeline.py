@@ -2,14 +2,18 @@
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
-from functools import partial
+from functools import cache, partial
 
+from protos.typed_text import has_code
 from tutor.answer import combine, render
 from tutor.backends.base import LEXICAL_MODEL_NAME, Reranker
 from tutor.cancellation import Stop
+from tutor.conversation import Conversation
 from tutor.drafting import Evidence
 from tutor.features import find_candidates
+from tutor.follow_ups import FollowUp
 from tutor.index import Index
+from tutor.later_answers import select_later_answer, select_more, without_repetition
 from tutor.long_answers import (
     about_subject,
     complete_names,
@@ -40,6 +44,8 @@ CONCURRENCY = 3
 """While one question is reranked, the candidates of others are found."""
 DELICATE_PROBABILITY_MIN = 0.9
 """For a short answer from a fragment, or from a rule of the course."""
+CODE_PROBABILITY_MIN = 0.97
+"""For a sure answer to a message with code: the models cannot read it, and only match its names."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,6 +75,8 @@ class Result:
     selection: Selection
     evidence: Evidence | None = None
     """The best unit, if it answers by itself, so that a short answer can be written from it."""
+    turn: FollowUp | None = None
+    """The message, if it continues a conversation."""
 
 
 class Pipeline:
@@ -103,13 +111,15 @@ class Pipeline:
         self, question: Question, results: Sequence[Result], stop: Stop, *, quotes_only: bool = False
     ) -> Iterator[Part]:
         """The sources come at once, the text when the short answers are written. Raises Stopped."""
+        if results[0].turn:  # "Warum?" is understood, so it is not in the wrong language
+            question = replace(question, query=results[0].query.text)
         answers = [(each.query.core, render(question, each.selection)) for each in results]
         yield Sources(combine(answers).quotes)
         for number, (result, (asked, answer)) in enumerate(zip(results, answers, strict=True)):
             if self.short_answers and not quotes_only and result.evidence and answer.mode is Mode.QUOTED:
                 lead = result.ranking[0].lead
                 answers[number] = asked, self.short_answers.add_to(answer, asked, result.evidence, lead, stop)
-        reply = combine(answers)
+        reply = replace(combine(answers), continues=results[0].turn is not None)
         if reply.short_answer:
             yield Text(f"{reply.short_answer}\n\n")
         yield Text(reply.text)
@@ -125,11 +135,43 @@ class Pipeline:
         return replace(Pipeline(None, self._calibration).answer(question, Stop()), lexical_only=True)
 
     def results(self, question: Question, stop: Stop) -> list[Result]:
+        """One for a later turn of the conversation; otherwise one for each question of the message. Raises
+        Stopped."""
+        if not question.turns:
+            return self._results_alone(question.query, question.own_passages, stop)
+        # The scores of several searches cannot be compared.
+        passages = [replace(each, score=1.0) for each in question.passages]
+        message = FollowUp.read(question.query, Conversation(question.turns, passages), self.index)
+        later = cache(partial(self._later_turn, message, stop))
+        if message.needs_turns or (message.repeats_question and later().selection.is_sure):
+            return [later()]
+        alone = self._results_alone(message.alone, question.own_passages, stop)
+        if message.stands_alone(alone[0].selection, alone[0].ranking):
+            return alone
+        return [later()] if message.is_better_as_turn(later().selection, alone[0].selection) else alone
+
+    def _later_turn(self, message: FollowUp, stop: Stop) -> Result:
+        """It has no short answer, because the student has not typed the question that is ranked."""
+        conversation, query = message.conversation, message.query
+        if message.asks_for_more:
+            return Result(query, (), select_more(conversation), turn=message)
+        if not message.is_open and parse_question(query.text).type is not QuestionType.SENTENCE:
+            result = self._result(query, conversation.passages, stop, message)
+            if result.selection.is_sure and not conversation.repeats(result.selection.spans):
+                return Result(query, result.ranking, result.selection, turn=message)
+        ranking = self.rank(query, conversation.passages, stop, turn=message)
+        selection = without_repetition(conversation, select_later_answer(message, ranking))
+        return Result(query, ranking, selection, turn=message)
+
+    def _results_alone(self, message: str, passages: Sequence[Passage], stop: Stop) -> list[Result]:
         """For each question of the message, unless an earlier one has the same answer. Those without a sure
-        answer share the passages that may help. Raises Stopped."""
-        passages, results = question.passages, list[Result]()
-        for query in queries_in(question.query):
+        answer share the passages that may help."""
+        results = list[Result]()
+        for query in queries_in(message):
             result = self._result(query, passages, stop)
+            if has_code(message) and result.selection.confidence < CODE_PROBABILITY_MIN:
+                suggestions = select_suggestions(query.text, passages, result.ranking)
+                result = Result(query, result.ranking, suggestions)
             if result.selection.spans not in [
                 each.selection.spans for each in results if each.selection.spans
             ]:
@@ -143,18 +185,20 @@ class Pipeline:
             results[at] = replace(results[at], selection=fewer)
         return results
 
-    def _result(self, query: Query, passages: Sequence[Passage], stop: Stop) -> Result:
+    def _result(
+        self, query: Query, passages: Sequence[Passage], stop: Stop, turn: FollowUp | None = None
+    ) -> Result:
         parsed = parse_question(query.text)
         if parsed.type is QuestionType.SENTENCE:
             parsed = parse_question(query.core)
         is_comparison = parsed.type is QuestionType.COMPARISON
         is_long = parsed.type is not QuestionType.SENTENCE and not is_comparison
         asked = about_subject(query, parsed) if is_long else query
-        ranking = self.rank(asked, passages, stop)
+        ranking = self.rank(asked, passages, stop, turn=turn)
         if not ranking:
             return Result(query, ranking, select_suggestions(query.text, passages, ranking))
         best = ranking[0]
-        if best.contradicts and not is_yes_no(query.core):
+        if best.contradicts and turn is None and not is_yes_no(query.core):
             return Result(query, ranking, select_correction(passages, ranking))
         selection = None
         if is_comparison:
@@ -178,14 +222,21 @@ class Pipeline:
         return [sigmoid(each.answers) for each in self._reranker.rerank(query.core, texts, stop)]
 
     def rank(
-        self, query: Query, passages: Sequence[Passage], stop: Stop, *, is_quick: bool = False
+        self,
+        query: Query,
+        passages: Sequence[Passage],
+        stop: Stop,
+        *,
+        is_quick: bool = False,
+        turn: FollowUp | None = None,
     ) -> Ranking:
         """With all models that are loaded. `is_quick`: the reranker reads half as much, and the answer finder
-        nothing. Raises Stopped."""
+        nothing. `turn`: the message of a conversation that the query stands for. Raises Stopped."""
         stop.check()
         steps, divisor = self._calibration, 2 if is_quick else 1
         similarities = self.index.similarities(query.text, passages) if self.index else {}
-        ranking = rank(find_candidates(query, passages, similarities), steps["words"])
+        candidates = find_candidates(query, passages, similarities)
+        ranking = rank(turn.preferring(candidates) if turn else candidates, steps["words"])
         if self._reranker is None:
             return ranking
         read = read_windows(query, ranking, self._reranker, stop, WINDOWS_READ // divisor)

@@ -146,7 +146,8 @@ Ranking = Sequence[Ranked]
 def rank(candidates: Sequence[Candidate], step: Step, before: Ranking = ()) -> Ranking:
     """Orders `candidates`; ties keep their order. The others of the step `before` follow them."""
     scored = sorted(
-        ((_dot(step.order, each.features), each) for each in candidates), key=lambda each: -each[0]
+        ((_dot(step.order, each.features) + each.preference, each) for each in candidates),
+        key=lambda each: -each[0],
     )
     ranking = []
     for score, candidate in scored:

@@ -54,12 +54,38 @@ class Passage:
 
 
 @dataclass(frozen=True, slots=True)
+class Place:
+    """Characters `start` to `end` of a material."""
+
+    material_id: str
+    start: int
+    end: int
+
+
+@dataclass(frozen=True, slots=True)
+class Turn:
+    """An earlier message of the student, and what the reply has quoted."""
+
+    query: str
+    quoted: tuple[Place, ...]
+    is_sure: bool
+
+
+@dataclass(frozen=True, slots=True)
 class Question:
     """A query and the passages retrieved for it, in any order."""
 
     query: str
     passages: tuple[Passage, ...]
     policy: Policy = Policy.QUOTE
+    turns: tuple[Turn, ...] = ()
+    """The student's latest conversation, oldest first. The query may continue it."""
+    added: int = 0
+    """So many of the passages, at their end, were retrieved only for that conversation."""
+
+    @property
+    def own_passages(self) -> tuple[Passage, ...]:
+        return self.passages[: len(self.passages) - self.added]
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,3 +130,5 @@ class Answer:
     """The model that generated or checked the short answer."""
     parts: tuple[AnswerPart, ...] = ()
     """Only for a message with several questions."""
+    continues: bool = False
+    """The message was read as a later turn of the conversation."""

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 
+from protos.typed_text import SHORTHAND
 from tutor.keywords import terms
 from tutor.question_type import parse_question
 from tutor.text import sentences
@@ -16,28 +17,11 @@ QUERIES_MAX = 3
 """Of one message. The last one takes the rest."""
 SUBJECT_WORDS_MAX = 4
 """That a question with a pronoun gets from the one before."""
+ANTECEDENT_TERMS_MIN = 4
+"""A pronoun after so many terms refers to one of them."""
 
-_SHORTHAND = {
-    "ur": "your",
-    "ppl": "people",
-    "wat": "what",
-    "wut": "what",
-    "wats": "what's",
-    "pls": "please",
-    "plz": "please",
-    "cuz": "because",
-    "coz": "because",
-    "b4": "before",
-    "b/w": "between",
-    "w/": "with",
-    "w/o": "without",
-    "abt": "about",
-    "msg": "message",
-    "msgs": "messages",
-    "thru": "through",
-}
 _SHORTHAND_WORD = re.compile(
-    rf"(?<![\w'’/.-])(?:{'|'.join(map(re.escape, sorted(_SHORTHAND, reverse=True)))})(?![\w'’/-]|\.\w)"
+    rf"(?<![\w'’/.-])(?:{'|'.join(map(re.escape, sorted(SHORTHAND, reverse=True)))})(?![\w'’/-]|\.\w)"
 )
 """Only in lower case: capitals could be a name."""
 _VERB = (
@@ -46,7 +30,7 @@ _VERB = (
 _BY_CONTEXT = (
     (
         re.compile(
-            rf"(^|\b(?:me|know|but|so|and|understand|wondering|idea|[,;:]) )"
+            rf"(^|(?:\b(?:me|know|but|so|and|also|plus|understand|wondering|idea)|[,;:.?!]) )"
             rf"y(?= (?:{_VERB}|(?:not|the|an?|i|you|we|they|it)\b))"
         ),
         r"\1why",
@@ -107,6 +91,12 @@ _GOES_ON = re.compile(r"(?:or|if (?:so|yes|not?)|i mean|like|e\.g|i\.e|right)\b"
 _PRONOUN = re.compile(
     r"\b(?:it(?! (?:be )?\w+ (?:to|if|that)\b)|its|they|them|their|that one)\b", re.IGNORECASE
 )
+_REFERENCE = re.compile(
+    r"\b(?:it(?! (?:be )?\w+ (?:to|if|that)\b)|its|they|them|their|he|she|him|his|her|th(?:is|at)(?: one)?"
+    r"|thats|these|those|(?<!the )(?<!which )one(?=\W*$)|(?<!is )(?<!are )there(?=\W*$))\b(?:['’]s)?",
+    re.IGNORECASE,
+)
+_NEW_CLAUSE = re.compile(r"\w{4}[,.;:?] |\w{4} (?:and|when|if|before|after|once|while|because) ")
 _ASKS_FOR_HELP = frozenset(
     terms(
         "advice anybody anyone correct else experience experienced facing fine fix help hints ideas issue "
@@ -150,6 +140,23 @@ def as_one_query(message: str) -> Query:
     return Query(message, first.core) if others else first
 
 
+def back_reference(text: str) -> re.Match[str] | None:
+    """The pronoun by which a message refers to an earlier one. That of "What is a saga, and who proposed it?"
+    does not."""
+    found = _REFERENCE.search(text)
+    if found is None:
+        return None
+    before, after = terms(text[: found.start()]), terms(text[found.end() :])
+    is_in_later_clause = _NEW_CLAUSE.search(text[: found.start()].partition(" ")[2]) is not None
+    has_antecedent = len(before) >= ANTECEDENT_TERMS_MIN or (before and is_in_later_clause)
+    is_conjunction = found[0].lower() == "that" and before and len(after) > 1
+    return None if has_antecedent or is_conjunction else found
+
+
+def refers_back(text: str) -> bool:
+    return back_reference(text) is not None
+
+
 def _core(text: str) -> str:
     """After a pasted error, "Has anyone else had this problem?" is not what the message is about."""
     question = main_question(text)
@@ -181,7 +188,7 @@ def _parts(text: str) -> list[str]:
 
 def expand_shorthand(text: str) -> str:
     """ "y do u need a quorum pls" becomes "why do you need a quorum please"."""
-    text = _SHORTHAND_WORD.sub(lambda found: _SHORTHAND[found[0]], text)
+    text = _SHORTHAND_WORD.sub(lambda found: SHORTHAND[found[0]], text)
     for shorthand, words in _BY_CONTEXT:
         text = shorthand.sub(words, text)
     return text

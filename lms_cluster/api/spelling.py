@@ -30,6 +30,7 @@ from lms_cluster.tutor_client.client import TutorClient, TutorUnavailable
 from lms_cluster.tutor_client.meaning_search import Read
 from protos import lms_pb2 as lms
 from protos.limits import QUESTION_CHARACTERS_MAX
+from protos.typed_text import SHORTHAND
 from storage.state.history import applied_index
 from storage.state.models.assignments import Assignment
 from storage.state.models.course import Announcement, TextVersion
@@ -73,9 +74,7 @@ OFTENER_MIN = 10
 
 _ALPHABET = "abcdefghijklmnopqrstuvwxyz"
 _WORD = re.compile(r"[^\W\d_]+")
-_SHORTHAND = frozenset(
-    _WORD.findall("abt asap btw coz cuz diff idk lol msg msgs pls plz ppl prof tbh thru thx tia")
-)
+_SHORTHAND = frozenset([*SHORTHAND, *_WORD.findall("asap btw diff hmm huh idk lol prof tbh tho thx tia")])
 """Of chats. The tutor understands it."""
 _WITHIN_SENTENCE = re.compile(r"(?<=[\w,] )[A-Z][a-z]+")
 """Capitalised words that do not start a sentence."""

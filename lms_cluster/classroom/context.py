@@ -28,6 +28,8 @@ EXACT_GRADES_VERSION: Final = 8
 """The first version of the rules in which imported grades can have fractions of points."""
 UNSURE_ANSWERS_VERSION: Final = 9
 """The first version of the rules in which the tutor can reply with passages that may help."""
+CONVERSATIONS_VERSION: Final = 9
+"""The first version of the rules in which a question can continue a conversation with the tutor."""
 TEAM_RULES_VERSION: Final = 9
 """The first version of the rules in which work stays with its team, and extensions apply to the team."""
 FAIR_POINTS_VERSION: Final = 9

@@ -13,6 +13,7 @@ from protos.keepalive import KEEPALIVE_OPTIONS
 from protos.tls import Certificate, open_channel
 from protos.tutor_pb2 import (
     Context,
+    Conversation,
     FindSimilarQuestionsRequest,
     ForgetRequest,
     GetLLMAnswerRequest,
@@ -113,11 +114,20 @@ class TutorClient:
             await asyncio.sleep(POLL_SECONDS)
 
     async def answer(
-        self, query_id: str, query: str, passages: Sequence[Passage], policy: Policy.ValueType
+        self,
+        query_id: str,
+        query: str,
+        passages: Sequence[Passage],
+        policy: Policy.ValueType,
+        conversation: Conversation | None = None,
     ) -> GetLLMAnswerResponse:
         """Raises TutorUnavailable, TutorFailed and QuestionRejected."""
         request = GetLLMAnswerRequest(
-            query_id=query_id, query=query, context=Context(passages=passages), policy=policy
+            query_id=query_id,
+            query=query,
+            context=Context(passages=passages),
+            policy=policy,
+            conversation=conversation,
         )
         try:
             return await self._stub.GetLLMAnswer(request, timeout=ANSWER_SECONDS)

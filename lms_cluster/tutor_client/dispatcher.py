@@ -15,30 +15,19 @@ from itertools import islice
 import structlog
 
 from lms_cluster.api.limits import Deadline
-from lms_cluster.classroom.context import UNSURE_ANSWERS_VERSION
 from lms_cluster.classroom.meaning import WORDS_ALONE
 from lms_cluster.classroom.questions.logistics_answers import answer_logistics
 from lms_cluster.classroom.questions.tutoring import (
     PendingQuery,
-    passages_for,
     pending_tutor_queries,
-    tutor_policy,
 )
 from lms_cluster.errors import LmsError
 from lms_cluster.node.replication import Proposer, Reader, new_command
+from lms_cluster.tutor_client.asking import ask_tutor
 from lms_cluster.tutor_client.client import QuestionRejected, TutorClient, TutorFailed, TutorUnavailable
 from lms_cluster.tutor_client.meaning_search import QUESTION_SECONDS, MeaningSearch
 from protos import lms_pb2 as lms
 from protos.command_pb2 import RecordTutorAnswer, ReportTutorDelay
-from protos.tutor_pb2 import (
-    ANSWER_MODE_ABSTAINED,
-    ANSWER_MODE_FREE,
-    ANSWER_MODE_HINT,
-    POLICY_HINT,
-    POLICY_QUOTE,
-    GetLLMAnswerResponse,
-    Passage,
-)
 from raft import Role
 from raft.runtime.raft_node import RaftNode
 
@@ -115,7 +104,9 @@ class TutorDispatcher:
         pending = await self._reader.read(pending_tutor_queries)
         waiting = [query for query in pending if query.query_id not in self._asking]
         await self._answer_from_classroom(waiting)
-        to_ask = (query for query in waiting if query.query_id in self._for_tutor)
+        # A question may continue the asker's previous one, so it waits for that answer.
+        oldest = {query.asker: query for query in reversed(pending)}
+        to_ask = (each for each in waiting if each.query_id in self._for_tutor and oldest[each.asker] is each)
         for query, _ in zip(to_ask, range(QUESTIONS_AT_ONCE - len(self._asking)), strict=False):
             task = asyncio.create_task(self._serve(query), name=f"tutor {query.query_id}")
             self._asking[query.query_id] = task
@@ -137,7 +128,7 @@ class TutorDispatcher:
         if answer is None:
             self._for_tutor.add(query.query_id)
         else:
-            await self._record(query.query_id, answer)
+            await self._record(RecordTutorAnswer(query_id=query.query_id, answer=answer))
 
     def _done(self, query_id: str, task: asyncio.Task[None]) -> None:
         if self._asking.get(query_id) is task:
@@ -155,13 +146,14 @@ class TutorDispatcher:
         """Asks the tutor until there is an answer or the question is no longer pending."""
         pause = RETRY_SECONDS_MIN
         stumbles = 0
-        answer = lms.Answer(text=GIVEN_UP_TEXT, by_tutor=True, abstained=True)
+        given_up = lms.Answer(text=GIVEN_UP_TEXT, by_tutor=True, abstained=True)
+        record = RecordTutorAnswer(query_id=query.query_id, answer=given_up)
         while stumbles < FAILURES_MAX:
             try:
                 answered = await self._ask(query)
                 if answered is None:
                     return
-                answer = answered
+                record = answered
                 break
             except QuestionRejected as refused:
                 _log.warning("tutor refused a question", query_id=query.query_id, why=str(refused))
@@ -171,33 +163,17 @@ class TutorDispatcher:
                 stumbles += isinstance(away, TutorFailed)
             await self._pause_asking(pause)
             pause = min(2 * pause, RETRY_SECONDS_MAX)
-        await self._record(query.query_id, answer)
+        await self._record(record)
 
-    async def _ask(self, query: PendingQuery) -> lms.Answer | None:
-        """Uses the current passages and policy. None if an instructor has answered in the meantime."""
+    async def _ask(self, query: PendingQuery) -> RecordTutorAnswer | None:
+        """None if an instructor has answered in the meantime."""
         meaning = WORDS_ALONE
         if self._search.is_available:
             deadline = Deadline.after(QUESTION_SECONDS)
             meaning = await self._search.for_question(query.text, self._reader.now_ms(), deadline)
 
-        def view() -> tuple[bool, list[Passage], lms.TutorPolicy.ValueType]:
-            waits = any(each.query_id == query.query_id for each in pending_tutor_queries())
-            passages = passages_for(query.text, self._reader.now_ms(), meaning) if waits else []
-            return waits, passages, tutor_policy()
-
-        waits, passages, policy = await self._reader.read(view)
-        if not waits:
-            return None
-        hint = policy == lms.TUTOR_POLICY_HINT
-        allowed = POLICY_HINT if hint else POLICY_QUOTE
-        response = await self._tutor.answer(query.query_id, query.text, passages, allowed)
-        quotes = any(source.quote for source in response.sources)
-        if hint and (quotes or response.mode not in (ANSWER_MODE_HINT, ANSWER_MODE_ABSTAINED)):
-            raise TutorFailed("it quoted where it may give hints only")
-        answer = _answer(response)
-        if self._proposer.rules_version() < UNSURE_ANSWERS_VERSION:
-            del answer.parts[:]  # older nodes cannot store them; the text has all parts
-        return answer
+        now_ms, version = self._reader.now_ms(), self._proposer.rules_version()
+        return await ask_tutor(self._reader.read, self._tutor, query, meaning, now_ms, version)
 
     async def _pause_asking(self, seconds: float) -> None:
         """Ends early when the tutor becomes reachable."""
@@ -206,49 +182,17 @@ class TutorDispatcher:
         else:
             await self._tutor.wait_reachable(seconds)
 
-    async def _record(self, query_id: str, answer: lms.Answer) -> None:
+    async def _record(self, record: RecordTutorAnswer) -> None:
+        query_id = record.query_id
         command = new_command(f"tutor-answer-{query_id}", b"")
-        command.record_tutor_answer.CopyFrom(RecordTutorAnswer(query_id=query_id, answer=answer))
+        command.record_tutor_answer.CopyFrom(record)
         try:
             await self._proposer.propose(command, Deadline.after(PROPOSE_SECONDS))
         except LmsError as refused:
             # Somebody else has answered. Without a quorum, the question stays pending and is retried.
             _log.info("tutor's answer not recorded", query_id=query_id, reason=refused.reason)
         else:
-            _log.info("tutor answered", query_id=query_id, abstained=answer.abstained)
-
-
-def _answer(response: GetLLMAnswerResponse) -> lms.Answer:
-    return lms.Answer(
-        text=response.answer,
-        by_tutor=True,
-        citations=[
-            lms.Citation(
-                material_id=source.material_id,
-                material_title=source.material_title,
-                place=source.place,
-                quote=source.quote,
-                heading=source.heading,
-                start=source.start,
-                end=source.end,
-            )
-            for source in response.sources
-        ],
-        model=response.model,
-        abstained=response.mode == ANSWER_MODE_ABSTAINED,
-        generated=response.mode == ANSWER_MODE_FREE or response.wrong_language,
-        hint=response.mode == ANSWER_MODE_HINT,
-        parts=[
-            lms.AnswerPart(
-                question=part.question,
-                abstained=part.mode == ANSWER_MODE_ABSTAINED,
-                hint=part.mode == ANSWER_MODE_HINT,
-                short_answer=part.short_answer,
-                citation_count=part.source_count,
-            )
-            for part in response.parts
-        ],
-    )
+            _log.info("tutor answered", query_id=query_id, abstained=record.answer.abstained)
 
 
 class DelayReporter:

@@ -192,6 +192,17 @@ def numbered_passages(numbers: Sequence[int], without: ModelSelect[Material]) ->
     return [_match(passages[number], 0.0) for number in numbers if number in passages]
 
 
+def passages_around(
+    material: int, offset: int, before: int, after: int, without: ModelSelect[Material]
+) -> list[PassageMatch]:
+    """The passage at `offset` of the material's text and its neighbours, in order and with a score of 0."""
+    rows = Passage.select(Passage, Material).join(Material)
+    rows = rows.where((Passage.material == material) & Material.number.not_in(without))
+    earlier = rows.where(Passage.offset <= offset).order_by(Passage.offset.desc()).limit(before + 1)
+    later = rows.where(Passage.offset > offset).order_by(Passage.offset).limit(after)
+    return [_match(row, 0.0) for row in (*reversed(list(earlier)), *later)]
+
+
 def _definition_of(term: str) -> str:
     """An FTS5 query for sentences that start with a definition of the term."""
     return match_any([f"{term} {verb}" for verb in ("is", "are", "means")])

@@ -36,6 +36,8 @@ from protos.lms_pb2 import (
 )
 from tests.lms_cluster.cluster import Person, RunningCluster, eventually
 from tests.lms_cluster.tutor import SmallTutor
+from tests.solo.real_tutor import PAGE, pipeline_of_words
+from tutor.service.server import listen
 
 
 @pytest.fixture
@@ -143,6 +145,25 @@ async def test_a_new_leader_takes_over_what_is_pending(cluster: RunningCluster, 
     for query_id in ids:
         assert (await answered(people["ada"], query_id, other)).answers
     assert sorted(tutor.asked) == sorted(ids)
+
+
+async def test_a_new_leader_continues_a_conversation_in_the_order_of_its_messages(
+    cluster: RunningCluster, tutor: SmallTutor
+) -> None:
+    running = await listen("127.0.0.1", int(tutor.address.rpartition(":")[2]), 8)
+    try:
+        people = await cluster.populate()
+        file = await people["grace"].upload(PAGE.encode(), name="bread.md")
+        await people["grace"].post(material=NewMaterial(title="Bread", file=file))
+        leader = await eventually(cluster.leader)
+        ids = [await ask(people["ada"], text, leader) for text in ("what is sourdough", "example pls")]
+        await cluster.stop_node(leader)
+        await running.load(pipeline_of_words)
+        later = await answered(people["ada"], ids[1], next(iter(cluster.nodes)))
+    finally:
+        await running.stop()
+    assert "baked at breakfast" in later.answers[0].text
+    assert [turn.text for turn in later.earlier] == ["what is sourdough"]
 
 
 @pytest.mark.parametrize("text", ["Do the impossible", "Do something strange"])

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Callable, Sequence
+from dataclasses import dataclass
 
 from bot.client import Answer
 from lms_cluster.tutor_client.client import TutorClient, TutorUnavailable
@@ -15,6 +16,9 @@ from protos.tutor_pb2 import (
     POLICY_HINT,
     AnswerMode,
     AnswerPart,
+    Context,
+    Conversation,
+    GetLLMAnswerRequest,
     GetLLMAnswerResponse,
     GetTutorStatusResponse,
     Passage,
@@ -24,7 +28,15 @@ from protos.tutor_pb2 import (
 
 QUEUE_LIMIT = 32
 
-Tutor = Callable[[str, Sequence[Passage]], Answer]
+
+@dataclass(frozen=True, slots=True)
+class WholeTutor:
+    """Gets the whole request, with the conversation."""
+
+    respond: Callable[[GetLLMAnswerRequest], GetLLMAnswerResponse]
+
+
+Tutor = Callable[[str, Sequence[Passage]], Answer] | WholeTutor
 
 
 class SoloTutor(TutorClient):
@@ -42,15 +54,32 @@ class SoloTutor(TutorClient):
             self._reached.clear()
         else:
             self.status = GetTutorStatusResponse(
-                model=tutor.__name__, mode=ANSWER_MODE_QUOTED, queue_length=0, queue_limit=QUEUE_LIMIT
+                model=getattr(tutor, "__name__", "whole"),
+                mode=ANSWER_MODE_QUOTED,
+                queue_length=0,
+                queue_limit=QUEUE_LIMIT,
             )
             self._reached.set()
 
     async def answer(
-        self, query_id: str, query: str, passages: Sequence[Passage], policy: Policy.ValueType
+        self,
+        query_id: str,
+        query: str,
+        passages: Sequence[Passage],
+        policy: Policy.ValueType,
+        conversation: Conversation | None = None,
     ) -> GetLLMAnswerResponse:
         if self._tutor is None:
             raise TutorUnavailable("sent away")
+        if isinstance(self._tutor, WholeTutor):
+            request = GetLLMAnswerRequest(
+                query_id=query_id,
+                query=query,
+                context=Context(passages=passages),
+                policy=policy,
+                conversation=conversation,
+            )
+            return self._tutor.respond(request)
         answer = self._tutor(query, passages)
         if policy == POLICY_HINT and not answer.abstained:
             return _hint(query_id, answer, passages)

@@ -6,8 +6,8 @@ from __future__ import annotations
 import asyncio
 import hashlib
 import tempfile
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from collections.abc import AsyncIterator, Callable, Iterator, Mapping, Sequence
+from contextlib import asynccontextmanager, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TypeVar
@@ -112,26 +112,34 @@ def markdown_passages(pages: Sequence[str]) -> tuple[Passage, ...]:
     )
 
 
-async def _read(view: Callable[[], T]) -> T:
+async def read(view: Callable[[], T]) -> T:
     return view()
 
 
-async def _asked_by_meaning(queries: Sequence[str], pipeline: Pipeline) -> list[Question]:
+@asynccontextmanager
+async def connected(pipeline: Pipeline) -> AsyncIterator[tuple[TutorClient, MeaningSearch]]:
+    """Serves the pipeline, with the open course in its index if it has one, and connects as a node does."""
     running = await listen("127.0.0.1", 0, 1)
     client = TutorClient(f"127.0.0.1:{running.port}")
     try:
         await running.load(lambda: pipeline)
-        search = MeaningSearch(_read, client)
-        await search.complete_index(NOW_MS)
-        return [_to_question(query, await search.passages(query, NOW_MS, SECONDS)) for query in queries]
+        search = MeaningSearch(read, client)
+        if pipeline.index is not None:
+            await search.complete_index(NOW_MS)
+        yield client, search
     finally:
         await client.close()
         await running.stop()
 
 
+async def _asked_by_meaning(queries: Sequence[str], pipeline: Pipeline) -> list[Question]:
+    async with connected(pipeline) as (_, search):
+        return [_to_question(query, await search.passages(query, NOW_MS, SECONDS)) for query in queries]
+
+
 async def _corrected(texts: Sequence[str], tutor: str) -> list[str]:
     client = TutorClient(tutor)
-    corrector = SpellingCorrector(_read, client)
+    corrector = SpellingCorrector(read, client)
     try:
         return [(await corrector.correct(text, Deadline.after(SECONDS))).text for text in texts]
     finally:

@@ -152,10 +152,7 @@ def evaluate(
     """
     name = folder.resolve().name
     questions = questions_about(read_questions(file), name)
-    tutor = load_pipeline(model, weights, Mode.QUOTED)
-    if all(each.is_prepared() for each in hub_models(weights)):
-        tutor.index = load_index(weights)
-        tutor.short_answers = tutor.short_answers or load_short_answers(weights / WRITER)
+    tutor = load_tutor(model, weights)
 
     def systems_for(course: Course) -> list[System]:
         return [
@@ -175,8 +172,6 @@ def evaluate(
         print(_headline(report))
     else:
         report, replies = _evaluate_sentences(folder, questions, tutor, systems_for, model)
-    if tutor.index is None:
-        print("tutor: measured without the models from the hub; `tutor fetch` gets them", file=sys.stderr)
     report["replies"] = {system: measure_replies(each) for system, each in replies.items()}
     print(f"\n{_row('', [*replies])}")
     for label, figure in _REPLY_ROWS.items():
@@ -185,6 +180,17 @@ def evaluate(
     if out is not None:
         lines = (json.dumps(each.as_json(), ensure_ascii=False) + "\n" for each in replies["tutor"])
         out.write_text("".join(lines), encoding="utf-8")
+
+
+def load_tutor(model: str | None, weights: Path) -> Pipeline:
+    """With the models from the hub if they are downloaded. Raises ModelUnusable and CalibrationUnreadable."""
+    tutor = load_pipeline(model, weights, Mode.QUOTED)
+    if all(each.is_prepared() for each in hub_models(weights)):
+        tutor.index = load_index(weights)
+        tutor.short_answers = tutor.short_answers or load_short_answers(weights / WRITER)
+    else:
+        print("tutor: measured without the models from the hub; `tutor fetch` gets them", file=sys.stderr)
+    return tutor
 
 
 def _replies_by_file(

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 
 from protos import tutor_pb2
 from protos.tutor_index import (
+    CONVERSATION_PASSAGES_MAX,
     INDEXED_AT_ONCE_MAX,
     INDEXED_CHARS_MAX,
     KEY_BYTES,
@@ -13,10 +14,11 @@ from protos.tutor_index import (
     MATCHES_MAX,
     QUERY_CHARS_MAX,
     QUESTIONS_MAX,
+    TURNS_MAX,
 )
 from tutor.backends.base import LEXICAL_MODEL_NAME
 from tutor.service.loading import WriterState
-from tutor.types import Answer, Mode, Passage, Policy, Question, Quote
+from tutor.types import Answer, Mode, Passage, Place, Policy, Question, Quote, Turn
 from tutor.wording import expand_shorthand
 
 MAX_CONTEXT_BYTES = 1024 * 1024
@@ -24,6 +26,7 @@ MAX_PASSAGES = 64
 MAX_QUERY_ID_CHARS = 128
 MAX_OFFSET = 2**31 - 1
 MAX_TEXTS = 16
+MAX_PLACES = 20
 
 MODES = {
     Mode.QUOTED: tutor_pb2.ANSWER_MODE_QUOTED,
@@ -55,18 +58,31 @@ def violations(request: Request) -> dict[str, str]:
         found["query"] = "must not be empty"
     elif len(request.query) > QUERY_CHARS_MAX:
         found["query"] = f"must have at most {QUERY_CHARS_MAX:,} characters"
-    passages = request.context.passages
-    if request.context.ByteSize() > MAX_CONTEXT_BYTES:
-        found["context"] = "must be at most 1 MB"
-    elif len(passages) > MAX_PASSAGES:
-        found["context.passages"] = f"must be at most {MAX_PASSAGES}"
-    elif not all(math.isfinite(passage.score) for passage in passages):
-        found["context.passages.score"] = "must be finite"
-    elif any(passage.offset > MAX_OFFSET for passage in passages):
-        found["context.passages.offset"] = f"must be at most {MAX_OFFSET:,}"
+    found |= _passage_violations("context", request.context, MAX_PASSAGES)
     if request.policy not in POLICIES:
         found["policy"] = "must be one that this tutor knows"
-    return found
+    return found | _conversation_violations(request.conversation)
+
+
+def _conversation_violations(conversation: tutor_pb2.Conversation) -> dict[str, str]:
+    found = list_violations("conversation.turns", [turn.query for turn in conversation.turns], TURNS_MAX)
+    if any(len(turn.quoted) > MAX_PLACES for turn in conversation.turns):
+        found["conversation.turns.quoted"] = f"must be at most {MAX_PLACES}"
+    return found | _passage_violations("conversation", conversation, CONVERSATION_PASSAGES_MAX)
+
+
+def _passage_violations(
+    field: str, message: tutor_pb2.Context | tutor_pb2.Conversation, most: int
+) -> dict[str, str]:
+    if message.ByteSize() > MAX_CONTEXT_BYTES:
+        return {field: "must be at most 1 MB"}
+    if len(message.passages) > most:
+        return {f"{field}.passages": f"must be at most {most}"}
+    if not all(math.isfinite(passage.score) for passage in message.passages):
+        return {f"{field}.passages.score": "must be finite"}
+    if any(passage.offset > MAX_OFFSET for passage in message.passages):
+        return {f"{field}.passages.offset": f"must be at most {MAX_OFFSET:,}"}
+    return {}
 
 
 def text_violations(request: tutor_pb2.ScoreTextsRequest) -> dict[str, str]:
@@ -116,19 +132,29 @@ def question(request: Request) -> Question:
                 passage.offset,
                 passage.endorsed,
             )
-            for passage in request.context.passages
+            for passage in (*request.context.passages, *request.conversation.passages)
         ),
         POLICIES[request.policy],
+        tuple(
+            Turn(
+                expand_shorthand(turn.query.strip()),
+                tuple(Place(each.material_id, each.start, each.end) for each in turn.quoted),
+                turn.sure,
+            )
+            for turn in request.conversation.turns
+        ),
+        len(request.conversation.passages),
     )
 
 
 def cache_key(request: Request) -> bytes:
-    """Equal for equal query id, query, context and policy, in either kind of request."""
+    """Equal for equal query id, query, context, conversation and policy, in either kind of request."""
     digest = hashlib.sha256()
     for part in (
         request.query_id.encode(),
         request.query.encode(),
         request.context.SerializeToString(deterministic=True),
+        request.conversation.SerializeToString(deterministic=True),
         POLICIES[request.policy].value.encode(),
     ):
         digest.update(len(part).to_bytes(8, "big"))
@@ -163,6 +189,7 @@ def response(query_id: str, answer: Answer, question: Question, model: str) -> t
         confidence=answer.confidence,
         short_answer=answer.short_answer,
         wrong_language=answer.wrong_language,
+        continues=answer.continues,
         parts=[
             tutor_pb2.AnswerPart(
                 question=part.question,

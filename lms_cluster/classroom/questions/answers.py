@@ -10,6 +10,7 @@ from lms_cluster.classroom.course.past_terms import faq_existed_in
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.permissions import CLUSTER, READERS, STAFF
+from lms_cluster.classroom.questions.conversations import continue_conversation
 from lms_cluster.classroom.questions.gaps import named_questions
 from lms_cluster.classroom.questions.logistics_answers import LogisticsAnswers
 from lms_cluster.classroom.questions.outdated_answers import (
@@ -23,6 +24,7 @@ from lms_cluster.classroom.questions.questions import (
     existing_question,
     faq_item,
     question_item,
+    shared_question,
     thread_of,
     threads_of,
 )
@@ -70,7 +72,7 @@ FOUND_MAX = 100
 )
 def answer(data: lms.NewAnswer, context: ApplyContext) -> lms.PostResponse:
     """An instructor's answer. Without a text, publishes the newest answer of an instructor."""
-    query = existing_question(data.query_id)
+    query = shared_question(data.query_id)
     if data.same_query_ids or data.wording:
         return _answer_gap(query, data, context)
     if data.publish and query.private:
@@ -134,7 +136,7 @@ def _wordings(query: Query) -> list[str]:
 )
 def withdraw(data: lms.NewWithdrawal, context: ApplyContext) -> lms.PostResponse:
     """Removes the answer from the FAQ. The tutor no longer gets it."""
-    query = existing_question(data.query_id)
+    query = shared_question(data.query_id)
     if not delete_known_answer(query.number):
         raise lms_error("NOT_PUBLISHED", question=ids.QUERY.id(query.number))
     return context.accepted(question_item(query, thread_of(query)))
@@ -150,7 +152,7 @@ def withdraw(data: lms.NewWithdrawal, context: ApplyContext) -> lms.PostResponse
 )
 def edit_answer(data: lms.NewAnswerEdit, context: ApplyContext) -> lms.PostResponse:
     """An answer that quotes an outdated source counts as current again when the quote is gone."""
-    query = existing_question(data.query_id)
+    query = shared_question(data.query_id)
     id_ = ids.QUERY.id(query.number)
     this = (Answer.query == query) & (Answer.place == data.answer)
     given = Answer.get_or_none(this & Answer.author.is_null(False))
@@ -183,7 +185,7 @@ def edit_answer(data: lms.NewAnswerEdit, context: ApplyContext) -> lms.PostRespo
 )
 def reword_question(data: lms.NewWording, context: ApplyContext) -> lms.PostResponse:
     """The thread keeps the original question."""
-    query = existing_question(data.query_id)
+    query = shared_question(data.query_id)
     id_ = ids.QUERY.id(query.number)
     # A private question has a wording only if an instructor wrote one for the FAQ.
     if query.private and (data.publish or not query.wording):
@@ -216,7 +218,7 @@ def reword_question(data: lms.NewWording, context: ApplyContext) -> lms.PostResp
 def endorse(data: lms.NewEndorsement, context: ApplyContext) -> lms.PostResponse:
     """Also answers a question that was handed over without a message. Follow-ups with a text still need an
     answer."""
-    query = existing_question(data.query_id)
+    query = shared_question(data.query_id)
     endorsed = _tutor_answer(query)
     id_ = ids.QUERY.id(query.number)
     if endorsed is None or endorsed.abstained or endorsed.hint:
@@ -251,7 +253,7 @@ def endorse(data: lms.NewEndorsement, context: ApplyContext) -> lms.PostResponse
 )
 def correct(data: lms.NewCorrection, context: ApplyContext) -> lms.PostResponse:
     """Replaces an endorsement. The newest correction is the known answer."""
-    query = existing_question(data.query_id)
+    query = shared_question(data.query_id)
     if _tutor_answer(query) is None:
         raise lms_error("NOTHING_TO_CORRECT", question=ids.QUERY.id(query.number))
     correction = _new_answer(query, data.text, context, correction=True)
@@ -267,7 +269,7 @@ def correct(data: lms.NewCorrection, context: ApplyContext) -> lms.PostResponse:
     action="record the tutor's answer",
     label="the tutor answers {query_id}",
     once=False,
-    new_fields={"Answer.parts": 9},
+    new_fields={"Answer.parts": 9, "RecordTutorAnswer.continues": 9},
 )
 def record_tutor_answer(data: RecordTutorAnswer, context: ApplyContext) -> lms.PostResponse:
     """Records the first answer only, and none after an instructor's. Long answers are cut: refusing them
@@ -315,6 +317,8 @@ def record_tutor_answer(data: RecordTutorAnswer, context: ApplyContext) -> lms.P
             short_answer=part.short_answer[:QUOTE_MAX],
             citation_count=part.citation_count,
         )
+    if data.continues:
+        continue_conversation(query, is_with_instructors=_handed_over(query))
     if _handed_over(query):
         _notify_asker(lms.EVENT_KIND_QUERY_ANSWERED, query, context)
         return context.accepted(question_item(query, thread_of(query)))

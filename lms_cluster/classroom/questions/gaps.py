@@ -47,7 +47,7 @@ def open_questions(search: Search) -> list[OpenQuestion]:
     partly = AnswerPart.select(AnswerPart.query).where(AnswerPart.abstained)
     rows = list(
         Query.select(Query.number, Query.text, Query.private, wrong)
-        .where((Query.past_term == past_term) & ~Query.resolved & ~Query.dismissed)
+        .where((Query.past_term == past_term) & ~Query.resolved & ~Query.dismissed & ~Query.asker_only)
         .where(wrong | Query.number.in_(unsure) | Query.number.in_(partly))
         .where(Query.number.not_in(Answer.select(Answer.query).where(Answer.author.is_null(False))))
         .where(Query.number.not_in(Endorsement.select(Endorsement.query)))
@@ -145,9 +145,8 @@ def named_questions(field: str, query_ids: Sequence[str]) -> list[Query]:
     if len(query_ids) > QUESTIONS_MAX:
         raise invalid_field(field, "TOO_MANY", max=QUESTIONS_MAX, sent=len(query_ids))
     numbers = [ids.QUERY.number(each) for each in query_ids]
-    rows = list(
-        Query.select().where(Query.number.in_(numbers), Query.past_term != NO_TERM).order_by(Query.number)
-    )
+    readable = (Query.past_term != NO_TERM) & ~Query.asker_only
+    rows = list(Query.select().where(Query.number.in_(numbers) & readable).order_by(Query.number))
     known = {row.number for row in rows}
     for id_, number in zip(query_ids, numbers, strict=True):
         if number not in known:

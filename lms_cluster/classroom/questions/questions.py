@@ -10,12 +10,13 @@ from typing import Any
 from peewee import JOIN, SQL, Case, Expression, fn
 
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.context import UNSURE_ANSWERS_VERSION, ApplyContext, Search
+from lms_cluster.classroom.context import CONVERSATIONS_VERSION, UNSURE_ANSWERS_VERSION, ApplyContext, Search
 from lms_cluster.classroom.course.past_terms import last_ended_term
 from lms_cluster.classroom.names import shown_name, students_named_in
 from lms_cluster.classroom.operations import AuditPolicy, collection, command
 from lms_cluster.classroom.people.accounts import user_item
 from lms_cluster.classroom.permissions import ADMINISTRATOR, GROUP, STAFF, STUDENT
+from lms_cluster.classroom.questions.conversations import turns_before
 from lms_cluster.classroom.questions.gaps import dismiss
 from lms_cluster.classroom.questions.logistics_answers import LogisticsAnswers
 from lms_cluster.classroom.questions.tutoring import ahead_of, handed_over, tutor_policy
@@ -46,7 +47,9 @@ _STEP = 2_531
 FOLLOW_UPS_MAX = 20
 """Per question, so that a thread fits into one message."""
 ASKED_MAX = 20
-"""Per student and hour: questions to the tutor, and as many to instructors."""
+"""Per student and hour, to instructors. Before there were conversations, also to the tutor."""
+TURNS_ASKED_MAX = 60
+"""Per student and hour, to the tutor."""
 ASKED_MAX_IN_GROUP = 100
 """Per hour and group chat, which many students share."""
 WORDS_SEARCHED_MAX = 1_000
@@ -156,6 +159,7 @@ def question_item(row: Query, thread: Thread, own: bool = False) -> lms.Item:
         rating=thread.rating,
         own=own,
         wording=row.wording,
+        continues=bool(row.conversation),
     )
     return lms.Item(id=ids.QUERY.id(row.number), query=data)
 
@@ -296,7 +300,7 @@ def follow_up(data: lms.NewFollowUp, context: ApplyContext) -> lms.PostResponse:
         text=data.text.strip(),
         asked_ms=context.now_ms,
     )
-    query.answered = query.resolved = False
+    query.answered = query.resolved = query.asker_only = False
     query.save()
     _notify_instructors(lms.EVENT_KIND_QUERY_FOLLOWED_UP, query, context)
     return context.accepted(question_item(query, thread_of(query), own=True))
@@ -316,7 +320,7 @@ def resolve(data: lms.NewResolution, context: ApplyContext) -> lms.PostResponse:
     if data.dismissed_ids:
         return dismiss(data, context)
     by_instructor = context.author.is_staff
-    query = existing_question(data.query_id) if by_instructor else _own_question(data.query_id, context)
+    query = shared_question(data.query_id) if by_instructor else _own_question(data.query_id, context)
     id_ = ids.QUERY.id(query.number)
     if query.resolved:
         raise lms_error("ALREADY_RESOLVED", item=id_)
@@ -354,7 +358,7 @@ def rate(data: lms.NewRating, context: ApplyContext) -> lms.PostResponse:
             query=query, rating=data.rating, rated_ms=context.now_ms, doubted=wrong or notified
         )
         if wrong:
-            query.resolved = query.dismissed = False
+            query.resolved = query.dismissed = query.asker_only = False
             query.save()
         if wrong and not notified:
             _notify_instructors(lms.EVENT_KIND_ANSWER_DOUBTED, query, context)
@@ -392,6 +396,14 @@ def existing_question(query_id: str) -> Query:
     number = ids.QUERY.number(query_id)
     query = None if number is None else Query.get_or_none(Query.number == number)
     if query is None or query.past_term == NO_TERM:
+        raise lms_error("NO_SUCH_ITEM", kind=ids.QUERY.noun, id=query_id)
+    return query
+
+
+def shared_question(query_id: str) -> Query:
+    """For instructors. Raises LmsError NO_SUCH_ITEM, also for a turn that only its asker sees."""
+    query = existing_question(query_id)
+    if query.asker_only:
         raise lms_error("NO_SUCH_ITEM", kind=ids.QUERY.noun, id=query_id)
     return query
 
@@ -444,7 +456,11 @@ def _require_below_limit(recipient: lms.Recipient.ValueType, context: ApplyConte
         followed_up = followed_up.where(by_asker & (FollowUp.asked_ms > since_ms) & (FollowUp.text != ""))
         recent += [ms for (ms,) in followed_up.tuples().iterator()]
     recent.sort()
-    asked_max = ASKED_MAX_IN_GROUP if context.author.role == lms.ROLE_GROUP else ASKED_MAX
+    asked_max = ASKED_MAX
+    if context.author.role == lms.ROLE_GROUP:
+        asked_max = ASKED_MAX_IN_GROUP
+    elif recipient == lms.RECIPIENT_TUTOR and context.version >= CONVERSATIONS_VERSION:
+        asked_max = TURNS_ASKED_MAX
     if len(recent) >= asked_max:
         wait_ms = recent[-asked_max] - since_ms
         raise lms_error("TOO_MANY_QUESTIONS", retry_seconds=wait_ms / 1000)
@@ -474,8 +490,7 @@ def find_questions(search: Search) -> list[lms.Item]:
     questions."""
     for_instructors = search.filter.pending and not search.own
     query = Query.select(Query, _waiting_since().alias("waiting_ms")) if for_instructors else Query.select()
-    if search.own:
-        query = query.where(Query.asker == search.principal.username)
+    query = query.where(_readable(search))
     if search.since_ms:
         query = query.where(Query.asked_ms >= search.since_ms)
     if search.filter.pending:
@@ -504,10 +519,20 @@ def find_questions(search: Search) -> list[lms.Item]:
     return items
 
 
+def _readable(search: Search) -> Expression:
+    readable: Expression = Query.asker == search.principal.username if search.own else Query.asker_only == 0
+    return readable
+
+
 def _add_details(item: lms.Item, row: Query, search: Search) -> None:
     """What lists leave out."""
     for place, answer in enumerate(item.query.answers):
         describe_edits(answer.edits, item.id, place, answer.text, student=search.own)
+    if earlier := turns_before(row):
+        threads = threads_of([each.number for each in earlier])
+        for each in earlier:
+            reply = next((given for given in threads[each.number].answers if given.by_tutor), None)
+            item.query.earlier.add(text=each.text, answer=reply)
     if search.own and search.in_full:
         item.query.ahead = ahead_of(row)
     elif search.in_full and not row.private:
@@ -564,8 +589,7 @@ def _waiting_since() -> Any:
 def searched_questions(search: Search) -> list[Query]:
     """The numbers and texts of the questions that a search compares."""
     query = Query.select(Query.number, Query.text).where(Query.past_term == search.past_term)
-    if search.own:
-        query = query.where(Query.asker == search.principal.username)
+    query = query.where(_readable(search))
     return list(query.order_by(Query.number.desc()).limit(WORDS_SEARCHED_MAX))
 
 

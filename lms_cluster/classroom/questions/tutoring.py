@@ -118,6 +118,7 @@ class PendingQuery:
     asked_ms: int
     delay_reported: bool
     """Also true if no report is due."""
+    asker: str
 
 
 def pending_tutor_queries() -> list[PendingQuery]:
@@ -126,10 +127,11 @@ def pending_tutor_queries() -> list[PendingQuery]:
     if tutor_policy() == lms.TUTOR_POLICY_OFF:
         return []
     no_report = Query.delay_reported | handed_over()
-    pending = Query.select(Query.number, Query.text, Query.asked_ms, no_report).where(_pending())
+    pending = Query.select(Query.number, Query.text, Query.asked_ms, no_report, Query.asker)
+    pending = pending.where(_pending()).order_by(Query.number)
     return [
-        PendingQuery(ids.QUERY.id(number), text, asked_ms, bool(no_report))
-        for number, text, asked_ms, no_report in pending.order_by(Query.number).tuples().iterator()
+        PendingQuery(ids.QUERY.id(number), text, asked_ms, bool(no_report), asker)
+        for number, text, asked_ms, no_report, asker in pending.tuples().iterator()
     ]
 
 
@@ -174,18 +176,19 @@ def passages_for(question: str, now_ms: int, meaning: Meaning = WORDS_ALONE) -> 
     # Scores of different indexes are not comparable, so instructors' answers get the best score.
     best = max((found.score for found in pages), default=1.0)
     said = [*_faq_passages(question, best, meaning), *_announcement_passages(question, best, meaning)]
-    return said + [
-        Passage(
-            material_id=ids.MATERIAL.id(found.material),
-            material_title=found.material_title,
-            place=found.place,
-            heading=found.heading,
-            text=found.text,
-            score=found.score,
-            offset=found.offset,
-        )
-        for found in pages
-    ]
+    return [*said, *map(material_passage, pages)]
+
+
+def material_passage(found: PassageMatch) -> Passage:
+    return Passage(
+        material_id=ids.MATERIAL.id(found.material),
+        material_title=found.material_title,
+        place=found.place,
+        heading=found.heading,
+        text=found.text,
+        score=found.score,
+        offset=found.offset,
+    )
 
 
 def passages_meant(meaning: Meaning, without: ModelSelect[Material]) -> list[PassageMatch]:

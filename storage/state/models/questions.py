@@ -59,6 +59,10 @@ class Query(BaseModel):
     """An instructor has decided that it is no gap in the materials."""
     after_term = since(8, IntegerField(default=0))
     """As in Material."""
+    conversation = since(8, IntegerField(default=0, index=True))
+    """For a later turn of a conversation with the tutor, the number of its first question. Otherwise 0."""
+    asker_only = since(8, BooleanField(default=False))
+    """A later turn that the asker has not passed to the instructors."""
 
     class Meta:
         personal = Owned("asker", Fate.EMPTIED)

@@ -132,6 +132,8 @@ async def test_the_corrected_words_are_told_by_their_place_in_the_corrected_text
         "What does lampotr() do, and lampotr.py, /lampotr, lampotr_2 or lamp0rt?",
         "Is it in A2 or A3?",
         "pls explain the clock, thx",
+        "wats a clock",
+        "wat does ur clock count",
         "Was zählt eine Lampotr Uhr?",
         "lampotr clokc coordinatr",
         "ランポート時計とは何ですか",

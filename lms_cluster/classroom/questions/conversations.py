@@ -1,0 +1,101 @@
+"""Conversations with the tutor: questions of one student that continue each other.
+
+A later turn would show that it has the same asker as an earlier question. So only the asker sees it, until
+they pass it to the instructors; then the turns before it go along.
+"""
+
+from __future__ import annotations
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.questions.tutoring import LOGISTICS_MODEL, material_passage, unquotable_materials
+from lms_cluster.classroom.times import HOUR_MS
+from protos import lms_pb2 as lms
+from protos import tutor_pb2 as tutor
+from protos.tutor_index import CONVERSATION_PASSAGES_MAX, TURNS_MAX
+from storage.state.models.questions import NO_TERM, Answer, AnswerCitation, Query
+from storage.state.search import passages_around, search_passages
+
+PAUSE_MS_MAX = 6 * HOUR_MS
+"""After a longer pause, a question begins a new conversation."""
+PASSAGES_BEFORE, PASSAGES_AFTER = 2, 4
+"""Around a quote."""
+
+
+def previous_turn(query: Query) -> Query | None:
+    """The question that this one may continue: the asker's last one to the tutor, unless the classroom or an
+    instructor has answered it instead."""
+    previous: Query | None = (
+        Query.select()
+        .where((Query.asker == query.asker_id) & (Query.number < query.number))
+        .where(Query.recipient == lms.RECIPIENT_TUTOR)
+        .order_by(Query.number.desc())
+        .first()
+    )
+    if previous is None or previous.past_term or query.asked_ms - previous.asked_ms > PAUSE_MS_MAX:
+        return None
+    answer = _tutor_answer(previous)
+    return previous if answer is not None and answer.model != LOGISTICS_MODEL else None
+
+
+def turns_until(last: Query) -> list[Query]:
+    """Oldest first. Of more than TURNS_MAX, the first and the latest ones: the first names the subject."""
+    first = last.conversation or last.number
+    later = Query.select().where((Query.conversation == first) & (Query.number <= last.number))
+    return [Query.get_by_id(first), *reversed(list(later.order_by(Query.number.desc()).limit(TURNS_MAX - 1)))]
+
+
+def turns_before(query: Query) -> list[Query]:
+    """Empty unless the question continues a conversation. Without erased ones."""
+    earlier = turns_until(query)[:-1] if query.conversation else []
+    return [each for each in earlier if each.past_term != NO_TERM]
+
+
+def continue_conversation(query: Query, *, is_with_instructors: bool) -> None:
+    """Makes the question a later turn. It says too little for the FAQ, so it becomes private."""
+    previous = previous_turn(query)
+    if previous is not None:
+        query.conversation = previous.conversation or previous.number
+        query.private, query.asker_only = True, not is_with_instructors
+        query.save()
+
+
+def conversation_for(query_id: str, now_ms: int, sent: list[tutor.Passage]) -> tutor.Conversation | None:
+    """What the tutor needs to read the question as a later turn, besides the passages that are `sent` anyway.
+    Quotes are named by their positions, so the tutor gets no text that it may no longer quote."""
+    query = Query.get_by_id(ids.QUERY.number(query_id))
+    previous = previous_turn(query)
+    if previous is None:
+        return None
+    turns = [_turn(each) for each in turns_until(previous)]
+    unquotable = unquotable_materials(now_ms)
+    quoted = [turn.quoted for turn in turns if turn.quoted]
+    found = [
+        passage
+        for place in ((quoted[-1][0], quoted[-1][-1], quoted[0][0]) if quoted else ())
+        if (material := ids.MATERIAL.number(place.material_id)) is not None
+        for passage in passages_around(material, place.start, PASSAGES_BEFORE, PASSAGES_AFTER, unquotable)
+    ]
+    words = " ".join((turns[0].query, query.text))
+    found += search_passages(words, CONVERSATION_PASSAGES_MAX // 2, unquotable)
+    known = {(each.material_id, each.offset) for each in sent}
+    passages = {(each.material_id, each.offset): each for each in map(material_passage, found)}
+    further = [each for key, each in passages.items() if key not in known]
+    return tutor.Conversation(turns=turns, passages=further[:CONVERSATION_PASSAGES_MAX])
+
+
+def _turn(query: Query) -> tutor.Turn:
+    answer = _tutor_answer(query)
+    if answer is None or answer.outdated:
+        return tutor.Turn(query=query.text)
+    cited = AnswerCitation.select().where(
+        (AnswerCitation.query == query) & (AnswerCitation.answer_place == answer.place)
+    )
+    quoted = [
+        tutor.Place(material_id=each.material_id, start=each.quote_start, end=each.quote_end)
+        for each in cited.order_by(AnswerCitation.place)
+    ]
+    return tutor.Turn(query=query.text, quoted=quoted, sure=not answer.abstained)
+
+
+def _tutor_answer(query: Query) -> Answer | None:
+    return Answer.get_or_none((Answer.query == query) & Answer.author.is_null())

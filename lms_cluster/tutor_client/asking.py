@@ -1,0 +1,88 @@
+"""Asks the tutor one pending question, with its passages and the asker's conversation."""
+
+from __future__ import annotations
+
+from lms_cluster.classroom.context import CONVERSATIONS_VERSION, UNSURE_ANSWERS_VERSION
+from lms_cluster.classroom.meaning import Meaning
+from lms_cluster.classroom.questions.conversations import conversation_for
+from lms_cluster.classroom.questions.tutoring import (
+    PendingQuery,
+    passages_for,
+    pending_tutor_queries,
+    tutor_policy,
+)
+from lms_cluster.tutor_client.client import TutorClient, TutorFailed
+from lms_cluster.tutor_client.meaning_search import Read
+from protos import lms_pb2 as lms
+from protos.command_pb2 import RecordTutorAnswer
+from protos.tutor_pb2 import (
+    ANSWER_MODE_ABSTAINED,
+    ANSWER_MODE_FREE,
+    ANSWER_MODE_HINT,
+    POLICY_HINT,
+    POLICY_QUOTE,
+    Conversation,
+    GetLLMAnswerResponse,
+    Passage,
+)
+
+
+async def ask_tutor(
+    read: Read, tutor: TutorClient, query: PendingQuery, meaning: Meaning, now_ms: int, rules_version: int
+) -> RecordTutorAnswer | None:
+    """Uses the current passages and policy. None if an instructor has answered in the meantime. The result
+    has only what nodes with `rules_version` can store. Raises what `TutorClient.answer` raises."""
+
+    def view() -> tuple[list[Passage], Conversation | None, bool] | None:
+        if all(each.query_id != query.query_id for each in pending_tutor_queries()):
+            return None
+        passages = passages_for(query.text, now_ms, meaning)
+        can_continue = rules_version >= CONVERSATIONS_VERSION
+        conversation = conversation_for(query.query_id, now_ms, passages) if can_continue else None
+        return passages, conversation, tutor_policy() == lms.TUTOR_POLICY_HINT
+
+    if (found := await read(view)) is None:
+        return None
+    passages, conversation, hint = found
+    policy = POLICY_HINT if hint else POLICY_QUOTE
+    response = await tutor.answer(query.query_id, query.text, passages, policy, conversation)
+    quotes = any(source.quote for source in response.sources)
+    if hint and (quotes or response.mode not in (ANSWER_MODE_HINT, ANSWER_MODE_ABSTAINED)):
+        raise TutorFailed("it quoted where it may give hints only")
+    answer = _answer(response)
+    if rules_version < UNSURE_ANSWERS_VERSION:
+        del answer.parts[:]  # the text has all parts
+    return RecordTutorAnswer(query_id=query.query_id, answer=answer, continues=response.continues)
+
+
+def _answer(response: GetLLMAnswerResponse) -> lms.Answer:
+    return lms.Answer(
+        text=response.answer,
+        by_tutor=True,
+        citations=[
+            lms.Citation(
+                material_id=source.material_id,
+                material_title=source.material_title,
+                place=source.place,
+                quote=source.quote,
+                heading=source.heading,
+                start=source.start,
+                end=source.end,
+            )
+            for source in response.sources
+        ],
+        model=response.model,
+        abstained=response.mode == ANSWER_MODE_ABSTAINED,
+        generated=response.mode == ANSWER_MODE_FREE or response.wrong_language,
+        hint=response.mode == ANSWER_MODE_HINT,
+        parts=[
+            lms.AnswerPart(
+                question=part.question,
+                abstained=part.mode == ANSWER_MODE_ABSTAINED,
+                hint=part.mode == ANSWER_MODE_HINT,
+                short_answer=part.short_answer,
+                citation_count=part.source_count,
+            )
+            for part in response.parts
+        ],
+    )

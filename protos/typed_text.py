@@ -1,0 +1,42 @@
+"""What the bot, the nodes and the tutor all recognise in a typed question: shorthand, and pasted code."""
+
+import re
+
+SHORTHAND = {
+    "ur": "your",
+    "ppl": "people",
+    "wat": "what",
+    "wut": "what",
+    "wats": "what's",
+    "pls": "please",
+    "plz": "please",
+    "cuz": "because",
+    "coz": "because",
+    "b4": "before",
+    "b/w": "between",
+    "w/": "with",
+    "w/o": "without",
+    "abt": "about",
+    "msg": "message",
+    "msgs": "messages",
+    "thru": "through",
+}
+"""The tutor expands it, so the nodes must not take it for typing errors."""
+CODE_LINES_MIN = 2
+
+_CODE_LINE = re.compile(
+    r"[{};]$|^[{}]|^(?:def|class|for|while|if|elif|else|try|except|with)\b.*:$"
+    r"|^(?:import [\w.]+(?: as \w+)?$|from [\w.]+ import |return\b|#include\b)"
+    r"|^(?:\w+ )?[\w.\[\]]+ ?(?:[-+*/:]?=|<-) ?\S|^(?:await )?[\w.]+\(.*\)$"
+)
+_DEFINITION = re.compile(r"```|\b(?:def|func|fn|function) \w+\([^()]*\) ?(?::|\{|->)")
+_TRACEBACK = re.compile(r'^Traceback \(|^\s*File ".*", line \d|^\s+at \S+\(', re.MULTILINE)
+
+
+def has_code(text: str) -> bool:
+    """Whether it has source code. The lines that a traceback cites are none."""
+    if _TRACEBACK.search(text):
+        return False
+    lines = (line.strip() for line in text.splitlines())
+    is_code = (_CODE_LINE.search(line) is not None for line in lines)
+    return _DEFINITION.search(text) is not None or sum(is_code) >= CODE_LINES_MIN

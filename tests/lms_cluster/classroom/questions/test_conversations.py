@@ -1,0 +1,65 @@
+"""What the tutor gets of a student's earlier questions."""
+
+from __future__ import annotations
+
+from lms_cluster.classroom.questions.conversations import PAUSE_MS_MAX, conversation_for
+from protos import lms_pb2 as lms
+from protos.command_pb2 import RecordTutorAnswer
+from protos.tutor_index import TURNS_MAX
+from protos.tutor_pb2 import Conversation
+from tests.lms_cluster.course import TUTOR, Course
+
+QUOTE = "A quorum is a majority."
+
+
+def answered(course: Course, text: str, *, continues: bool) -> str:
+    query_id = course.question("ann", TUTOR, text)
+    answer = lms.Answer(text=QUOTE, citations=[lms.Citation(material_id="M1", quote=QUOTE, end=len(QUOTE))])
+    course.accepted(
+        "", record_tutor_answer=RecordTutorAnswer(query_id=query_id, answer=answer, continues=continues)
+    )
+    return query_id
+
+
+def before(course: Course, student: str = "ann") -> Conversation | None:
+    """For the next question."""
+    query_id = course.question(student, TUTOR, "why?")
+    with course.classroom.reading():
+        return conversation_for(query_id, course.now_ms, [])
+
+
+def test_a_long_conversation_keeps_its_first_turn_and_none_of_the_one_before(course: Course) -> None:
+    course.material("Raft", QUOTE, "Two of them overlap.")
+    answered(course, "old subject", continues=False)
+    for number in range(25):
+        answered(course, f"turn {number}", continues=number > 0)
+    assert before(course, "bob") is None
+    found = before(course)
+    assert found is not None
+    assert [turn.query for turn in found.turns] == [f"turn {n}" for n in (0, *range(26 - TURNS_MAX, 25))]
+    assert [each.text for each in found.passages] == [QUOTE, "Two of them overlap."]
+
+
+def test_a_pause_ends_the_conversation(course: Course) -> None:
+    course.material("Raft", QUOTE)
+    answered(course, "What is a quorum?", continues=False)
+    course.now_ms += PAUSE_MS_MAX + 1
+    assert before(course) is None
+
+
+def test_a_withdrawn_material_does_not_reach_the_tutor_by_an_earlier_quote(course: Course) -> None:
+    course.material("Raft", QUOTE)
+    answered(course, "What is a quorum?", continues=False)
+    course.accepted("grace", withdraw_material=lms.NewMaterialWithdrawal(material_id="M1"))
+    assert "majority" not in str(before(course))
+
+
+def test_an_answer_that_is_rated_wrong_reaches_the_instructors_with_its_conversation(course: Course) -> None:
+    course.material("Raft", QUOTE)
+    first = answered(course, "What is a quorum?", continues=False)
+    later = answered(course, "why?", continues=True)
+    course.accepted("ann", rate=lms.NewRating(query_id=later, rating=lms.RATING_HELPFUL))
+    assert course.ids("grace", lms.KIND_QUERY) == [first]
+    course.accepted("ann", rate=lms.NewRating(query_id=later, rating=lms.RATING_WRONG))
+    (turn,) = course.one("grace", lms.KIND_QUERY, later).query.earlier
+    assert (turn.text, turn.answer.text) == ("What is a quorum?", QUOTE)

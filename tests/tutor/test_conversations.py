@@ -1,0 +1,153 @@
+"""Later turns of conversations, played as a node plays them."""
+
+import json
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from protos.typed_text import has_code
+from tests.solo.real_tutor import PAGE, pipeline_of_words
+from tutor.__main__ import WEIGHTS
+from tutor.cancellation import Stop
+from tutor.evaluation.conversations import evaluate_conversations, read_conversations
+from tutor.evaluation.course import markdown_passages
+from tutor.evaluation.dataset import QuestionsUnreadable
+from tutor.evaluation.run import load_tutor
+from tutor.generative import GenerativePipeline
+from tutor.ranking import CALIBRATION_FILE, load_calibration
+from tutor.types import Mode, Place, Policy, Question, Turn
+from tutor.wording import expand_shorthand, queries_in, refers_back
+
+DEMO = Path(__file__).parents[2] / "demo"
+DEFINITION = "Sourdough is a dough that wild yeast and bacteria raise."
+PASSAGES = markdown_passages([PAGE])[:1]
+AFTER_DEFINITION = Question(
+    "", PASSAGES, turns=(Turn("what is sourdough", (Place("M1", 0, len(DEFINITION)),), True),)
+)
+
+
+def test_the_evaluation_counts_right_later_turns(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    (tmp_path / "bread.md").write_text(PAGE)
+    turns = [
+        {"say": "what is sourdough", "expect": ["wild yeast"]},
+        {"say": "why is it sour", "expect": ["lactic acid"], "forbid": ["crust"]},
+        {"say": "ok, next topic: crust", "expect": ["brown outside"], "forbid": ["yeast"]},
+        {"say": "i dont get it", "expect": ["Steam keeps it soft"], "forbid": ["risen"]},
+        {"say": "what is kubernetes", "expect": []},
+    ]
+    file, out = tmp_path / "conversations.jsonl", tmp_path / "replies.jsonl"
+    file.write_text(json.dumps({"turns": turns}))
+    evaluate_conversations(tmp_path, file, pipeline_of_words(), out)
+    replies = [json.loads(line) for line in out.read_text().splitlines()]
+    assert [each["right"] for each in replies] == [True, True, True, False, True]
+    assert [each["continues"] for each in replies] == [False, True, False, True, False]
+    assert json.loads(capsys.readouterr().out.splitlines()[-1])["later_right"] == 0.75
+
+
+@pytest.mark.parametrize(
+    "message",
+    [
+        "How long does it take until steam makes a brown crust soft?",
+        "What keeps the outside of a loaf soft until it has risen?",
+        "define crust",
+    ],
+)
+def test_a_question_that_explains_itself_is_answered_as_a_first_one(message: str) -> None:
+    asked = replace(AFTER_DEFINITION, query=message, passages=markdown_passages(PAGE.split("## Crust")))
+    tutor = pipeline_of_words()
+    answer = tutor.answer(asked, Stop())
+    assert (answer.text, answer.continues) == (tutor.answer(replace(asked, turns=()), Stop()).text, False)
+
+
+@pytest.mark.parametrize(
+    "line", ["[]", "{", '{"turns": [{"say": "why"}]}', '{"turns": [{"say": 1, "expect": []}]}']
+)
+def test_a_malformed_conversation_is_named_by_its_line(tmp_path: Path, line: str) -> None:
+    (file := tmp_path / "conversations.jsonl").write_text(f"\n{line}")
+    with pytest.raises(QuestionsUnreadable, match="line 2"):
+        read_conversations(file)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("course", ["course", "soils"])
+def test_most_later_turns_are_right(course: str, capsys: pytest.CaptureFixture[str]) -> None:
+    file = Path(__file__).with_name("conversations") / f"{course}.jsonl"
+    evaluate_conversations(DEMO / course / "materials", file, load_tutor(None, WEIGHTS))
+    assert json.loads(capsys.readouterr().out.splitlines()[-1])["later_right"] >= 0.7
+
+
+@pytest.mark.parametrize(
+    "message", ["?", "...", "and", "🙂", "it", "and " * 400, "ok, " * 400, "warum?", "{subject}"]
+)
+@pytest.mark.parametrize("passages", [PASSAGES, ()])
+def test_any_message_gets_a_reply_that_is_not_the_last_one(message: str, passages: tuple[()]) -> None:
+    answer = pipeline_of_words().answer(replace(AFTER_DEFINITION, query=message, passages=passages), Stop())
+    assert answer.text != DEFINITION
+    assert not answer.wrong_language
+
+
+def test_a_later_turn_is_not_quoted_where_only_hints_are_allowed() -> None:
+    answer = pipeline_of_words().answer(replace(AFTER_DEFINITION, query="more", policy=Policy.HINT), Stop())
+    assert answer.mode is Mode.HINT
+    assert not any(quote.text for quote in answer.quotes)
+
+
+class Parrot:
+    """A chat model that always copies the same sentence."""
+
+    name, concurrency = "parrot", 1
+    asked = ""
+
+    def generate(self, query: str, passages: Sequence[str], stop: Stop) -> Iterator[str]:
+        self.asked = query
+        yield DEFINITION
+
+
+@pytest.mark.parametrize(("message", "continues"), [("why?", True), ("new question: what is rye", False)])
+def test_a_chat_model_gets_the_turns_that_a_message_continues(message: str, continues: bool) -> None:
+    model = Parrot()
+    pipeline = GenerativePipeline(model, load_calibration(WEIGHTS / CALIBRATION_FILE))
+    answer = pipeline.answer(replace(AFTER_DEFINITION, query=message), Stop())
+    assert answer.continues == continues
+    assert (f"Student: what is sourdough\nYou: {DEFINITION}" in model.asked) == continues
+    assert (answer.text != DEFINITION) == continues
+
+
+@pytest.mark.parametrize(
+    ("message", "refers"),
+    [
+        ("who invented them", True),
+        ("how do farmers fix that", True),
+        ("what is a saga and who proposed it", False),
+        ("is it safe to retry", False),
+        ("does a follower know that the leader has crashed", False),
+    ],
+)
+def test_a_pronoun_refers_back_unless_the_message_explains_it(message: str, refers: bool) -> None:
+    assert refers_back(message) == refers
+
+
+def test_shorthand_does_not_hide_a_second_question() -> None:
+    first, second = queries_in(expand_shorthand("wats a quorum lol. also y do leaders step down??"))
+    assert (first.core, second.core) == ("what's a quorum", "why do leaders step down?")
+
+
+@pytest.mark.parametrize(
+    ("text", "is_code"),
+    [
+        ("what is sourdough\nyeast = wild()\nraise_dough(yeast, bacteria)", True),
+        ("what is sourdough ```yeast```", True),
+        ("what is sourdough? def dough(yeast): return 1", True),
+        ("what is sourdough (wild yeast)?", False),
+        (
+            'sourdough\nTraceback (most recent call last):\n  File "a.py", line 1\n    x = f()\n    g()',
+            False,
+        ),
+    ],
+)
+def test_a_message_with_code_gets_no_sure_answer_by_its_names(text: str, is_code: bool) -> None:
+    assert has_code(text) == is_code
+    if is_code:
+        assert pipeline_of_words().answer(Question(text, PASSAGES), Stop()).mode is Mode.ABSTAINED

@@ -1,0 +1,166 @@
+"""Where a conversation stands: its subject, the place that was quoted last, and what the student has read."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Sequence
+from functools import cached_property, partial
+from itertools import groupby
+
+from tutor.keywords import terms
+from tutor.moves import content_terms, name_in, own_terms, without_link
+from tutor.selection import Span, section_of
+from tutor.types import Passage, Place, Turn
+from tutor.units import Unit, units
+from tutor.wording import as_one_query
+
+SUBJECT_WORDS_MAX = 5
+PREFIX_LETTERS_MIN = 4
+"""Of a word that stands for a longer one, as "async" does."""
+SAME_PARAGRAPH, SAME_SECTION, NEXT_SECTION, SAME_MATERIAL = 1.0, 0.8, 0.55, 0.3
+"""Values of `closeness`, before it falls with the distance."""
+FADING_CHARS = 4_000
+"""Over this distance, closeness falls to a half."""
+BACKWARDS = 2.0
+"""A text goes on after a quote, so the distance to what stands before it counts this many times."""
+
+_WORD = re.compile(r"\w[\w'’-]*")
+
+
+class Conversation:
+    """Knows only the text of `passages`: a quote from a material that is not among them has no effect."""
+
+    def __init__(self, turns: Sequence[Turn], passages: Sequence[Passage]) -> None:
+        """`turns`: oldest first, at least one."""
+        self.turns = turns
+        self.passages = passages
+        self.replies = [self._spans(turn.quoted) for turn in turns]
+        """The quotes of each turn."""
+        quoting = [(turn, spans) for turn, spans in zip(turns, self.replies, strict=True) if spans]
+        self.focus = [] if not quoting else quoting[-1][1][: None if quoting[-1][0].is_sure else 1]
+        """The quotes of the last reply that had any; of passages that may help, only the first."""
+
+    def text(self, span: Span) -> str:
+        return self.passages[span.passage].text[span.start : span.end]
+
+    def transcript(self) -> list[tuple[str, str]]:
+        """Each message with the quotes of its reply."""
+        replies = (" ".join(map(self.text, spans)) for spans in self.replies)
+        return list(zip((turn.query for turn in self.turns), replies, strict=True))
+
+    def has_shown(self, number: int, unit: Unit) -> bool:
+        """Whether a reply has quoted this unit of passage `number`."""
+        return any(
+            each.passage == number and each.start <= unit.start and unit.end <= each.end
+            for spans in self.replies
+            for each in spans
+        )
+
+    def repeats(self, spans: Iterable[Span]) -> bool:
+        """Whether an earlier reply had exactly these quotes."""
+        return bool(quoted := set(spans)) and quoted in map(set, self.replies)
+
+    def was_answer(self, number: int, unit: Unit) -> bool:
+        """Whether a sure reply began with this unit."""
+        return any(
+            turn.is_sure and each.passage == number and unit.start <= each.start < unit.end
+            for turn, spans in zip(self.turns, self.replies, strict=True)
+            for each in spans[:1]
+        )
+
+    def closeness(self, number: int, unit: Unit) -> float:
+        """Of a unit in passage `number` to the focus: 1 right after it, 0 in another material."""
+        return max((self._closeness(each, number, unit) for each in self.focus), default=0.0)
+
+    def _closeness(self, quote: Span, number: int, unit: Unit) -> float:
+        here, there = self.passages[quote.passage], self.passages[number]
+        if here.material_id != there.material_id:
+            return 0.0
+        after = there.offset + unit.start - here.offset - quote.end
+        before = here.offset + quote.start - there.offset - unit.end
+        if number == quote.passage and unit.block in self._blocks[quote]:
+            level = SAME_PARAGRAPH
+        elif section_of(there) == section_of(here):
+            level = SAME_SECTION
+        else:
+            level = NEXT_SECTION if section_of(there) == self._next_sections[quote] else SAME_MATERIAL
+        return level / (1 + max(0, after, BACKWARDS * before) / FADING_CHARS)
+
+    @cached_property
+    def nearby_terms(self) -> frozenset[str]:
+        """Those of the sections of the focus, and of the next ones."""
+        sections = {
+            *self._next_sections.values(),
+            *(section_of(self.passages[q.passage]) for q in self.focus),
+        }
+        nearby = (each for each in self.passages if section_of(each) in sections)
+        return frozenset(term for each in nearby for term in terms(f"{each.heading} {each.text}"))
+
+    @cached_property
+    def subject(self) -> str:
+        """What the student has named, in the words of the answers. After "synchronous replication" and "and
+        the async kind", it is "Asynchronous replication"."""
+        words = _WORD.findall(as_one_query(self.turns[0].query).core)
+        quoted = self._quoted_words(self.replies[0])
+        named = [
+            at for at, word in enumerate(words) if own_terms(word) or any(_names([word], q) for q in quoted)
+        ]
+        subject = words[named[0] : named[-1] + 1] if named else []
+        if len(subject) > SUBJECT_WORDS_MAX:
+            subject = [words[at] for at in named]
+        for turn, spans in zip(self.turns[1:], self.replies[1:], strict=True):
+            name = [word for word in name_in(without_link(turn.query)).split() if own_terms(word)]
+            subject = _phrase(self._quoted_words(spans), name, subject) or subject
+        return " ".join(subject[:SUBJECT_WORDS_MAX])
+
+    def _quoted_words(self, spans: Sequence[Span]) -> list[str]:
+        return _WORD.findall(self.text(spans[0])) if spans else []
+
+    def _spans(self, places: Iterable[Place]) -> list[Span]:
+        return [
+            Span(number, max(0, place.start - each.offset), min(len(each.text), place.end - each.offset))
+            for place in places
+            for number, each in enumerate(self.passages)
+            if each.material_id == place.material_id
+            and each.offset < place.end
+            and place.start < each.offset + len(each.text)
+        ]
+
+    @cached_property
+    def _blocks(self) -> dict[Span, set[int]]:
+        """The paragraphs of each quote of the focus."""
+        return {
+            quote: {
+                unit.block
+                for unit in units(self.passages[quote.passage].text)
+                if unit.start < quote.end and quote.start < unit.end
+            }
+            for quote in self.focus
+        }
+
+    @cached_property
+    def _next_sections(self) -> dict[Span, tuple[str, str, str] | None]:
+        def after(here: Passage) -> tuple[str, str, str] | None:
+            later = (
+                section_of(each)
+                for each in sorted(self.passages, key=lambda each: each.offset)
+                if each.material_id == here.material_id and each.offset > here.offset
+            )
+            return next((each for each in later if each != section_of(here)), None)
+
+        return {quote: after(self.passages[quote.passage]) for quote in self.focus}
+
+
+def _phrase(quoted: Sequence[str], name: Sequence[str], subject: Sequence[str]) -> list[str]:
+    """The first run of quoted words that has a word of the name, and otherwise only words of the subject."""
+    runs = (list(run) for is_named, run in groupby(quoted, partial(_names, [*name, *subject])) if is_named)
+    return next((run for run in runs if any(_names(name, word) for word in run)), [])
+
+
+def _names(typed: Sequence[str], word: str) -> bool:
+    return any(stands_for(each, term) for each in content_terms(" ".join(typed)) for term in terms(word))
+
+
+def stands_for(typed: str, term: str) -> bool:
+    """Whether a term of a message is this term of a text, or short for it."""
+    return typed == term or (len(typed) >= PREFIX_LETTERS_MIN and term.startswith(typed))

@@ -1,0 +1,136 @@
+"""Selects the quotes for a later turn of a conversation."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+
+from tutor.conversation import SAME_MATERIAL, Conversation
+from tutor.features import Candidate
+from tutor.follow_ups import FollowUp
+from tutor.keywords import terms
+from tutor.ranking import Ranking
+from tutor.selection import (
+    Selection,
+    Span,
+    joined,
+    section_passages,
+    select_answer,
+    spans_of,
+)
+from tutor.units import Kind, Unit, units
+
+ANSWER_WORDS, MORE_WORDS, SUGGESTION_WORDS, SECTION_WORDS = 40, 60, 100, 120
+"""A reply that has so many words gets no further sentence: an answer, the reply to "more", passages that may
+help, and a section that is an example."""
+SUBJECT_WEIGHT = 0.4
+"""Of the share of the subject's terms in a unit, relative to its closeness."""
+READ_ON_MIN = 0.58
+"""The least closeness of what is quoted for "more", with that weight. Another section needs it."""
+UNIT_ODDS_MIN = 0.0
+OWN_SHARE_MIN = 0.5
+"""A sure answer has these log odds from the reranker, or this share of the message's terms."""
+
+_EXAMPLE = re.compile(r"\bexample", re.IGNORECASE)
+
+
+def select_more(conversation: Conversation) -> Selection:
+    """The units around the last answer that were not quoted yet. Those that name the subject count as
+    closer."""
+    subject = set(terms(conversation.subject))
+
+    def value(found: tuple[int, Unit]) -> float:
+        named = len(subject.intersection(terms(found[1].in_context))) / max(1, len(subject))
+        is_example = _EXAMPLE.search(conversation.passages[found[0]].heading) is not None
+        return conversation.closeness(*found) + SUBJECT_WEIGHT * max(named, is_example / 2)
+
+    unread = _unread(conversation, range(len(conversation.passages)))
+    near = [each for each in unread if conversation.closeness(*each) and value(each) >= READ_ON_MIN]
+    near.sort(key=value, reverse=True)
+    confidence = conversation.closeness(*near[0]) if near else 0.0
+    return Selection(_filled(conversation, [], near, MORE_WORDS), confidence, is_sure=bool(near))
+
+
+def select_later_answer(message: FollowUp, ranking: Ranking) -> Selection:
+    """The best unit with the sentence after it, since a short message says little about where the answer
+    ends. Unless it is sure: the best few units, which may help."""
+    conversation, passages = message.conversation, message.conversation.passages
+    ranking = [each for each in ranking if not _is_known(message, each.candidate)]
+    if not ranking or not (conversation.focus or ranking[0].is_related):
+        return Selection((), 0.0, is_sure=False)
+    best, probability = ranking[0].candidate, ranking[0].probability
+    if message.is_open and message.is_marked(best.heading):
+        # Such as "Worked example": it cannot be understood from its middle.
+        section = _unread(conversation, section_passages(passages, best.passage))
+        is_near = conversation.closeness(best.passage, best.unit) > SAME_MATERIAL
+        if is_near and section:
+            return Selection(_filled(conversation, [], section, SECTION_WORDS), probability)
+    if ranking[0].is_sure and _has_evidence(message, best):
+        answer = select_answer(message.query.text, passages, ranking).spans
+        rest = [
+            (number, unit)
+            for number, unit in _unread(conversation, [best.passage])
+            if unit.start >= best.unit.end and unit.block == best.unit.block and unit.kind is not Kind.ROW
+        ]
+        return Selection(_filled(conversation, answer, rest, ANSWER_WORDS), probability)
+    likely = [(each.candidate.passage, each.candidate.unit) for each in ranking]
+    return Selection(_filled(conversation, [], likely, SUGGESTION_WORDS), probability, is_sure=False)
+
+
+def without_repetition(conversation: Conversation, selection: Selection) -> Selection:
+    """One sentence can answer two questions. The second time it comes with the one that is closest to it."""
+    passages = conversation.passages
+    if not conversation.repeats(selection.spans):
+        return selection
+    number = selection.spans[0].passage
+    for unit in sorted(
+        units(passages[number].text), key=lambda each: abs(each.start - selection.spans[0].end)
+    ):
+        spans = joined(passages, [*selection.spans, *spans_of(number, [unit])])
+        if not conversation.repeats(spans):
+            return replace(selection, spans=spans)
+    return select_more(conversation)
+
+
+def _has_evidence(message: FollowUp, best: Candidate) -> bool:
+    """The ranking's estimate is not enough: any sentence on the subject has most terms of the question."""
+    if message.is_open and message.move and message.move.marks:
+        return message.is_marked(best.unit.text)
+    is_read = best.features.get("unit", UNIT_ODDS_MIN - 1) >= UNIT_ODDS_MIN
+    return is_read or message.share_in(terms(best.unit.in_context)) >= OWN_SHARE_MIN
+
+
+def _is_known(message: FollowUp, candidate: Candidate) -> bool:
+    """It was the answer to an earlier message, and has too little of this one."""
+    unit = candidate.unit
+    if not message.conversation.was_answer(candidate.passage, unit):
+        return False
+    return message.is_open or message.share_in(terms(unit.alone)) < OWN_SHARE_MIN
+
+
+def _unread(conversation: Conversation, numbers: Iterable[int]) -> list[tuple[int, Unit]]:
+    """The units of these passages that were not quoted yet."""
+    return [
+        (number, unit)
+        for number in numbers
+        for unit in units(conversation.passages[number].text)
+        if unit.kind is not Kind.LEAD and not conversation.has_shown(number, unit)
+    ]
+
+
+def _filled(
+    conversation: Conversation, spans: Sequence[Span], further: Sequence[tuple[int, Unit]], enough: int
+) -> tuple[Span, ...]:
+    """With further units until there are `enough` words."""
+    filled = list(spans)
+    words = sum(len(conversation.text(each).split()) for each in spans)
+    for number, unit in further:
+        if words >= enough:
+            break
+        if any(each.passage == number and each.start <= unit.start < each.end for each in filled):
+            continue
+        is_lead_new = unit.lead is not None and not conversation.has_shown(number, unit.lead)
+        filled += spans_of(number, [unit if is_lead_new or unit.cells else replace(unit, lead=None)])
+        words += unit.words
+    return joined(conversation.passages, filled)
