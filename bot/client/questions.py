@@ -122,6 +122,14 @@ class FollowUp:
     asked_at: datetime
 
 
+@dataclass(frozen=True, slots=True)
+class Turn:
+    """An earlier message of a conversation with the tutor."""
+
+    text: str
+    answer: Answer
+
+
 @event_item
 @dataclass(frozen=True, slots=True)
 class Query:
@@ -147,6 +155,10 @@ class Query:
     """Students whose names are in the question as the FAQ shows it. Only for instructors, not in lists."""
     waiting_since: datetime | None = None
     """The time of the oldest message that waits for an instructor. Only in lists of such questions."""
+    continues: bool = False
+    """A later turn of a conversation. Instructors see it only if the asker has passed it to them."""
+    earlier: tuple[Turn, ...] = ()
+    """The turns before it, oldest first. Not in lists."""
 
     @property
     def public_text(self) -> str:

@@ -219,6 +219,11 @@ class Conversation(Protocol[Client_co]):
         It works for the chat's latest commands only."""
         ...
 
+    def begin(self, label: AnyText, command: str, text: str) -> Button:
+        """A button that begins a command that `collects`, with more text than a button can carry. It works
+        for the chat's latest commands only."""
+        ...
+
     def sign_in_link(self, code: str) -> str:
         """As Adapter.sign_in_link."""
         ...

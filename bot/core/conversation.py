@@ -212,6 +212,11 @@ class ChatConversation:
             raise ValueError("no command is running")
         return self.repeat_button(label, steps.with_basis(self.running, basis))
 
+    def begin(self, label: AnyText, command: str, text: str) -> Button:
+        if self.running is None:
+            raise ValueError("no command is running")
+        return self.repeat_button(label, steps.draft_after(self.running, command, text))
+
     def repeat_button(self, label: AnyText, dialog: Dialog) -> Button:
         """A button that runs the dialog's command with the same request id."""
         others = [other for other in self.state.repeatable if other.request_id != dialog.request_id]

@@ -49,6 +49,20 @@ def with_basis(dialog: Dialog, basis: str) -> Dialog:
     return replace(new_request(dialog), words=words, confirmed=True)
 
 
+def draft_after(dialog: Dialog, command: str, text: str) -> Dialog:
+    """A draft of another command by the same user, whose argument "text" is given."""
+    request_id = _digest(f"{dialog.request_id} {command}")
+    return Dialog(
+        command,
+        request_id,
+        dialog.username,
+        dialog.expires_at,
+        {"text": text},
+        texts=(TextPart("", len(text)),),
+        origin=request_id,
+    )
+
+
 def without_files(dialog: Dialog) -> Dialog:
     return replace(new_request(dialog), files=(), confirmed=False)
 

@@ -3,31 +3,15 @@ says who did."""
 
 from __future__ import annotations
 
-import asyncio
 import logging
-import time
-from collections.abc import AsyncIterator, Sequence
-from contextlib import asynccontextmanager
-from datetime import UTC, datetime
-from itertools import count
+from collections.abc import Sequence
 from pathlib import Path
-from zoneinfo import ZoneInfo
 
 import pytest
 
-from bot.commands.registry import build_registry
-from bot.core.dates import Calendar
-from bot.core.engine import Engine
-from bot.core.messages import NOTIFICATION_MARK, Incoming, Reply
-from bot.core.shown_answers import ShownAnswers
-from bot.notifier import Notifier
-from bot.store import BotStore
-from tests.bot.place import Place
-from tests.solo.classroom import seated
-from tests.transcripts.quoting_tutor import quoting_tutor
+from tests.bot.everybody import Conversations, conversations
 from tests.world import PEOPLE
 
-NOW = datetime(2026, 11, 3, 12, 0, tzinfo=UTC)
 ASKERS = ("ada", "linus")
 OBSERVERS = ("grace", "alan", "edsger", "root")
 THE_END = "That is all."
@@ -38,63 +22,6 @@ TRIED = (
     *("/progress", "/users", "/audit", "/reveal Q1", "/cancel", "/status", "/help"),
     *("/ask instructor Why more than half a quorum?", "/cancel"),
 )
-
-
-class Conversations:
-    """Everybody's chat with one bot; a chat has its person's name."""
-
-    def __init__(self, place: Place, engine: Engine) -> None:
-        self.place = place
-        self._engine = engine
-        self._numbers = count(1)
-
-    async def say(self, speaker: str, line: str, to: str = "") -> None:
-        """A line, or a reply to the newest message with `to` in it."""
-        number, replied = str(next(self._numbers)), self._message(speaker, to)
-        await self._engine.handle(Incoming("place", speaker, number, text=line, reply_to=replied))
-
-    async def hears(self, speaker: str, words: str) -> None:
-        deadline = time.monotonic() + 120
-        while not any(words in said.text.plain for said in self.told(speaker)):
-            assert time.monotonic() < deadline, f"{speaker} never heard {words}"
-            await asyncio.sleep(0.01)
-
-    def told(self, speaker: str) -> list[Reply]:
-        return [reply for chat, reply in self.place.said if chat == speaker]
-
-    def read(self, speaker: str) -> tuple[list[object], list[object]]:
-        """Replies and notices, each in their order, with all that stands behind their buttons."""
-        shown: tuple[list[object], list[object]] = ([], [])
-        for reply in self.told(speaker):
-            is_notice = reply.text.plain.startswith(NOTIFICATION_MARK)
-            shown[is_notice].append((reply.text, reply.buttons, reply.on_reply, reply.saved, reply.refused))
-        return shown
-
-    def _message(self, speaker: str, words: str) -> str:
-        if not words:
-            return ""
-        numbered = list(enumerate(self.place.said, start=1))
-        return next(
-            str(number)
-            for number, (chat, reply) in reversed(numbered)
-            if chat == speaker and words in reply.text.plain
-        )
-
-
-@asynccontextmanager
-async def conversations(folder: Path) -> AsyncIterator[Conversations]:
-    async with seated(lambda: NOW, quoting_tutor) as classroom:
-        place, shown_answers = Place(), ShownAnswers()
-        calendar = Calendar(lambda: NOW, ZoneInfo("UTC"))
-        store = BotStore(folder / "bot.db", place.name)
-        notifier = Notifier(classroom.client, place, store, shown_answers, calendar)
-        registry = build_registry(classroom.client, calendar, shown_answers)
-        engine = Engine(place, registry, store, NOW.timestamp, notifier.session_changed)
-        try:
-            yield Conversations(place, engine)
-        finally:
-            await notifier.stop()
-            store.close()
 
 
 async def a_day(everybody: Conversations, askers: Sequence[str]) -> None:

@@ -267,6 +267,24 @@ def answer_text(answer: Answer, calendar: Calendar) -> Text:
     return lines(shown, *map(italic, notes), *edits) if notes or edits else shown
 
 
+def latest_answer(query: Query, calendar: Calendar) -> Text:
+    answer = query.answers[-1]
+    if query.continues and answer.abstained and not (answer.citations or answer.generated):
+        return lines(italic(_headline(answer)), bold(_("I found nothing more about this in the materials.")))
+    return answer_text(answer, calendar)
+
+
+def earlier_turns(query: Query) -> list[Text]:
+    """The conversation before the question, with the beginning of each reply."""
+    shown = [italic(_("Earlier in this conversation:"))] if query.earlier else []
+    for turn in query.earlier:
+        quoted = " ".join(" ".join(each.quote for each in turn.answer.citations).split())
+        reply = quoted or _named(turn.answer.citations) or _nothing_related()
+        shown.append(quote(phrases.excerpt(turn.text, QUESTION_CHARACTERS_MAX)))
+        shown.append(plain(_("The tutor: {reply}", reply=phrases.excerpt(reply, QUESTION_CHARACTERS_MAX))))
+    return shown
+
+
 def _outdated(answer: Answer) -> str:
     if answer.outdated is Outdated.REPLACED:
         return _("Outdated: the text that this answer quotes was changed.")

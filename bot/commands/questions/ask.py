@@ -1,4 +1,4 @@
-"""/ask: similar questions first, then the question, then the tutor's answer as it arrives."""
+"""/ask: a question to the tutor with its answer as it arrives, or one to the instructors."""
 
 from __future__ import annotations
 
@@ -8,11 +8,11 @@ import time
 from collections.abc import AsyncIterator, Collection, Sequence
 from dataclasses import dataclass, replace
 
-from bot.client import LmsError, Query, Rating, Receipt, Recipient, Spelling, TutorPolicy
+from bot.client import LmsError, Part, Query, Rating, Receipt, Recipient, Spelling, TutorPolicy
 from bot.commands.common import arguments, spelling
 from bot.commands.common.replies import as_saved, button, card, menu_button, saved_card
 from bot.commands.questions import router
-from bot.commands.questions.answers import FROM_CLASSROOM, answer_text, source_buttons
+from bot.commands.questions.answers import FROM_CLASSROOM, latest_answer, source_buttons
 from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
@@ -31,12 +31,20 @@ from bot.core.i18n import N_, AnyText, _, ngettext, words_in_all_languages
 from bot.core.messages import Button, Reply, Role, StreamedReply, Topic
 from bot.core.richtext import Text, bold, lines
 from protos.limits import QUESTION_CHARACTERS_MAX
+from protos.typed_text import has_code
 
 log = logging.getLogger(__name__)
 
 ANONYMOUS = N_("Nobody sees who asked. You will be notified when it is answered.")
 PRIVATE = N_("This question is private: classmates never see it, not even anonymously.")
+READERS = N_(
+    "Instructors can read your questions to the tutor, without your name, and add them to the FAQ. They see "
+    "the rest of a conversation only if you pass it on."
+)
+WITH_EARLIER = N_("They also get the earlier messages of this conversation.")
 
+FIRST_QUESTIONS = 5
+"""Among so many, a student's first question to the tutor is looked for."""
 ANSWER_SECONDS = 20.0
 """The reply waits this long for the answer. Later answers arrive as a notification."""
 AWAY_SECONDS = 3.0
@@ -55,17 +63,17 @@ EXCERPT_CHARACTERS = 160
 
 
 def tutor_reply(
-    chat: Chat, receipt: Receipt[Query], read_as: Sequence[Text] = (), as_typed: Sequence[Button] = ()
+    chat: Chat, receipt: Receipt[Query], remarks: Sequence[Text | AnyText], offers: Sequence[Button]
 ) -> StreamedReply:
     """The receipt of the question, then the answer below it, or the reason why there is none yet.
 
-    `read_as` shows the corrected spelling, and the buttons `as_typed` undo it.
+    `remarks` are shown above the answer, `offers` below its buttons.
     """
     chat_id, query_id = chat.incoming.chat, receipt.item.id
     in_group = chat.role is Role.GROUP
     asked = lines(
         bold(_("Asked the tutor: {query}", query=query_id)),
-        *read_as,
+        *remarks,
         *((PRIVATE,) if receipt.item.private else ()),
     )
     chat.shown_answers.begin(chat_id, query_id, ANSWER_SECONDS + READ_SECONDS_MAX)
@@ -95,7 +103,7 @@ def tutor_reply(
             chat.shown_answers.end(chat_id, query_id, shown)
         if query.answers:
             outcome: Text | str = lines(
-                answer_text(query.answers[-1], chat.calendar),
+                latest_answer(query, chat.calendar),
                 *instructors_offer(query, in_group=in_group),
             )
         else:
@@ -115,7 +123,7 @@ def tutor_reply(
             sources = tuple((each,) for each in source_buttons(query.id, query.answers))
             reply.final = Reply(lines(outcome), sources, on_reply=ASKS_ON, topic=Topic(query.id))
             return
-        buttons = (*answer_buttons(query), *((button,) for button in as_typed))
+        buttons = (*answer_buttons(query), *((button,) for button in offers))
         reply.final = as_saved(Reply(lines(asked, "", outcome), buttons, on_reply=ASKS_ON), receipt)
 
     reply = StreamedReply(pieces())
@@ -175,12 +183,14 @@ def instructors_offer(query: Query, *, in_group: bool = False) -> list[str]:
         return []
     if in_group:
         return ["", _("You can ask an instructor in the private chat with me.")]
-    return ["", _("You can ask an instructor. Nobody sees who asked.")]
+    offer = _("You can ask an instructor. Nobody sees who asked.")
+    return ["", f"{offer} {WITH_EARLIER}" if query.continues else offer]
 
 
 def handover_button(query: Query) -> Button:
     """Hands the question to the instructors, by an empty follow-up."""
-    return button(_("Ask the instructor"), "followup", query.id, "")
+    label = _("Pass this conversation to the instructor") if query.continues else _("Ask the instructor")
+    return button(label, "followup", query.id, "")
 
 
 def _rate(label: AnyText, query: Query, rating: Rating) -> Button:
@@ -222,10 +232,12 @@ async def _is_off(chat: Chat) -> bool:
 
 
 async def similar(chat: Chat, values: Values) -> Card | NoCard:
-    """A card with similar questions that have answers. No card if there are none, or if the search fails.
-    The basis is the corrected question."""
+    """A card with similar questions that have answers. No card if there are none, if the search fails, or
+    for the tutor, which quotes the FAQ itself. The basis is the corrected question."""
     read = await spelling.corrected(chat.lms, values["question"])
     basis = spelling.as_basis(read)
+    if values["to"] is Recipient.TUTOR:
+        return NoCard(basis)
     try:
         found = await _find(chat, read.text)
     except LmsError as error:
@@ -279,7 +291,9 @@ def _anon(word: str) -> bool:
     ),
     Arg("question", N_("What is your question?"), parse=_QUESTION, rest=True),
     confirm=similar,
-    confirms=N_("Asks for confirmation if similar questions have been answered."),
+    confirms=N_(
+        "Asks for confirmation before an instructor is asked, if similar questions have been answered."
+    ),
     confirm_label=N_("Send anyway"),
     begun_by_question=True,
     label=N_("Ask a question"),
@@ -297,7 +311,11 @@ async def ask(chat: Chat, values: Values) -> Reply | StreamedReply:
         typed = spelling.as_basis(Spelling(values["question"]))
         as_typed.append(chat.again(_("Ask as typed"), typed))
     if recipient is Recipient.TUTOR:
-        return tutor_reply(chat, receipt, read_as, as_typed)
+        is_student = chat.role is Role.STUDENT
+        readers = [READERS] if is_student and not private and await _is_first(chat, receipt.item) else []
+        has_work = is_student and has_code(values["question"])
+        hand_in = [chat.begin(_("Hand in this code"), "submit", values["question"])] if has_work else []
+        return tutor_reply(chat, receipt, [*read_as, *readers], [*hand_in, *as_typed])
     asked = saved_card(
         receipt,
         _("Asked the instructors: {query}", query=receipt.item.id),
@@ -307,6 +325,16 @@ async def ask(chat: Chat, values: Values) -> Reply | StreamedReply:
         buttons=[*as_typed, menu_button("questions")],
     )
     return replace(asked, on_reply=f"followup:{receipt.item.id}")
+
+
+async def _is_first(chat: Chat, query: Query) -> bool:
+    """Whether it is the student's first question to the tutor. False if that cannot be read now."""
+    try:
+        oldest = await chat.lms.queries_part(Part(0, FIRST_QUESTIONS))
+    except LmsError as error:
+        log.info("cannot look for earlier questions: %s %s", error.code, error.reason)
+        return False
+    return next((each.id for each in oldest.items if each.recipient is Recipient.TUTOR), "") == query.id
 
 
 async def _find(chat: Chat, question: str) -> list[Similar]:

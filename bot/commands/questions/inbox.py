@@ -298,6 +298,8 @@ def _waiting_since(query: Query) -> datetime:
 def _reasons(query: Query) -> Sequence[Text]:
     """Why the question waits for an instructor, if that is not obvious."""
     why: list[Text] = []
+    if query.continues:
+        why.append(italic(_("This continues a conversation with the tutor. Open it to read the beginning.")))
     if query.rating is Rating.WRONG:
         why.append(italic(rating_remark(query, query.rating)))
     if query.follow_ups and query.follow_ups[-1].text:

@@ -8,7 +8,7 @@ from bot.client import (
 )
 from bot.commands.common.notices import edit_of_event, excerpt_of, new_sentences, of_event, open_item_button
 from bot.commands.questions import router
-from bot.commands.questions.answers import answer_text
+from bot.commands.questions.answers import answer_text, earlier_turns
 from bot.commands.questions.ask import ASKS_ON, answer_buttons, handover_button, instructors_offer
 from bot.commands.routing import Notice
 from bot.core.dates import Calendar
@@ -41,7 +41,7 @@ def followed_up(event: Event, query: Query, calendar: Calendar) -> Notice:
         )
     return Notice(
         headline,
-        excerpt_of(words or query.text),
+        lines(*earlier_turns(query), excerpt_of(words or query.text)),
         open_item_button("questions", query.id),
         f"answer:{query.id}",
     )
@@ -49,9 +49,8 @@ def followed_up(event: Event, query: Query, calendar: Calendar) -> Notice:
 
 @router.notification(Query, lms.EVENT_KIND_ANSWER_DOUBTED, muted_with="questions")
 def doubted(event: Event, query: Query, calendar: Calendar) -> Notice:
-    return Notice(
-        _doubted(query), excerpt_of(query.text), open_item_button("questions", query.id), f"answer:{query.id}"
-    )
+    details = lines(*earlier_turns(query), excerpt_of(query.text))
+    return Notice(_doubted(query), details, open_item_button("questions", query.id), f"answer:{query.id}")
 
 
 def _doubted(query: Query) -> str:

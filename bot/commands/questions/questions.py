@@ -20,8 +20,14 @@ from bot.commands.common.replies import (
 )
 from bot.commands.grading.grades import reply_to_regrade
 from bot.commands.questions import router
-from bot.commands.questions.answers import answer_text, source_buttons, tutor_draft, withdrawn_sources
-from bot.commands.questions.ask import ANONYMOUS, PRIVATE, answer_buttons, handover_button
+from bot.commands.questions.answers import (
+    answer_text,
+    earlier_turns,
+    source_buttons,
+    tutor_draft,
+    withdrawn_sources,
+)
+from bot.commands.questions.ask import ANONYMOUS, PRIVATE, WITH_EARLIER, answer_buttons, handover_button
 from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
@@ -136,6 +142,7 @@ async def send_follow_up(chat: Chat, values: Values) -> Reply:
         receipt,
         _("Sent to the instructors: {query}", query=receipt.item.id),
         *((quote(values["text"]),) if values["text"] else ()),
+        *((WITH_EARLIER,) if receipt.item.continues else ()),
         ANONYMOUS,
         buttons=[button(phrases.open_item(receipt.item.id), "questions", receipt.item.id)],
     )
@@ -190,6 +197,7 @@ async def rate(chat: Chat, values: Values) -> Reply:
         receipt,
         _("Saved your rating of {query}", query=receipt.item.id),
         _("The instructors are notified and will check it.") if wrong else _("Thank you for your feedback."),
+        *((WITH_EARLIER,) if wrong and receipt.item.continues else ()),
         buttons=[
             *([handover_button(receipt.item)] if wrong and not receipt.item.with_instructors else []),
             button(phrases.open_item(receipt.item.id), "questions", receipt.item.id),
@@ -207,6 +215,7 @@ def _thread(chat: Chat, role: Role, query: Query, withdrawn: set[str]) -> Reply:
     )
     shown = card(
         headline,
+        *earlier_turns(query),
         quote(query.text),
         *_messages(chat, query),
         *([] if query.answers else [_("Not answered yet.")]),

@@ -27,6 +27,7 @@ QUESTIONS_MAX = 8
 NOUNS_MAX = 24
 CHOICES_MIN, CHOICES_MAX = 3, 4
 SENTENCE_WORDS = range(6, 31)
+DEFINITION_WORDS = range(8, 46)
 
 _ENGLISH_NOUN = re.compile(
     r"\b(?i:an?|the|every|each|no|its|their) ([a-z][a-z-]{2,})(?=[.,;:?!)]|$| (?:is|are|was|has|have|can|"
@@ -35,6 +36,13 @@ _ENGLISH_NOUN = re.compile(
 )
 _GERMAN_NOUN = re.compile(
     r"\b(?i:der|die|das|de[nms]|eine?[nmrs]?|jede[nmrs]?|keine?[nmrs]?) ([A-ZÄÖÜ][a-zäöüß-]{3,})\b"
+)
+_DEFINITION = re.compile(
+    r"(?:[-*•] |\d+\. )?(?:(?:An?|The|Eine?|Der|Die|Das) )?"
+    r"(?P<term>(?!(?:It|This|That|There|Here|If|In|When|What|Each|Every|Its|Their|Our|Your|One|Es|Dies)\b)"
+    r"[\w-]+(?: (?!(?:an?|the|of|in|that|which|who|and|or|it|this|also|to)\b)[\w-]+){0,3}?)"
+    r" (?:(?:is|are) (?:an?|the) |means? |refers? to |occurs when "
+    r"|(?:ist|sind) (?:eine?|der|die|das) |bezeichnet )"
 )
 _SENTENCE_END = re.compile(r"(?<=[.!?])\s+(?=[A-ZÄÖÜ])")
 _REFERS_BACK = re.compile(
@@ -105,11 +113,41 @@ def draft_questions(title: str, text: str) -> list[QuizQuestion]:
     return list(questions.values())
 
 
-def _sentences(text: str) -> Iterator[str]:
+def definition_questions(title: str, text: str, most: int) -> list[QuizQuestion]:
+    """Definitions with a gap for their term; the other choices are terms that are defined nearby. Empty if
+    the text defines too few."""
+    defined: dict[str, re.Match[str]] = {}
+    for sentence in _sentences(text, DEFINITION_WORDS):
+        found = _DEFINITION.match(sentence)
+        if found and len(defined) < most and _TOO_GENERAL.isdisjoint(found["term"].lower().split()[:1]):
+            defined.setdefault(found["term"].casefold(), found)
+    terms, questions = list(defined), []
+    for place, (term, found) in enumerate(defined.items()):
+        rest = found.string[found.end("term") :]
+        nearby = sorted(
+            range(max(0, place - NOUNS_MAX), len(terms))[: 2 * NOUNS_MAX], key=lambda at: abs(at - place)
+        )
+        others = [terms[at] for at in nearby if at != place and terms[at] not in rest.casefold()]
+        if len(others) + 1 >= CHOICES_MIN and term not in rest.casefold():
+            chosen = sorted([term, *others[: CHOICES_MAX - 1]])
+            choices = tuple(_capitalised(defined[each]["term"]) for each in chosen)
+            explanation = f"{title}: “{found.string}”"
+            questions.append(
+                QuizQuestion(f"{GAP}{rest}", 1, choices, (chosen.index(term),), explanation=explanation)
+            )
+    return questions
+
+
+def _capitalised(term: str) -> str:
+    """So that its first letter does not show whether it had an article. "gRPC" stays."""
+    return term.capitalize() if term.islower() else term
+
+
+def _sentences(text: str, lengths: range = SENTENCE_WORDS) -> Iterator[str]:
     """Those that can be understood alone."""
     for paragraph in text.splitlines():
         for sentence in _SENTENCE_END.split(paragraph.strip()):
-            alone = len(sentence.split()) in SENTENCE_WORDS and not _REFERS_BACK.match(sentence)
+            alone = len(sentence.split()) in lengths and not _REFERS_BACK.match(sentence)
             if alone and sentence.endswith((".", "!")):
                 yield " ".join(sentence.split())
 

@@ -26,12 +26,13 @@ from bot.commands.quizzes.display import (
     right_answer,
     short,
 )
+from bot.commands.quizzes.practice import PRACTICE, Round, begin_practice, continue_practice
 from bot.commands.quizzes.quiz_text import parse_choices, parse_number
 from bot.commands.routing import Chat
 from bot.commands.submissions.submissions import receipt_line
 from bot.core import phrases
 from bot.core.command import STAFF, STUDENTS, Arg, BadValue, Choice, Values
-from bot.core.i18n import N_, AnyText, _, decimal, ngettext, percentage
+from bot.core.i18n import N_, AnyText, _, decimal, ngettext, percentage, words_in_all_languages
 from bot.core.messages import Button, Poll, Reply, Role
 from bot.core.richtext import Text, bold, join, lines, plain, units
 from protos.errors import ERRORS
@@ -43,6 +44,7 @@ EXPLANATION_UNITS_MAX = 200
 """Of a poll. Longer questions are shown as text with buttons."""
 
 _QUESTION = re.compile(r"([1-9]\d?)/([1-9]\d{0,3})(?:/(\d{1,6}))?", re.ASCII)
+_PRACTICE_WORDS = words_in_all_languages(N_("practice practise"))
 _ANSWERED = frozenset({"QUESTION_ANSWERED", "ATTEMPT_FINISHED", "QUESTION_CHANGED"})
 _CLOSED = frozenset({"NOT_OPEN", "CLOSED", "ATTEMPTS_USED", "WITHDRAWN"})
 
@@ -53,6 +55,12 @@ def _question_and_attempt(word: str) -> tuple[int, ...]:
     if match is None:
         raise BadValue(_("Enter question and attempt as 2/1."))
     return int(match[1]) - 1, *(int(each) for each in match.groups()[1:] if each)
+
+
+def _quiz_or_practice(word: str) -> str:
+    return (
+        PRACTICE if word.strip().lower() in _PRACTICE_WORDS else arguments.never_text(ASSIGNMENT.parse)(word)
+    )
 
 
 async def _choices(chat: Chat, values: Values) -> list[Choice]:
@@ -66,13 +74,13 @@ async def _only_one(chat: Chat) -> str | None:
 
 @router.command(
     "quiz",
-    N_("answer a quiz, or see its results"),
+    N_("answer a quiz, practise on the materials, or see results"),
     "/quiz A1",
     STUDENTS | STAFF,
     replace(
         ASSIGNMENT,
         prompt=N_("Which quiz?"),
-        parse=arguments.never_text(ASSIGNMENT.parse),
+        parse=_quiz_or_practice,
         choices=_choices,
         known=_only_one,
     ),
@@ -84,8 +92,15 @@ async def _only_one(chat: Chat) -> str | None:
         named=True,
     ),
     Arg(
+        "round",
+        N_("Which round of practice? Its buttons name it."),
+        parse=Round.parse,
+        required=False,
+        named=True,
+    ),
+    Arg(
         "answer",
-        N_("What is your answer to that question?"),
+        N_("What is your answer to that question? After practice: which topic?"),
         parse=arguments.bounded(QUESTION_CHARACTERS_MAX),
         required=False,
         rest=True,
@@ -93,6 +108,8 @@ async def _only_one(chat: Chat) -> str | None:
     lists=("assignments",),
 )
 async def take_quiz(chat: Chat, values: Values) -> Reply:
+    if values["assignment"] == PRACTICE:
+        return await _practise(chat, values["round"], values["answer"] or "")
     assignment = await find_assignment(chat, values["assignment"])
     if not assignment.questions:
         raise BadValue(_("{assignment} is not a quiz.", assignment=assignment.id))
@@ -109,6 +126,18 @@ async def take_quiz(chat: Chat, values: Values) -> Reply:
 
 
 # --- students ---
+async def _practise(chat: Chat, round_: Round | None, words: str) -> Reply:
+    """Without a topic, an unfinished quiz of the course comes first."""
+    if round_ is not None:
+        return await continue_practice(chat, round_, words)
+    for assignment in await find_quizzes(chat) if chat.role is Role.STUDENT and not words else ():
+        if not assignment_rules.refusal(assignment, chat.calendar):
+            quiz = await chat.lms.quiz(assignment.id)
+            if not quiz.finished:
+                return await _continue(chat, assignment, quiz)
+    return await begin_practice(chat, words)
+
+
 async def _answer(chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequence[int], words: str) -> Reply:
     place, attempt, *shown = asked
     version = shown[0] if shown else None

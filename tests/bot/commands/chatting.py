@@ -67,6 +67,9 @@ class Chat:
         self.bases[str(label)] = basis
         return Button(str(label), "repeat:")
 
+    def begin(self, label: AnyText, command: str, text: str) -> Button:
+        return Button(str(label), "repeat:")
+
     def sign_in_link(self, code: str) -> str:
         return f"/start {code}"
 

@@ -1,0 +1,68 @@
+"""/quiz practice."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable
+from pathlib import Path
+
+import pytest
+
+from bot.commands.quizzes.draft import GAP, definition_questions
+from bot.commands.quizzes.practice import Round
+from bot.core.command import BadValue
+from bot.core.messages import Reply
+from tests.bot.commands.chatting import Chat
+
+MATERIALS = Path(__file__).parents[4] / "demo" / "soils" / "materials"
+ChatOf = Callable[[str], Awaitable[Chat]]
+
+
+async def publish(grace: Chat, title: str, name: str) -> None:
+    file = await grace.lms.upload(name, "text/markdown", (MATERIALS / name).read_bytes())
+    await grace.lms.add_material(name, title, "", file)
+
+
+def round_of(reply: Reply) -> Round:
+    return Round.parse((reply.next_message or "").partition("round=")[2])
+
+
+async def test_a_round_on_a_topic_shows_sources_counts_right_answers_and_saves_nothing(chat: ChatOf) -> None:
+    grace, ada = await chat("grace"), await chat("ada")
+    with pytest.raises(BadValue, match="no sentences"):
+        await ada.run("quiz", assignment="practice")
+    await publish(grace, "Below ground", "04-groundwater.md")
+    await publish(grace, "Rain", "03-rain-infiltration-and-runoff.md")
+    with pytest.raises(BadValue, match="nothing to practise"):
+        await ada.run("quiz", assignment="practice", answer="volcanoes")
+    reply = await ada.run("quiz", assignment="practice", answer="aquifers")
+    assert "Below ground" in reply.text.plain
+    with pytest.raises(BadValue):
+        await ada.run("quiz", assignment="practice", round=round_of(reply), answer="what is due")
+    questions = definition_questions("Below ground", (await ada.lms.material("M1")).text, 100)
+    for number, place in enumerate(round_of(reply).questions):
+        question = questions[place]
+        assert question.text in reply.text.plain
+        choice = (question.right[0] + (number == 0)) % len(question.choices)
+        reply = await ada.run("quiz", assignment="practice", round=round_of(reply), answer="abcd"[choice])
+        assert question.explanation in reply.text.plain
+        assert not reply.saved
+    assert "2 of 3 right" in reply.text.plain
+    assert reply.next_message == ""
+    stale = await ada.run("quiz", assignment="practice", round=Round("M1", "0000", (999,)), answer="a")
+    assert "has changed" in stale.text.plain
+
+
+@pytest.mark.parametrize("word", ["M1", "M1/abcd/1-2/2/0", "M1/abcd/1-2/0/1", "A1/abcd/1/0/0"])
+def test_a_round_that_no_button_has_is_refused(word: str) -> None:
+    with pytest.raises(BadValue):
+        Round.parse(word)
+
+
+def test_no_question_gives_its_answer_away() -> None:
+    questions = [
+        each for page in MATERIALS.iterdir() for each in definition_questions("", page.read_text(), 100)
+    ]
+    assert len(questions) > 20
+    for each in questions:
+        assert each.text.startswith(GAP)
+        assert not any(choice.casefold() in each.text.casefold() for choice in each.choices)

@@ -1,0 +1,103 @@
+"""A bot and a classroom in one process, with a chat for each person."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from datetime import UTC, datetime
+from itertools import count
+from pathlib import Path
+from zoneinfo import ZoneInfo
+
+from bot.commands.registry import build_registry
+from bot.core.dates import Calendar
+from bot.core.engine import Engine
+from bot.core.messages import NOTIFICATION_MARK, Incoming, Reply
+from bot.core.shown_answers import ShownAnswers
+from bot.notifier import Notifier
+from bot.store import BotStore
+from tests.bot.place import Place
+from tests.solo.classroom import SoloClassroom, seated
+from tests.solo.tutor import Tutor
+from tests.transcripts.quoting_tutor import quoting_tutor
+from tests.world import PEOPLE
+
+NOW = datetime(2026, 11, 3, 12, 0, tzinfo=UTC)
+_NUMBERS = count(1)
+
+
+class Conversations:
+    """Everybody's chat with one bot; a chat has its person's name."""
+
+    def __init__(self, classroom: SoloClassroom, place: Place, engine: Engine) -> None:
+        self.classroom = classroom
+        self.place = place
+        self._engine = engine
+
+    async def say(self, speaker: str, line: str, to: str = "") -> None:
+        """A line, or a reply to the newest message with `to` in it."""
+        number, replied = str(next(_NUMBERS)), self._message(speaker, to)
+        await self._engine.handle(Incoming("place", speaker, number, text=line, reply_to=replied))
+
+    async def sign_in(self, *speakers: str) -> None:
+        for speaker in speakers:
+            await self.say(speaker, f"/login {speaker}")
+            await self.say(speaker, PEOPLE[speaker].password)
+
+    async def press(self, speaker: str, label: str) -> None:
+        """The newest button with this in its label."""
+        buttons = (
+            button for reply in reversed(self.told(speaker)) for row in reply.buttons for button in row
+        )
+        data = next(button.data for button in buttons if label in button.label)
+        await self._engine.handle(Incoming("place", speaker, str(next(_NUMBERS)), press=data))
+
+    async def hears(self, speaker: str, words: str) -> None:
+        deadline = time.monotonic() + 120
+        while not any(words in said.text.plain for said in self.told(speaker)):
+            assert time.monotonic() < deadline, f"{speaker} never heard {words}"
+            await asyncio.sleep(0.01)
+
+    def told(self, speaker: str) -> list[Reply]:
+        return [reply for chat, reply in self.place.said if chat == speaker]
+
+    def read(self, speaker: str) -> tuple[list[object], list[object]]:
+        """Replies and notices, each in their order, with all that stands behind their buttons."""
+        shown: tuple[list[object], list[object]] = ([], [])
+        for reply in self.told(speaker):
+            is_notice = reply.text.plain.startswith(NOTIFICATION_MARK)
+            shown[is_notice].append((reply.text, reply.buttons, reply.on_reply, reply.saved, reply.refused))
+        return shown
+
+    def _message(self, speaker: str, words: str) -> str:
+        if not words:
+            return ""
+        numbered = list(enumerate(self.place.said, start=1))
+        return next(
+            str(number)
+            for number, (chat, reply) in reversed(numbered)
+            if chat == speaker and words in reply.text.plain
+        )
+
+
+@asynccontextmanager
+async def conversations(folder: Path, tutor: Tutor = quoting_tutor) -> AsyncIterator[Conversations]:
+    async with seated(lambda: NOW, tutor) as classroom, bot_of(classroom, folder / "bot.db") as everybody:
+        yield everybody
+
+
+@asynccontextmanager
+async def bot_of(classroom: SoloClassroom, database: Path) -> AsyncIterator[Conversations]:
+    place, shown_answers = Place(), ShownAnswers()
+    calendar = Calendar(lambda: NOW, ZoneInfo("UTC"))
+    store = BotStore(database, place.name)
+    notifier = Notifier(classroom.client, place, store, shown_answers, calendar)
+    registry = build_registry(classroom.client, calendar, shown_answers)
+    engine = Engine(place, registry, store, NOW.timestamp, notifier.session_changed)
+    try:
+        yield Conversations(classroom, place, engine)
+    finally:
+        await notifier.stop()
+        store.close()
