@@ -54,7 +54,7 @@ class FileTransfers:
             with self._uploads_per_user.admitted(principal.username):
                 header = _checked_header(await _next_part(requests, deadline))
                 self._require_below_limit(principal.username, header.size)
-                keys = await self._store_chunks(header, requests, principal.username, deadline)
+                keys = await self._store_chunks(header, requests, principal.username, token_sha256, deadline)
                 command = new_command(secrets.token_hex(16), token_sha256)
                 command.put_file.CopyFrom(PutFile(sha256=header.sha256, size=header.size, chunk_sha256=keys))
                 await self._proposer.propose(command, deadline)
@@ -100,6 +100,7 @@ class FileTransfers:
         header: lms.UploadHeader,
         requests: AsyncIterator[lms.UploadRequest],
         username: str,
+        token_sha256: bytes,
         deadline: Deadline,
     ) -> list[bytes]:
         """Proposes chunks as they arrive, with at most CHUNKS_IN_FLIGHT unconfirmed."""
@@ -113,16 +114,16 @@ class FileTransfers:
                 # Every chunk counts fully, since each one is a log entry.
                 self._recent.add(username, CHUNK_BYTES_MAX)
                 await window.acquire()
-                task = stored.create_task(self._store_chunk(piece, deadline))
+                task = stored.create_task(self._store_chunk(piece, token_sha256, deadline))
                 task.add_done_callback(lambda _: window.release())
         if whole.hexdigest() != header.sha256:
             raise invalid_field("sha256", "CONTENT_DIFFERS")
         return keys
 
-    async def _store_chunk(self, data: bytes, deadline: Deadline) -> None:
+    async def _store_chunk(self, data: bytes, token_sha256: bytes, deadline: Deadline) -> None:
         """Proposes known chunks as well. Otherwise the number of log entries, which everybody can see, would
         show whether somebody else has uploaded the same content."""
-        command = new_command(secrets.token_hex(16), b"")
+        command = new_command(secrets.token_hex(16), token_sha256)
         command.put_chunk.data = data
         await self._proposer.propose(command, deadline)
 

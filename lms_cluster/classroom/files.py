@@ -10,7 +10,7 @@ from peewee import ForeignKeyField
 
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import AuditPolicy, command
-from lms_cluster.classroom.permissions import CLUSTER, EVERYONE
+from lms_cluster.classroom.permissions import CLUSTER, EVERYONE, principal_of
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
@@ -23,6 +23,8 @@ from storage.state.models.files import StoredFile
 from storage.state.models.grading import FeedbackFile
 from storage.state.models.submissions import SubmissionFile
 
+CHUNK_SESSIONS_VERSION = 9
+"""The first version of the rules that checks the session of a chunk."""
 EARLIER_FILES_MAX = 50
 """The newest ones of earlier versions, in one item."""
 NAME_MAX = 255
@@ -31,6 +33,10 @@ MEDIA_TYPE_MAX = 127
 
 @command("put_chunk", roles=CLUSTER, action="store a chunk", label="part of a file arrives", once=False)
 def put_chunk(data: PutChunk, context: ApplyContext) -> lms.PostResponse:
+    """With a token, only while its session lasts: an upload must not store data of a person after their
+    erasure."""
+    if context.token_sha256 and context.version >= CHUNK_SESSIONS_VERSION:
+        principal_of(context.token_sha256)
     if not 0 < len(data.data) <= blobs.CHUNK_BYTES_MAX:
         raise invalid_field(
             "chunk", "BYTES_OUT_OF_RANGE", min=1, max=blobs.CHUNK_BYTES_MAX, sent=len(data.data)

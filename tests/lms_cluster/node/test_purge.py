@@ -2,21 +2,33 @@
 
 from __future__ import annotations
 
+import asyncio
+import hashlib
 import shutil
+from collections.abc import AsyncIterator
 from pathlib import Path
 
 import pytest
 
 from lms_cluster.node import purge
 from protos import lms_pb2 as lms
-from tests.lms_cluster.cluster import NODES, RunningCluster, eventually, refusal
+from tests.lms_cluster.cluster import CHUNK, NODES, RunningCluster, eventually, refusal
 from tests.markers import markers_below
+
+
+async def interrupted_by(event: asyncio.Event) -> AsyncIterator[lms.UploadRequest]:
+    first, second = b"zqxbefore ".ljust(CHUNK), b"zqxafter "
+    digest = hashlib.sha256(first + second).hexdigest()
+    yield lms.UploadRequest(header=lms.UploadHeader(name="a.txt", size=CHUNK + len(second), sha256=digest))
+    yield lms.UploadRequest(chunk=first)
+    await event.wait()
+    yield lms.UploadRequest(chunk=second)
 
 
 async def test_no_file_of_any_node_keeps_an_erased_person(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    for name, seconds in (("POLL_SECONDS", 0.05), ("SETTLE_SECONDS", 0.05), ("STRAGGLER_SECONDS", 0.1)):
+    for name, seconds in (("POLL_SECONDS", 0.05), ("SETTLE_SECONDS", 0.05), ("STRAGGLER_SECONDS", 0.5)):
         monkeypatch.setattr(purge, name, seconds)
     cluster = RunningCluster(tmp_path)
     await cluster.start()
@@ -35,7 +47,16 @@ async def test_no_file_of_any_node_keeps_an_erased_person(
         assert {name.split("/")[0] for name in markers_below(tmp_path)} == set(NODES)
 
         (shown,) = (await root.get(kind=lms.KIND_ERASURE, filter=lms.Filter(person="ada"))).items
+        erased = asyncio.Event()
+        upload = cluster.lms("n1").Upload(interrupted_by(erased), metadata=ada.metadata)
+
+        async def has_a_chunk() -> bool:
+            return "zqxbefore" in set().union(*markers_below(tmp_path).values())
+
+        await eventually(has_a_chunk)
         await root.post(erasure=shown.erasure.request)
+        erased.set()
+        assert (await refusal(upload)).reason == "SESSION_ENDED"
 
         async def are_purged() -> bool:
             return all((tmp_path / node_id / purge.PURGED_FILE).exists() for node_id in cluster.nodes)
