@@ -60,3 +60,12 @@ FILTER_PEOPLE_MAX: Final = 100
 SECTION_CHARACTERS_MAX = 80
 SECTIONS_MAX = 30
 """Of one person, announcement or request."""
+
+LATE_DAYS_MAX = 100
+LETTERS_MAX = 30
+LETTER_CHARACTERS_MAX = 20
+
+LOW_TOTAL_PERCENT = 60
+"""Unless staff ask otherwise, a student with a total below this is falling behind."""
+QUIET_DAYS = 14
+"""The same for days without activity."""

@@ -118,6 +118,12 @@ class _KindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Kind.ValueType],
     """The sections of the class. The id of a section is its name."""
     KIND_ERASURE: _Kind.ValueType  # 30
     """Only for administrators: the preview of an erasure, for Filter.person or Filter.past_term. One item, or none if there is nobody to erase."""
+    KIND_COURSE_RULES: _Kind.ValueType  # 170
+    """The late days and letter grades of the course. One item, with the id "rules"."""
+    KIND_LATE_DAYS: _Kind.ValueType  # 171
+    """The late days of each student; none if the course has no budget. The id is the username."""
+    KIND_BEHIND: _Kind.ValueType  # 172
+    """Only for staff: the students who have missing work, a low total or no recent activity. The id is the username."""
 
 class Kind(_Kind, metaclass=_KindEnumTypeWrapper): ...
 
@@ -156,6 +162,12 @@ KIND_SECTION: Kind.ValueType  # 120
 """The sections of the class. The id of a section is its name."""
 KIND_ERASURE: Kind.ValueType  # 30
 """Only for administrators: the preview of an erasure, for Filter.person or Filter.past_term. One item, or none if there is nobody to erase."""
+KIND_COURSE_RULES: Kind.ValueType  # 170
+"""The late days and letter grades of the course. One item, with the id "rules"."""
+KIND_LATE_DAYS: Kind.ValueType  # 171
+"""The late days of each student; none if the course has no budget. The id is the username."""
+KIND_BEHIND: Kind.ValueType  # 172
+"""Only for staff: the students who have missing work, a low total or no recent activity. The id is the username."""
 Global___Kind: _TypeAlias = Kind  # noqa: Y015
 
 class _Consistency:
@@ -344,6 +356,11 @@ class _EventKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_EventKind.V
     """The receiver's section has got another due date. The item is the assignment."""
     EVENT_KIND_ACCOUNT_CHANGED: _EventKind.ValueType  # 121
     """The receiver's sections, role or permissions have changed. The item is their account."""
+    EVENT_KIND_LATE_DAYS_CHANGED: _EventKind.ValueType  # 170
+    """The item is CourseRules. The same is true of the next one."""
+    EVENT_KIND_LETTERS_CHANGED: _EventKind.ValueType  # 172
+    EVENT_KIND_LATE_DAYS_GRANTED: _EventKind.ValueType  # 171
+    """The receiver has got another number of extra late days. The item is their LateDays."""
 
 class EventKind(_EventKind, metaclass=_EventKindEnumTypeWrapper):
     """--- events ---"""
@@ -405,6 +422,11 @@ EVENT_KIND_SECTION_DUE_CHANGED: EventKind.ValueType  # 120
 """The receiver's section has got another due date. The item is the assignment."""
 EVENT_KIND_ACCOUNT_CHANGED: EventKind.ValueType  # 121
 """The receiver's sections, role or permissions have changed. The item is their account."""
+EVENT_KIND_LATE_DAYS_CHANGED: EventKind.ValueType  # 170
+"""The item is CourseRules. The same is true of the next one."""
+EVENT_KIND_LETTERS_CHANGED: EventKind.ValueType  # 172
+EVENT_KIND_LATE_DAYS_GRANTED: EventKind.ValueType  # 171
+"""The receiver has got another number of extra late days. The item is their LateDays."""
 Global___EventKind: _TypeAlias = EventKind  # noqa: Y015
 
 class _NodeRole:
@@ -938,6 +960,11 @@ class Assignment(_message.Message):
     LATENESS_SINCE_FIELD_NUMBER: _builtins.int
     DUE_SECTION_FIELD_NUMBER: _builtins.int
     SECTION_DUES_FIELD_NUMBER: _builtins.int
+    ON_PAPER_FIELD_NUMBER: _builtins.int
+    BEST_ATTEMPT_FIELD_NUMBER: _builtins.int
+    LATE_DAYS_MAX_FIELD_NUMBER: _builtins.int
+    EXTRA_CREDIT_FIELD_NUMBER: _builtins.int
+    LATE_DAYS_USABLE_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     instructions: _builtins.str
     points: _builtins.int
@@ -963,6 +990,14 @@ class Assignment(_message.Message):
     """0 to 99, in addition to `points`. Only a quiz has them."""
     due_section: _builtins.str
     """For a student: the section whose date `extended_due` is; empty for an extension. `cutoff` is that of the student's section."""
+    on_paper: _builtins.bool
+    """As in NewAssignment."""
+    best_attempt: _builtins.bool
+    late_days_max: _builtins.int
+    extra_credit: _builtins.bool
+    """It is in a group for extra credit, so nobody has to do it."""
+    late_days_usable: _builtins.int
+    """For a student, if they can spend late days on it: how many at most, with those that it has taken already. Not in lists and events."""
     @_builtins.property
     def due(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -1044,12 +1079,24 @@ class Assignment(_message.Message):
         lateness_since: _timestamp_pb2.Timestamp | None = ...,
         due_section: _builtins.str = ...,
         section_dues: _abc.Iterable[Global___SectionDue] | None = ...,
+        on_paper: _builtins.bool = ...,
+        best_attempt: _builtins.bool = ...,
+        late_days_max: _builtins.int | None = ...,
+        extra_credit: _builtins.bool = ...,
+        late_days_usable: _builtins.int | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["created_at", b"created_at", "cutoff", b"cutoff", "due", b"due", "extended_due", b"extended_due", "late", b"late", "lateness", b"lateness", "lateness_since", b"lateness_since", "opens", b"opens"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "created_at", b"created_at", "cutoff", b"cutoff", "due", b"due", "extended_due", b"extended_due", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "lateness", b"lateness", "lateness_since", b"lateness_since", "opens", b"opens"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["attempts_max", b"attempts_max", "changes", b"changes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "due_section", b"due_section", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "files", b"files", "graded", b"graded", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "lateness", b"lateness", "lateness_since", b"lateness_since", "opens", b"opens", "past_term", b"past_term", "points", b"points", "questions", b"questions", "rubric", b"rubric", "section_dues", b"section_dues", "submissions", b"submissions", "team_max", b"team_max", "title", b"title", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "attempts_max", b"attempts_max", "best_attempt", b"best_attempt", "changes", b"changes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "due_section", b"due_section", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "extra_credit", b"extra_credit", "files", b"files", "graded", b"graded", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "lateness", b"lateness", "lateness_since", b"lateness_since", "on_paper", b"on_paper", "opens", b"opens", "past_term", b"past_term", "points", b"points", "questions", b"questions", "rubric", b"rubric", "section_dues", b"section_dues", "submissions", b"submissions", "team_max", b"team_max", "title", b"title", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    def WhichOneof(self, oneof_group: _Never) -> None: ...
+    _WhichOneofReturnType__late_days_max: _TypeAlias = _typing.Literal["late_days_max"]  # noqa: Y015
+    _WhichOneofArgType__late_days_max: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max"]  # noqa: Y015
+    _WhichOneofReturnType__late_days_usable: _TypeAlias = _typing.Literal["late_days_usable"]  # noqa: Y015
+    _WhichOneofArgType__late_days_usable: _TypeAlias = _typing.Literal["_late_days_usable", b"_late_days_usable"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__late_days_max) -> _WhichOneofReturnType__late_days_max | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__late_days_usable) -> _WhichOneofReturnType__late_days_usable | None: ...
 
 Global___Assignment: _TypeAlias = Assignment  # noqa: Y015
 
@@ -1421,6 +1468,7 @@ class Submission(_message.Message):
     SENT_ACCEPTED_FIELD_NUMBER: _builtins.int
     IF_ACCEPTED_FIELD_NUMBER: _builtins.int
     HELD_FIELD_NUMBER: _builtins.int
+    LATE_DAYS_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     student: _builtins.str
     student_name: _builtins.str
@@ -1443,6 +1491,8 @@ class Submission(_message.Message):
     """It arrived after the cut-off, but `sent_at` is before it. It is no attempt and cannot be graded. Only lists with
     Filter.sent_earlier have it. Accepting it creates an attempt with the same content and another id.
     """
+    late_days: _builtins.int
+    """As in Lateness."""
     @_builtins.property
     def files(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]: ...
     @_builtins.property
@@ -1488,10 +1538,11 @@ class Submission(_message.Message):
         sent_accepted: _builtins.bool = ...,
         if_accepted: Global___Lateness | None = ...,
         held: _builtins.bool = ...,
+        late_days: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["if_accepted", b"if_accepted", "sent_at", b"sent_at", "submitted_at", b"submitted_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "attempt", b"attempt", "files", b"files", "graded", b"graded", "held", b"held", "if_accepted", b"if_accepted", "index", b"index", "late", b"late", "late_percent", b"late_percent", "recorded", b"recorded", "same_files_as", b"same_files_as", "sent_accepted", b"sent_accepted", "sent_at", b"sent_at", "sha256", b"sha256", "student", b"student", "student_name", b"student_name", "submitted_at", b"submitted_at", "team", b"team", "term", b"term", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "attempt", b"attempt", "files", b"files", "graded", b"graded", "held", b"held", "if_accepted", b"if_accepted", "index", b"index", "late", b"late", "late_days", b"late_days", "late_percent", b"late_percent", "recorded", b"recorded", "same_files_as", b"same_files_as", "sent_accepted", b"sent_accepted", "sent_at", b"sent_at", "sha256", b"sha256", "student", b"student", "student_name", b"student_name", "submitted_at", b"submitted_at", "team", b"team", "term", b"term", "text", b"text"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1597,6 +1648,8 @@ class Grade(_message.Message):
     EXCUSED_FIELD_NUMBER: _builtins.int
     RECORDED_FIELD_NUMBER: _builtins.int
     HUNDREDTHS_MAX_FIELD_NUMBER: _builtins.int
+    LATE_DAYS_FIELD_NUMBER: _builtins.int
+    OUTDONE_FIELD_NUMBER: _builtins.int
     submission_id: _builtins.str
     assignment_id: _builtins.str
     assignment_title: _builtins.str
@@ -1625,6 +1678,10 @@ class Grade(_message.Message):
     """As in Submission."""
     hundredths_max: _builtins.int
     """0 to 99, in addition to `points_max`."""
+    late_days: _builtins.int
+    """As in Lateness."""
+    outdone: _builtins.bool
+    """The best attempt counts, and that is another one."""
     @_builtins.property
     def graded_at(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -1658,10 +1715,12 @@ class Grade(_message.Message):
         excused: _builtins.bool = ...,
         recorded: _builtins.bool = ...,
         hundredths_max: _builtins.int = ...,
+        late_days: _builtins.int = ...,
+        outdone: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["graded_at", b"graded_at", "released_at", b"released_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "assignment_title", b"assignment_title", "deducted_hundredths", b"deducted_hundredths", "excused", b"excused", "feedback", b"feedback", "files", b"files", "graded_at", b"graded_at", "grader", b"grader", "hundredths", b"hundredths", "hundredths_max", b"hundredths_max", "late_percent", b"late_percent", "points", b"points", "points_max", b"points_max", "recorded", b"recorded", "released", b"released", "released_at", b"released_at", "rubric", b"rubric", "student", b"student", "student_name", b"student_name", "submission_id", b"submission_id", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "assignment_title", b"assignment_title", "deducted_hundredths", b"deducted_hundredths", "excused", b"excused", "feedback", b"feedback", "files", b"files", "graded_at", b"graded_at", "grader", b"grader", "hundredths", b"hundredths", "hundredths_max", b"hundredths_max", "late_days", b"late_days", "late_percent", b"late_percent", "outdone", b"outdone", "points", b"points", "points_max", b"points_max", "recorded", b"recorded", "released", b"released", "released_at", b"released_at", "rubric", b"rubric", "student", b"student", "student_name", b"student_name", "submission_id", b"submission_id", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2452,6 +2511,7 @@ class GradeGroup(_message.Message):
     DROP_LOWEST_FIELD_NUMBER: _builtins.int
     ASSIGNMENT_IDS_FIELD_NUMBER: _builtins.int
     WEIGHT_HUNDREDTHS_FIELD_NUMBER: _builtins.int
+    EXTRA_CREDIT_FIELD_NUMBER: _builtins.int
     name: _builtins.str
     weight: _builtins.int
     """In percent. The weights of all groups add up to 100."""
@@ -2459,6 +2519,8 @@ class GradeGroup(_message.Message):
     """So many grades do not count: those without which the student has the highest percentage. One always counts."""
     weight_hundredths: _builtins.int
     """0 to 99, in addition to `weight`. Weights with a fraction may miss 100 by 0.1, as three times 33.3 does."""
+    extra_credit: _builtins.bool
+    """The group adds up to its weight to the total, and is no part of the 100. Its assignments without a grade count as 0 points."""
     @_builtins.property
     def assignment_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
     def __init__(
@@ -2469,10 +2531,11 @@ class GradeGroup(_message.Message):
         drop_lowest: _builtins.int = ...,
         assignment_ids: _abc.Iterable[_builtins.str] | None = ...,
         weight_hundredths: _builtins.int = ...,
+        extra_credit: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_ids", b"assignment_ids", "drop_lowest", b"drop_lowest", "name", b"name", "weight", b"weight", "weight_hundredths", b"weight_hundredths"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_ids", b"assignment_ids", "drop_lowest", b"drop_lowest", "extra_credit", b"extra_credit", "name", b"name", "weight", b"weight", "weight_hundredths", b"weight_hundredths"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2522,8 +2585,11 @@ class CourseTotal(_message.Message):
 
     PERCENT_HUNDREDTHS_FIELD_NUMBER: _builtins.int
     GROUPS_FIELD_NUMBER: _builtins.int
+    LETTER_FIELD_NUMBER: _builtins.int
     percent_hundredths: _builtins.int
     """In hundredths of a percent, rounded half up once: 8350 is 83.5 %. Absent if no grade counts yet."""
+    letter: _builtins.str
+    """For `percent_hundredths`. Empty if the course has no letter grades."""
     @_builtins.property
     def groups(self) -> _containers.RepeatedCompositeFieldContainer[Global___GroupTotal]:
         """In the order of GradeWeights."""
@@ -2533,10 +2599,11 @@ class CourseTotal(_message.Message):
         *,
         percent_hundredths: _builtins.int | None = ...,
         groups: _abc.Iterable[Global___GroupTotal] | None = ...,
+        letter: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_percent_hundredths", b"_percent_hundredths", "percent_hundredths", b"percent_hundredths"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_percent_hundredths", b"_percent_hundredths", "groups", b"groups", "percent_hundredths", b"percent_hundredths"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_percent_hundredths", b"_percent_hundredths", "groups", b"groups", "letter", b"letter", "percent_hundredths", b"percent_hundredths"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__percent_hundredths: _TypeAlias = _typing.Literal["percent_hundredths"]  # noqa: Y015
     _WhichOneofArgType__percent_hundredths: _TypeAlias = _typing.Literal["_percent_hundredths", b"_percent_hundredths"]  # noqa: Y015
@@ -2555,6 +2622,7 @@ class GroupTotal(_message.Message):
     DROPPED_FIELD_NUMBER: _builtins.int
     WEIGHT_HUNDREDTHS_FIELD_NUMBER: _builtins.int
     HUNDREDTHS_MAX_FIELD_NUMBER: _builtins.int
+    EXTRA_CREDIT_FIELD_NUMBER: _builtins.int
     name: _builtins.str
     weight: _builtins.int
     score_hundredths: _builtins.int
@@ -2564,6 +2632,8 @@ class GroupTotal(_message.Message):
     """As in GradeGroup."""
     hundredths_max: _builtins.int
     """0 to 99, in addition to `points_max`."""
+    extra_credit: _builtins.bool
+    """As in GradeGroup."""
     @_builtins.property
     def dropped(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The assignments whose grades do not count."""
@@ -2578,14 +2648,234 @@ class GroupTotal(_message.Message):
         dropped: _abc.Iterable[_builtins.str] | None = ...,
         weight_hundredths: _builtins.int = ...,
         hundredths_max: _builtins.int = ...,
+        extra_credit: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["dropped", b"dropped", "hundredths_max", b"hundredths_max", "name", b"name", "points_max", b"points_max", "score_hundredths", b"score_hundredths", "weight", b"weight", "weight_hundredths", b"weight_hundredths"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["dropped", b"dropped", "extra_credit", b"extra_credit", "hundredths_max", b"hundredths_max", "name", b"name", "points_max", b"points_max", "score_hundredths", b"score_hundredths", "weight", b"weight", "weight_hundredths", b"weight_hundredths"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___GroupTotal: _TypeAlias = GroupTotal  # noqa: Y015
+
+@_typing.final
+class LateDayBudget(_message.Message):
+    """Free late days for the term. Late work takes them by itself, in the order in which it arrives: as few as give the lowest late penalty.
+    They do not move a cut-off.
+    """
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    DAYS_FIELD_NUMBER: _builtins.int
+    PER_ASSIGNMENT_FIELD_NUMBER: _builtins.int
+    days: _builtins.int
+    """For each student. 0: there are none."""
+    per_assignment: _builtins.int
+    """At most so many for one assignment. 0: no limit."""
+    def __init__(
+        self,
+        *,
+        days: _builtins.int = ...,
+        per_assignment: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["days", b"days", "per_assignment", b"per_assignment"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___LateDayBudget: _TypeAlias = LateDayBudget  # noqa: Y015
+
+@_typing.final
+class Letter(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NAME_FIELD_NUMBER: _builtins.int
+    FROM_HUNDREDTHS_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
+    """Such as "A-", "1.3" or "pass"."""
+    from_hundredths: _builtins.int
+    """The lowest course total that gets it, in hundredths of a percent."""
+    def __init__(
+        self,
+        *,
+        name: _builtins.str = ...,
+        from_hundredths: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["from_hundredths", b"from_hundredths", "name", b"name"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Letter: _TypeAlias = Letter  # noqa: Y015
+
+@_typing.final
+class LetterScale(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    LETTERS_FIELD_NUMBER: _builtins.int
+    ROUNDED_FIELD_NUMBER: _builtins.int
+    rounded: _builtins.bool
+    """The total is first rounded half up to a whole percent, so 89.5 counts as 90."""
+    @_builtins.property
+    def letters(self) -> _containers.RepeatedCompositeFieldContainer[Global___Letter]:
+        """The highest first, the last from 0. Empty: there are no letter grades."""
+
+    def __init__(
+        self,
+        *,
+        letters: _abc.Iterable[Global___Letter] | None = ...,
+        rounded: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["letters", b"letters", "rounded", b"rounded"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___LetterScale: _TypeAlias = LetterScale  # noqa: Y015
+
+@_typing.final
+class CourseRules(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    LATE_DAYS_FIELD_NUMBER: _builtins.int
+    LETTERS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def late_days(self) -> Global___LateDayBudget: ...
+    @_builtins.property
+    def letters(self) -> Global___LetterScale: ...
+    def __init__(
+        self,
+        *,
+        late_days: Global___LateDayBudget | None = ...,
+        letters: Global___LetterScale | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["late_days", b"late_days", "letters", b"letters"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["late_days", b"late_days", "letters", b"letters"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___CourseRules: _TypeAlias = CourseRules  # noqa: Y015
+
+@_typing.final
+class LateDays(_message.Message):
+    """The late days of one student."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    STUDENT_FIELD_NUMBER: _builtins.int
+    STUDENT_NAME_FIELD_NUMBER: _builtins.int
+    DAYS_FIELD_NUMBER: _builtins.int
+    EXTRA_FIELD_NUMBER: _builtins.int
+    LEFT_FIELD_NUMBER: _builtins.int
+    SPENT_FIELD_NUMBER: _builtins.int
+    student: _builtins.str
+    student_name: _builtins.str
+    days: _builtins.int
+    """With `extra`."""
+    extra: _builtins.int
+    left: _builtins.int
+    @_builtins.property
+    def spent(self) -> _containers.RepeatedCompositeFieldContainer[Global___SpentLateDays]:
+        """In the order in which they were first spent."""
+
+    def __init__(
+        self,
+        *,
+        student: _builtins.str = ...,
+        student_name: _builtins.str = ...,
+        days: _builtins.int = ...,
+        extra: _builtins.int = ...,
+        left: _builtins.int = ...,
+        spent: _abc.Iterable[Global___SpentLateDays] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["days", b"days", "extra", b"extra", "left", b"left", "spent", b"spent", "student", b"student", "student_name", b"student_name"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___LateDays: _TypeAlias = LateDays  # noqa: Y015
+
+@_typing.final
+class SpentLateDays(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    ASSIGNMENT_TITLE_FIELD_NUMBER: _builtins.int
+    DAYS_FIELD_NUMBER: _builtins.int
+    assignment_id: _builtins.str
+    assignment_title: _builtins.str
+    days: _builtins.int
+    def __init__(
+        self,
+        *,
+        assignment_id: _builtins.str = ...,
+        assignment_title: _builtins.str = ...,
+        days: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "assignment_title", b"assignment_title", "days", b"days"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___SpentLateDays: _TypeAlias = SpentLateDays  # noqa: Y015
+
+@_typing.final
+class Behind(_message.Message):
+    """Why a student may be falling behind. At least one of `missing`, `low` and `quiet` is set."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    STUDENT_FIELD_NUMBER: _builtins.int
+    STUDENT_NAME_FIELD_NUMBER: _builtins.int
+    MISSING_FIELD_NUMBER: _builtins.int
+    PERCENT_HUNDREDTHS_FIELD_NUMBER: _builtins.int
+    LOW_FIELD_NUMBER: _builtins.int
+    ACTIVE_AT_FIELD_NUMBER: _builtins.int
+    QUIET_FIELD_NUMBER: _builtins.int
+    student: _builtins.str
+    student_name: _builtins.str
+    percent_hundredths: _builtins.int
+    """The course total with drafts; if there is none, the share of the points of all grades. Absent without a grade."""
+    low: _builtins.bool
+    quiet: _builtins.bool
+    @_builtins.property
+    def missing(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The titles of assignments that are past the student's due date, with no work and no points. Without exams on paper, extra credit,
+        practice quizzes, and those from which the student is excused.
+        """
+
+    @_builtins.property
+    def active_at(self) -> _timestamp_pb2.Timestamp:
+        """The latest sign-in, submission, answer in a quiz or first opening of a material. Questions do not count, because that would show
+        who asked. Absent if there was none.
+        """
+
+    def __init__(
+        self,
+        *,
+        student: _builtins.str = ...,
+        student_name: _builtins.str = ...,
+        missing: _abc.Iterable[_builtins.str] | None = ...,
+        percent_hundredths: _builtins.int | None = ...,
+        low: _builtins.bool = ...,
+        active_at: _timestamp_pb2.Timestamp | None = ...,
+        quiet: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_percent_hundredths", b"_percent_hundredths", "active_at", b"active_at", "percent_hundredths", b"percent_hundredths"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_percent_hundredths", b"_percent_hundredths", "active_at", b"active_at", "low", b"low", "missing", b"missing", "percent_hundredths", b"percent_hundredths", "quiet", b"quiet", "student", b"student", "student_name", b"student_name"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__percent_hundredths: _TypeAlias = _typing.Literal["percent_hundredths"]  # noqa: Y015
+    _WhichOneofArgType__percent_hundredths: _TypeAlias = _typing.Literal["_percent_hundredths", b"_percent_hundredths"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__percent_hundredths) -> _WhichOneofReturnType__percent_hundredths | None: ...
+
+Global___Behind: _TypeAlias = Behind  # noqa: Y015
 
 @_typing.final
 class CorrectedTotals(_message.Message):
@@ -2796,6 +3086,9 @@ class Item(_message.Message):
     SECTION_FIELD_NUMBER: _builtins.int
     ERASURE_FIELD_NUMBER: _builtins.int
     CORRECTED_TOTALS_FIELD_NUMBER: _builtins.int
+    COURSE_RULES_FIELD_NUMBER: _builtins.int
+    LATE_DAYS_FIELD_NUMBER: _builtins.int
+    BEHIND_FIELD_NUMBER: _builtins.int
     id: _builtins.str
     """M1, A1, S1, Q1, N1, E1, R1 or T1. A grade has the id of its submission, users and progress have the username, an FAQ entry has the
     id of its question, statistics that of their assignment, an audit record its log index, a term its number, and the tutor's policy "tutor".
@@ -2845,6 +3138,12 @@ class Item(_message.Message):
     def corrected_totals(self) -> Global___CorrectedTotals:
         """Only in events."""
 
+    @_builtins.property
+    def course_rules(self) -> Global___CourseRules: ...
+    @_builtins.property
+    def late_days(self) -> Global___LateDays: ...
+    @_builtins.property
+    def behind(self) -> Global___Behind: ...
     def __init__(
         self,
         *,
@@ -2870,12 +3169,15 @@ class Item(_message.Message):
         section: Global___Section | None = ...,
         erasure: Global___Erasure | None = ...,
         corrected_totals: Global___CorrectedTotals | None = ...,
+        course_rules: Global___CourseRules | None = ...,
+        late_days: Global___LateDays | None = ...,
+        behind: Global___Behind | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "corrected_totals", b"corrected_totals", "data", b"data", "erasure", b"erasure", "extension", b"extension", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "material", b"material", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "behind", b"behind", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "erasure", b"erasure", "extension", b"extension", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "late_days", b"late_days", "material", b"material", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "corrected_totals", b"corrected_totals", "data", b"data", "erasure", b"erasure", "extension", b"extension", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "id", b"id", "material", b"material", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "behind", b"behind", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "erasure", b"erasure", "extension", b"extension", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "id", b"id", "late_days", b"late_days", "material", b"material", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "section", "erasure", "corrected_totals"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "section", "erasure", "corrected_totals", "course_rules", "late_days", "behind"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_data) -> _WhichOneofReturnType_data | None: ...
 
@@ -2979,12 +3281,21 @@ class NewAssignment(_message.Message):
     FILES_FIELD_NUMBER: _builtins.int
     QUIZ_FIELD_NUMBER: _builtins.int
     HUNDREDTHS_FIELD_NUMBER: _builtins.int
+    ON_PAPER_FIELD_NUMBER: _builtins.int
+    BEST_ATTEMPT_FIELD_NUMBER: _builtins.int
+    LATE_DAYS_MAX_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     instructions: _builtins.str
     points: _builtins.int
     attempts_max: _builtins.int
     hundredths: _builtins.int
     """As in Assignment. Ignored in a change without `quiz`."""
+    on_paper: _builtins.bool
+    """It takes place at `due`, as an exam does, and accepts no work. It has no cut-off, late policy, attempts or quiz. `due` may be past."""
+    best_attempt: _builtins.bool
+    """The attempt with the highest score after the late penalty counts, instead of the newest. Every attempt can be graded."""
+    late_days_max: _builtins.int
+    """Instead of LateDayBudget.per_assignment. 0: no late days can be spent on it."""
     @_builtins.property
     def due(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -3016,12 +3327,17 @@ class NewAssignment(_message.Message):
         files: _abc.Iterable[Global___File] | None = ...,
         quiz: Global___NewQuiz | None = ...,
         hundredths: _builtins.int = ...,
+        on_paper: _builtins.bool = ...,
+        best_attempt: _builtins.bool = ...,
+        late_days_max: _builtins.int | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["cutoff", b"cutoff", "due", b"due", "late", b"late", "opens", b"opens", "quiz", b"quiz"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max", "cutoff", b"cutoff", "due", b"due", "late", b"late", "late_days_max", b"late_days_max", "opens", b"opens", "quiz", b"quiz"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["attempts_max", b"attempts_max", "cutoff", b"cutoff", "due", b"due", "files", b"files", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "opens", b"opens", "points", b"points", "quiz", b"quiz", "rubric", b"rubric", "title", b"title"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max", "attempts_max", b"attempts_max", "best_attempt", b"best_attempt", "cutoff", b"cutoff", "due", b"due", "files", b"files", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "late_days_max", b"late_days_max", "on_paper", b"on_paper", "opens", b"opens", "points", b"points", "quiz", b"quiz", "rubric", b"rubric", "title", b"title"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    def WhichOneof(self, oneof_group: _Never) -> None: ...
+    _WhichOneofReturnType__late_days_max: _TypeAlias = _typing.Literal["late_days_max"]  # noqa: Y015
+    _WhichOneofArgType__late_days_max: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__late_days_max) -> _WhichOneofReturnType__late_days_max | None: ...
 
 Global___NewAssignment: _TypeAlias = NewAssignment  # noqa: Y015
 
@@ -3265,18 +3581,22 @@ class Lateness(_message.Message):
 
     LATE_FIELD_NUMBER: _builtins.int
     PERCENT_FIELD_NUMBER: _builtins.int
+    LATE_DAYS_FIELD_NUMBER: _builtins.int
     late: _builtins.bool
     percent: _builtins.int
     """The late penalty in percent of the maximum points."""
+    late_days: _builtins.int
+    """The free late days that the work takes. `percent` is the penalty that remains."""
     def __init__(
         self,
         *,
         late: _builtins.bool = ...,
         percent: _builtins.int = ...,
+        late_days: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["late", b"late", "percent", b"percent"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["late", b"late", "late_days", b"late_days", "percent", b"percent"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -3833,6 +4153,62 @@ class NewGradeWeights(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___NewGradeWeights: _TypeAlias = NewGradeWeights  # noqa: Y015
+
+@_typing.final
+class NewCourseRules(_message.Message):
+    """By an instructor. An absent part stays as it is. Students are notified, and late penalties of existing grades are calculated again;
+    PostResponse.effects has their number. A new term keeps the rules.
+    """
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    LATE_DAYS_FIELD_NUMBER: _builtins.int
+    LETTERS_FIELD_NUMBER: _builtins.int
+    DRY_RUN_FIELD_NUMBER: _builtins.int
+    dry_run: _builtins.bool
+    """Returns the effects without changing anything."""
+    @_builtins.property
+    def late_days(self) -> Global___LateDayBudget: ...
+    @_builtins.property
+    def letters(self) -> Global___LetterScale: ...
+    def __init__(
+        self,
+        *,
+        late_days: Global___LateDayBudget | None = ...,
+        letters: Global___LetterScale | None = ...,
+        dry_run: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["late_days", b"late_days", "letters", b"letters"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["dry_run", b"dry_run", "late_days", b"late_days", "letters", b"letters"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewCourseRules: _TypeAlias = NewCourseRules  # noqa: Y015
+
+@_typing.final
+class NewExtraLateDays(_message.Message):
+    """By an instructor: late days for one student, in addition to the budget. Replaces their earlier extra days."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    STUDENT_FIELD_NUMBER: _builtins.int
+    DAYS_FIELD_NUMBER: _builtins.int
+    student: _builtins.str
+    days: _builtins.int
+    def __init__(
+        self,
+        *,
+        student: _builtins.str = ...,
+        days: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["days", b"days", "student", b"student"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewExtraLateDays: _TypeAlias = NewExtraLateDays  # noqa: Y015
 
 @_typing.final
 class NewRegrade(_message.Message):
@@ -4751,6 +5127,8 @@ class PostRequest(_message.Message):
     STAFF_CHANGE_FIELD_NUMBER: _builtins.int
     SECTION_DUE_FIELD_NUMBER: _builtins.int
     ERASURE_FIELD_NUMBER: _builtins.int
+    COURSE_RULES_FIELD_NUMBER: _builtins.int
+    EXTRA_LATE_DAYS_FIELD_NUMBER: _builtins.int
     FIRST_SENT_FIELD_NUMBER: _builtins.int
     request_id: _builtins.str
     """8 to 64 characters, the same for every attempt. A repeated post changes nothing and returns the first response."""
@@ -4873,6 +5251,10 @@ class PostRequest(_message.Message):
     @_builtins.property
     def erasure(self) -> Global___NewErasure: ...
     @_builtins.property
+    def course_rules(self) -> Global___NewCourseRules: ...
+    @_builtins.property
+    def extra_late_days(self) -> Global___NewExtraLateDays: ...
+    @_builtins.property
     def first_sent(self) -> _timestamp_pb2.Timestamp:
         """For a retry long after the first attempt: when that was. Outcomes are not kept for ever, and without this time the retry of a
         request whose outcome is deleted would have a second effect. With it, the retry is refused with REQUEST_TOO_OLD.
@@ -4936,13 +5318,15 @@ class PostRequest(_message.Message):
         staff_change: Global___NewStaffChange | None = ...,
         section_due: Global___NewSectionDue | None = ...,
         erasure: Global___NewErasure | None = ...,
+        course_rules: Global___NewCourseRules | None = ...,
+        extra_late_days: Global___NewExtraLateDays | None = ...,
         first_sent: _timestamp_pb2.Timestamp | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "correction", b"correction", "data", b"data", "disabling", b"disabling", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "link_codes", b"link_codes", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "rating", b"rating", "reading", b"reading", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "link_codes", b"link_codes", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "rating", b"rating", "reading", b"reading", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "correction", b"correction", "data", b"data", "disabling", b"disabling", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "link_codes", b"link_codes", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "rating", b"rating", "reading", b"reading", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "request_id", b"request_id", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "link_codes", b"link_codes", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "rating", b"rating", "reading", b"reading", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "request_id", b"request_id", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "grade_import", "regrade", "regrade_reply", "follow_up", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "team_submission", "team_grade", "team_membership", "teams", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "group", "sent_time_acceptance", "sections", "staff_change", "section_due", "erasure"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "grade_import", "regrade", "regrade_reply", "follow_up", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "team_submission", "team_grade", "team_membership", "teams", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "group", "sent_time_acceptance", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_data) -> _WhichOneofReturnType_data | None: ...
 
@@ -5232,6 +5616,8 @@ class Filter(_message.Message):
     SENT_EARLIER_FIELD_NUMBER: _builtins.int
     UNUSED_LINK_FIELD_NUMBER: _builtins.int
     SECTIONS_FIELD_NUMBER: _builtins.int
+    BELOW_PERCENT_FIELD_NUMBER: _builtins.int
+    QUIET_DAYS_FIELD_NUMBER: _builtins.int
     student: _builtins.str
     assignment_id: _builtins.str
     words: _builtins.str
@@ -5260,6 +5646,10 @@ class Filter(_message.Message):
     """Only submissions with Submission.if_accepted."""
     unused_link: _builtins.bool
     """Only for administrators: the users who have a valid sign-in link, but neither a password nor a session."""
+    below_percent: _builtins.int
+    """For KIND_BEHIND: a total below this percentage is low. Absent: 60."""
+    quiet_days: _builtins.int
+    """For KIND_BEHIND: so many days without activity are too many. 0: 14."""
     @_builtins.property
     def since(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -5294,12 +5684,16 @@ class Filter(_message.Message):
         sent_earlier: _builtins.bool = ...,
         unused_link: _builtins.bool = ...,
         sections: _abc.Iterable[_builtins.str] | None = ...,
+        below_percent: _builtins.int | None = ...,
+        quiet_days: _builtins.int = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["since", b"since"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent", "below_percent", b"below_percent", "since", b"since"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "enabled_role", b"enabled_role", "object", b"object", "operator", b"operator", "past_term", b"past_term", "pending", b"pending", "people", b"people", "person", b"person", "sections", b"sections", "sent_earlier", b"sent_earlier", "since", b"since", "student", b"student", "unused_link", b"unused_link", "without_counts", b"without_counts", "without_team", b"without_team", "without_work", b"without_work", "words", b"words"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent", "assignment_id", b"assignment_id", "below_percent", b"below_percent", "enabled_role", b"enabled_role", "object", b"object", "operator", b"operator", "past_term", b"past_term", "pending", b"pending", "people", b"people", "person", b"person", "quiet_days", b"quiet_days", "sections", b"sections", "sent_earlier", b"sent_earlier", "since", b"since", "student", b"student", "unused_link", b"unused_link", "without_counts", b"without_counts", "without_team", b"without_team", "without_work", b"without_work", "words", b"words"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    def WhichOneof(self, oneof_group: _Never) -> None: ...
+    _WhichOneofReturnType__below_percent: _TypeAlias = _typing.Literal["below_percent"]  # noqa: Y015
+    _WhichOneofArgType__below_percent: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__below_percent) -> _WhichOneofReturnType__below_percent | None: ...
 
 Global___Filter: _TypeAlias = Filter  # noqa: Y015
 

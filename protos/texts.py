@@ -95,6 +95,13 @@ TEXTS: Mapping[str, str] = {
     "ANY_ATTEMPTS": "It can be handed in any number of times; the newest attempt is graded.",
     "ATTEMPTS": "It can be handed in {count} times; the newest attempt is graded.",
     "ATTEMPTS_LEFT": "Attempts left for you: {count}.",
+    "BEST_OF_ATTEMPTS": "It can be handed in {count} times; the best attempt counts.",
+    "BEST_OF_ANY_ATTEMPTS": "It can be handed in any number of times; the best attempt counts.",
+    "TAKES_PLACE": "It takes place {when}, on paper. Nothing is handed in here.",
+    "TOOK_PLACE": "It took place {when}, on paper. Nothing is handed in here.",
+    "NO_LATE_DAYS_HERE": "Free late days cannot be spent on it.",
+    "LATE_DAYS_FIRST": "Free late days are spent before the penalty begins, at most {count}.",
+    "LATE_DAYS_USABLE": "Free late days are spent before the penalty begins. You can spend {count} on it.",
     # Details of audit records
     "DISABLED": "disabled",
     "ENABLED": "enabled",

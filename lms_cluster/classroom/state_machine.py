@@ -8,6 +8,7 @@ from google.protobuf.message import Message
 
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.course.audit import record_action
+from lms_cluster.classroom.grading.grade_recalculation import follow_late_days
 from lms_cluster.classroom.names import names_by_rules
 from lms_cluster.classroom.operations import COMMANDS, AuditPolicy, CommandType
 from lms_cluster.classroom.permissions import principal_of
@@ -76,6 +77,8 @@ def _run(command: Command, declared: CommandType, context: ApplyContext) -> Outc
     data = getattr(command, declared.name)
     try:
         accepted = declared.handler(data, context)
+        if declared.moves_late_days:
+            follow_late_days(accepted, context)
     except LmsError:
         undo_entry_changes()
         raise

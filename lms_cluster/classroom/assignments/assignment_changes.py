@@ -18,7 +18,6 @@ from lms_cluster.classroom.assignments.assignment_versions import (
     keep_version,
 )
 from lms_cluster.classroom.assignments.assignments import (
-    Extensions,
     assignment_item,
     check_rules,
     check_task,
@@ -27,6 +26,7 @@ from lms_cluster.classroom.assignments.assignments import (
     put_parts,
     require_changeable,
 )
+from lms_cluster.classroom.assignments.due_dates import Extensions
 from lms_cluster.classroom.context import FAIR_POINTS_VERSION, ApplyContext
 from lms_cluster.classroom.files import all_attached
 from lms_cluster.classroom.grading.grade_recalculation import recalculate_grades
@@ -76,12 +76,15 @@ def _move_cutoff(data: lms.NewAssignmentChange, zone: ZoneInfo) -> lms.PostRespo
     action="change assignments",
     label="{author} changes {assignment_id}",
     prepare=_move_cutoff,
-    lateness=True,
+    moves_late_days=True,
     since=8,
     new_fields={
         "NewAssignmentChange.move_cutoff": 9,
         "QuizQuestion.hundredths": 9,
         "NewAssignment.hundredths": 9,
+        "NewAssignment.on_paper": 9,
+        "NewAssignment.best_attempt": 9,
+        "NewAssignment.late_days_max": 9,
     },
 )
 def change_assignment(data: lms.NewAssignmentChange, context: ApplyContext) -> lms.PostResponse:
@@ -136,6 +139,7 @@ def change_assignment(data: lms.NewAssignmentChange, context: ApplyContext) -> l
     assistants=lms.PERMISSION_ASSIGNMENTS,
     action="withdraw assignments",
     label="{author} withdraws {assignment_id}",
+    moves_late_days=True,
     since=8,
 )
 def withdraw_assignment(data: lms.NewAssignmentWithdrawal, context: ApplyContext) -> lms.PostResponse:

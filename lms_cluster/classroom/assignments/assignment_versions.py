@@ -78,6 +78,9 @@ def current_version(assignment: Assignment) -> lms.NewAssignment:
         rubric=rubrics_of([number]).get(number, ()),
         files=files_of(AssignmentFile.assignment, [number])[number],
         quiz=quizzes_of([number]).get(number),
+        on_paper=assignment.on_paper,
+        best_attempt=assignment.best_attempt,
+        late_days_max=assignment.late_days_max,
     )
 
 

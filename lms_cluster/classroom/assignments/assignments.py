@@ -1,21 +1,15 @@
-"""Assignments, their due dates, extensions and late policies.
-
-A student has the latest of three dates: the assignment's, their section's, and their newest extension.
-Whether work is late depends on the current due date, so an extension can excuse work that was late. A grade
-keeps the deduction of the time when it was given, until the assignment or the date of a section changes.
-"""
+"""Assignments and extensions: how they are created, checked and read."""
 
 from __future__ import annotations
 
 from bisect import bisect_left
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
-from functools import cache, lru_cache
+from functools import lru_cache
 from types import MappingProxyType
 from typing import Any
 
 from google.protobuf.timestamp_pb2 import Timestamp
-from peewee import IntegerField, fn
+from peewee import fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignment_versions import (
@@ -24,27 +18,29 @@ from lms_cluster.classroom.assignments.assignment_versions import (
     late_message,
     rubrics_of,
 )
+from lms_cluster.classroom.assignments.due_dates import DueDates, Extensions
 from lms_cluster.classroom.assignments.section_dues import (
-    cutoff_with,
     due_messages,
-    dues_by_student,
     section_dues,
 )
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.files import EARLIER_FILES_MAX, all_attached, files_of
+from lms_cluster.classroom.gradebook.course_total import extra_credit_assignments
 from lms_cluster.classroom.grading.grade_versions import GradeCounts, count_grades
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import ItemFiles, collection, command
 from lms_cluster.classroom.people.accounts import class_list, is_enrolled
 from lms_cluster.classroom.permissions import INSTRUCTOR, READERS, STAFF, STUDENT, Principal
 from lms_cluster.classroom.quizzes.quiz_questions import check_quiz, put_quiz, quizzes_of
-from lms_cluster.classroom.times import DAY_MS, days_between_ms, instant_ms, timestamp, utc
+from lms_cluster.classroom.syllabus.late_days import LateDays
+from lms_cluster.classroom.times import instant_ms, timestamp, utc
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import (
     ATTEMPTS_MAX,
     CRITERION_CHARACTERS_MAX,
+    LATE_DAYS_MAX,
     LATE_INTERVAL_SECONDS_MAX,
     LATE_INTERVAL_SECONDS_MIN,
     POINTS_MAX,
@@ -60,140 +56,8 @@ from storage.state.models.submissions import Submission
 
 CHANGES_SHOWN = 10
 """The latest changes, in one item."""
-
-
-@dataclass(frozen=True, slots=True)
-class LatePolicy:
-    percent: int
-    """Share of the maximum points that each interval costs; 0 for no deduction."""
-    interval_ms: int
-    minimum_percent: int = 0
-    """Late penalties do not lower a grade below this share of the maximum points."""
-
-    def percent_lost(self, submitted_ms: int, due_ms: int) -> int:
-        """The deduction from full marks, in percent of the maximum points."""
-        late_ms = submitted_ms - due_ms
-        if late_ms <= 0 or not self.percent or not self.interval_ms:
-            return 0
-        if self.interval_ms % DAY_MS == 0:
-            late_ms = max(1, days_between_ms(due_ms, submitted_ms))
-        begun = -(-late_ms // self.interval_ms)
-        return min(100 - self.minimum_percent, self.percent * begun)
-
-    def deducted_hundredths(self, earned: int, maximum: int, percent_lost: int) -> int:
-        """The deduction. Work below the minimum loses nothing. `earned`, `maximum` and the result are in
-        hundredths of a point."""
-        minimum = -(-self.minimum_percent * maximum // 100)
-        return max(0, min(percent_lost * maximum // 100, earned - minimum, earned))
-
-    def earned_for_score(
-        self, score: int, maximum: int, percent_lost: int, *, whole_points: bool = False
-    ) -> int | None:
-        """The least that gives this score after the deduction, all in hundredths of a point. None if only a
-        fraction does, but `whole_points` are needed."""
-        step = 100 if whole_points else 1
-        # The score itself if the minimum limits the deduction, or else the score before the full deduction.
-        for earned in (-(-score // step) * step, score + percent_lost * maximum // 100):
-            deducted = self.deducted_hundredths(earned, maximum, percent_lost)
-            if earned % step == 0 and earned - deducted == score:
-                return earned
-        return None
-
-
-@dataclass(frozen=True, slots=True)
-class DueDates:
-    due_ms: int
-    cutoff_ms: int | None
-    """None: no cut-off."""
-    extended: bool = False
-    attempts_max: int = 0
-    """How often the student can hand in. 0 means unlimited."""
-    section: str = ""
-    """The section whose due date this is."""
-
-    def is_late(self, submitted_ms: int) -> bool:
-        return submitted_ms > self.due_ms
-
-    def is_closed(self, time_ms: int) -> bool:
-        return self.cutoff_ms is not None and time_ms > self.cutoff_ms
-
-
-class Extensions:
-    """The due dates and the numbers of attempts for these assignments, of all students or one."""
-
-    def __init__(self, assignments: Iterable[int], student: str | None = None) -> None:
-        numbers = list(assignments)
-        self._due_ms = _newest_of(Extension, Extension.due_ms, numbers, student)
-        self._attempts_max = _newest_of(ExtraAttempt, ExtraAttempt.attempts_max, numbers, student)
-        self._section_dues = dues_by_student(numbers, student)
-
-    def dates(self, assignment: Assignment, student: str) -> DueDates:
-        key = assignment.number, student
-        due_ms, cutoff_ms, section = assignment.due_ms, assignment.cutoff_ms, ""
-        if (of_section := self._section_dues.get(key)) and of_section.due_ms > due_ms:
-            due_ms, section = of_section.due_ms, of_section.section
-            cutoff_ms = cutoff_with(assignment, of_section)
-        if self._due_ms.get(key, 0) > due_ms:
-            due_ms, section = self._due_ms[key], ""
-        attempts_max = assignment.attempts_max
-        return DueDates(
-            due_ms,
-            None if cutoff_ms is None else max(cutoff_ms, due_ms),
-            extended=due_ms > assignment.due_ms,
-            attempts_max=attempts_max and max(attempts_max, self._attempts_max.get(key, 0)),
-            section=section,
-        )
-
-    def with_section_date(self) -> Iterable[tuple[int, str]]:
-        """(assignment, username)."""
-        return self._section_dues.keys()
-
-    def closes_ms(self, assignment: Assignment) -> int | None:
-        """When the last student can no longer hand in work; None: never."""
-        if assignment.cutoff_ms is None:
-            return None
-        students = [
-            name for number, name in (*self._due_ms, *self._section_dues) if number == assignment.number
-        ]
-        return int(
-            max([assignment.cutoff_ms, *(self.dates(assignment, name).cutoff_ms or 0 for name in students)])
-        )
-
-
-def _newest_of(
-    table: type[Extension | ExtraAttempt], column: IntegerField, assignments: list[int], student: str | None
-) -> dict[tuple[int, str], int]:
-    """The newest value by assignment and student."""
-    wanted = [assignments] if student is None else [assignments, student]
-    rows = _values_of(table, column, of_one=student is not None).tuples(*wanted)
-    return {(number, name): value for number, name, value in rows}
-
-
-@cache
-def _values_of(
-    table: type[Extension | ExtraAttempt], column: IntegerField, *, of_one: bool
-) -> CompiledSelect[Any]:
-    query = table.select(table.assignment, table.student, column).order_by(table.number)
-    query = query.where(table.assignment.in_(LIST_PARAMETER))
-    return CompiledSelect(query.where(table.student == PARAMETER) if of_one else query)
-
-
-def due_dates(assignment: Assignment, student: str) -> DueDates:
-    return Extensions([assignment.number], student).dates(assignment, student)
-
-
-def due_ms_for(assignment: Assignment, student: str) -> int:
-    """Unix time in milliseconds."""
-    return due_dates(assignment, student).due_ms
-
-
-def late_policy(assignment: Assignment) -> LatePolicy:
-    return LatePolicy(assignment.late_percent, assignment.late_interval_ms, assignment.late_minimum_percent)
-
-
-def lateness_at(assignment: Assignment, dates: DueDates, time_ms: int) -> lms.Lateness:
-    percent = late_policy(assignment).percent_lost(time_ms, dates.due_ms)
-    return lms.Lateness(late=dates.is_late(time_ms), percent=percent)
+_FOR_HANDING_IN = frozenset({"cutoff", "attempts_max", "late", "quiz", "best_attempt", "late_days_max"})
+"""Fields of NewAssignment."""
 
 
 def _describe_section(item: lms.Assignment, dates: DueDates) -> None:
@@ -203,14 +67,18 @@ def _describe_section(item: lms.Assignment, dates: DueDates) -> None:
         item.cutoff.CopyFrom(timestamp(dates.cutoff_ms))
 
 
-def _describe_lateness(item: lms.Assignment, assignment: Assignment, dates: DueDates, now_ms: int) -> None:
+def _describe_lateness(item: lms.Assignment, assignment: Assignment, dates: DueDates, search: Search) -> None:
     """Adds the lateness of work that the student hands in now."""
-    lateness = lateness_at(assignment, dates, now_ms)
+    student, now_ms = search.principal.username, search.now_ms
+    days = LateDays(assignment.past_term, [student])
+    if days.limit(assignment) != 0:
+        item.late_days_usable = days.usable(assignment, student)
+    lateness = days.lateness(assignment, student, dates, now_ms)
     item.lateness.CopyFrom(lateness)
     if lateness.late:
         times = range(dates.due_ms, now_ms + 1)
         first = bisect_left(
-            times, True, key=lambda time_ms: lateness_at(assignment, dates, time_ms) == lateness
+            times, True, key=lambda time_ms: days.lateness(assignment, student, dates, time_ms) == lateness
         )
         item.lateness_since.CopyFrom(timestamp(times[first]))
 
@@ -283,12 +151,18 @@ def find_extensions(search: Search) -> list[lms.Item]:
         "NewAssignment.quiz": 8,
         "QuizQuestion.hundredths": 9,
         "NewAssignment.hundredths": 9,
+        "NewAssignment.on_paper": 9,
+        "NewAssignment.best_attempt": 9,
+        "NewAssignment.late_days_max": 9,
     },
 )
 def create_assignment(data: lms.NewAssignment, context: ApplyContext) -> lms.PostResponse:
     fields = Fields()
     check_task(data, fields)
-    due_ms = fields.future("due", data.due, context.now_ms)
+    # An exam is often entered when its grades are there.
+    due_ms = (
+        fields.moment("due", data.due) if data.on_paper else fields.future("due", data.due, context.now_ms)
+    )
     check_rules(data, due_ms, fields, context)
     files = all_attached(data.files, context, fields)
     assignment = add_assignment(data, files, context)
@@ -343,6 +217,10 @@ def check_rules(data: lms.NewAssignment, due_ms: int | None, fields: Fields, con
         fields.wrong("attempts_max", "TOO_HIGH", max=ATTEMPTS_MAX, sent=data.attempts_max)
     if data.HasField("late"):
         _check_late(data.late, fields)
+    fields.points("late_days_max", data.late_days_max, LATE_DAYS_MAX)
+    for field, _ in data.ListFields() if data.on_paper else ():
+        if field.name in _FOR_HANDING_IN:
+            fields.wrong(field.name, "NOT_ON_PAPER")
     _check_rubric(data, fields)
     if data.HasField("quiz"):
         check_quiz(data, fields, context.version)
@@ -362,6 +240,9 @@ def columns_of(data: lms.NewAssignment) -> dict[str, Any]:
         "late_percent": data.late.percent,
         "late_interval_ms": data.late.interval_seconds * 1000,
         "late_minimum_percent": data.late.minimum_percent,
+        "on_paper": data.on_paper,
+        "best_attempt": data.best_attempt,
+        "late_days_max": data.late_days_max if data.HasField("late_days_max") else None,
     }
 
 
@@ -474,6 +355,9 @@ def find_assignments(search: Search) -> list[lms.Item]:
     quizzes = quizzes_of(numbers)
     extensions = Extensions(numbers, search.principal.username) if student else None
     dues = section_dues(numbers) if search.principal.role != lms.ROLE_STUDENT else []
+    optional = {
+        number for term in {row.past_term for row in rows} for number in extra_credit_assignments(term)
+    }
     found = []
     for row in rows:
         extended_ms = None
@@ -491,11 +375,12 @@ def find_assignments(search: Search) -> list[lms.Item]:
             changes=changes.get(row.number, [])[-CHANGES_SHOWN:],
             questions=len(quizzes[row.number].questions) if row.number in quizzes else 0,
         )
+        item.assignment.extra_credit = row.number in optional
         item.assignment.section_dues.extend(due_messages(row, dues))
         if extensions is not None:
             _describe_section(item.assignment, dates)
         if extensions is not None and search.in_full:
-            _describe_lateness(item.assignment, row, dates, search.now_ms)
+            _describe_lateness(item.assignment, row, dates, search)
         counts = grades.get(row.number, GradeCounts())
         item.assignment.graded, item.assignment.drafts = counts.graded, counts.drafts
         if row.number not in files:
@@ -583,6 +468,9 @@ def assignment_item(
         questions=questions,
         team_max=row.team_max,
         past_term=row.past_term,
+        on_paper=row.on_paper,
+        best_attempt=row.best_attempt,
+        late_days_max=row.late_days_max,
     )
     return lms.Item(id=ids.ASSIGNMENT.id(row.number), assignment=data)
 

@@ -5,8 +5,6 @@ from __future__ import annotations
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import (
     assignment_item,
-    due_dates,
-    due_ms_for,
     existing_assignment,
     existing_student,
     extend_due_date,
@@ -14,6 +12,7 @@ from lms_cluster.classroom.assignments.assignments import (
     extra_attempts,
     require_changeable,
 )
+from lms_cluster.classroom.assignments.due_dates import due_dates, due_ms_for
 from lms_cluster.classroom.context import TEAM_RULES_VERSION, ApplyContext
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import command
@@ -34,6 +33,7 @@ from storage.state.models.assignments import Assignment, ExtraAttempt
     assistants=lms.PERMISSION_EXTENSIONS,
     action="grant extensions",
     label="an extension is granted",
+    moves_late_days=True,
 )
 def grant_extension(data: lms.NewExtension, context: ApplyContext) -> lms.PostResponse:
     """A date in the past excuses late work. The assignment's own date revokes an extension. The other members
@@ -64,6 +64,7 @@ def grant_extension(data: lms.NewExtension, context: ApplyContext) -> lms.PostRe
     assistants=lms.PERMISSION_EXTENSIONS,
     action="allow another attempt",
     label="another attempt is allowed",
+    moves_late_days=True,
     since=8,
 )
 def allow_attempt(data: lms.NewExtraAttempt, context: ApplyContext) -> lms.PostResponse:

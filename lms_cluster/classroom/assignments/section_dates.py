@@ -9,11 +9,11 @@ from zoneinfo import ZoneInfo
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import (
-    Extensions,
     assignment_item,
     existing_assignment,
     require_changeable,
 )
+from lms_cluster.classroom.assignments.due_dates import Extensions
 from lms_cluster.classroom.assignments.section_dues import due_messages, section_dues
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.grading.grade_recalculation import recalculate_grades_since
@@ -59,7 +59,7 @@ def _without_cutoff(data: lms.NewSectionDue) -> lms.NewSectionDue:
     label="a section gets its own due date for {assignment_id}",
     fingerprint=_without_cutoff,
     prepare=_move_cutoff,
-    lateness=True,
+    moves_late_days=True,
     since=9,
 )
 def set_section_due(data: lms.NewSectionDue, context: ApplyContext) -> lms.PostResponse:

@@ -9,7 +9,8 @@ from collections.abc import Sequence
 from peewee import JOIN, ModelSelect, fn
 
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.assignments.assignments import Extensions, due_ms_for, existing_assignment
+from lms_cluster.classroom.assignments.assignments import existing_assignment
+from lms_cluster.classroom.assignments.due_dates import Extensions, due_ms_for
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection, command

@@ -21,6 +21,7 @@ from lms_cluster.classroom.permissions import ADMINISTRATOR, INSTRUCTOR, STAFF, 
 from lms_cluster.classroom.questions.questions import awaits_instructors
 from lms_cluster.classroom.questions.tutoring import logistics_faq
 from lms_cluster.classroom.submissions.submissions import awaits_grade
+from lms_cluster.classroom.syllabus.stored_rules import course_rules, store_rules
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
@@ -78,6 +79,7 @@ def start_term(data: lms.NewTerm, context: ApplyContext) -> lms.PostResponse:
         copy = add_assignment(content, content.files, context, settings)
         new_ids[ids.ASSIGNMENT.id(assignment.number)] = ids.ASSIGNMENT.id(copy.number)
     copy_weights(new_ids, ended.number, context)
+    store_rules(course_rules(ended.number))
     ended_id, started_id = ids.TERM.id(ended.number), ids.TERM.id(started.number)
     for student in students:
         context.notify(lms.EVENT_KIND_TERM_ENDED, ended_id, Audience.PERSON, student)

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from fractions import Fraction
+from types import MappingProxyType
 from typing import NamedTuple
 
 from lms_cluster.classroom import ids
@@ -18,6 +19,7 @@ from lms_cluster.classroom.points import points_text
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields
 from protos import lms_pb2 as lms
+from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading import GradeWeights
@@ -89,16 +91,42 @@ def _sums(results: Mapping[int, Result], dropped: Sequence[int]) -> tuple[int, i
 
 
 def course_total(
-    groups: Sequence[lms.GradeGroup], results: Mapping[int, Result], dropping: Dropping = most_harmful
+    groups: Sequence[lms.GradeGroup],
+    results: Mapping[int, Result],
+    dropping: Dropping = most_harmful,
+    *,
+    extra_credit: Mapping[int, int] = MappingProxyType({}),
 ) -> lms.CourseTotal:
-    """`results`: by assignment number, without withdrawn ones."""
-    total = lms.CourseTotal(groups=[_group_total(group, results, dropping) for group in groups])
-    counted = [group for group in total.groups if _maximum(group)]
+    """`results`: by assignment number, without withdrawn ones. `extra_credit`: `extra_credit_assignments`."""
+    # Otherwise, one good piece of extra credit would be worth more than the same and a second, weaker one.
+    undone = {
+        number: Result(0, 0, maximum, excused=False)
+        for number, maximum in extra_credit.items()
+        if number not in results or results[number].excused
+    }
+    total = lms.CourseTotal(groups=[_group_total(group, {**results, **undone}, dropping) for group in groups])
+    graded = [group for group in total.groups if _maximum(group)]
+    counted = [group for group in graded if not group.extra_credit]
     if counted:
-        shares = (Fraction(_weight(group) * group.score_hundredths, _maximum(group)) for group in counted)
-        share = sum(shares, Fraction()) / sum(map(_weight, counted))
-        total.percent_hundredths = int(10_000 * share + Fraction(1, 2))
+        share = sum(map(_share, counted), Fraction()) / sum(map(_weight, counted))
+        on_top = sum(min(_share(group), Fraction(_weight(group))) for group in graded if group.extra_credit)
+        total.percent_hundredths = int(10_000 * share + on_top + Fraction(1, 2))
     return total
+
+
+def _share(group: lms.GroupTotal) -> Fraction:
+    """What the student has earned of the group's weight."""
+    return Fraction(_weight(group) * group.score_hundredths, _maximum(group))
+
+
+def extra_credit_assignments(past_term: int) -> dict[int, int]:
+    """Their maxima in hundredths of a point, by their numbers. Without withdrawn ones."""
+    groups = (group for group in grade_groups(past_term) if group.extra_credit)
+    numbers = [ids.ASSIGNMENT.number(each) for group in groups for each in group.assignment_ids]
+    if not numbers:
+        return {}
+    rows = Assignment.select().where(Assignment.number.in_(numbers) & Assignment.withdrawn_ms.is_null())
+    return {row.number: row.maximum for row in rows}
 
 
 def _weight(group: lms.GradeGroup | lms.GroupTotal) -> int:
@@ -126,13 +154,21 @@ def _group_total(group: lms.GradeGroup, results: Mapping[int, Result], dropping:
         points_max=points_max,
         hundredths_max=hundredths_max,
         dropped=map(ids.ASSIGNMENT.id, dropped),
+        extra_credit=group.extra_credit,
     )
+
+
+_newest_content = CompiledSelect(
+    GradeWeights.select()
+    .where(GradeWeights.past_term == PARAMETER)
+    .order_by(GradeWeights.number.desc())
+    .limit(1)
+)
 
 
 def grade_groups(past_term: int) -> Sequence[lms.GradeGroup]:
     """Empty if there is no definition."""
-    newest = newest_weights(past_term)
-    return () if newest is None else _groups(newest)
+    return next((_groups(row) for row in list(_newest_content.rows(past_term))), ())
 
 
 def newest_weights(past_term: int) -> GradeWeights | None:
@@ -154,7 +190,7 @@ def _groups(row: GradeWeights) -> Sequence[lms.GradeGroup]:
     action="define the course total",
     label="the course total is defined",
     since=8,
-    new_fields={"GradeGroup.weight_hundredths": 9},
+    new_fields={"GradeGroup.weight_hundredths": 9, "GradeGroup.extra_credit": 9},
 )
 def set_weights(data: lms.NewGradeWeights, context: ApplyContext) -> lms.PostResponse:
     _check(data.groups)
@@ -180,6 +216,7 @@ def _with_assignments(group: lms.GradeGroup, ids_: Mapping[str, str]) -> lms.Gra
         weight=group.weight,
         weight_hundredths=group.weight_hundredths,
         drop_lowest=group.drop_lowest,
+        extra_credit=group.extra_credit,
         assignment_ids=[ids_[each] for each in group.assignment_ids if each in ids_],
     )
 
@@ -218,8 +255,10 @@ def _check(groups: Sequence[lms.GradeGroup]) -> None:
         most = max(0, len(group.assignment_ids) - 1)
         if group.drop_lowest > most:
             fields.wrong(f"groups[{place}].drop_lowest", "TOO_MANY_DROPPED", group=group.name, max=most)
-    total = sum(map(_weight, groups))
-    if groups and abs(total - 10_000) > ROUNDING_MAX:
+    total = sum(_weight(group) for group in groups if not group.extra_credit)
+    if groups and all(group.extra_credit for group in groups):
+        fields.wrong("groups", "ONLY_EXTRA_CREDIT")
+    elif groups and abs(total - 10_000) > ROUNDING_MAX:
         fields.wrong("groups", "WEIGHTS_TOTAL", sent=points_text(total))
     if len({group.name.casefold() for group in groups}) < len(groups):
         fields.wrong("groups", "GROUP_REPEATED")

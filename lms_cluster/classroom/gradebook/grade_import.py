@@ -13,13 +13,14 @@ from functools import cached_property
 from peewee import Expression
 
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.assignments.assignments import Extensions, late_policy
+from lms_cluster.classroom.assignments.due_dates import Extensions, late_policy
 from lms_cluster.classroom.context import EXACT_GRADES_VERSION, ApplyContext
 from lms_cluster.classroom.grading.grade_versions import is_newest
 from lms_cluster.classroom.grading.grades import Marks, marks_of
 from lms_cluster.classroom.people.accounts import enrolled_among
 from lms_cluster.classroom.points import hundredths_of, points_text
 from lms_cluster.classroom.submissions.submissions import record_submission
+from lms_cluster.classroom.syllabus.late_days import LateDaysByTerm
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import Value, Violation, lms_error, violation
 from protos import lms_pb2 as lms
@@ -50,6 +51,7 @@ _insert_version = CompiledStatement(
             GradeVersion.late_percent: PARAMETER,
             GradeVersion.hundredths: PARAMETER,
             GradeVersion.excused: PARAMETER,
+            GradeVersion.late_days: PARAMETER,
         }
     )
 )
@@ -127,6 +129,7 @@ class _Check:
         self._newest_attempts = {(row.assignment_id, row.student_id): row for row in self._attempts.values()}
         self._grades = newest_versions(self._is_named)
         self._extensions = Extensions(self._assignments)
+        self._late_days = LateDaysByTerm(usernames)
         self._seen: dict[Key, int] = {}
         self._fields = Fields(VIOLATIONS_MAX)
         self._changed: list[Violation] = []
@@ -143,6 +146,8 @@ class _Check:
         assignment, submission = self._target(place, grade)
         self._fields.text(f"grades[{place}].feedback", grade.feedback, FEEDBACK_CHARACTERS_MAX, optional=True)
         attempt = self._referenced_attempt(grade, submission)
+        if assignment.best_attempt:
+            submission = attempt
         newest, exported = self._grades.get(submission.number), self._exported_version(grade, attempt)
         if exported is not None and is_windows_1252_copy(exported.feedback, grade.feedback):
             grade = _without_feedback(grade)
@@ -206,8 +211,9 @@ class _Check:
         if grade.excused:
             return Marks(0, author, now_ms, excused=True)
         policy = late_policy(assignment)
-        due_ms = self._extensions.dates(assignment, grade.student).due_ms
-        late_percent = policy.percent_lost(submission.submitted_ms, due_ms)
+        dates, days = self._extensions.dates(assignment, grade.student), self._late_days[assignment.past_term]
+        lateness = days.lateness(assignment, grade.student, dates, submission.submitted_ms)
+        late_percent = lateness.percent
         earned: int | None = hundredths_of(grade)
         whole_points = self._context.version < EXACT_GRADES_VERSION
         if grade.HasField("score_hundredths"):
@@ -218,7 +224,7 @@ class _Check:
         if earned is None or grade.hundredths > 99 or earned > most:
             raise _out_of_range(grade, points_text(most), late_percent, whole_points=whole_points)
         deducted_hundredths = policy.deducted_hundredths(earned, assignment.maximum, late_percent)
-        return Marks(earned, author, now_ms, late_percent, deducted_hundredths)
+        return Marks(earned, author, now_ms, late_percent, deducted_hundredths, late_days=lateness.late_days)
 
     def _target(self, place: int, grade: lms.ImportedGrade) -> tuple[Assignment, Submission]:
         """The assignment, and the student's newest attempt. Raises _InvalidRow."""
@@ -327,6 +333,7 @@ def write_versions(rows: Sequence[NewVersion]) -> None:
         _insert_version.run(
             *(number, row.version, marks.earned // 100, row.feedback, marks.grader, marks.graded_ms),
             *(marks.deducted_hundredths, marks.late_percent, marks.earned % 100, marks.excused),
+            marks.late_days,
         )
         for place, new in row.files.items():
             FeedbackFile.create(

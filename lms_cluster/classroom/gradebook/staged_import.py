@@ -124,7 +124,10 @@ def _attach(
         if (
             submission is None
             or grade is None
-            or newest[submission.assignment_id, submission.student_id] is not submission
+            or (
+                newest[submission.assignment_id, submission.student_id] is not submission
+                and not submission.assignment.best_attempt
+            )
             or len(known) + len(files) > FILES_MAX
         ):
             field = f"feedback[{place}].submission_id"

@@ -2,21 +2,28 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from peewee import ModelSelect, fn
 
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.assignments.assignments import Extensions
+from lms_cluster.classroom.assignments.due_dates import Extensions
 from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.course.past_terms import material_existed_in
-from lms_cluster.classroom.gradebook.course_total import Result, course_total, grade_groups
-from lms_cluster.classroom.grading.grade_versions import is_newest, is_superseded
+from lms_cluster.classroom.gradebook.course_total import (
+    Result,
+    course_total,
+    extra_credit_assignments,
+    grade_groups,
+)
+from lms_cluster.classroom.grading.grade_versions import counting, grades_by_work
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection
 from lms_cluster.classroom.people.accounts import counted_in_statistics, is_in_class
 from lms_cluster.classroom.permissions import STAFF, STUDENT
+from lms_cluster.classroom.syllabus.letters import letter_for
+from lms_cluster.classroom.syllabus.stored_rules import course_rules
 from protos import lms_pb2 as lms
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading import GradeVersion
@@ -70,6 +77,9 @@ def _statistics(assignment: Assignment, search: Search) -> lms.Item:
     settled = newest.keys() | {row.submission.student_id for row in current}
     extensions = Extensions([assignment.number])
     due = {student: extensions.dates(assignment, student) for student in students}
+    expects_work = not assignment.on_paper and assignment.number not in extra_credit_assignments(
+        assignment.past_term
+    )
     data = lms.Statistics(
         assignment_id=ids.ASSIGNMENT.id(assignment.number),
         assignment_title=assignment.title,
@@ -78,7 +88,9 @@ def _statistics(assignment: Assignment, search: Search) -> lms.Item:
         students=len(students),
         submitted=len(newest),
         late=sum(due[student].is_late(row.submitted_ms) for student, row in newest.items()),
-        missing=sum(search.now_ms > due[student].due_ms for student in students - settled),
+        missing=sum(search.now_ms > due[student].due_ms for student in students - settled)
+        if expects_work
+        else 0,
         graded=len(scores),
         released=sum(row.released_ms is not None for row in grades),
         scores_hundredths=scores,
@@ -95,8 +107,7 @@ def _statistics(assignment: Assignment, search: Search) -> lms.Item:
 def _grades_that_count(assignment: Assignment) -> list[GradeVersion]:
     of_class = Submission.student.in_(counted_in_statistics(assignment))
     of_class &= Submission.assignment == assignment.number
-    grades = GradeVersion.select(GradeVersion, Submission.student).join(Submission)
-    return list(grades.where(of_class & is_newest() & ~is_superseded()))
+    return [counting(attempts, best=assignment.best_attempt) for attempts in grades_by_work(of_class)]
 
 
 @collection(
@@ -131,7 +142,7 @@ def _progress(
     if left_term:
         readable &= material_existed_in(left_term)
     materials = Material.select().where(readable).count()
-    assignments = Assignment.select().where(counts).count()
+    assignments = Assignment.select().where(counts & ~Assignment.on_paper).count()
     read = _counts(
         Reading.select(Reading.user, fn.COUNT(Reading.material)).join(Material).where(readable),
         Reading.user,
@@ -140,13 +151,21 @@ def _progress(
     submitted = _counts(
         Submission.select(Submission.student, fn.COUNT(Submission.assignment.distinct()))
         .join(Assignment)
-        .where(counts & (Submission.attempt > 0)),
+        .where(counts & ~Assignment.on_paper & (Submission.attempt > 0)),
         Submission.student,
         usernames,
     )
     groups = grade_groups(past_term)
     released = results_of(usernames, past_term, with_drafts=False)
     drafts = results_of(usernames, past_term, with_drafts=True) if groups and with_drafts else {}
+    optional, scale = extra_credit_assignments(past_term), course_rules(past_term).letters
+
+    def total_of(results: Mapping[int, Result]) -> lms.CourseTotal:
+        total = course_total(groups, results, extra_credit=optional)
+        if total.HasField("percent_hundredths"):
+            total.letter = letter_for(total.percent_hundredths, scale)
+        return total
+
     items = []
     for student in students:
         results = [each for each in released[student.username].values() if not each.excused]
@@ -163,8 +182,8 @@ def _progress(
             points_max=points_max,
             hundredths_max=hundredths_max,
             score_hundredths=sum(each.score for each in results),
-            total=course_total(groups, released[student.username]) if groups else None,
-            draft_total=course_total(groups, drafts[student.username]) if drafts else None,
+            total=total_of(released[student.username]) if groups else None,
+            draft_total=total_of(drafts[student.username]) if drafts else None,
         )
         items.append(lms.Item(id=student.username, progress=data))
     return items
@@ -177,7 +196,7 @@ def _counts(query: ModelSelect[Any], person: Any, usernames: Sequence[str]) -> d
 def results_of(
     usernames: Sequence[str], past_term: int, *, with_drafts: bool
 ) -> dict[str, dict[int, Result]]:
-    """The newest grades, by student and assignment number, without those of withdrawn assignments."""
+    """The grades that count, by student and assignment number, without those of withdrawn assignments."""
     counts = Assignment.withdrawn_ms.is_null() & (Assignment.past_term == past_term)
     if not with_drafts:
         counts &= GradeVersion.released_ms.is_null(False)
@@ -185,6 +204,8 @@ def results_of(
         GradeVersion.select(
             Submission.student,
             Submission.assignment,
+            Assignment.best_attempt,
+            Submission.attempt,
             100 * GradeVersion.points + GradeVersion.hundredths,
             GradeVersion.deducted_hundredths,
             100 * Assignment.points + Assignment.hundredths,
@@ -195,8 +216,11 @@ def results_of(
         .where(Submission.student.in_(usernames) & counts)
         .order_by(Submission.student, Submission.assignment, Submission.attempt, GradeVersion.version)
     )
+    graded: dict[tuple[str, int, bool], dict[int, Result]] = {}
+    for student, assignment, best, attempt, *result in query.tuples().iterator():
+        # The last version replaces the others.
+        graded.setdefault((student, assignment, best), {})[attempt] = Result(*result)
     results: dict[str, dict[int, Result]] = {username: {} for username in usernames}
-    for student, assignment, *result in query.tuples().iterator():
-        # The last one in this order counts.
-        results[student][assignment] = Result(*result)
+    for (student, assignment, best), attempts in graded.items():
+        results[student][assignment] = counting(list(attempts.values()), best=best)
     return results

@@ -1,12 +1,12 @@
-"""Which version of a grade counts."""
+"""Which version of a grade counts, and which attempt."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from functools import lru_cache
-from typing import NamedTuple
+from typing import NamedTuple, Protocol, TypeVar
 
-from peewee import Expression, Function, fn
+from peewee import SQL, Case, Expression, Function, ModelSelect, NodeList, fn
 
 from lms_cluster.classroom.context import without_index
 from lms_cluster.classroom.people.accounts import class_list
@@ -27,15 +27,64 @@ def is_newest(*, released: bool = False) -> Expression:
 
 
 def is_superseded() -> Function:
-    """A condition on GradeVersion joined with Submission: a later attempt is graded."""
+    """A condition on GradeVersion joined with Submission: a later, graded attempt replaces it."""
     later, graded = Submission.alias(), GradeVersion.alias()
     of_later = later.select(later.number).join(graded, on=(graded.submission == later.number))
     of_later = of_later.where(
         (later.assignment == Submission.assignment)
         & (later.student == Submission.student)
         & (without_index(later.number) > Submission.number)
+        & later.assignment.not_in(_with_best_attempt())
     )
     return fn.EXISTS(of_later)
+
+
+def _with_best_attempt() -> ModelSelect[Assignment]:
+    """Selects the numbers of assignments."""
+    assignment = Assignment.alias()
+    return assignment.select(assignment.number).where(assignment.best_attempt)
+
+
+class Scored(Protocol):
+    @property
+    def score(self) -> int: ...
+    @property
+    def excused(self) -> bool: ...
+
+
+_Scored = TypeVar("_Scored", bound=Scored)
+
+
+def counting(attempts: Sequence[_Scored], *, best: bool) -> _Scored:
+    """The one that counts of a student's graded attempts, which are in their order. Of equal scores, the
+    newest is the best. An excuse counts if no later attempt is graded."""
+    if not best or attempts[-1].excused:
+        return attempts[-1]
+    return max((each for each in reversed(attempts) if not each.excused), key=lambda each: each.score)
+
+
+def grades_by_work(condition: Expression, *, released: bool = False) -> list[list[GradeVersion]]:
+    """For each student and assignment, the grades of the attempts in their order. `condition`: on
+    Submission."""
+    rows = GradeVersion.select(
+        GradeVersion, Submission.number, Submission.student, Submission.assignment
+    ).join(Submission)
+    found: dict[tuple[int, str], list[GradeVersion]] = {}
+    for row in rows.where(condition & is_newest(released=released)).order_by(Submission.attempt):
+        found.setdefault((row.submission.assignment_id, row.submission.student_id), []).append(row)
+    return list(found.values())
+
+
+def outdone_attempts(submissions: Sequence[Submission], *, released: bool) -> set[int]:
+    """The numbers of graded attempts that are not the best, of the students and assignments of these."""
+    if not submissions:
+        return set()
+    same = Submission.assignment.in_(sorted({row.assignment_id for row in submissions}))
+    same &= Submission.student.in_(sorted({row.student_id for row in submissions}))
+    outdone: set[int] = set()
+    for attempts in grades_by_work(same, released=released):
+        outdone |= {each.submission_id for each in attempts} - {counting(attempts, best=True).submission_id}
+    return outdone
 
 
 class GradeCounts(NamedTuple):
@@ -56,6 +105,10 @@ def count_grades(assignments: Sequence[Assignment]) -> dict[int, GradeCounts]:
     return counts
 
 
+def _students_with(condition: Expression) -> Function:
+    return fn.COUNT(NodeList((SQL("DISTINCT"), Case(None, [(condition, Submission.student)]))))
+
+
 @lru_cache(maxsize=8)
 def _counts_in(past_term: int) -> CompiledSelect[GradeVersion]:
     """By the numbers of assignments."""
@@ -63,8 +116,8 @@ def _counts_in(past_term: int) -> CompiledSelect[GradeVersion]:
     return CompiledSelect(
         GradeVersion.select(
             Submission.assignment,
-            fn.SUM(GradeVersion.excused == 0),
-            fn.SUM(GradeVersion.released_ms.is_null()),
+            _students_with(GradeVersion.excused == 0),
+            _students_with(GradeVersion.released_ms.is_null()),
         )
         .join(Submission)
         .where(Submission.assignment.in_(LIST_PARAMETER) & of_class)

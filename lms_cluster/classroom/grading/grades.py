@@ -10,14 +10,16 @@ from peewee import fn
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import (
     assignment_item,
-    due_ms_for,
     existing_assignment,
     existing_student,
+)
+from lms_cluster.classroom.assignments.due_dates import (
+    due_dates,
     late_policy,
 )
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.files import all_attached, file_message
-from lms_cluster.classroom.grading.grade_versions import is_newest, is_superseded
+from lms_cluster.classroom.grading.grade_versions import is_newest, is_superseded, outdone_attempts
 from lms_cluster.classroom.names import shown_name, shown_names
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.people.accounts import class_list
@@ -30,6 +32,7 @@ from lms_cluster.classroom.submissions.submissions import (
     record_submission,
     with_same_work,
 )
+from lms_cluster.classroom.syllabus.late_days import lateness_of
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import LmsError, invalid_field, lms_error, violation
@@ -115,7 +118,7 @@ def find_grades(search: Search) -> list[lms.Item]:
     numbers = sorted({row.submission.assignment_id for row in rows})
     assignments = {each.number: each for each in Assignment.select().where(Assignment.number.in_(numbers))}
     names = shown_names([*(row.submission.student_id for row in rows), *(row.grader_id for row in rows)])
-    return [
+    items = [
         grade_item(
             row,
             row.submission,
@@ -126,6 +129,11 @@ def find_grades(search: Search) -> list[lms.Item]:
         )
         for row in rows
     ]
+    of_best = [row.submission for row in rows if assignments[row.submission.assignment_id].best_attempt]
+    outdone = outdone_attempts(of_best, released=search.own)
+    for row, item in zip(rows, items, strict=True):
+        item.grade.outdone = row.submission_id in outdone
+    return items
 
 
 @dataclass(frozen=True, slots=True)
@@ -141,6 +149,7 @@ class Marks:
     deducted_hundredths: int = 0
     excused: bool = False
     """There are neither points nor a penalty."""
+    late_days: int = 0
 
 
 @dataclass(frozen=True, slots=True)
@@ -153,12 +162,11 @@ def marks_now(earned: int, submission: Submission, context: ApplyContext, grader
     """The late penalty depends on the current due date. `grader`: a username; by default the author of the
     command."""
     assignment = submission.assignment
-    policy = late_policy(assignment)
-    due_ms = due_ms_for(assignment, submission.student_id)
-    late_percent = policy.percent_lost(submission.submitted_ms, due_ms)
-    deducted_hundredths = policy.deducted_hundredths(earned, assignment.maximum, late_percent)
+    student = submission.student_id
+    lateness = lateness_of(assignment, student, due_dates(assignment, student), submission.submitted_ms)
+    deducted = late_policy(assignment).deducted_hundredths(earned, assignment.maximum, lateness.percent)
     grader = grader or context.author.username
-    return Marks(earned, grader, context.now_ms, late_percent, deducted_hundredths)
+    return Marks(earned, grader, context.now_ms, lateness.percent, deducted, late_days=lateness.late_days)
 
 
 def marks_of(version: GradeVersion) -> Marks:
@@ -169,6 +177,7 @@ def marks_of(version: GradeVersion) -> Marks:
         version.late_percent,
         version.deducted_hundredths,
         version.excused,
+        version.late_days,
     )
 
 
@@ -209,11 +218,11 @@ def grade_changed(submission: Submission, newest: GradeVersion | None, based_on:
 
 
 def require_newest_attempt(submission: Submission) -> None:
-    """Raises LmsError SUBMISSION_HELD, EARLIER_ATTEMPT."""
+    """Unless the best attempt counts. Raises LmsError SUBMISSION_HELD, EARLIER_ATTEMPT."""
     if submission.is_held:
         raise lms_error("SUBMISSION_HELD", submission=ids.SUBMISSION.id(submission.number))
     newest = newest_submission(submission.assignment, submission.student_id)
-    if newest is not None and newest != submission:
+    if newest is not None and newest != submission and not submission.assignment.best_attempt:
         old, new = ids.SUBMISSION.id(submission.number), ids.SUBMISSION.id(newest.number)
         raise lms_error("EARLIER_ATTEMPT", submission=old, newest=new)
 
@@ -233,6 +242,7 @@ def write_draft(
         graded_ms=marks.graded_ms,
         deducted_hundredths=marks.deducted_hundredths,
         late_percent=marks.late_percent,
+        late_days=marks.late_days,
     )
     for place, score in scores:
         RubricScore.create(
@@ -275,7 +285,7 @@ def release_grade(
     roles=STAFF,
     action="grade",
     label="a submission is graded",
-    lateness=True,
+    moves_late_days=True,
     new_fields={
         "PostRequest.exact_grade": 8,
         "RubricScore.hundredths": 8,
@@ -395,6 +405,7 @@ def _joined_feedback(old: Feedback, new: Feedback) -> Feedback:
     assistants=lms.PERMISSION_RELEASE,
     action="release grades",
     label="grades are released",
+    moves_late_days=True,
     new_fields={"NewRelease.team": 9, "NewRelease.sections": 9},
 )
 def release(data: lms.NewRelease, context: ApplyContext) -> lms.PostResponse:
@@ -461,7 +472,8 @@ def _release_for_partners(submission: Submission, context: ApplyContext) -> int:
     for partner in with_same_work(submission):
         draft = newest_version(partner)
         is_newest_attempt = newest_submission(submission.assignment, partner.student_id) == partner
-        if draft is not None and draft.released_ms is None and is_newest_attempt:
+        can_count = is_newest_attempt or submission.assignment.best_attempt
+        if draft is not None and draft.released_ms is None and can_count:
             release_grade(draft, partner, context)
             released += 1
     return released
@@ -478,7 +490,7 @@ def _require_newest_graded(submission: Submission) -> None:
         )
         .scalar()
     )
-    if newest_graded != submission.number:
+    if newest_graded != submission.number and not submission.assignment.best_attempt:
         old, new = ids.SUBMISSION.id(submission.number), ids.SUBMISSION.id(newest_graded)
         raise lms_error("GRADE_SUPERSEDED", submission=old, newest=new)
 
@@ -518,6 +530,7 @@ def grade_item(
         released_at=None if row.released_ms is None else timestamp(row.released_ms),
         deducted_hundredths=row.deducted_hundredths,
         late_percent=row.late_percent,
+        late_days=row.late_days,
         rubric=details.rubric,
         files=details.files,
         withdrawn=assignment.withdrawn_ms is not None,

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.grading.grade_versions import counting, grades_by_work
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.permissions import STAFF, STUDENT
@@ -18,7 +19,7 @@ from protos import lms_pb2 as lms
 from protos.limits import REGRADE_REASON_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment
-from storage.state.models.grading import GradeVersion, Regrade, RegradeMessage
+from storage.state.models.grading import Regrade, RegradeMessage
 from storage.state.models.people import User
 from storage.state.models.submissions import Submission
 
@@ -57,7 +58,7 @@ def messages_of(regrades: Sequence[int]) -> Mapping[int, list[lms.RegradeMessage
     label="a student asks for a regrade",
 )
 def request_regrade(data: lms.NewRegrade, context: ApplyContext) -> lms.PostResponse:
-    """Refers to the newest attempt with a released grade. A further message joins an open request."""
+    """Refers to the attempt whose released grade counts. A further message joins an open request."""
     assignment = existing_assignment(data.assignment_id)
     if assignment.past_term:
         raise lms_error("PAST_TERM", item=data.assignment_id)
@@ -118,21 +119,10 @@ def _open_request(assignment: Assignment, student: str) -> Regrade | None:
 
 def _graded_submission(assignment: Assignment, student: str) -> Submission:
     """Raises LmsError NO_RELEASED_GRADE."""
-    submission: Submission | None = (
-        Submission.select()
-        .join(GradeVersion)
-        .where(
-            (Submission.assignment == assignment.number)
-            & (Submission.student == student)
-            & GradeVersion.released_ms.is_null(False)
-        )
-        .order_by(Submission.attempt.desc())
-        .first()
-    )
-    if submission is None:
-        id_ = ids.ASSIGNMENT.id(assignment.number)
-        raise lms_error("NO_RELEASED_GRADE", assignment=id_)
-    return submission
+    own = (Submission.assignment == assignment.number) & (Submission.student == student)
+    for attempts in grades_by_work(own, released=True):
+        return Submission.get_by_id(counting(attempts, best=assignment.best_attempt).submission_id)
+    raise lms_error("NO_RELEASED_GRADE", assignment=ids.ASSIGNMENT.id(assignment.number))
 
 
 def _add_message(regrade: Regrade, text: str, context: ApplyContext) -> None:

@@ -68,6 +68,7 @@ def rename_user(data: lms.NewName, context: ApplyContext) -> lms.PostResponse:
     roles=ADMINISTRATOR,
     action="import users",
     label="users are imported",
+    moves_late_days=True,
     new_fields={"NewRoster.renames": 9, "RosterRow.sections": 9},
 )
 def rename_and_import(data: lms.NewRoster, context: ApplyContext) -> lms.PostResponse:

@@ -37,6 +37,7 @@ def put_into_sections(username: str, sections: Sequence[str], context: ApplyCont
     roles=INSTRUCTOR | ADMINISTRATOR,
     action="put people into sections",
     label="sections are set",
+    moves_late_days=True,
     since=9,
 )
 def set_sections(data: lms.NewSections, context: ApplyContext) -> lms.PostResponse:

@@ -16,7 +16,7 @@ from itertools import islice, product
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignment_versions import rubrics_of
-from lms_cluster.classroom.assignments.assignments import DueDates, Extensions
+from lms_cluster.classroom.assignments.due_dates import DueDates, Extensions
 from lms_cluster.classroom.permissions import Principal
 from lms_cluster.classroom.points import points_text
 from lms_cluster.classroom.questions.logistics_questions import (
@@ -26,9 +26,11 @@ from lms_cluster.classroom.questions.logistics_questions import (
     parse_question,
 )
 from lms_cluster.classroom.questions.tutoring import LOGISTICS_MODEL, logistics_faq, tutor_policy
+from lms_cluster.classroom.syllabus.late_days import LateDays
 from lms_cluster.classroom.times import utc, written
 from lms_cluster.errors import translatable
 from protos import lms_pb2 as lms
+from protos.limits import LATE_DAYS_MAX
 from storage.state.models.assignments import Assignment
 from storage.state.models.course import Announcement
 from storage.state.models.questions import KnownAnswer, Query
@@ -209,6 +211,7 @@ class LogisticsAnswers:
             handed_in = Submission.select(Submission.assignment)
             handed_in = handed_in.where((Submission.student == self._student) & (Submission.attempt > 0))
             attempts = Counter(number for (number,) in handed_in.tuples().iterator())
+        late_days = LateDays(self._past_term, [] if self._student is None else [self._student])
         return [
             AssignmentFacts(
                 row,
@@ -216,6 +219,8 @@ class LogisticsAnswers:
                 self._now_ms,
                 dates[row.number],
                 None if attempts is None else attempts[row.number],
+                late_days,
+                self._student,
             )
             for row in rows
         ]
@@ -312,8 +317,10 @@ class AssignmentFacts:
     now_ms: int
     dates: DueDates
     """For the reading student, or for everybody."""
-    attempts_used: int | None = None
+    attempts_used: int | None
     """By the reading student; None for everybody."""
+    late_days: LateDays
+    student: str | None
 
     @property
     def has_opened(self) -> bool:
@@ -325,9 +332,9 @@ class AssignmentFacts:
         optional = {
             Fact.LATE: row.cutoff_ms is not None or row.late_percent > 0,
             Fact.RUBRIC: bool(self.rubric),
-            Fact.ATTEMPTS: row.attempts_max > 0,
+            Fact.ATTEMPTS: row.attempts_max > 0 or row.best_attempt,
         }
-        return optional.get(fact, True)
+        return optional.get(fact, True) or (row.on_paper and fact is not Fact.RUBRIC)
 
     def sentences(self, facts: Iterable[Fact]) -> list[lms.Text]:
         """Before the assignment opens, only the opening time."""
@@ -341,6 +348,8 @@ class AssignmentFacts:
             Fact.RUBRIC: self._rubric,
             Fact.ATTEMPTS: self._attempts,
         }
+        if self.assignment.on_paper:
+            by_fact |= dict.fromkeys((Fact.OPEN, Fact.DUE, Fact.LATE, Fact.ATTEMPTS), self._on_paper)
         found = [sentence for fact in facts for sentence in by_fact[fact]()]
         return list({sentence.english: sentence for sentence in found}.values())
 
@@ -348,6 +357,10 @@ class AssignmentFacts:
         """One sentence a line, the first with the title."""
         lines = "\n".join(sentence.english for sentence in self.sentences(facts))
         return f"“{self.assignment.title}”{lines.removeprefix('It')}"
+
+    def _on_paper(self) -> Iterator[lms.Text]:
+        reason = "TAKES_PLACE" if self.now_ms <= self.dates.due_ms else "TOOK_PLACE"
+        yield translatable(reason, when=utc(self.dates.due_ms))
 
     def _open(self) -> Iterator[lms.Text]:
         if self.dates.cutoff_ms is not None and self.dates.cutoff_ms < self.now_ms:
@@ -391,6 +404,18 @@ class AssignmentFacts:
             yield translatable("PENALTY_HOURS", percent=percent, count=minutes // 60)
         if minimum:
             yield translatable("PENALTY_MINIMUM", minimum=minimum)
+        if self.late_days.budget.days:
+            yield self._late_days()
+
+    def _late_days(self) -> lms.Text:
+        limit = self.late_days.limit(self.assignment)
+        if limit == 0:
+            return translatable("NO_LATE_DAYS_HERE")
+        if self.student is not None:
+            return translatable(
+                "LATE_DAYS_USABLE", count=self.late_days.usable(self.assignment, self.student)
+            )
+        return translatable("LATE_DAYS_FIRST", count=min(self.late_days.budget.days, limit or LATE_DAYS_MAX))
 
     def _points(self) -> Iterator[lms.Text]:
         points = points_text(self.assignment.maximum)
@@ -404,6 +429,10 @@ class AssignmentFacts:
         most = self.dates.attempts_max or self.assignment.attempts_max
         if most == 1:
             yield translatable("ONE_ATTEMPT")
+        elif self.assignment.best_attempt:
+            yield (
+                translatable("BEST_OF_ATTEMPTS", count=most) if most else translatable("BEST_OF_ANY_ATTEMPTS")
+            )
         else:
             yield translatable("ATTEMPTS", count=most) if most else translatable("ANY_ATTEMPTS")
         if most and self.attempts_used is not None:

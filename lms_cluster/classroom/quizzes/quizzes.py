@@ -13,14 +13,8 @@ from peewee import fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignment_versions import earlier_version
-from lms_cluster.classroom.assignments.assignments import (
-    Extensions,
-    due_dates,
-    existing_assignment,
-    late_policy,
-    lateness_at,
-    require_changeable,
-)
+from lms_cluster.classroom.assignments.assignments import existing_assignment, require_changeable
+from lms_cluster.classroom.assignments.due_dates import Extensions, due_dates, late_policy
 from lms_cluster.classroom.context import FAIR_POINTS_VERSION, ApplyContext, Search, without_index
 from lms_cluster.classroom.course.audit import record_action
 from lms_cluster.classroom.grading.grades import (
@@ -56,6 +50,7 @@ from lms_cluster.classroom.submissions.submissions import (
     require_open,
     submission_item,
 )
+from lms_cluster.classroom.syllabus.late_days import lateness_of
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
@@ -265,7 +260,8 @@ def _improves_grade(assignment: Assignment, quiz: lms.NewQuiz, answers: Sequence
     if grade is None:
         return True
     earned = _total(quiz, {row.question: row.answer for row in answers})
-    percent = lateness_at(assignment, due_dates(assignment, last.student_id), last.answered_ms).percent
+    dates = due_dates(assignment, last.student_id)
+    percent = lateness_of(assignment, last.student_id, dates, last.answered_ms).percent
     score = earned - late_policy(assignment).deducted_hundredths(earned, assignment.maximum, percent)
     return not grade.excused and score > grade.score
 

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.assignments.assignments import due_dates, require_not_withdrawn
+from lms_cluster.classroom.assignments.assignments import require_not_withdrawn
+from lms_cluster.classroom.assignments.due_dates import due_dates
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.grading.grade_recalculation import recalculate_grades_of
 from lms_cluster.classroom.grading.grades import existing_submission
@@ -18,6 +19,7 @@ from lms_cluster.classroom.submissions.submissions import (
     later_attempt,
     with_same_work,
 )
+from lms_cluster.classroom.syllabus.late_days import LateDays
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from storage.state.events import Audience
@@ -31,7 +33,7 @@ from storage.state.models.submissions import Submission
     assistants=lms.PERMISSION_EXTENSIONS,
     action="accept the time at which work was sent",
     label="the time at which work was sent is accepted",
-    lateness=True,
+    moves_late_days=True,
     since=9,
 )
 def accept_sent_time(data: lms.NewSentTimeAcceptance, context: ApplyContext) -> lms.PostResponse:
@@ -39,8 +41,9 @@ def accept_sent_time(data: lms.NewSentTimeAcceptance, context: ApplyContext) -> 
     named = existing_submission(data.submission_id)
     require_not_withdrawn(named.assignment)
     team = [row for row in with_same_work(named) if row.sent_ms and not row.arrived_ms]
+    days = LateDays(named.assignment.past_term, [row.student_id for row in team])
     if named not in team or all(
-        if_accepted(row, due_dates(row.assignment, row.student_id)) is None for row in team
+        if_accepted(row, due_dates(row.assignment, row.student_id), days) is None for row in team
     ):
         raise lms_error("NOT_SENT_EARLIER", submission=data.submission_id)
     if (later := later_attempt(named)) is not None:

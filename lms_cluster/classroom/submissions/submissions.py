@@ -16,14 +16,11 @@ from peewee import Expression, Function, ModelSelect, fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import (
-    DueDates,
-    Extensions,
-    due_dates,
     existing_assignment,
-    lateness_at,
     require_changeable,
     require_not_withdrawn,
 )
+from lms_cluster.classroom.assignments.due_dates import DueDates, Extensions, due_dates
 from lms_cluster.classroom.context import ApplyContext, Row, Search, without_index
 from lms_cluster.classroom.files import all_attached, files_of
 from lms_cluster.classroom.names import shown_name
@@ -31,6 +28,7 @@ from lms_cluster.classroom.operations import COLLECTIONS, ItemFiles, collection
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.permissions import STAFF, STUDENT
 from lms_cluster.classroom.quizzes.quiz_questions import quizzes_of
+from lms_cluster.classroom.syllabus.late_days import LateDays, LateDaysByTerm
 from lms_cluster.classroom.times import instant_ms, timestamp, utc
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import LmsError, lms_error
@@ -109,13 +107,16 @@ def submit(data: lms.NewSubmission, context: ApplyContext) -> lms.PostResponse:
     require_changeable(assignment)
     if quizzes_of([assignment.number]):
         raise lms_error("IS_QUIZ", assignment=ids.ASSIGNMENT.id(assignment.number))
+    if assignment.on_paper:
+        raise lms_error("ON_PAPER", assignment=ids.ASSIGNMENT.id(assignment.number))
     student = context.author.username
     dates = due_dates(assignment, student)
     attempt = 1 + attempt_count(assignment, student)
     sent_ms = _sent_ms(data, assignment, context.now_ms)
     held = bool(sent_ms) and not dates.is_closed(sent_ms) and dates.is_closed(context.now_ms)
     require_open(assignment, dates, attempt, sent_ms if held else context.now_ms)
-    lateness = lateness_at(assignment, dates, context.now_ms)
+    days = LateDays(assignment.past_term, [student])
+    lateness = days.lateness(assignment, student, dates, context.now_ms)
     if held:
         attempt = _next_held(assignment, student)
     elif data.HasField("shown"):
@@ -137,7 +138,11 @@ def submit(data: lms.NewSubmission, context: ApplyContext) -> lms.PostResponse:
     id_ = ids.SUBMISSION.id(submission.number)
     context.notify(lms.EVENT_KIND_SUBMISSION_RECEIVED, id_, Audience.INSTRUCTORS, student)
     status = SubmissionStatus(
-        lateness.late, lateness.percent, receipt=receipt, if_accepted=if_accepted(submission, dates)
+        lateness.late,
+        lateness.percent,
+        receipt=receipt,
+        if_accepted=if_accepted(submission, dates, days),
+        late_days=lateness.late_days,
     )
     return context.accepted(submission_item(submission, shown_name(context.author), files, status))
 
@@ -156,12 +161,13 @@ def _next_held(assignment: Assignment, student: str) -> int:
     return min(0, int(Submission.select(fn.MIN(Submission.attempt)).where(own).scalar() or 0)) - 1
 
 
-def if_accepted(row: Submission, dates: DueDates) -> lms.Lateness | None:
+def if_accepted(row: Submission, dates: DueDates, days: LateDays) -> lms.Lateness | None:
     """The lateness at the time of sending. None if accepting that time would change nothing."""
     if not row.sent_ms or row.arrived_ms:
         return None
-    then = lateness_at(row.assignment, dates, row.sent_ms)
-    return then if row.is_held or then != lateness_at(row.assignment, dates, row.submitted_ms) else None
+    then = days.lateness(row.assignment, row.student_id, dates, row.sent_ms)
+    now = days.lateness(row.assignment, row.student_id, dates, row.submitted_ms)
+    return then if row.is_held or then != now else None
 
 
 def create_submission(
@@ -236,7 +242,9 @@ def require_open(assignment: Assignment, dates: DueDates, attempt: int, now_ms: 
 
 def _require_as_shown(assignment: Assignment, lateness: lms.Lateness, shown: lms.Lateness) -> None:
     """Raises LmsError LATER_THAN_SHOWN: the new attempt would replace one that may have been on time."""
-    if (lateness.late and not shown.late) or lateness.percent > shown.percent:
+    # Clients that do not know late days show none.
+    takes_more_days = 0 < shown.late_days < lateness.late_days
+    if (lateness.late and not shown.late) or lateness.percent > shown.percent or takes_more_days:
         id_ = ids.ASSIGNMENT.id(assignment.number)
         raise lms_error("LATER_THAN_SHOWN", assignment=id_)
 
@@ -408,14 +416,17 @@ def _statuses(rows: Sequence[Submission], own: bool) -> dict[int, SubmissionStat
     receipts = {receipt.submission_id: receipt for receipt in _receipts.rows(numbers)}
     extensions = Extensions({row.assignment_id for row in rows})
     same, teams = same_files(rows, own), members_of(rows)
+    late_days = LateDaysByTerm({row.student_id for row in rows})
     statuses = {}
     for row in rows:
         dates = extensions.dates(row.assignment, row.student_id)
-        lateness = lateness_at(row.assignment, dates, row.submitted_ms)
+        days = late_days[row.assignment.past_term]
+        lateness = days.lateness(row.assignment, row.student_id, dates, row.submitted_ms)
         statuses[row.number] = SubmissionStatus(
             late=lateness.late,
             late_percent=lateness.percent,
-            if_accepted=if_accepted(row, dates),
+            late_days=lateness.late_days,
+            if_accepted=if_accepted(row, dates, days),
             graded=row.number in graded,
             receipt=receipts.get(row.number),
             same_files_as=same[row.number],
@@ -425,8 +436,8 @@ def _statuses(rows: Sequence[Submission], own: bool) -> dict[int, SubmissionStat
 
 
 def _matching(search: Search) -> ModelSelect[Submission]:
-    """`pending`: newest attempts without a grade; for students, without a released one. Without those of
-    withdrawn assignments. Recorded submissions are found only by their id."""
+    """`pending`: attempts that can count and have no grade, for students no released one. Without those
+    of withdrawn assignments. Recorded submissions are found only by their id."""
     query = of_students(_joined(), search)
     if search.filter.sent_earlier:
         query = query.where(Submission.number.in_(_sent_earlier(search.matching(query, Submission.number))))
@@ -444,10 +455,14 @@ def _sent_earlier(query: ModelSelect[Submission]) -> list[int]:
     open_claim = (Submission.sent_ms > 0) & (Submission.arrived_ms == 0) & Assignment.withdrawn_ms.is_null()
     rows = list(query.where(open_claim & (Submission.submitted_ms > Assignment.due_ms)))
     extensions = Extensions({row.assignment_id for row in rows})
+    late_days = LateDaysByTerm({row.student_id for row in rows})
     return [
         row.number
         for row in rows
-        if if_accepted(row, extensions.dates(row.assignment, row.student_id)) is not None
+        if if_accepted(
+            row, extensions.dates(row.assignment, row.student_id), late_days[row.assignment.past_term]
+        )
+        is not None
         and later_attempt(row) is None
     ]
 
@@ -455,7 +470,7 @@ def _sent_earlier(query: ModelSelect[Submission]) -> list[int]:
 def later_attempt(row: Submission) -> Submission | None:
     """The student's newest attempt, if it replaces this work."""
     newest = newest_submission(row.assignment, row.student_id)
-    if newest is None or newest == row:
+    if newest is None or newest == row or (row.assignment.best_attempt and not row.is_held):
         return None
     return None if row.is_held and (newest.sent_ms or newest.submitted_ms) <= row.sent_ms else newest
 
@@ -470,7 +485,8 @@ def awaits_grade(released_only: bool = False) -> Expression:
     is_later = (later.assignment == Submission.assignment) & (later.student == Submission.student)
     is_later &= (without_index(later.number) > Submission.number) & (without_index(later.attempt) >= 0)
     graded = _graded(released_only).where(GradeVersion.submission == Submission.number)
-    condition: Expression = ~fn.EXISTS(graded) & ~fn.EXISTS(later.select(later.number).where(is_later))
+    condition: Expression = ~fn.EXISTS(graded)
+    condition &= Assignment.best_attempt | ~fn.EXISTS(later.select(later.number).where(is_later))
     condition &= without_index(Submission.attempt) >= 0
     return condition & Assignment.withdrawn_ms.is_null()
 
@@ -530,6 +546,7 @@ class SubmissionStatus:
     """Numbers of submissions."""
     team: Sequence[lms.TeamMember] = ()
     if_accepted: lms.Lateness | None = None
+    late_days: int = 0
 
 
 def submission_item(
@@ -547,6 +564,7 @@ def submission_item(
         graded=status.graded,
         same_files_as=[ids.SUBMISSION.id(number) for number in status.same_files_as],
         late_percent=status.late_percent,
+        late_days=status.late_days,
         team=status.team,
         recorded=not row.attempt,
         sent_at=timestamp(row.sent_ms) if row.sent_ms else None,

@@ -7,12 +7,8 @@ from collections.abc import Mapping, Sequence
 from peewee import fn
 
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.assignments.assignments import (
-    due_dates,
-    due_ms_for,
-    existing_assignment,
-    lateness_at,
-)
+from lms_cluster.classroom.assignments.assignments import existing_assignment
+from lms_cluster.classroom.assignments.due_dates import due_dates, due_ms_for, lateness_at
 from lms_cluster.classroom.context import TEAM_RULES_VERSION, ApplyContext, without_index
 from lms_cluster.classroom.grading.grades import existing_submission, grade
 from lms_cluster.classroom.operations import command
@@ -87,7 +83,12 @@ def gets_new_work(assignment: Assignment, member: str, author: str, time_ms: int
     action="submit",
     label="{author} hands in {assignment_id}",
     lateness=True,
-    new_fields={"PostRequest.team_submission": 8, "NewSubmission.members": 8, "NewSubmission.sent_at": 9},
+    new_fields={
+        "PostRequest.team_submission": 8,
+        "NewSubmission.members": 8,
+        "NewSubmission.sent_at": 9,
+        "Lateness.late_days": 9,
+    },
     optional="sent_at",
 )
 def submit_for_team(data: lms.NewSubmission, context: ApplyContext) -> lms.PostResponse:
@@ -155,7 +156,7 @@ def _belongs_to(work: Submission, members: Sequence[str]) -> bool:
     roles=STAFF,
     action="grade teams",
     label="a team is graded",
-    lateness=True,
+    moves_late_days=True,
     since=8,
 )
 def grade_team(data: lms.NewTeamGrade, context: ApplyContext) -> lms.PostResponse:
@@ -187,5 +188,7 @@ def _replaced_versions(data: lms.NewTeamGrade, submission: Submission) -> Mappin
     newest = Submission.select(fn.MAX(Submission.number)).group_by(Submission.student)
     newest = newest.where((Submission.assignment == submission.assignment_id) & (Submission.attempt >= 0))
     numbers = {submission.number, *(number for (number,) in newest.tuples().iterator())}
+    if submission.assignment.best_attempt:
+        numbers = {row.number for row in with_same_work(submission)}
     current = [ids.SUBMISSION.id(number) for number in sorted(numbers)]
     return {id_: 0 for id_ in current if id_ in members}

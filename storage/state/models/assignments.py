@@ -6,6 +6,7 @@ from peewee import (
     AutoField,
     BigIntegerField,
     BlobField,
+    BooleanField,
     CompositeKey,
     ForeignKeyField,
     IntegerField,
@@ -46,6 +47,12 @@ class Assignment(BaseModel):
     """Students can form teams of up to this size. 0 or 1: they cannot."""
     hundredths = since(8, IntegerField(default=0))
     """In addition to `points`. Only a quiz has them."""
+    on_paper = since(8, BooleanField(default=False))
+    """It takes place at `due_ms`, and accepts no work."""
+    best_attempt = since(8, BooleanField(default=False))
+    """The attempt with the highest score counts, instead of the newest."""
+    late_days_max = since(8, IntegerField(null=True))
+    """The most late days that a student can spend on it. Null: as the course's rules say."""
 
     @property
     def maximum(self) -> int:

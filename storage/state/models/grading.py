@@ -33,6 +33,8 @@ class GradeVersion(BaseModel):
     """0 to 99."""
     excused = since(7, BooleanField(default=False))
     """There are no points."""
+    late_days = since(8, IntegerField(default=0))
+    """The free late days with which the late penalty was calculated."""
 
     @property
     def earned(self) -> int:

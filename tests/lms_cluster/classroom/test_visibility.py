@@ -12,11 +12,14 @@ from protos.lms_pb2 import (
     KIND_ACCOUNT,
     KIND_ANNOUNCEMENT,
     KIND_ASSIGNMENT,
+    KIND_BEHIND,
+    KIND_COURSE_RULES,
     KIND_EXTENSION,
     KIND_FAQ,
     KIND_GAP,
     KIND_GRADE,
     KIND_GRADE_WEIGHTS,
+    KIND_LATE_DAYS,
     KIND_MATERIAL,
     KIND_PROGRESS,
     KIND_QUERY,
@@ -62,8 +65,19 @@ EVERYTHING: dict[int, list[str]] = {
     KIND_TEAM: ["T1"],
     KIND_TERM: [],
     KIND_GAP: [],
+    KIND_COURSE_RULES: ["rules"],
+    KIND_LATE_DAYS: ["ann", "bob"],
+    KIND_BEHIND: [],
 }
-OPEN = (KIND_MATERIAL, KIND_ASSIGNMENT, KIND_ANNOUNCEMENT, KIND_FAQ, KIND_TUTORING, KIND_GRADE_WEIGHTS)
+OPEN = (
+    KIND_MATERIAL,
+    KIND_ASSIGNMENT,
+    KIND_ANNOUNCEMENT,
+    KIND_FAQ,
+    KIND_TUTORING,
+    KIND_GRADE_WEIGHTS,
+    KIND_COURSE_RULES,
+)
 SEEN: dict[str, dict[int, list[str] | None]] = {
     "grace": {**EVERYTHING, KIND_ACCOUNT: ["grace"]},
     # Bob's grade is still a draft.
@@ -82,6 +96,8 @@ SEEN: dict[str, dict[int, list[str] | None]] = {
         KIND_QUIZ: [],
         KIND_TERM: [],
         KIND_ACCOUNT: ["ann"],
+        KIND_LATE_DAYS: ["ann"],
+        KIND_BEHIND: REFUSED,
     },
     "bob": {
         **{kind: EVERYTHING[kind] for kind in OPEN},
@@ -98,6 +114,8 @@ SEEN: dict[str, dict[int, list[str] | None]] = {
         KIND_QUIZ: [],
         KIND_TERM: [],
         KIND_ACCOUNT: ["bob"],
+        KIND_LATE_DAYS: ["bob"],
+        KIND_BEHIND: REFUSED,
     },
     "root": {
         **{kind: EVERYTHING[kind] for kind in OPEN},
@@ -114,6 +132,8 @@ SEEN: dict[str, dict[int, list[str] | None]] = {
         KIND_QUIZ: REFUSED,
         KIND_TERM: [],
         KIND_ACCOUNT: ["root"],
+        KIND_LATE_DAYS: REFUSED,
+        KIND_BEHIND: REFUSED,
     },
 }
 
@@ -122,6 +142,7 @@ SEEN: dict[str, dict[int, list[str] | None]] = {
 def busy(course: Course) -> Course:
     course.material("Raft", "A leader is elected by a majority.")
     assignment = course.assignment()
+    course.accepted("grace", set_course_rules={"late_days": {"days": 3}})
     course.announcement()
     course.grade(course.submission("ann", assignment))
     course.release(assignment)

@@ -100,7 +100,8 @@ def test_everything_that_is_set_can_be_changed(course: Course) -> None:
         "files": [file],
     }
     # test_quizzes.py changes the questions of a quiz.
-    assert {*changed, "quiz", "hundredths"} == set(NewAssignment.DESCRIPTOR.fields_by_name)
+    tested_elsewhere = {"quiz", "hundredths", "on_paper", "best_attempt", "late_days_max"}
+    assert {*changed, *tested_elsewhere} == set(NewAssignment.DESCRIPTOR.fields_by_name)
     item = change(course, **changed).item
     assert item.assignment.changes[0].fields == list(changed)
     assert content(course) == NewAssignment(**changed)

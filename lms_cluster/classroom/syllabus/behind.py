@@ -1,0 +1,131 @@
+"""Who is falling behind: students with missing work, a low total, or no recent activity."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from peewee import fn
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.assignments.due_dates import Extensions
+from lms_cluster.classroom.context import Search
+from lms_cluster.classroom.gradebook.course_total import (
+    Result,
+    course_total,
+    extra_credit_assignments,
+    grade_groups,
+)
+from lms_cluster.classroom.gradebook.statistics import results_of
+from lms_cluster.classroom.names import shown_name
+from lms_cluster.classroom.operations import collection
+from lms_cluster.classroom.people.accounts import is_in_class
+from lms_cluster.classroom.permissions import STAFF
+from lms_cluster.classroom.quizzes.quiz_questions import quizzes_of
+from lms_cluster.classroom.times import DAY_MS, timestamp
+from protos import lms_pb2 as lms
+from protos.limits import LOW_TOTAL_PERCENT, QUIET_DAYS
+from storage.state.models.assignments import Assignment
+from storage.state.models.materials import Reading
+from storage.state.models.people import Session, User
+from storage.state.models.quizzes import QuizAnswer
+from storage.state.models.submissions import Submission
+
+STUDENTS_AT_ONCE = 250
+
+
+@collection(
+    lms.KIND_BEHIND,
+    noun="student",
+    see_all=STAFF,
+    action="see who is falling behind",
+    filters=["below_percent", "quiet_days", "sections"],
+)
+def find_behind(search: Search) -> list[lms.Item]:
+    """Looks at the class in parts, until the page is full."""
+    query = search.in_sections(User.select().where(is_in_class(search.past_term)), User.username)
+    query = search.matching(query, User.username).order_by(User.username)
+    students = list(query if search.after is None else query.where(User.username > search.after))
+    found: list[lms.Item] = []
+    for start in range(0, len(students), STUDENTS_AT_ONCE):
+        found += _behind(students[start : start + STUDENTS_AT_ONCE], search)
+        if len(found) >= search.limit:
+            break
+    return found[: search.limit]
+
+
+def _behind(students: Sequence[User], search: Search) -> list[lms.Item]:
+    usernames = [student.username for student in students]
+    below = search.filter.below_percent if search.filter.HasField("below_percent") else LOW_TOTAL_PERCENT
+    quiet_since_ms = search.now_ms - (search.filter.quiet_days or QUIET_DAYS) * DAY_MS
+    results = results_of(usernames, search.past_term, with_drafts=True)
+    groups, optional = grade_groups(search.past_term), extra_credit_assignments(search.past_term)
+    missing, active = _missing(results, optional, search), _last_active_ms(usernames)
+    items = []
+    for student in students:
+        name = student.username
+        percent = _percent(groups, results[name], optional)
+        data = lms.Behind(
+            student=name,
+            student_name=shown_name(student),
+            missing=missing[name],
+            percent_hundredths=percent,
+            low=percent is not None and percent < 100 * below,
+            active_at=timestamp(active[name]) if name in active else None,
+            quiet=not search.past_term and active.get(name, student.created_ms) < quiet_since_ms,
+        )
+        if data.missing or data.low or data.quiet:
+            items.append(lms.Item(id=name, behind=data))
+    return items
+
+
+def _percent(
+    groups: Sequence[lms.GradeGroup], results: Mapping[int, Result], optional: Mapping[int, int]
+) -> int | None:
+    """In hundredths of a percent. Without a course total, every point counts the same."""
+    every = [lms.GradeGroup(weight=100, assignment_ids=map(ids.ASSIGNMENT.id, results))]
+    total = course_total(groups or every, results, extra_credit=optional)
+    return total.percent_hundredths if total.HasField("percent_hundredths") else None
+
+
+def _missing(
+    results: Mapping[str, Mapping[int, Result]], optional: Mapping[int, int], search: Search
+) -> dict[str, list[str]]:
+    """Titles by username, for the students of `results`. Work with a recorded 0 stays missing."""
+    past = Assignment.select().where(
+        (Assignment.past_term == search.past_term)
+        & Assignment.withdrawn_ms.is_null()
+        & ~Assignment.on_paper
+        & (Assignment.due_ms < search.now_ms)
+    )
+    assignments = {row.number: row for row in past.order_by(Assignment.due_ms, Assignment.number)}
+    practice = {number for number, quiz in quizzes_of(list(assignments)).items() if quiz.practice}
+    work = Submission.select(Submission.assignment, Submission.student)
+    work = work.where(Submission.student.in_(list(results)) & (Submission.attempt > 0))
+    handed_in, extensions = set(work.tuples().iterator()), Extensions(assignments)
+
+    def is_missing(row: Assignment, student: str) -> bool:
+        result = results[student].get(row.number)
+        is_settled = (row.number, student) in handed_in or (result and (result.excused or result.earned))
+        return not is_settled and extensions.dates(row, student).is_late(search.now_ms)
+
+    required = [
+        row for number, row in assignments.items() if number not in practice and number not in optional
+    ]
+    return {student: [row.title for row in required if is_missing(row, student)] for student in results}
+
+
+def _last_active_ms(usernames: Sequence[str]) -> dict[str, int]:
+    """Without questions: the time of one would show who has asked it. Work that a partner has handed in is
+    no activity either."""
+    own_work = Submission.team_submission.is_null() & (Submission.attempt != 0)
+    latest: dict[str, int] = {}
+    for query, person, time_ms in (
+        (Session.select(), Session.user, Session.started_ms),
+        (Reading.select(), Reading.user, Reading.read_ms),
+        (QuizAnswer.select(), QuizAnswer.student, QuizAnswer.answered_ms),
+        (Submission.select().where(own_work), Submission.student, Submission.submitted_ms),
+    ):
+        rows = query.select(person, fn.MAX(time_ms)).where(person.in_(usernames)).group_by(person)
+        for username, ms in rows.tuples().iterator():
+            latest[username] = max(ms, latest.get(username, 0))
+    return latest

@@ -1,0 +1,158 @@
+"""Sets and shows the late days and letter grades of the course, and the late days of each student."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.assignments.assignments import existing_student
+from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.grading.grade_recalculation import follow_late_days
+from lms_cluster.classroom.names import shown_name
+from lms_cluster.classroom.operations import collection, command, event_items
+from lms_cluster.classroom.people.accounts import is_in_class
+from lms_cluster.classroom.permissions import EVERYONE, INSTRUCTOR, STAFF, STUDENT
+from lms_cluster.classroom.syllabus.late_days import LateDays
+from lms_cluster.classroom.syllabus.letters import check_scale
+from lms_cluster.classroom.syllabus.stored_rules import course_rules, store_rules
+from lms_cluster.classroom.validation import Fields
+from lms_cluster.errors import lms_error
+from protos import lms_pb2 as lms
+from protos.limits import LATE_DAYS_MAX
+from storage.state.events import Audience
+from storage.state.models.assignments import Assignment
+from storage.state.models.people import User
+from storage.state.models.syllabus import ExtraLateDays
+
+RULES_ID = "rules"
+"""The id of the only item."""
+
+
+@command(
+    "set_course_rules",
+    posted="course_rules",
+    roles=INSTRUCTOR,
+    assistants=lms.PERMISSION_ASSIGNMENTS,
+    action="set late days and letter grades",
+    label="the rules of the course are set",
+    lateness=True,
+    since=9,
+)
+def set_course_rules(data: lms.NewCourseRules, context: ApplyContext) -> lms.PostResponse:
+    """Nobody is notified of a part that stays the same."""
+    fields = Fields()
+    fields.points("late_days.days", data.late_days.days, LATE_DAYS_MAX)
+    fields.points("late_days.per_assignment", data.late_days.per_assignment, LATE_DAYS_MAX)
+    check_scale(data.letters, fields)
+    fields.done()
+    before = course_rules(0)
+    budget = data.late_days if data.HasField("late_days") else before.late_days
+    scale = data.letters if data.HasField("letters") else before.letters
+    rules = lms.CourseRules(
+        late_days=budget if budget.days else None, letters=scale if scale.letters else None
+    )
+    store_rules(rules)
+    response = context.accepted(lms.Item(id=RULES_ID, course_rules=rules))
+    author = context.author.username
+    if rules.letters != before.letters:
+        context.notify(lms.EVENT_KIND_LETTERS_CHANGED, RULES_ID, Audience.STUDENTS, author)
+    if rules.late_days != before.late_days:
+        context.notify(lms.EVENT_KIND_LATE_DAYS_CHANGED, RULES_ID, Audience.STUDENTS, author)
+        follow_late_days(response, context, had_budget=True)
+    response.effects.notified = rules != before
+    return response
+
+
+@collection(
+    lms.KIND_COURSE_RULES,
+    noun="rules",
+    see_all=EVERYONE,
+    events=[lms.EVENT_KIND_LATE_DAYS_CHANGED, lms.EVENT_KIND_LETTERS_CHANGED],
+)
+def find_course_rules(search: Search) -> list[lms.Item]:
+    wanted = search.keys is None or RULES_ID in search.keys
+    beyond = isinstance(search.after, str) and search.after >= RULES_ID
+    return (
+        [lms.Item(id=RULES_ID, course_rules=course_rules(search.past_term))] if wanted and not beyond else []
+    )
+
+
+@command(
+    "grant_late_days",
+    posted="extra_late_days",
+    roles=INSTRUCTOR,
+    assistants=lms.PERMISSION_EXTENSIONS,
+    action="give extra late days",
+    label="a student gets extra late days",
+    moves_late_days=True,
+    since=9,
+)
+def grant_late_days(data: lms.NewExtraLateDays, context: ApplyContext) -> lms.PostResponse:
+    student = existing_student(data.student)
+    fields = Fields()
+    fields.points("days", data.days, LATE_DAYS_MAX)
+    fields.done()
+    if not course_rules(0).late_days.days:
+        raise lms_error("NO_LATE_DAYS")
+    own = (ExtraLateDays.past_term == 0) & (ExtraLateDays.student == student.username)
+    ExtraLateDays.delete().where(own).execute()
+    if data.days:
+        ExtraLateDays.create(past_term=0, student=student.username, days=data.days)
+    context.notify(lms.EVENT_KIND_LATE_DAYS_GRANTED, RULES_ID, Audience.PERSON, student.username)
+    # As with extensions, administrators must not learn from the audit log who has got more time.
+    context.object = RULES_ID
+    return context.accepted(_items([student], 0)[0])
+
+
+@collection(
+    lms.KIND_LATE_DAYS,
+    noun="student",
+    see_all=STAFF,
+    see_own=STUDENT,
+    action="see late days",
+    filters=["sections", "student"],
+)
+def find_late_days(search: Search) -> list[lms.Item]:
+    query = User.select().where(is_in_class(search.past_term))
+    if search.own:
+        query = query.where(User.username == search.principal.username)
+    if search.filter.student:
+        query = query.where(User.username == search.filter.student)
+    return _items(
+        list(search.page(search.in_sections(query, User.username), User.username)), search.past_term
+    )
+
+
+@event_items(lms.EVENT_KIND_LATE_DAYS_GRANTED, of=lms.KIND_COURSE_RULES)
+def find_own_late_days(search: Search) -> list[lms.Item]:
+    """For notifications. Their id is no username, which could change."""
+    items = _items([User.get_by_id(search.principal.username)], search.past_term)
+    return [lms.Item(id=RULES_ID, late_days=item.late_days) for item in items]
+
+
+def _items(students: Sequence[User], past_term: int) -> list[lms.Item]:
+    """Empty if the term has no budget."""
+    days = LateDays(past_term, [student.username for student in students])
+    if not days.budget.days:
+        return []
+    given = Assignment.select(Assignment.number, Assignment.title).where(Assignment.past_term == past_term)
+    titles = dict(given.tuples().iterator())
+    return [
+        lms.Item(
+            id=student.username,
+            late_days=lms.LateDays(
+                student=student.username,
+                student_name=shown_name(student),
+                days=days.budget.days + days.extra_of(student.username),
+                extra=days.extra_of(student.username),
+                left=days.left(student.username),
+                spent=[
+                    lms.SpentLateDays(
+                        assignment_id=ids.ASSIGNMENT.id(number), assignment_title=titles[number], days=count
+                    )
+                    for number, count in days.spent(student.username).items()
+                ],
+            ),
+        )
+        for student in students
+    ]

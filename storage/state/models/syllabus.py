@@ -1,0 +1,36 @@
+"""The late days and letter grades of a course."""
+
+from __future__ import annotations
+
+from peewee import BlobField, CompositeKey, ForeignKeyField, IntegerField
+
+from storage.state.connection import BaseModel
+from storage.state.models.people import User
+from storage.state.personal import Fate, Owned, impersonal
+
+
+class CourseRules(BaseModel):
+    past_term = IntegerField(primary_key=True)
+    """As in Assignment."""
+    content = impersonal(BlobField())
+    """A serialized lms.v1.CourseRules."""
+
+    class Meta:
+        since = 8
+        table_name = "course_rules"
+
+
+class ExtraLateDays(BaseModel):
+    """In addition to the budget of the course."""
+
+    past_term = IntegerField()
+    """As in Assignment."""
+    student = ForeignKeyField(User, column_name="student")
+    student_id: str
+    days = IntegerField()
+
+    class Meta:
+        since = 8
+        table_name = "extra_late_days"
+        personal = Owned("student", Fate.KEPT)
+        primary_key = CompositeKey("past_term", "student")
