@@ -36,11 +36,11 @@ def _roster(people: list[Person]) -> bytes:
     """With the column names of OneRoster."""
     table = io.StringIO()
     rows = csv.writer(table)
-    rows.writerow(("sourcedId", "username", "givenName", "familyName", "role"))
+    rows.writerow(("sourcedId", "username", "givenName", "familyName", "role", "section"))
     for number, person in enumerate(people):
         given, _, family = person.name.partition(" ")
-        role = "student" if person.role is Role.STUDENT else "teacher"
-        rows.writerow((f"sis-{number}", person.username, given, family, role))
+        role = {Role.STUDENT: "student", Role.ASSISTANT: "TA"}.get(person.role, "teacher")
+        rows.writerow((f"sis-{number}", person.username, given, family, role, person.section))
     return table.getvalue().encode()
 
 
@@ -84,7 +84,7 @@ async def start_new_term(course: Course) -> None:
     course.expect(card, f"{len(course.students)} students leave the class")
     await author.confirm(card, "/newterm")
     course.model.notify(course.model.students, ("term", "ended"))
-    course.model.notify({person.chat for person in others}, ("term", "started"))
+    course.model.notify({person.chat for person in (*others, *course.assistants)}, ("term", "started"))
     for instructor in course.instructors:
         await instructor.do("/term 1")
     refusal = await course.students[0].say(f"/submit {next(iter(course.model.assignments))} Too late.")

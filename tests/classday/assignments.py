@@ -185,7 +185,7 @@ class Tasks:
         for student in task.regrades:
             request = f"/regrade {id_} {mark('regrade', student)} Please look again."
             regrade_id = id_in(await self._course.people[student].do(request), "R")
-            self._model.notify(self._model.instructors, ("regrade requested", id_))
+            self._model.notify(self._model.staff_of(student), ("regrade requested", id_))
             submission_id = self._model.newest_submissions(id_)[student]
             points = POINTS - min(POINTS, task.points[student])
             feedback = f"{mark('feedback', student)} looked at again"

@@ -127,7 +127,10 @@ class Bot:
 class Person:
     """A user who types commands and presses buttons."""
 
-    def __init__(self, username: str, name: str, role: Role, adapter: RecordingAdapter) -> None:
+    def __init__(
+        self, username: str, name: str, role: Role, adapter: RecordingAdapter, section: str = ""
+    ) -> None:
+        self.section = section
         self.username = username
         self.name = name
         self.role = role

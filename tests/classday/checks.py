@@ -87,6 +87,7 @@ _KINDS: Mapping[str, re.Pattern[str]] = {
     "team size": re.compile(r"^You can hand in (A\d+): [\w-]+ as a team"),
     "team": re.compile(r"(?:^Your team|invites you to a team) for (A\d+)"),
     "submitted for team": re.compile(r"handed in (A\d+) for your team"),
+    "permissions": re.compile(r"\nPermissions: (.+)"),
     "weights": re.compile(r"^How your (course total) is calculated"),
     "asked": re.compile(r"asks (Q\d+)"),
     "answer corrected": re.compile(r"An answer to your question (Q\d+) was corrected"),
@@ -102,6 +103,7 @@ _WITH_TITLE = {
     "opened": re.compile(r"Assignment “(.+)” is open"),
     "changed": re.compile(r"^“(.+)” has changed"),
     "due soon": re.compile(r"“(.+)” (?:is due|closes) within a day"),
+    "moved for section": re.compile(r"^Your due date for “(.+)” has changed"),
     "another attempt": re.compile(r"You can hand in “(.+)” again"),
     "excused": re.compile(r"^You are excused from ([\w-]+)"),
     "graded": re.compile(r"^([\w-]+) was graded"),
@@ -178,7 +180,7 @@ class Secrets:
                 shown = everything_shown(reply)
                 if person.role is Role.STUDENT:
                     yield from self._of_others(person, shown)
-                elif person.role is Role.INSTRUCTOR:
+                elif person.role in {Role.INSTRUCTOR, Role.ASSISTANT}:
                     yield from self._with_names(person, shown)
 
     def _of_others(self, student: Person, shown: str) -> Iterator[str]:

@@ -24,7 +24,7 @@ class Announcements:
         model, number = self._course.model, next(self._numbers)
         author = self._course.instructors[day % len(self._course.instructors)]
         await author.do(f"/announce Today is day {day}. note-{number}")
-        others = (model.students | model.instructors) - {author.chat}
+        others = (model.students | model.staff) - {author.chat}
         model.notify(others, ("announcement", f"note-{number}"))
 
 
@@ -49,7 +49,7 @@ class Questions:
         mark = self._secrets.question_mark(student)
         question_id = id_in(await student.do(f"/ask instructor What is a quorum? {mark}"), "Q")
         self._open[question_id] = mark
-        self._course.model.notify(self._course.model.instructors, ("asked", question_id))
+        self._course.model.notify(self._course.model.staff, ("asked", question_id))
 
     async def _answer_all(self) -> None:
         """The first answer goes to the FAQ, where students with similar questions see it."""
@@ -82,7 +82,7 @@ class Corrections:
     async def _correct_announcement(self) -> None:
         author = self._course.instructors[0]
         announcement = id_in(await author.do("/announce The exam is in room 204. note-exam"), "N")
-        others = (self._model.students | self._model.instructors) - {author.chat}
+        others = (self._model.students | self._model.staff) - {author.chat}
         self._model.notify(others, ("announcement", "note-exam"))
         reply = await author.do(f"/edit {announcement} 204 -> 302")
         self._course.expect(reply, "The exam is in room 302.")
@@ -94,7 +94,7 @@ class Corrections:
         instructor, mark = self._course.instructors[1], self._secrets.question_mark(asker)
         question = f"My partner {partner.name} does nothing. What can I do? {mark}"
         question_id = id_in(await asker.do(f"/ask instructor {question}"), "Q")
-        self._model.notify(self._model.instructors, ("asked", question_id))
+        self._model.notify(self._model.staff, ("asked", question_id))
         await instructor.do(f"/answer {question_id} faq=no Talk to each other, then to me.")
         self._model.notify({asker.chat}, ("answered", question_id))
         card = await instructor.say(f"/publish {question_id}")

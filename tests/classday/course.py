@@ -63,10 +63,16 @@ class Course:
     def __post_init__(self) -> None:
         students = {chat for chat, person in self.people.items() if person.role is Role.STUDENT}
         self.model = Model(ZONE, students, {person.chat for person in self.instructors})
+        self.model.assistants = {person.chat for person in self.assistants}
+        self.model.sections = {chat: person.section for chat, person in self.people.items()}
 
     @property
     def instructors(self) -> list[Person]:
         return [person for person in self.people.values() if person.role is Role.INSTRUCTOR]
+
+    @property
+    def assistants(self) -> list[Person]:
+        return [person for person in self.people.values() if person.role is Role.ASSISTANT]
 
     @property
     def students(self) -> list[Person]:

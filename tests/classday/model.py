@@ -65,6 +65,9 @@ class Model:
     zone: ZoneInfo
     students: set[str]
     instructors: set[str]
+    assistants: set[str] = field(default_factory=set)
+    sections: dict[str, str] = field(default_factory=dict)
+    """Of students and assistants."""
     assignments: dict[str, Assignment] = field(default_factory=dict)
     extensions: dict[tuple[str, str], datetime] = field(default_factory=dict)
     """Due dates of single students, by assignment and student."""
@@ -77,6 +80,16 @@ class Model:
     notices: Counter[tuple[str, Notice]] = field(default_factory=Counter)
     """How often each person must be notified."""
 
+    @property
+    def staff(self) -> set[str]:
+        return self.instructors | self.assistants
+
+    def staff_of(self, student: str) -> set[str]:
+        """Those who hear of the student's work."""
+        return self.instructors | {
+            each for each in self.assistants if self.sections[each] == self.sections[student]
+        }
+
     def notify(self, people: Iterable[str], notice: Notice) -> None:
         for person in people:
             self.notices[person, notice] += 1
@@ -85,7 +98,7 @@ class Model:
 
     def submitted(self, submission_id: str, assignment_id: str, at: datetime, *students: str) -> None:
         self.submissions[submission_id] = Submission(assignment_id, at, students)
-        self.notify(self.instructors, SUBMITTED)
+        self.notify(self.staff_of(students[0]), SUBMITTED)
 
     def graded(self, submission_id: str, points: Fraction, *students: str) -> None:
         """`students`: only these members of the team."""

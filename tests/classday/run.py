@@ -28,6 +28,7 @@ from tests.classday.node import SimulatedClock
 from tests.classday.plan import Plan, generate
 from tests.classday.projects import Practice, Project
 from tests.classday.quizzes import WeeklyQuiz
+from tests.classday.sections import SECTIONS, Labs
 from tests.system.fork_server import CLOCK, MODULE
 from tests.system.forked import ForkedNode
 
@@ -76,12 +77,22 @@ class Simulation:
         self._secrets = Secrets()
         people = [
             *(
-                Person(f"st-{n:03}", f"Zuri{n:03} Okafor", Role.STUDENT, self._adapter)
+                Person(
+                    f"st-{n:03}",
+                    f"Zuri{n:03} Okafor",
+                    Role.STUDENT,
+                    self._adapter,
+                    SECTIONS[n % len(SECTIONS)],
+                )
                 for n in range(students)
             ),
             *(
                 Person(f"in-{n}", f"Noor{n} Haddad", Role.INSTRUCTOR, self._adapter)
                 for n in range(INSTRUCTORS)
+            ),
+            *(
+                Person(f"ta-{n}", f"Ravi{n} Menon", Role.ASSISTANT, self._adapter, section)
+                for n, section in enumerate(SECTIONS)
             ),
             Person("root", "Root", Role.ADMINISTRATOR, self._adapter),
         ]
@@ -127,6 +138,7 @@ class Simulation:
         yield from Syllabus(course).scenes()
         yield from Solution(course).scenes()
         yield from Tasks(course, plan.tasks).scenes()
+        yield from Labs(course).scenes()
         yield from Practice(course).scenes()
         yield from Project(course).scenes()
         yield from WeeklyQuiz(course).scenes()
