@@ -120,7 +120,7 @@ async def test_ctrl_c_drops_a_line_and_ends_the_wait_for_an_answer(desk: Desk) -
         await terminal.prompts("you>")
         # The tutor is away: whoever asks it waits.
         terminal.type("/ask tutor Why do clocks drift?\r")
-        await terminal.shows("Asked the tutor")
+        await terminal.shows("Asking the tutor")
         terminal.type("\x03")
         await terminal.shows("Stopped.")
         assert await terminal.ends() == 0

@@ -29,7 +29,7 @@ from bot.core.command import (
 )
 from bot.core.i18n import N_, AnyText, _, ngettext, words_in_all_languages
 from bot.core.messages import Button, Reply, Role, StreamedReply, Topic
-from bot.core.richtext import Text, bold, lines
+from bot.core.richtext import Text, italic, lines
 from protos.limits import QUESTION_CHARACTERS_MAX
 from protos.typed_text import has_code
 
@@ -65,17 +65,14 @@ EXCERPT_CHARACTERS = 160
 def tutor_reply(
     chat: Chat, receipt: Receipt[Query], remarks: Sequence[Text | AnyText], offers: Sequence[Button]
 ) -> StreamedReply:
-    """The receipt of the question, then the answer below it, or the reason why there is none yet.
+    """A line while the tutor works, then its answer, or the reason why there is none yet.
 
     `remarks` are shown above the answer, `offers` below its buttons.
     """
     chat_id, query_id = chat.incoming.chat, receipt.item.id
     in_group = chat.role is Role.GROUP
-    asked = lines(
-        bold(_("Asked the tutor: {query}", query=query_id)),
-        *remarks,
-        *((PRIVATE,) if receipt.item.private else ()),
-    )
+    above = [*remarks, *((PRIVATE,) if receipt.item.private else ())]
+    asked = lines(italic(_("Asking the tutor…")), *above)
     chat.shown_answers.begin(chat_id, query_id, ANSWER_SECONDS + READ_SECONDS_MAX)
 
     async def pieces() -> AsyncIterator[Text]:
@@ -124,7 +121,7 @@ def tutor_reply(
             reply.final = Reply(lines(outcome), sources, on_reply=ASKS_ON, topic=Topic(query.id))
             return
         buttons = (*answer_buttons(query), *((button,) for button in offers))
-        reply.final = as_saved(Reply(lines(asked, "", outcome), buttons, on_reply=ASKS_ON), receipt)
+        reply.final = as_saved(Reply(lines(*above, *([""] if above else []), outcome), buttons, on_reply=ASKS_ON), receipt)
 
     reply = StreamedReply(pieces())
     return reply

@@ -240,7 +240,7 @@ async def test_a_question_is_marked_as_saved_and_its_answer_grows_as_a_draft(
     await enter(ada, "ada")
     asked = ada.say("/ask tutor How is a leader elected by a majority?")
     answer = await ada.hears("A leader is elected by a majority of the servers in a term.")
-    assert any(draft.chat == ada.chat and "Asked the tutor" in draft.text for draft in server.drafts)
+    assert any(draft.chat == ada.chat and "Asking the tutor" in draft.text for draft in server.drafts)
     assert answer.versions == [answer.text]
     mark = (ada.chat, asked["message"]["message_id"], "👍")
     await server.until(lambda: mark in server.reactions)
