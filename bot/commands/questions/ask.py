@@ -121,7 +121,9 @@ def tutor_reply(
             reply.final = Reply(lines(outcome), sources, on_reply=ASKS_ON, topic=Topic(query.id))
             return
         buttons = (*answer_buttons(query), *((button,) for button in offers))
-        reply.final = as_saved(Reply(lines(*above, *([""] if above else []), outcome), buttons, on_reply=ASKS_ON), receipt)
+        reply.final = as_saved(
+            Reply(lines(*above, *([""] if above else []), outcome), buttons, on_reply=ASKS_ON), receipt
+        )
 
     reply = StreamedReply(pieces())
     return reply

@@ -72,15 +72,16 @@ async def test_a_line_above_the_quotes_is_a_short_answer_or_says_that_they_contr
     assert shown in (await _ask(await chat("ada"))).text.plain
 
 
-async def test_the_answer_grows_under_the_receipt(chat: Chats, classroom: SoloClassroom) -> None:
+async def test_the_answer_replaces_the_line_that_is_shown_meanwhile(chat: Chats, classroom: SoloClassroom) -> None:
     classroom.set_tutor(tutor)
     ada = await chat("ada")
     values = {"to": Recipient.TUTOR, "anon": None, "question": "Why do clocks drift?"}
     reply = await ada.command("ask").run(ada, values)
     assert isinstance(reply, StreamedReply)
     pieces = [piece.plain async for piece in reply.pieces]
-    assert "Q1" in pieces[0]
-    assert reply.final.text.plain.startswith(pieces[-1])
+    assert pieces[0].startswith("Asking the tutor")
+    assert "Asking" not in reply.final.text.plain
+    assert "From the tutor" in reply.final.text.plain
 
 
 async def test_an_answer_that_comes_while_it_is_waited_for_is_shown_and_needs_no_notice(
