@@ -8,7 +8,8 @@ from itertools import islice
 from peewee import Expression, ModelSelect, fn
 
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.assignments.due_dates import Extensions, existing_assignment
+from lms_cluster.classroom.assignments.assignments import existing_assignment
+from lms_cluster.classroom.assignments.due_dates import Extensions
 from lms_cluster.classroom.context import Search, without_index
 from lms_cluster.classroom.operations import COLLECTIONS, COMMANDS, collection
 from lms_cluster.classroom.people.accounts import (
