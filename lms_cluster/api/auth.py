@@ -223,7 +223,8 @@ class Sessions:
         accepted = await self._proposer.propose(command, deadline)
         _log.info("logged in", index=accepted.index)
         cursor = str(Cursor(accepted.index + 1, 0))
-        return lms.LoginResponse(token=token, user=accepted.item.user, cursor=cursor)
+        zone = self._reader.time_zone.key
+        return lms.LoginResponse(token=token, user=accepted.item.user, cursor=cursor, time_zone=zone)
 
     async def logout(self, token_sha256: bytes, deadline: Deadline) -> lms.LogoutResponse:
         """Afterwards every node refuses the token. Raises LmsError SESSION_ENDED."""

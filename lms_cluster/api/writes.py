@@ -65,6 +65,8 @@ class Writes:
             return await self._publish(request.material, command, deadline)
         if kind == "material_version":
             return await self._replace(request.material_version, command, deadline)
+        if kind == "scheduled_material":
+            return await self._schedule(request.scheduled_material, command, deadline)
         await self._require_session(token_sha256, deadline)
         declared, data = POSTS[kind], getattr(request, kind)
         if declared.prepare is None:
@@ -146,6 +148,16 @@ class Writes:
         return await self._propose_with_text(
             new.material, command.replace_material.version, command, deadline
         )
+
+    async def _schedule(
+        self, new: lms.NewScheduledMaterial, command: Command, deadline: Deadline
+    ) -> lms.PostResponse:
+        await require_permission(self._reader, command.token_sha256, "schedule_material", deadline)
+        data = command.schedule_material
+        data.scheduled_id, data.material_id = new.scheduled_id, new.material_id
+        if new.HasField("at"):
+            data.at.CopyFrom(new.at)
+        return await self._propose_with_text(new.material, data.version, command, deadline)
 
     async def _propose_with_text(
         self, new: lms.NewMaterial, part: PublishMaterial, command: Command, deadline: Deadline

@@ -1,5 +1,5 @@
-"""Proposes what is due at a certain time: notifications, and the grades of unfinished quizzes. Only the
-leader does.
+"""Proposes what is due at a certain time: scheduled materials and announcements, notifications, and the
+grades of unfinished quizzes. Only the leader does.
 
 Apply decides whether it is still due, so that two leaders cannot do it twice.
 """
@@ -15,12 +15,20 @@ import structlog
 
 from lms_cluster.api.limits import Deadline
 from lms_cluster.classroom.course.announcements import assignments_to_announce, due_reminders
+from lms_cluster.classroom.course.schedule import due_for_publication
 from lms_cluster.classroom.gradebook.total_corrections import totals_need_review
 from lms_cluster.classroom.operations import COMMANDS
 from lms_cluster.classroom.quizzes.quizzes import quizzes_to_close
 from lms_cluster.errors import LmsError
 from lms_cluster.node.replication import Proposer, Reader, new_command
-from protos.command_pb2 import AnnounceOpening, CloseQuiz, Command, RemindOfDue, ReviewTotals
+from protos.command_pb2 import (
+    AnnounceOpening,
+    CloseQuiz,
+    Command,
+    PublishScheduled,
+    RemindOfDue,
+    ReviewTotals,
+)
 from raft import Role
 from raft.runtime.raft_node import RaftNode
 
@@ -80,4 +88,7 @@ def scheduled_commands(now_ms: int) -> list[Command]:
     ]
     closings = [Command(close_quiz=CloseQuiz(assignment_id=id_)) for id_ in quizzes_to_close(now_ms)]
     reviews = [Command(review_totals=ReviewTotals())] if totals_need_review() else []
-    return openings + reminders + closings + reviews
+    publications = [
+        Command(publish_scheduled=PublishScheduled(scheduled_id=id_)) for id_ in due_for_publication(now_ms)
+    ]
+    return publications + openings + reminders + closings + reviews

@@ -29,6 +29,11 @@ ERRORS = {
     ),
     # Materials
     "MATERIAL_WITHDRAWN": (Code.FAILED_PRECONDITION, "{material} was already withdrawn."),
+    "NOT_SCHEDULED": (Code.FAILED_PRECONDITION, "{item} was already published or cancelled."),
+    "TOO_MANY_SCHEDULED": (
+        Code.FAILED_PRECONDITION,
+        "At most {max} materials and announcements can be scheduled. Cancel some first.",
+    ),
     "NOTHING_TO_REEXTRACT": (
         Code.FAILED_PRECONDITION,
         "{material} was replaced or already has the newest text.",

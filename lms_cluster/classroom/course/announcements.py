@@ -210,18 +210,27 @@ def _students_to_remind(assignment: Assignment, student: str) -> Sequence[str]:
     new_fields={"NewAnnouncement.sections": 9},
 )
 def announce(data: lms.NewAnnouncement, context: ApplyContext) -> lms.PostResponse:
+    announcement = add_announcement(checked_announcement(data, context), context.author.username, context)
+    notify_readers(lms.EVENT_KIND_ANNOUNCEMENT, announcement, context.author.username, context)
+    return context.accepted(announcement_item(announcement, shown_name(context.author)))
+
+
+def checked_announcement(data: lms.NewAnnouncement, context: ApplyContext) -> lms.NewAnnouncement:
+    """With the sections as they are stored. Raises LmsError INVALID_FIELD, NOT_OWN_SECTIONS."""
     fields = Fields()
     fields.text("text", data.text, TEXT_CHARACTERS_MAX)
     sections = SectionNames().existing(fields, "sections", data.sections)
     fields.done()
     _require_own(sections, context.author)
-    announcement = Announcement.create(
-        text=data.text, author=context.author.username, announced_ms=context.now_ms
-    )
-    for section in sections:
-        AnnouncementSection.create(announcement=announcement, section=section)
-    notify_readers(lms.EVENT_KIND_ANNOUNCEMENT, announcement, context.author.username, context)
-    return context.accepted(announcement_item(announcement, shown_name(context.author)))
+    return lms.NewAnnouncement(text=data.text, sections=sections)
+
+
+def add_announcement(data: lms.NewAnnouncement, author: str, context: ApplyContext) -> Announcement:
+    """`data` is valid."""
+    row: Announcement = Announcement.create(text=data.text, author=author, announced_ms=context.now_ms)
+    for section in data.sections:
+        AnnouncementSection.create(announcement=row, section=section)
+    return row
 
 
 def _require_own(sections: Sequence[str], author: Principal) -> None:

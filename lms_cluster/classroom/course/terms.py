@@ -35,6 +35,7 @@ from storage.state.models.grading import GradeVersion, Regrade
 from storage.state.models.materials import Material
 from storage.state.models.people import User
 from storage.state.models.questions import AnswerCitation, KnownAnswer, Query
+from storage.state.models.schedule import Scheduled, is_waiting
 from storage.state.models.submissions import Submission
 from storage.state.search import delete_known_answer
 
@@ -113,6 +114,7 @@ def _left_behind() -> lms.TermEffects:
     materials = Material.select(Material.number).where(_stays_with_term()).order_by(Material.number)
     return lms.TermEffects(
         students=class_list().count(),
+        scheduled=Scheduled.select().where(is_waiting()).count(),
         ungraded=submissions.where(awaits_grade()).count(),
         drafts=grades.where(drafts & Assignment.withdrawn_ms.is_null()).count(),
         unanswered=regrades.count() + questions.count(),

@@ -12,7 +12,7 @@ from lms_cluster.classroom.permissions import INSTRUCTOR
 from lms_cluster.classroom.questions.outdated_answers import current_text, mark_replaced, mark_withdrawn
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
-from protos.command_pb2 import ReplaceMaterial
+from protos.command_pb2 import PublishMaterial, ReplaceMaterial
 from storage.state.events import Audience
 from storage.state.models.course import Audit
 from storage.state.models.log import Event
@@ -33,16 +33,20 @@ _NOTICES = (lms.EVENT_KIND_MATERIAL_PUBLISHED, lms.EVENT_KIND_MATERIAL_UPDATED)
 )
 def withdraw_material(data: lms.NewMaterialWithdrawal, context: ApplyContext) -> lms.PostResponse:
     """Students are notified only if they were notified of the material."""
-    material = _published_material(data.material_id)
-    material.withdrawn = True
-    material.save()
-    mark_withdrawn(material.number)
+    material = published_material(data.material_id)
+    hide(material)
     id_ = ids.MATERIAL.id(material.number)
     # Events have no index by their item, but audit records have.
     entries = Audit.select(Audit.log_index).where(Audit.object == id_)
     if Event.select().where(Event.log_index.in_(entries) & Event.kind.in_(_NOTICES)).exists():
         context.notify(lms.EVENT_KIND_MATERIAL_WITHDRAWN, id_, Audience.STUDENTS, context.author.username)
     return context.accepted(material_item(material, material.file.size, shown_name(material.author)))
+
+
+def hide(material: Material) -> None:
+    material.withdrawn = True
+    material.save()
+    mark_withdrawn(material.number)
 
 
 def _requested_version(data: ReplaceMaterial) -> lms.NewMaterialVersion:
@@ -61,31 +65,38 @@ def _requested_version(data: ReplaceMaterial) -> lms.NewMaterialVersion:
 )
 def replace_material(data: ReplaceMaterial, context: ApplyContext) -> lms.PostResponse:
     """The material keeps its id. Its earlier version is kept, but no longer searched or quoted."""
-    material = _published_material(data.material_id)
+    material = published_material(data.material_id)
     file = checked_file(data.version, context)
-    _keep_version(material)
-    new = data.version.material
-    material.title = new.title
-    material.topic = new.topic
-    material.file_id = file.sha256
-    material.file_name = file.name
-    material.media_type = file.media_type
-    material.author_id = context.author.username
-    material.published_ms = context.now_ms
-    material.unquotable = new.unquotable
-    material.version += 1
-    material.extraction = extraction_of(context)
-    material.after_term = last_ended_term(context)
-    material.passages = replace_passages(material.number, sections_of(data.version))
-    material.save()
-    mark_replaced(ids.MATERIAL.id(material.number), current_text(material.number))
-    if not new.silent:
+    put_version(material, data.version, file, context.author.username, context)
+    if not data.version.material.silent:
         id_ = ids.MATERIAL.id(material.number)
         context.notify(lms.EVENT_KIND_MATERIAL_UPDATED, id_, Audience.STUDENTS, context.author.username)
     return context.accepted(material_item(material, file.size, shown_name(context.author)))
 
 
-def _published_material(material_id: str) -> Material:
+def put_version(
+    material: Material, version: PublishMaterial, file: lms.File, author: str, context: ApplyContext
+) -> None:
+    """`version` is valid."""
+    _keep_version(material)
+    new = version.material
+    material.title = new.title
+    material.topic = new.topic
+    material.file_id = file.sha256
+    material.file_name = file.name
+    material.media_type = file.media_type
+    material.author_id = author
+    material.published_ms = context.now_ms
+    material.unquotable = new.unquotable
+    material.version += 1
+    material.extraction = extraction_of(context)
+    material.after_term = last_ended_term(context)
+    material.passages = replace_passages(material.number, sections_of(version))
+    material.save()
+    mark_replaced(ids.MATERIAL.id(material.number), current_text(material.number))
+
+
+def published_material(material_id: str) -> Material:
     """Raises LmsError NO_SUCH_ITEM, MATERIAL_WITHDRAWN, PAST_TERM."""
     number = ids.MATERIAL.number(material_id)
     material: Material | None = None if number is None else Material.get_or_none(Material.number == number)

@@ -26,6 +26,7 @@ from storage.state.events import Audience
 from storage.state.models.files import StoredFile
 from storage.state.models.materials import Material, MaterialText, MaterialVersion, Reading
 from storage.state.models.people import User
+from storage.state.models.schedule import returning_materials
 from storage.state.search import Section, add_passages, materials_containing, question_terms
 
 TEXT_BYTES_MAX = 2 * 1024 * 1024
@@ -46,13 +47,19 @@ SECOND_EXTRACTION_VERSION: Final = 9
 def publish_material(data: PublishMaterial, context: ApplyContext) -> lms.PostResponse:
     """The accepting node has extracted the text, so that all nodes store the same."""
     file = checked_file(data, context)
-    material = Material.create(
+    material = add_material(data, file, context.author.username, context)
+    return context.accepted(material_item(material, file.size, shown_name(context.author)))
+
+
+def add_material(data: PublishMaterial, file: lms.File, author: str, context: ApplyContext) -> Material:
+    """`data` is valid."""
+    material: Material = Material.create(
         title=data.material.title,
         topic=data.material.topic,
         file=file.sha256,
         file_name=file.name,
         media_type=file.media_type,
-        author=context.author.username,
+        author=author,
         passages=0,
         published_ms=context.now_ms,
         unquotable=data.material.unquotable,
@@ -63,8 +70,8 @@ def publish_material(data: PublishMaterial, context: ApplyContext) -> lms.PostRe
     material.save()
     id_ = ids.MATERIAL.id(material.number)
     if not data.material.silent:
-        context.notify(lms.EVENT_KIND_MATERIAL_PUBLISHED, id_, Audience.STUDENTS, context.author.username)
-    return context.accepted(material_item(material, file.size, shown_name(context.author)))
+        context.notify(lms.EVENT_KIND_MATERIAL_PUBLISHED, id_, Audience.STUDENTS, author)
+    return material
 
 
 def checked_file(data: PublishMaterial, context: ApplyContext) -> lms.File:
@@ -123,7 +130,10 @@ def _files_of_item(item: lms.Item, _: Search) -> ItemFiles:
 def find_materials(search: Search) -> list[lms.Item]:
     """`in_full`: with the text. Only instructors see withdrawn materials, and by id those of other terms."""
     query = Material.select(Material, StoredFile, User).join(StoredFile).switch(Material).join(User)
-    if not search.principal.is_staff:
+    if search.principal.left_term:
+        # What the next class gets later stays readable for those who have had it.
+        query = query.where(~Material.withdrawn | Material.number.in_(returning_materials()))
+    elif not search.principal.is_staff:
         query = query.where(~Material.withdrawn)
     if search.keys is None or search.principal.sees_only_open:
         query = query.where((Material.only_term == 0) | search.may_read(Material.only_term))

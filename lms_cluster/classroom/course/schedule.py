@@ -1,0 +1,238 @@
+"""Materials and announcements that are published later.
+
+They wait in a table of their own and become a material or an announcement only at their time. So lists, the
+search, the tutor and downloads need no rule for them.
+"""
+
+from __future__ import annotations
+
+from typing import Any, Final
+
+from google.protobuf.timestamp_pb2 import Timestamp
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.course.announcements import add_announcement, checked_announcement, notify_readers
+from lms_cluster.classroom.materials.material_changes import hide, published_material, put_version
+from lms_cluster.classroom.materials.materials import add_material, checked_file, extraction_of
+from lms_cluster.classroom.names import shown_name
+from lms_cluster.classroom.operations import AuditPolicy, ItemFiles, collection, command
+from lms_cluster.classroom.permissions import CLUSTER, INSTRUCTOR, STAFF, require_allowed
+from lms_cluster.classroom.times import timestamp
+from lms_cluster.classroom.validation import Fields
+from lms_cluster.errors import lms_error
+from protos import lms_pb2 as lms
+from protos.command_pb2 import PublishMaterial, PublishScheduled, ScheduleMaterial
+from storage.state.events import Audience
+from storage.state.models.materials import Material
+from storage.state.models.people import User
+from storage.state.models.schedule import Scheduled, ScheduledText, is_waiting
+
+SCHEDULED: Final = ids.IdKind("P", "scheduled item")
+SCHEDULED_MAX: Final = 2_000
+
+
+def _requested(data: ScheduleMaterial) -> lms.NewScheduledMaterial:
+    return lms.NewScheduledMaterial(
+        at=data.at,
+        material=data.version.material,
+        scheduled_id=data.scheduled_id,
+        material_id=data.material_id,
+    )
+
+
+@command(
+    "schedule_material",
+    posted="scheduled_material",
+    roles=INSTRUCTOR,
+    assistants=lms.PERMISSION_MATERIALS,
+    action="schedule materials",
+    label="{author} schedules a material",
+    fingerprint=_requested,
+    since=9,
+)
+def schedule_material(data: ScheduleMaterial, context: ApplyContext) -> lms.PostResponse:
+    content = lms.Scheduled(material=data.version.material)
+    content.material.file.CopyFrom(checked_file(data.version, context))
+    row = _new_or_replaced(data, "material", context)
+    if data.material_id and row.material_id is None:
+        material = published_material(data.material_id)
+        hide(material)
+        row.material_id = material.number
+    row.file_id, row.extraction = content.material.file.sha256, extraction_of(context)
+    response = _saved(row, content, context)
+    sections = PublishMaterial(sections=data.version.sections).SerializeToString(deterministic=True)
+    ScheduledText.insert(scheduled=row.number, sections=sections).on_conflict_replace().execute()
+    return response
+
+
+@command(
+    "schedule_announcement",
+    posted="scheduled_announcement",
+    roles=STAFF,
+    action="schedule announcements",
+    label="{author} schedules an announcement",
+    since=9,
+)
+def schedule_announcement(data: lms.NewScheduledAnnouncement, context: ApplyContext) -> lms.PostResponse:
+    content = lms.Scheduled(announcement=checked_announcement(data.announcement, context))
+    return _saved(_new_or_replaced(data, "announcement", context), content, context)
+
+
+def _new_or_replaced(
+    data: ScheduleMaterial | lms.NewScheduledAnnouncement, kind: str, context: ApplyContext
+) -> Scheduled:
+    """With its time and author. Raises LmsError as `_changeable`, INVALID_FIELD, TOO_MANY_SCHEDULED."""
+    if data.scheduled_id:
+        row = _changeable(data.scheduled_id, context)
+        if not _content(row).HasField(kind):  # type: ignore[arg-type]
+            raise lms_error("NO_SUCH_ITEM", kind=kind, id=data.scheduled_id)
+    elif Scheduled.select().where(is_waiting()).count() < SCHEDULED_MAX:
+        row = Scheduled()
+    else:
+        raise lms_error("TOO_MANY_SCHEDULED", max=SCHEDULED_MAX)
+    row.at_ms = _checked_time(data.at if data.HasField("at") else None)
+    row.author_id = context.author.username
+    return row
+
+
+def _checked_time(at: Timestamp | None) -> int | None:
+    """Raises LmsError INVALID_FIELD."""
+    fields = Fields()
+    if at is None:
+        fields.wrong("at", "EMPTY")
+    at_ms = None if at is None else fields.moment("at", at)
+    fields.done()
+    return at_ms
+
+
+def _saved(row: Scheduled, content: lms.Scheduled, context: ApplyContext) -> lms.PostResponse:
+    row.content = content.SerializeToString(deterministic=True)
+    row.save()
+    return context.accepted(_item(row, shown_name(context.author)))
+
+
+@command(
+    "change_schedule",
+    posted="schedule_change",
+    roles=STAFF,
+    action="move or cancel what is scheduled",
+    label="{author} changes the schedule",
+    since=9,
+)
+def change_schedule(data: lms.NewScheduleChange, context: ApplyContext) -> lms.PostResponse:
+    """After a cancellation, a material that was to return stays withdrawn."""
+    row = _changeable(data.scheduled_id, context)
+    row.at_ms = _checked_time(data.at) if data.HasField("at") else None
+    item = _item(row, shown_name(row.author))
+    if row.at_ms is None:
+        _empty(row)
+    else:
+        row.save()
+    return context.accepted(item)
+
+
+def _changeable(scheduled_id: str, context: ApplyContext) -> Scheduled:
+    """Raises LmsError as `_waiting`, and NOT_ALLOWED."""
+    row = _waiting(scheduled_id)
+    if _content(row).HasField("material"):
+        require_allowed(context.author, lms.PERMISSION_MATERIALS, "change_schedule")
+    elif row.author_id != context.author.username:
+        require_allowed(context.author, lms.PERMISSION_ANNOUNCEMENTS, "change_schedule")
+    return row
+
+
+def _waiting(scheduled_id: str) -> Scheduled:
+    """Raises LmsError NO_SUCH_ITEM, NOT_SCHEDULED."""
+    row: Scheduled | None = Scheduled.get_or_none(Scheduled.number == SCHEDULED.number(scheduled_id))
+    if row is None:
+        raise lms_error("NO_SUCH_ITEM", kind=SCHEDULED.noun, id=scheduled_id)
+    if row.at_ms is None or row.past_term:
+        raise lms_error("NOT_SCHEDULED", item=SCHEDULED.id(row.number))
+    return row
+
+
+def due_for_publication(now_ms: int) -> list[str]:
+    """Ids, the earliest first."""
+    due = Scheduled.select(Scheduled.number).where(is_waiting() & (Scheduled.at_ms <= now_ms))
+    return [SCHEDULED.id(row.number) for row in due.order_by(Scheduled.at_ms, Scheduled.number)]
+
+
+@command(
+    "publish_scheduled",
+    roles=CLUSTER,
+    action="publish what is scheduled",
+    label="a scheduled item is published",
+    audit=AuditPolicy.NAMELESS,
+    once=False,
+    since=9,
+)
+def publish_scheduled(data: PublishScheduled, context: ApplyContext) -> lms.PostResponse:
+    """The author of an announcement is notified too, and so learns that it was sent."""
+    row = _waiting(data.scheduled_id)
+    if row.at_ms is None or row.at_ms > context.now_ms:
+        raise lms_error("NO_OPENING", assignment=data.scheduled_id)
+    content = _content(row)
+    if content.HasField("material"):
+        context.object = ids.MATERIAL.id(_publish_material(row, content.material, context))
+    else:
+        announcement = add_announcement(content.announcement, row.author_id, context)
+        notify_readers(lms.EVENT_KIND_ANNOUNCEMENT, announcement, "", context)
+        context.object = ids.ANNOUNCEMENT.id(announcement.number)
+    context.detail = SCHEDULED.id(row.number)
+    _empty(row)
+    return context.accepted()
+
+
+def _publish_material(row: Scheduled, new: lms.NewMaterial, context: ApplyContext) -> int:
+    """Returns its number. A material that returns unchanged gets no new version."""
+    version = PublishMaterial.FromString(bytes(ScheduledText.get_by_id(row.number).sections))
+    version.material.CopyFrom(new)
+    changes: dict[str, Any] = {"extraction": row.extraction}
+    if row.material_id is None:
+        material = add_material(version, new.file, row.author_id, context)
+    else:
+        material = Material.get_by_id(row.material_id)
+        old = material.title, material.topic, material.file_id, material.file_name, material.unquotable
+        if old == (new.title, new.topic, new.file.sha256, new.file.name, new.unquotable):
+            changes = {"published_ms": context.now_ms}
+        else:
+            put_version(material, version, new.file, row.author_id, context)
+        if not new.silent:
+            id_ = ids.MATERIAL.id(material.number)
+            context.notify(lms.EVENT_KIND_MATERIAL_PUBLISHED, id_, Audience.STUDENTS, "")
+    Material.update(withdrawn=False, **changes).where(Material.number == material.number).execute()
+    return int(material.number)
+
+
+def _empty(row: Scheduled) -> None:
+    ScheduledText.delete().where(ScheduledText.scheduled == row.number).execute()
+    emptied = Scheduled.update(at_ms=None, content=b"", file=None, material=None)
+    emptied.where(Scheduled.number == row.number).execute()
+
+
+def _files_of_item(item: lms.Item, _: Search) -> ItemFiles:
+    return ItemFiles([item.scheduled.material.file] if item.scheduled.HasField("material") else [])
+
+
+@collection(
+    lms.KIND_SCHEDULED, ids=SCHEDULED, see_all=STAFF, action="see what is scheduled", files=_files_of_item
+)
+def find_scheduled(search: Search) -> list[lms.Item]:
+    query = Scheduled.select(Scheduled, User).join(User).where(is_waiting())
+    return [_item(row, shown_name(row.author)) for row in search.page(query, Scheduled.number)]
+
+
+def _content(row: Scheduled) -> lms.Scheduled:
+    return lms.Scheduled.FromString(bytes(row.content))
+
+
+def _item(row: Scheduled, author: str) -> lms.Item:
+    """`author`: display name."""
+    data = _content(row)
+    data.author = author
+    if row.at_ms is not None:
+        data.at.CopyFrom(timestamp(row.at_ms))
+    if row.material_id is not None:
+        data.material_id = ids.MATERIAL.id(row.material_id)
+    return lms.Item(id=SCHEDULED.id(row.number), scheduled=data)

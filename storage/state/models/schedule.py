@@ -1,0 +1,69 @@
+"""Materials and announcements that are published later."""
+
+from __future__ import annotations
+
+from peewee import (
+    AutoField,
+    BigIntegerField,
+    BlobField,
+    Expression,
+    ForeignKeyField,
+    IntegerField,
+    ModelSelect,
+)
+
+from protos import lms_pb2
+from storage.state.connection import BaseModel
+from storage.state.models.files import StoredFile
+from storage.state.models.materials import Material
+from storage.state.models.people import User
+from storage.state.personal import SHARED, verbatim, written
+
+
+class Scheduled(BaseModel):
+    """The row stays, without its content, when it is published or cancelled: its id is never used again."""
+
+    number = AutoField()
+    at_ms = BigIntegerField(null=True, index=True)
+    """Null when it is published or cancelled."""
+    author = ForeignKeyField(User, column_name="author")
+    author_id: str
+    content = written(BlobField(), lms_pb2.Scheduled)
+    """A serialized lms.Scheduled with only the material or the announcement."""
+    file = ForeignKeyField(StoredFile, column_name="file_sha256", object_id_name="file_id", null=True)
+    file_id: str | None
+    material = ForeignKeyField(Material, column_name="material", null=True)
+    material_id: int | None
+    """The material that is withdrawn until this is published."""
+    extraction = IntegerField(default=0)
+    """As in Material."""
+    past_term = IntegerField(default=0)
+    """The number of the CourseTerm that ended before it was published. 0 for the current one."""
+
+    class Meta:
+        since = 8
+        personal = SHARED
+
+
+class ScheduledText(BaseModel):
+    """A separate table, because lists do not need the text."""
+
+    scheduled = ForeignKeyField(Scheduled, column_name="scheduled", primary_key=True)
+    scheduled_id: int
+    sections = verbatim(BlobField())
+    """A serialized PublishMaterial with only the sections."""
+
+    class Meta:
+        since = 8
+        table_name = "scheduled_text"
+
+
+def is_waiting() -> Expression:
+    """A condition on Scheduled."""
+    condition: Expression = Scheduled.at_ms.is_null(False) & (Scheduled.past_term == 0)
+    return condition
+
+
+def returning_materials() -> ModelSelect[Scheduled]:
+    """Selects the numbers of the materials that are withdrawn only until a scheduled time."""
+    return Scheduled.select(Scheduled.material).where(is_waiting() & Scheduled.material.is_null(False))

@@ -1,0 +1,187 @@
+"""Scheduled materials and announcements: who knows them before their time, and what happens then."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from lms_cluster.api.spelling import Vocabulary
+from lms_cluster.classroom.course.schedule import due_for_publication
+from lms_cluster.classroom.operations import COLLECTIONS
+from lms_cluster.classroom.permissions import principal_of
+from lms_cluster.classroom.queries import file_of
+from lms_cluster.classroom.questions.tutoring import passages_for
+from lms_cluster.errors import LmsError
+from protos import lms_pb2 as lms
+from protos.command_pb2 import PublishMaterial, ScheduleMaterial, Section
+from storage.state.blobs import unused_files
+from tests.lms_cluster.course import TUTOR, Course, at, token
+
+HOUR_MS = 3_600_000
+TEXT = "The zeppelin exam is in room 204."
+NEWS = "The zeppelin lab moves to the roof."
+QUESTION = "Where is the zeppelin?"
+
+
+def material(course: Course, author: str = "grace", text: str = TEXT, **more: Any) -> ScheduleMaterial:
+    file = course.upload(author, text.encode(), "zeppelin.txt")
+    version = PublishMaterial(
+        material=lms.NewMaterial(title="Zeppelin", file=file), sections=[Section(place="page 1", text=text)]
+    )
+    return ScheduleMaterial(at=at(course.now_ms + HOUR_MS), version=version, **more)
+
+
+def announcement(course: Course, *sections: str, **more: Any) -> lms.NewScheduledAnnouncement:
+    new = lms.NewAnnouncement(text=NEWS, sections=sections)
+    return lms.NewScheduledAnnouncement(at=at(course.now_ms + HOUR_MS), announcement=new, **more)
+
+
+def schedule_both(course: Course) -> None:
+    course.accepted("grace", schedule_material=material(course))
+    course.accepted("grace", schedule_announcement=announcement(course))
+
+
+def an_hour_later(course: Course) -> None:
+    course.now_ms += HOUR_MS
+    with course.classroom.reading():
+        due = due_for_publication(course.now_ms)
+    for id_ in due:
+        course.accepted("", publish_scheduled={"scheduled_id": id_})
+
+
+def known_to(course: Course, username: str) -> list[object]:
+    """All that the user can list, open, search, download and be notified of, and what the tutor gets."""
+    known: list[object] = [course.events(username)]
+
+    def attempt(kind: int, **request: Any) -> None:
+        try:
+            known.append(list(course.get(username, kind, **request).items))
+        except LmsError as refusal:
+            known.append(refusal.reason)
+
+    for kind, collection in COLLECTIONS.items():
+        if kind != lms.KIND_AUDIT:
+            attempt(kind)
+        if "words" in collection.filters:
+            attempt(kind, filter={"words": "zeppelin"})
+        if collection.ids and collection.ids.letter:
+            attempt(kind, id=collection.ids.id(1))
+    with course.classroom.reading():
+        for id_ in ("M1", "P1"):
+            try:
+                known.append(file_of(principal_of(token(username)), id_, "", course.now_ms))
+            except LmsError as refusal:
+                known.append(refusal.reason)
+        known.append(passages_for(QUESTION, course.now_ms))
+    return known
+
+
+@pytest.mark.parametrize("reader", ["ann", "root"])
+def test_until_its_time_the_course_looks_as_if_nothing_was_scheduled(course: Course, reader: str) -> None:
+    before = known_to(course, reader)
+    schedule_both(course)
+    course.now_ms += HOUR_MS - 1
+    assert known_to(course, reader) == before
+    assert "zeppelin" not in str(course.get("root", lms.KIND_AUDIT)).lower()
+    assert course.refused("", publish_scheduled={"scheduled_id": "P1"}).reason == "NO_OPENING"
+    an_hour_later(course)
+    known = known_to(course, reader)
+    assert {passage.text for passage in known[-1]} == {TEXT, NEWS}  # type: ignore[attr-defined]
+    assert course.one(reader, lms.KIND_MATERIAL, "M1").material.text == TEXT
+
+
+def test_the_spelling_correction_does_not_know_scheduled_words(course: Course) -> None:
+    schedule_both(course)
+    vocabulary = Vocabulary()
+
+    def corrections() -> list[str]:
+        with course.classroom.reading():
+            while vocabulary.catch_up():
+                pass
+            return [each.word for doubt in vocabulary.doubts("the zepelin") for each in doubt.candidates]
+
+    assert corrections() == []
+    an_hour_later(course)
+    assert corrections() == ["zeppelin"]
+
+
+def test_staff_read_and_download_what_is_scheduled(course: Course) -> None:
+    course.add("tom", lms.ROLE_ASSISTANT)
+    schedule_both(course)
+    for reader in ("alan", "tom"):
+        assert course.ids(reader, lms.KIND_SCHEDULED) == ["P1", "P2"]
+        with course.classroom.reading():
+            assert file_of(principal_of(token(reader)), "P1", "", course.now_ms).name == "zeppelin.txt"
+            assert unused_files() == []
+
+
+def test_each_item_is_published_once_although_two_leaders_propose_it(course: Course) -> None:
+    schedule_both(course)
+    an_hour_later(course)
+    for id_ in ("P1", "P2"):
+        assert course.refused("", publish_scheduled={"scheduled_id": id_}).reason == "NOT_SCHEDULED"
+    kinds = [event.kind for event in course.events("ann")]
+    assert kinds == [lms.EVENT_KIND_MATERIAL_PUBLISHED, lms.EVENT_KIND_ANNOUNCEMENT]
+    assert course.ids("grace", lms.KIND_SCHEDULED) == []
+    assert course.accepted("grace", schedule_announcement=announcement(course)).item.id == "P3"
+    course.accepted("grace", withdraw_material={"material_id": "M1"})
+    assert course.events("ann")[-1].kind == lms.EVENT_KIND_MATERIAL_WITHDRAWN
+
+
+def test_an_item_is_replaced_moved_or_cancelled_without_a_trace_for_students(course: Course) -> None:
+    schedule_both(course)
+    course.accepted("alan", schedule_material=material(course, "alan", "Room 7.", scheduled_id="P1"))
+    wrong_kind = announcement(course, scheduled_id="P1")
+    assert course.refused("alan", schedule_announcement=wrong_kind).reason == "NO_SUCH_ITEM"
+    course.accepted("alan", change_schedule={"scheduled_id": "P1", "at": at(course.now_ms + 2 * HOUR_MS)})
+    course.accepted("alan", change_schedule={"scheduled_id": "P2"})
+    an_hour_later(course)
+    assert course.events("ann") == []
+    an_hour_later(course)
+    published = course.one("ann", lms.KIND_MATERIAL, "M1").material
+    assert (published.text, published.earlier_versions) == ("Room 7.", 0)
+    assert course.ids("ann", lms.KIND_ANNOUNCEMENT) == []
+
+
+def test_assistants_schedule_only_what_they_may_publish(course: Course) -> None:
+    course.add("tom", lms.ROLE_ASSISTANT)
+    course.accepted("grace", set_sections=lms.NewSections(usernames=["tom", "ann"], sections=["A"]))
+    schedule_both(course)
+    assert course.refused("tom", schedule_announcement=announcement(course)).reason == "NOT_OWN_SECTIONS"
+    for id_ in ("P1", "P2"):
+        assert course.refused("tom", change_schedule={"scheduled_id": id_}).reason == "NOT_ALLOWED"
+    replacing = announcement(course, "A", scheduled_id="P2")
+    assert course.refused("tom", schedule_announcement=replacing).reason == "NOT_ALLOWED"
+    course.accepted("grace", change_schedule={"scheduled_id": "P2"})
+    own = course.accepted("tom", schedule_announcement=announcement(course, "A")).item.id
+    course.accepted("tom", change_schedule={"scheduled_id": own, "at": at(course.now_ms)})
+    an_hour_later(course)
+    assert [course.ids(name, lms.KIND_ANNOUNCEMENT) for name in ("ann", "bob")] == [["N1"], []]
+
+
+def test_a_published_material_is_hidden_until_its_new_time_and_keeps_its_id(course: Course) -> None:
+    course.accepted("grace", publish_material=material(course).version)
+    cited = lms.Answer(text=TEXT, citations=[lms.Citation(material_id="M1", quote=TEXT)])
+    query = course.question("ann", TUTOR, "Which room is it?")
+    course.accepted("", record_tutor_answer={"query_id": query, "answer": cited})
+    course.accepted("grace", endorse={"query_id": query})
+    assert course.ids("bob", lms.KIND_FAQ) == [query]
+    course.accepted("grace", schedule_material=material(course, material_id="M1"))
+    assert "zeppelin" not in str(known_to(course, "bob")).lower()
+    an_hour_later(course)
+    assert course.ids("bob", lms.KIND_MATERIAL) == ["M1"]
+    assert course.one("bob", lms.KIND_MATERIAL, "M1").material.earlier_versions == 0
+
+
+def test_a_new_term_cancels_the_schedule_and_former_students_keep_their_materials(course: Course) -> None:
+    course.accepted("grace", publish_material=material(course).version)
+    schedule_both(course)
+    started = course.accepted("grace", start_term=lms.NewTerm(name="Spring", starts=at(course.now_ms)))
+    assert started.term_effects.scheduled == 2
+    course.add("cai", lms.ROLE_STUDENT)
+    course.accepted("grace", schedule_material=material(course, material_id="M1"))
+    assert [course.ids(name, lms.KIND_MATERIAL) for name in ("ann", "cai")] == [["M1"], []]
+    an_hour_later(course)
+    assert [course.ids(name, lms.KIND_MATERIAL) for name in ("ann", "cai")] == [["M1"], ["M1"]]
+    assert course.ids("cai", lms.KIND_ANNOUNCEMENT) == []
