@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 from functools import partial
-from pathlib import PurePath
 
 import structlog
 
@@ -17,9 +16,10 @@ from lms_cluster.classroom.materials.reextraction import (
 )
 from lms_cluster.errors import LmsError
 from lms_cluster.node.replication import Proposer, Reader, new_command
-from lms_cluster.text_extraction import EXTENSIONS, EXTRACTION_VERSION, ExtractionError, Format
+from lms_cluster.text_extraction import EXTRACTION_VERSION, ExtractionError
 from lms_cluster.text_extraction.sandbox import TOO_SLOW, Extractor
 from protos.command_pb2 import ReextractMaterial, Section
+from protos.material_formats import Format, format_of
 from raft import Role
 from raft.runtime.raft_node import RaftNode
 from storage.state import blobs
@@ -58,7 +58,7 @@ class Reextractor:
         """Empty if there is none. Stored Markdown has its tables and lists already, so other markup for the
         same words is not worth changing a text that clients have read."""
         sections = await self._sections(material)
-        is_markdown = EXTENSIONS.get(PurePath(material.file_name).suffix.lower()) is Format.MARKDOWN
+        is_markdown = format_of(material.file_name) is Format.MARKDOWN
         is_same = partial(differs_only_in_markup, material.material_id, sections)
         return [] if is_markdown and await self._reader.read(is_same) else sections
 

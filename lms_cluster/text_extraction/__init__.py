@@ -7,10 +7,10 @@ limited memory and time.
 from __future__ import annotations
 
 from dataclasses import dataclass
-from enum import StrEnum
 from pathlib import PurePath
 
 from protos.errors import FIELD_ERRORS
+from protos.material_formats import Format, format_of
 
 EXTRACTION_VERSION = 2
 """Increase it when files give a better text than before: nodes then extract stored materials again."""
@@ -56,34 +56,6 @@ class Extracted:
     skipped_count: int
 
 
-class Format(StrEnum):
-    MARKDOWN = "md"
-    TEXT = "txt"
-    HTML = "html"
-    PDF = "pdf"
-    WORD = "docx"
-    SLIDES = "pptx"
-    DOCUMENT = "odt"
-    PRESENTATION = "odp"
-    RTF = "rtf"
-    EPUB = "epub"
-    LATEX = "tex"
-    RST = "rst"
-    NOTEBOOK = "ipynb"
-    CSV = "csv"
-    WORKBOOK = "xlsx"
-    SRT = "srt"
-    VTT = "vtt"
-    ZIP = "zip"
-
-
-EXTENSIONS = {
-    **{f".{format_}": format_ for format_ in Format},
-    ".markdown": Format.MARKDOWN,
-    ".text": Format.TEXT,
-    ".htm": Format.HTML,
-    ".xhtml": Format.HTML,
-}
 PICTURES = frozenset(
     {".png", ".jpg", ".jpeg", ".gif", ".webp", ".heic", ".heif", ".tif", ".tiff", ".bmp", ".svg"}
 )
@@ -95,12 +67,12 @@ ZIPPED = frozenset(
 
 def format_named(name: str) -> Format:
     """The format for a file name. Raises ExtractionError."""
-    suffix = PurePath(name).suffix.lower()
-    if suffix in PICTURES:
+    if PurePath(name).suffix.lower() in PICTURES:
         raise ExtractionError("PICTURE")
-    if suffix not in EXTENSIONS:
+    format_ = format_of(name)
+    if format_ is None:
         raise ExtractionError("UNKNOWN_FORMAT", formats=", ".join(Format))
-    return EXTENSIONS[suffix]
+    return format_
 
 
 def check_content(format_: Format, content: bytes) -> None:

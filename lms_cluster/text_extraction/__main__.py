@@ -17,7 +17,6 @@ from lms_cluster.text_extraction import (
     SKIPPED_FILES_MAX,
     TEXT_BYTES_MAX,
     ExtractionError,
-    Format,
     Section,
     check_content,
 )
@@ -25,6 +24,7 @@ from lms_cluster.text_extraction.limits import limit_resources
 from lms_cluster.text_extraction.packages import read_zip
 from lms_cluster.text_extraction.structure import arrange
 from lms_cluster.text_extraction.text import clean
+from protos.material_formats import Format
 
 READERS = {
     Format.MARKDOWN: ("markdown", "read_markdown"),
@@ -44,6 +44,7 @@ READERS = {
     Format.WORKBOOK: ("tables", "read_workbook"),
     Format.SRT: ("text_formats", "read_subtitles"),
     Format.VTT: ("text_formats", "read_subtitles"),
+    Format.CODE: ("source_code", "read_code"),
 }
 """A module is imported only for a file of its formats, since some parsers take long to load."""
 MARKDOWN = (Format.MARKDOWN, Format.NOTEBOOK)

@@ -13,10 +13,11 @@ from urllib.parse import unquote
 
 from lxml import etree
 
-from lms_cluster.text_extraction import EXTENSIONS, ExtractionError, Format, Section
+from lms_cluster.text_extraction import ExtractionError, Section
 from lms_cluster.text_extraction.archives import check_archive
 from lms_cluster.text_extraction.html import read_html
 from lms_cluster.text_extraction.text import clean
+from protos.material_formats import Format, format_of
 
 NAME_CHARACTERS_MAX = 100
 
@@ -102,7 +103,7 @@ def _member_sections(
     path: PurePosixPath, content: Callable[[], bytes], read: Callable[[Format, bytes], list[Section]]
 ) -> list[Section]:
     """Empty if the file has no text that can be read."""
-    format_ = EXTENSIONS.get(path.suffix.lower())
+    format_ = format_of(path.name)
     if format_ is None or format_ is Format.ZIP:
         return []
     try:

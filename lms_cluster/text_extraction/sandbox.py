@@ -17,15 +17,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, cast
 
-from lms_cluster.text_extraction import (
-    TEXT_BYTES_MAX,
-    Extracted,
-    ExtractionError,
-    Format,
-    Section,
-    format_named,
-)
+from lms_cluster.text_extraction import TEXT_BYTES_MAX, Extracted, ExtractionError, Section, format_named
 from lms_cluster.text_extraction.limits import OUT_OF_MEMORY
+from protos.material_formats import Format
 
 PROCESSES_MAX = 2
 WAITING_MAX = 8

@@ -11,8 +11,9 @@ import openpyxl
 import pptx
 import pytest
 
-from lms_cluster.text_extraction import ExtractionError, Format, Section
+from lms_cluster.text_extraction import ExtractionError, Section
 from lms_cluster.text_extraction.__main__ import extract
+from protos.material_formats import Format
 from tests.lms_cluster import course_files
 from tests.lms_cluster.course_files import word_xml, zipped
 
@@ -422,7 +423,7 @@ def test_a_zip_is_read_without_its_stray_files_and_each_is_named() -> None:
         "empty.txt": "",
         "inner.zip": "x",
         "lab/rules.xml": "<!DOCTYPE rules>",
-        "lab/sort.py": "pass",
+        "lab/sort.pyc": "x",
         "lab/Thumbs.db": "x",
         "lab/~$notes.docx": "x",
     }
@@ -437,3 +438,35 @@ def test_a_zip_is_read_without_its_stray_files_and_each_is_named() -> None:
 def test_a_zip_without_a_readable_file_is_refused() -> None:
     with pytest.raises(ExtractionError, match=r"contains old\.pdf"):
         extract(Format.ZIP, zipped({"old.pdf": "x", ".DS_Store": "x"}))
+
+
+@pytest.mark.parametrize(
+    ("source", "headings"),
+    [
+        (
+            "import os\n\n\n# Fast.\n@cache\ndef half_of(n):\n\tm = n\n\n\treturn m / 2\n",
+            ["", "half_of (half of)"],
+        ),
+        (
+            "class Tree {\r\n  int n;\r\n\r\n  /** Finds. */\r\n  public int findMax(int[] a) {\r\n"
+            "    if (a) {\r\n      print(a);\r\n    }\r\n  }\r\n}\r\n",
+            ["Tree", "findMax (find max)"],
+        ),
+        ("#include <a.h>\n\nstatic char *copy(char *s)\n{\n    return s;\n}\n", ["", "copy"]),
+        ("func (t *T) Walk() {\n}\n\nfn main() {}\n\nsq <- function(x) x^2\n", ["Walk", "main", "sq"]),
+        ("SELECT a\n  FROM t;  -- * all\n", [""]),
+    ],
+)
+def test_code_has_a_section_for_each_definition_and_keeps_its_lines(source: str, headings: list[str]) -> None:
+    sections = extract(Format.CODE, source.encode())
+    assert [each.heading for each in sections] == headings
+    kept = [line.strip() for each in sections for line in each.text.split("\n") if line]
+    assert kept == [line.strip() for line in source.splitlines() if line]
+
+
+def test_code_keeps_its_indentation_and_comments_stay_with_their_definition() -> None:
+    source = "class A:\n    x = 1\n\n    # Halves.\n    def f(n):\n        return n  /  2\n"
+    assert extract(Format.CODE, source.encode())[1] == Section(
+        "lines 4-6", "f", "# Halves.\ndef f(n):\n    return n  /  2"
+    )
+    assert extract(Format.ZIP, zipped({"src/Makefile": "all:\n\tcc a.c"}))[0].text == "all:\n    cc a.c"

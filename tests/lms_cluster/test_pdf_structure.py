@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from lms_cluster.text_extraction import Format, Section
+from lms_cluster.text_extraction import Section
 from lms_cluster.text_extraction.__main__ import extract
+from protos.material_formats import Format
 from tests.lms_cluster.drawn_pdf import (
     BOLD,
     FIXED,

@@ -8,8 +8,9 @@ from typing import Any
 
 import pytest
 
-from lms_cluster.text_extraction import Format, sandbox
+from lms_cluster.text_extraction import sandbox
 from lms_cluster.text_extraction.__main__ import answer_for
+from protos.material_formats import Format
 
 BYTES_MAX = 20_000
 

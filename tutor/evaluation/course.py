@@ -16,7 +16,7 @@ from lms_cluster.api.limits import Deadline
 from lms_cluster.api.spelling import SpellingCorrector
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.questions.tutoring import passages_for
-from lms_cluster.text_extraction import EXTENSIONS, ExtractionError, Format
+from lms_cluster.text_extraction import ExtractionError
 from lms_cluster.text_extraction import Section as Extracted
 from lms_cluster.text_extraction.markdown import read_markdown
 from lms_cluster.text_extraction.sandbox import Extractor
@@ -24,6 +24,7 @@ from lms_cluster.text_extraction.text import clean
 from lms_cluster.tutor_client.client import TutorClient
 from lms_cluster.tutor_client.meaning_search import MeaningSearch
 from protos import tutor_pb2
+from protos.material_formats import Format, format_of
 from storage.state.connection import bound_to, open_database
 from storage.state.models.files import StoredFile
 from storage.state.models.materials import Material, MaterialText
@@ -81,11 +82,7 @@ class Course:
 def open_course(folder: Path, pipeline: Pipeline | None = None, only: str = "") -> Iterator[Course]:
     """Loads all files in `folder` and below that have the name of a supported format, or `only` the one with
     that path. Raises CourseUnreadable."""
-    found = (
-        [folder / only]
-        if only
-        else sorted(each for each in folder.rglob("*.*") if each.suffix.lower() in EXTENSIONS)
-    )
+    found = [folder / only] if only else sorted(each for each in folder.rglob("*.*") if format_of(each.name))
     pages = {path.relative_to(folder).as_posix(): path for path in found}
     if not pages:
         raise CourseUnreadable(f"there are no files in {folder} that a course can have: {', '.join(Format)}")

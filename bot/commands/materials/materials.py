@@ -25,7 +25,7 @@ from bot.commands.common.replies import (
 from bot.commands.materials import router
 from bot.commands.materials.documents import PAGES_MAX as PDF_PAGES_MAX
 from bot.commands.materials.documents import can_be_typeset, pdf
-from bot.commands.materials.reading import Block, is_markdown, pages, read_blocks
+from bot.commands.materials.reading import Block, is_shown_as_written, pages, read_blocks
 from bot.commands.materials.replacement import replace_material, replaces_arg, title_of
 from bot.commands.routing import Chat
 from bot.core import phrases
@@ -42,6 +42,7 @@ from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, OutgoingFile, Reply, Role
 from bot.core.richtext import Text, italic, quote
 from protos.limits import TITLE_CHARACTERS_MAX
+from protos.material_formats import Format, format_of
 
 log = logging.getLogger(__name__)
 
@@ -127,10 +128,11 @@ async def _open(chat: Chat, material_id: str, earlier: int | None) -> Reply:
     if len(text) > 1:
         return _page(chat, material, text, chat.page_read(material.id))
     beginning = phrases.excerpt(material.text, BEGINNING_CHARACTERS)
+    is_code = material.file is not None and format_of(material.file.name) is Format.CODE
     return card(
         phrases.item_label(material.id, material.title),
         *_details(chat, material),
-        *([quote(beginning)] if beginning else []),
+        *(text if is_code else [quote(beginning)] if beginning else []),
         buttons=[
             *_EARLIER.list_button(material.id, material.earlier_files),
             *_withdraw_button(chat.role, material),
@@ -150,7 +152,7 @@ async def _original(chat: Chat, material: Material) -> list[OutgoingFile]:
 async def _blocks(chat: Chat, material: Material) -> list[Block]:
     """Without the title, which the card shows above."""
     name, content = "", b""
-    if material.file is not None and is_markdown(material.file.name):
+    if material.file is not None and is_shown_as_written(material.file.name):
         name = material.file.name
         _file, content = await chat.lms.download(material.id)
     blocks = await asyncio.to_thread(read_blocks, name, content, material.text)

@@ -6,7 +6,6 @@ import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from enum import Enum
-from pathlib import PurePath
 
 from markdown_it import MarkdownIt
 from markdown_it.rules_inline import StateInline
@@ -27,12 +26,12 @@ from bot.core.richtext import (
     without_control_characters,
 )
 from protos import text_files
+from protos.material_formats import Format, format_of
 
 PAGE_UNITS = 1_500
 """A page fits on the screen of a phone, more or less, and leaves room for the rest of the card."""
 FORMULA_CHARACTERS_MAX = 500
 NESTING_MAX = 60
-MARKDOWN_ENDINGS = {".md", ".markdown"}
 
 _COMMENT = re.compile(r"<!--.*?-->", re.DOTALL)
 _FORMULA = re.compile(
@@ -54,17 +53,19 @@ class Block:
 
 def read_blocks(name: str, content: bytes, extracted: str) -> list[Block]:
     """The file's headings, paragraphs and code. `extracted` is the text that the nodes found in it, for files
-    that are not Markdown."""
-    if is_markdown(name):
-        text = without_control_characters(text_files.decode(content).text).replace("\r\n", "\n")
+    that are not shown as written."""
+    if is_shown_as_written(name):
+        text = without_control_characters(text_files.decode(content).text.replace("\r\n", "\n"))
+        if format_of(name) is Format.CODE:
+            return [Block(Kind.CODE, code(text.strip("\n").rstrip()))]
         text = text_files.MARKDOWN_SETTINGS.sub("", text, count=1)
         return list(_markdown(_without_comments(text)))
     paragraphs = re.split(r"\n\s*\n", extracted.strip())
     return [Block(Kind.TEXT, plain(each)) for each in paragraphs if each.strip()]
 
 
-def is_markdown(name: str) -> bool:
-    return PurePath(name).suffix.lower() in MARKDOWN_ENDINGS
+def is_shown_as_written(name: str) -> bool:
+    return format_of(name) in {Format.MARKDOWN, Format.CODE}
 
 
 def pages(blocks: Sequence[Block]) -> list[Text]:

@@ -13,6 +13,7 @@ from bot.core import phrases
 from bot.core.command import Arg, Choice, Part, Values
 from bot.core.i18n import N_, _
 from protos.limits import TITLE_CHARACTERS_MAX
+from protos.material_formats import Format, format_of
 
 OFFERED_MAX = 3
 
@@ -84,6 +85,8 @@ async def _matching(chat: Chat, values: Values) -> list[Material]:
 
 
 def title_of(file_name: str) -> str:
-    """`leader_election.md` is about "leader election"."""
+    """`leader_election.md` is about "leader election". Source files keep their names."""
+    if format_of(file_name) is Format.CODE:
+        return file_name[:TITLE_CHARACTERS_MAX]
     stem = PurePath(file_name).stem
     return re.sub(r"[\s_-]+", " ", stem).strip()[:TITLE_CHARACTERS_MAX] or file_name

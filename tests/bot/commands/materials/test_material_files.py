@@ -23,9 +23,9 @@ def archive(*names: str) -> bytes:
 
 async def test_the_files_of_an_archive_that_were_not_read_are_named(chat: Chats) -> None:
     grace = await chat("grace")
-    file = grace.attach("lab.zip", archive("notes.md", "lab/sort.py", "broken.pdf"))
+    file = grace.attach("lab.zip", archive("notes.md", "lab/sort.pyc", "broken.pdf"))
     reply = await grace.run("upload", notify=False, file=(file,))
-    assert "do not use them:\nbroken.pdf\nlab/sort.py\n" in reply.text.plain
+    assert "do not use them:\nbroken.pdf\nlab/sort.pyc\n" in reply.text.plain
     material = reply.text.plain.split()[1].rstrip(":")
 
     file = grace.attach("lab.zip", archive("notes.md", *(f"{number}.png" for number in range(70))))
