@@ -12,7 +12,7 @@ from bot.commands.routing import routers, topics
 from bot.core.command import Registry, Services
 from bot.core.dates import Calendar
 from bot.core.shown_answers import ShownAnswers
-from bot.understanding.reader import Reader
+from bot.understanding.lazy_reader import LazyReader
 
 
 def build_registry(
@@ -23,7 +23,7 @@ def build_registry(
         first_steps=FIRST_STEPS,
         essentials=ESSENTIALS,
         items={"A": "assignments", "M": "materials", "Q": "questions", "S": "submissions"},
-        understanding=Reader(),
+        understanding=LazyReader(),
         revoke_secret=revoke_secret,
         services=Services(client, calendar, shown_answers, course_title or "Homeroom"),
     )

@@ -32,6 +32,7 @@ _MONTHS = {
     for month, name in get_month_names(width, locale=language).items()
 } | {"sept": 9, "jänner": 1}
 _NAMED_DAYS = {"today": 0, "tonight": 0, "tomorrow": 1, "heute": 0, "morgen": 1, "übermorgen": 2}
+WEEKDAY_WORDS = tuple(_WEEKDAYS)
 DAY_WORDS = (*_WEEKDAYS, *_MONTHS, *_NAMED_DAYS)
 _DAY_AFTER_TOMORROW = re.compile(r"\b(?:day after tomorrow|uebermorgen)\b")
 _NUMBERS = {

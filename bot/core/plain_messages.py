@@ -97,6 +97,9 @@ class PlainMessages:
             await self._runner.send(best.label, *(self._first_steps() if best.intent == "greeting" else ()))
         elif other is not None and other.probability >= CLOSE * best.probability:
             await self._runner.send(_("What do you mean?"), self._button(best), self._button(other))
+        elif best.sense is Sense.QUESTION and (error := self._error_in(best)):
+            # Without a dialog, which would take the next message for the question.
+            await self._runner.refuse(error)
         else:
             is_shown = self._registry.commands[best.command].aside
             if is_shown and other and other.sense is Sense.QUESTION and other.probability >= POSSIBLE:
@@ -168,6 +171,15 @@ class PlainMessages:
 
     def _is_question(self, line: str) -> bool:
         return (self._incoming.unformatted or line).endswith("?")
+
+    def _error_in(self, reading: Reading) -> str:
+        try:
+            for arg in self._registry.commands[reading.command].args:
+                if arg.name in reading.words:
+                    arg.parse(reading.words[arg.name])
+        except BadValue as bad:
+            return str(bad)
+        return ""
 
     def _button(self, reading: Reading) -> Button:
         """Starts the reading's command with the valid ones of its values."""

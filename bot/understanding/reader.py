@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 import re
 from collections.abc import Sequence
 from dataclasses import replace
@@ -19,7 +18,8 @@ from bot.understanding.intents import QUESTION, Intent, Template, intents
 from bot.understanding.model import Model, load_model
 from bot.understanding.passwords import has_form_of_password, may_be_passphrase
 from bot.understanding.sentence import Sentence, read_sentence
-from bot.understanding.values import TEXTS, Source, find_values, value_names
+from bot.understanding.values import find_values, value_names
+from bot.understanding.values.source import TEXTS, Source
 from bot.understanding.words import words_of
 
 SECRET = "secret"  # noqa: S105
@@ -37,10 +37,11 @@ _IN_ANSWERS = words_of(
 
 
 class Reader:
-    """The model is loaded for the first plain message, so that the bot starts without it."""
+    def __init__(self) -> None:
+        self._model, self._intents = load_model(), intents()
 
     async def read(self, conversation: Chat, line: str, dialog: Dialog | None = None) -> Sequence[Reading]:
-        model, declared = await asyncio.to_thread(lambda: (load_model(), intents()))
+        model, declared = self._model, self._intents
         course = await read_course(conversation)
         sentence = read_sentence(line, course.names(conversation), model.vocabulary)
         if not sentence.tokens:
@@ -69,7 +70,7 @@ class Reader:
         ]
 
     async def card(self, conversation: Chat, dialog: Dialog) -> Reply | None:
-        intent = intents().get(dialog.intent)
+        intent = self._intents.get(dialog.intent)
         if intent is not None and not intent.saves:
             fixed = {arg: word for arg, word in intent.templates[0].words.items() if not value_names(word)}
             # A question for the tutor goes to the instructors if the tutor is off.

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import subprocess
+import sys
 from dataclasses import replace
 
 import numpy as np
@@ -11,7 +13,8 @@ from bot.generate import full_registry
 from bot.understanding.intents import QUESTION, intents
 from bot.understanding.model import load_model
 from bot.understanding.training import digest, train
-from bot.understanding.values import VALUES, value_names
+from bot.understanding.values import value_names
+from bot.understanding.values.source import VALUES
 from bot.understanding.variation import FILLINGS, PLACEHOLDER
 from tests.understanding.__main__ import MESSAGES
 from tests.understanding.course import Course
@@ -20,6 +23,11 @@ from tests.understanding.measure import Case, Outcome, play, read_cases
 
 def test_the_model_was_built_from_the_current_examples() -> None:
     assert load_model().digest == digest(intents()), "run `python -m bot.understanding`"
+
+
+def test_the_bot_starts_without_the_model() -> None:
+    script = "import sys, bot.generate as g; g.full_registry(); sys.exit('numpy' in sys.modules)"
+    assert subprocess.run([sys.executable, "-c", script], check=False).returncode == 0
 
 
 def test_every_intent_fits_its_command() -> None:

@@ -72,6 +72,12 @@ async def test_a_late_answer_is_not_sent_to_the_tutor(course: Course) -> None:
     assert course.asked == []
 
 
+async def test_a_question_that_is_too_long_leaves_no_dialog_open(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    assert (await amara.say("why does the leader crash " * 100)).startswith("The limit is 2000 characters")
+    assert amara.state.dialog is None
+
+
 async def test_two_readings_are_offered_and_the_chosen_one_still_needs_its_tap(course: Course) -> None:
     amara = await course.sign_in("amara")
     reader = course.registry.understanding
@@ -126,6 +132,7 @@ async def test_a_stranger_is_welcomed_and_can_sign_in(course: Course) -> None:
 async def test_an_instructors_question_searches_the_materials(course: Course) -> None:
     okonkwo = await course.sign_in("okonkwo")
     assert "M11: Transactions" in await okonkwo.say("what is write skew")
+    assert "M11: Transactions" in await okonkwo.say("why is write skew such a nasty anomaly")
 
 
 async def test_a_group_is_answered_only_if_it_names_the_bot_and_shows_nothing_private(course: Course) -> None:

@@ -1,0 +1,57 @@
+"""The values of /settings."""
+
+from __future__ import annotations
+
+import re
+
+from bot.understanding.mentions import Kind
+from bot.understanding.values.source import Source, value
+from bot.understanding.words import words_of
+
+_TOPICS = words_of(
+    "materials assignments grades answers announcements reminders submissions questions noten "
+    "ankuendigungen erinnerungen abgaben"
+)
+
+
+def _times_of_day(source: Source) -> list[str]:
+    times = {each.start: each.value for each in source.mentions(Kind.TIME)}
+    for at, word in enumerate(source.sentence.words):
+        if at not in times and re.fullmatch(r"\d\d?(:\d\d)?(-\d\d?(:\d\d)?)?", word.text, re.ASCII):
+            times[at] = word.text
+    return [each for at in sorted(times) for each in times[at].split("-")]
+
+
+@value
+def find_time(source: Source) -> str:
+    return next(iter(_times_of_day(source)), "18:00")
+
+
+@value
+def find_hours(source: Source) -> str:
+    """From 22:00 to 7:00, as far as the sentence does not say otherwise."""
+    times = _times_of_day(source)
+    if len(times) == 1:
+        times = ["22:00", *times] if source.says(words_of("before until till vor bis")) else [*times, "07:00"]
+    begin, end = times[:2] or ("22:00", "07:00")
+    # "From 11 to 8" begins in the evening.
+    return f"{int(begin) + 12 if begin in {'8', '9', '10', '11'} else begin}-{end}"
+
+
+@value
+def find_topics(source: Source) -> str:
+    typed = (
+        source.sentence.text[each.start : each.end] for each in source.sentence.words if each.text in _TOPICS
+    )
+    return ",".join(typed) or "all"
+
+
+@value
+def find_zone(source: Source) -> str:
+    found = re.search(r"\w+/\w+", source.sentence.text)
+    return found[0] if found else " ".join(source.unknown_words())
+
+
+@value
+def find_file_form(source: Source) -> str:
+    return "csv" if source.says(words_of("csv canvas")) else "xlsx"

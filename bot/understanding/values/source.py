@@ -1,0 +1,81 @@
+"""A sentence in which values are looked up, and how a value is declared."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Awaitable, Callable
+from dataclasses import dataclass, field
+from typing import TypeVar
+
+from bot.commands.routing import Chat
+from bot.understanding.course import Course
+from bot.understanding.mentions import Kind, Mention
+from bot.understanding.sentence import Sentence
+from bot.understanding.vocabulary import Vocabulary
+
+KEYWORDS_MAX = 8
+
+
+@dataclass(slots=True)
+class Source:
+    """A sentence, and what its values are looked up in."""
+
+    chat: Chat
+    course: Course
+    sentence: Sentence
+    vocabulary: Vocabulary
+    text: range = range(0)
+    """The characters of the text to send. Names and dates in it are no values."""
+    words: dict[str, str] = field(default_factory=dict)
+    """The values so far, by argument."""
+
+    def mentions(self, *kinds: Kind) -> list[Mention]:
+        outside = (
+            each for each in self.sentence.mentions if self.sentence.place(each).start not in self.text
+        )
+        return sorted((each for each in outside if each.kind in kinds), key=lambda each: each.start)
+
+    def word(self, at: int) -> str:
+        return self.sentence.words[at].text if 0 <= at < len(self.sentence.words) else ""
+
+    def says(self, words: frozenset[str]) -> bool:
+        return any(each.text in words and each.start not in self.text for each in self.sentence.tokens)
+
+    def unknown_words(self) -> list[str]:
+        """As typed: the terms of the subject, and names."""
+        tokens = (each for each in self.sentence.tokens if each.start not in self.text)
+        terms = {
+            Kind.TITLE.value,
+            Kind.TOPIC.value,
+            Kind.EITHER.value,
+            Kind.ASSIGNMENT.value,
+            Kind.QUIZ.value,
+        }
+        return [
+            self.sentence.text[each.start : each.end][:60]
+            for each in tokens
+            if each.text in terms or (each.text.isalpha() and each.text not in self.vocabulary)
+        ][:KEYWORDS_MAX]
+
+
+Value = Callable[[Source], str | Awaitable[str]]
+"""Returns an empty text if the sentence has no such value."""
+AnyValue = TypeVar("AnyValue", bound=Value)
+VALUES: dict[str, Value] = {}
+TEXTS = frozenset({"text", "message", "work", "subject", "partners", "username", "keywords", "search"})
+"""The values that are words of the sentence."""
+
+
+def value(find: AnyValue) -> AnyValue:
+    """Makes `find_student` the value `{student}`."""
+    VALUES[find.__name__.removeprefix("find_")] = find
+    return find
+
+
+def likeliest(mentions: list[Mention]) -> str:
+    """The value that the mentions point to; empty if two are as likely."""
+    weights: Counter[str] = Counter()
+    for each in mentions:
+        weights[each.value] += round(100 * each.weight)
+    ranked = [*weights.most_common(2), ("", 0), ("", 0)]
+    return ranked[0][0] if ranked[0][1] > ranked[1][1] else ""

@@ -1,0 +1,158 @@
+"""Assignments, materials, people, submissions and questions."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import replace
+
+from bot.client import Assignment, Part
+from bot.commands.common.sections import all_sections, sections_called
+from bot.core.messages import Role
+from bot.understanding.mentions import Kind, Mention
+from bot.understanding.names import QUIZZES, WORK
+from bot.understanding.values.source import Source, likeliest, value
+from bot.understanding.words import split, words_of
+
+ITEMS_READ = 50
+_AFTER_SECTION = re.compile(r"\b(?:section|(?:übungs)?gruppe)((?: [\w.-]*\w){1,3})", re.IGNORECASE)
+_SHORT_WORDS = words_of("is in on of to by at as so it im am an zu")
+
+
+def _one_of(source: Source, candidates: list[Assignment]) -> str:
+    """An id counts even if it is no candidate: the command then says what is wrong with it."""
+    ids = {each.id for each in candidates}
+    named = source.mentions(Kind.ASSIGNMENT, Kind.QUIZ)
+    if named:
+        return likeliest(named)
+    titled = [each for each in source.mentions(Kind.TITLE) if each.value in ids]
+    return likeliest(titled or _by_instructions(source, candidates))
+
+
+def _by_instructions(source: Source, candidates: list[Assignment]) -> list[Mention]:
+    """ "The Lamport homework" is the one whose instructions have this term."""
+    words = source.sentence.words
+    terms = {
+        word.text
+        for at, word in enumerate(words)
+        if word.text.isalpha() and word.text not in source.vocabulary and word.start not in source.text
+        if source.word(at + 1 + (source.word(at + 1) == "-")) in WORK
+    }
+    found = (
+        each for each in candidates if terms and terms & {word.text for word in split(each.instructions)}
+    )
+    return [Mention(Kind.TITLE, 0, 0, each.id) for each in found]
+
+
+@value
+def find_assignment(source: Source) -> str:
+    """Also a quiz."""
+    if source.says(QUIZZES):
+        quizzes = [each for each in source.course.assignments if each.questions]
+        return find_quiz(source) or (quizzes[0].id if len(quizzes) == 1 else "")
+    if source.says(WORK):
+        return find_homework(source)
+    return _one_of(source, list(source.course.assignments))
+
+
+@value
+def find_any_assignment(source: Source) -> str:
+    """Also one in the text."""
+    return find_assignment(replace(source, text=range(0)))
+
+
+@value
+def find_homework(source: Source) -> str:
+    return _one_of(source, [each for each in source.course.assignments if not each.questions])
+
+
+@value
+def find_quiz(source: Source) -> str:
+    return _one_of(source, [each for each in source.course.assignments if each.questions])
+
+
+@value
+def find_material(source: Source) -> str:
+    return likeliest(source.mentions(Kind.MATERIAL)) or likeliest(source.mentions(Kind.TOPIC))
+
+
+@value
+async def find_search(source: Source) -> str:
+    """The only material with the sentence's terms, or the terms if several have them."""
+    terms = " ".join(source.unknown_words())
+    found = (await source.chat.lms.materials(terms)).items if terms else ()
+    return found[0].id if len(found) == 1 else terms if found else ""
+
+
+@value
+def find_person(source: Source) -> str:
+    return likeliest(source.mentions(Kind.PERSON))
+
+
+@value
+def find_student(source: Source) -> str:
+    students = {each.username for each in source.course.users if each.role == "student"}
+    return likeliest([each for each in source.mentions(Kind.PERSON) if each.value in students])
+
+
+@value
+async def find_section(source: Source) -> str:
+    """The words after "section". "Lab 1" alone could be an assignment."""
+    found = (
+        each for each in _AFTER_SECTION.finditer(source.sentence.text) if each.start() not in source.text
+    )
+    match = next(found, None)
+    if match is None or source.chat.role is Role.STUDENT:
+        return ""
+    names, words = [each.id for each in await all_sections(source.chat)], match[1].split()
+    for count in range(len(words), 0, -1):
+        if len(called := sections_called(" ".join(words[:count]), names)) == 1:
+            return called[0]
+    # The command then says that there is no such section, instead of using the whole class.
+    return words[0] if len(words[0]) < 3 and words[0].casefold() not in _SHORT_WORDS else ""
+
+
+@value
+async def find_submission(source: Source) -> str:
+    """By its id, or the student's newest one for the assignment. Without an assignment: their only one, or
+    the only one without a grade."""
+    student, assignment = find_student(source), find_assignment(source)
+    if not student:
+        return likeliest(source.mentions(Kind.SUBMISSION))
+    part = Part(0, ITEMS_READ, newest_first=True)
+    found = (await source.chat.lms.submissions_part(part, assignment, student)).items
+    newest = list({each.assignment_id: each for each in reversed(found)}.values())
+    meant = newest if len(newest) == 1 else [each for each in newest if not each.graded]
+    return meant[0].id if len(meant) == 1 else ""
+
+
+@value
+def find_work_of(source: Source) -> str:
+    """As /grade takes it: "A1 ada", or "A1" if no student is named."""
+    student, assignment = find_student(source), find_assignment(source)
+    return f"{assignment} {student}".strip() if assignment else ""
+
+
+@value
+def find_graded(source: Source) -> str:
+    """The assignment, unless the sentence is about one student's grade."""
+    return "" if source.mentions(Kind.PERSON) else find_assignment(source)
+
+
+@value
+def find_question(source: Source) -> str:
+    return likeliest(source.mentions(Kind.QUESTION))
+
+
+@value
+async def find_last_question(source: Source) -> str:
+    found = await source.chat.lms.queries_part(Part(0, 1, newest_first=True))
+    return found.items[0].id if found.items else ""
+
+
+@value
+async def find_question_about(source: Source) -> str:
+    """The waiting question that has the most terms of the sentence."""
+    terms = {word.text[:6] for word in split(" ".join(source.unknown_words())) if len(word.text) > 3}
+    waiting = (await source.chat.lms.waiting_queries(Part(0, ITEMS_READ))).items
+    shared = {each.id: terms & {word.text[:6] for word in split(each.text)} for each in waiting}
+    return likeliest([Mention(Kind.QUESTION, 0, 0, each, len(found)) for each, found in shared.items()])
