@@ -36,8 +36,6 @@ def test_every_intent_fits_its_command() -> None:
         for template in intent.templates:
             args = {arg.name: arg for arg in commands[template.command].args}
             for name, word in template.words.items():
-                if intent.name == "practice":
-                    continue
                 assert not (args[name].secret or args[name].files)
                 assert (
                     VALUES.keys() >= set(value_names(word)) if value_names(word) else args[name].takes(word)
