@@ -32,6 +32,8 @@ FOLLOW_UP_TERMS_MAX = 8
 """A message with more terms explains itself."""
 SPECIFIC_TERMS_MIN = 3
 """So does one with so many, if it has a sure answer."""
+SPECIFIC_SHARE_MIN = 0.5
+"""Of the terms of such a message near the last answer, for it to fit the conversation."""
 MOVE_TERMS_MAX = 1
 """A message with more terms of its own is not compared with the examples of moves."""
 STATEMENT_WORDS_MAX = 25
@@ -112,7 +114,9 @@ class FollowUp:
         if self.changes_subject:
             return False
         # The pronoun of a longer question may stand for nothing, as in "How long does it take until ...".
-        refers = refers_back(self.text) and (self.fits or not self._is_specific)
+        count = len(own_terms(self.text))
+        is_short = count < SPECIFIC_TERMS_MIN or (count == SPECIFIC_TERMS_MIN and self.fits)
+        refers = is_short and refers_back(self.text)
         return self.is_open or refers or not content_terms(self.text)
 
     @property
@@ -158,7 +162,8 @@ class FollowUp:
         """Whether the sections around the last answer have its terms about as well as any other text."""
         elsewhere = max(map(self.share_in, self._window_terms), default=0.0)
         here = self.share_in(self.conversation.nearby_terms)
-        return here > 0 and here >= elsewhere - COVERAGE_GAP_MAX
+        is_enough = here >= SPECIFIC_SHARE_MIN if self._is_specific else here > 0
+        return is_enough and here >= elsewhere - COVERAGE_GAP_MAX
 
     @cached_property
     def query(self) -> Query:

@@ -92,7 +92,8 @@ _PRONOUN = re.compile(
     r"\b(?:it(?! (?:be )?\w+ (?:to|if|that)\b)|its|they|them|their|that one)\b", re.IGNORECASE
 )
 _REFERENCE = re.compile(
-    r"\b(?:it(?! (?:be )?\w+ (?:to|if|that)\b)|its|they|them|their|he|she|him|his|her|th(?:is|at)(?: one)?"
+    r"\b(?:it(?! (?:\w+ ){1,3}(?:to|if|that|until)\b)"
+    r"|its|they|them|their|he|she|him|his|her|th(?:is|at)(?: one)?"
     r"|thats|these|those|(?<!the )(?<!which )one(?=\W*$)|(?<!is )(?<!are )there(?=\W*$))\b(?:['’]s)?",
     re.IGNORECASE,
 )

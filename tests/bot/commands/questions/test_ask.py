@@ -72,7 +72,9 @@ async def test_a_line_above_the_quotes_is_a_short_answer_or_says_that_they_contr
     assert shown in (await _ask(await chat("ada"))).text.plain
 
 
-async def test_the_answer_replaces_the_line_that_is_shown_meanwhile(chat: Chats, classroom: SoloClassroom) -> None:
+async def test_the_answer_replaces_the_line_that_is_shown_meanwhile(
+    chat: Chats, classroom: SoloClassroom
+) -> None:
     classroom.set_tutor(tutor)
     ada = await chat("ada")
     values = {"to": Recipient.TUTOR, "anon": None, "question": "Why do clocks drift?"}
