@@ -20,7 +20,7 @@ from storage.state.models.course import TermStudent
 from storage.state.models.questions import Query
 from storage.state.personal import undeclared
 from tests.lms_cluster.classroom.privacy.conftest import HER, HOUR_MS, erase, preview
-from tests.lms_cluster.course import PEOPLE, Course, at
+from tests.lms_cluster.course import PEOPLE, TUTOR, Course, at
 from tests.markers import markers_below, markers_in
 
 
@@ -211,3 +211,21 @@ def test_an_erased_user_cannot_be_brought_back(course: Course) -> None:
     row = {"username": nobody, "display_name": "Ann", "role": lms.ROLE_STUDENT}
     assert course.refused("root", import_roster={"rows": [row]}).reason == "INVALID_FIELD"
     assert course.refused("root", add_user=row).reason == "INVALID_FIELD"
+
+
+def test_a_conversation_goes_even_if_one_of_its_turns_stays_in_the_faq(course: Course) -> None:
+    for text in ("zqxfirstturn", "zqxsecondturn", "zqxthirdturn"):
+        turn = course.question("ann", TUTOR, text)
+        answer = {"text": "A majority."}
+        course.accepted(
+            "", record_tutor_answer={"query_id": turn, "answer": answer, "continues": turn != "Q1"}
+        )
+    course.accepted("ann", follow_up={"query_id": "Q2", "text": "zqxforwarded"})
+    assert course.one("grace", lms.KIND_QUERY, "Q2").query.earlier
+    course.accepted(
+        "grace", answer={"query_id": "Q2", "text": "Yes.", "publish": True, "wording": "A quorum?"}
+    )
+    erase(course, "ann")
+    assert left_in_files(course) == set()
+    assert course.ids("bob", lms.KIND_FAQ) == ["Q2"]
+    assert not course.one("grace", lms.KIND_QUERY, "Q2").query.earlier
