@@ -66,6 +66,8 @@ def _work(course: Course) -> None:
     )
     later = at(course.now_ms + 2 * HOUR_MS)
     course.accepted("grace", grant_extension={"assignment_id": "A1", "student": HER, "due": later})
+    course.accepted("grace", set_course_rules={"late_days": {"days": 3}})
+    course.accepted("grace", grant_late_days={"student": HER, "days": 1})
     course.accepted("", remind_of_due={"assignment_id": "A1", "student": HER})
     file = course.upload(HER, b"zqxessayfile", "zqxfilename.txt")
     course.accepted(HER, submit={"assignment_id": "A1", "text": "zqxessay", "files": [file]})
