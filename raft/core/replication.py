@@ -194,11 +194,13 @@ class Resync:
     before the disk was lost have an index below `index`.
     """
 
-    __slots__ = ("_holds_entry", "index", "run")
+    __slots__ = ("_holds_entry", "index", "indexes", "run")
 
-    def __init__(self, run: int, index: Index) -> None:
+    def __init__(self, run: int, indexes: dict[int, Index]) -> None:
+        """`indexes`: the entry of each run that has replied since the peer was last synced."""
         self.run = run
-        self.index = index
+        self.index = indexes[run]
+        self.indexes = indexes
         self._holds_entry = False
 
     def is_completed_by(self, reply: AppendEntriesReply) -> bool:
@@ -293,11 +295,19 @@ class Replication:
         elif resync is not None and resync.run == reply.unsynced_run:
             resync.record(reply)
         else:
-            self.add(reply.from_, Resync(reply.unsynced_run, self._core.log.last_index + 1))
-            # Any entry would do. A membership also lets a founder that lost its disk know the other members.
-            self._core.append(EntryKind.MEMBERSHIP, self._core.membership.encode())
+            self._start_resync(reply.from_, reply.unsynced_run, resync.indexes if resync else {})
             return self.peers[reply.from_]
         return progress
+
+    def _start_resync(self, peer: NodeId, run: int, indexes: dict[int, Index]) -> None:
+        """Each run gets one entry. Delayed replies of two runs can alternate, and an entry for each reply
+        would cause ever more replies."""
+        is_new = run not in indexes
+        indexes.setdefault(run, self._core.log.last_index + 1)
+        self.add(peer, Resync(run, indexes))
+        if is_new:
+            # Any entry would do. A membership also lets a founder that lost its disk know the other members.
+            self._core.append(EntryKind.MEMBERSHIP, self._core.membership.encode())
 
     def retry_index(self, reply: AppendEntriesReply) -> Index:
         """The next position to probe: the one after the highest index, below `prev_index`, at which the logs

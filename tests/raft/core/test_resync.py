@@ -225,6 +225,19 @@ def test_another_run_begins_anew() -> None:
     assert told(lone) == {RUN + 1}
 
 
+def test_delayed_replies_of_two_runs_in_turn_add_one_entry_for_each_run() -> None:
+    lone = leader_of_a_wiped_follower()
+    for _ in range(10):
+        lone.say(refusal("c", 2, unsynced_run=RUN))
+        lone.say(refusal("c", 2, unsynced_run=RUN + 1))
+    assert lone.node.status().last_index == 4
+    lone.acknowledge("b", 4)
+    lone.acknowledge("c", 3, unsynced_run=RUN + 1)
+    assert told(lone) == {0}
+    lone.acknowledge("c", 4, unsynced_run=RUN + 1)
+    assert told(lone) == {RUN + 1}
+
+
 def test_leadership_is_not_handed_to_it() -> None:
     lone = leader_of_a_wiped_follower()
     assert not lone.node.transfer_leadership("c")
