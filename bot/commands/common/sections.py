@@ -140,8 +140,14 @@ def by_section(command: str, unless: Sequence[str] = ()) -> Callable[[Step[Resul
             if any(values[name] for name in unless):
                 return await step(chat, values)
             sections = await chosen_sections(chat, words)
-            with only_sections(sections):
-                result = await step(chat, values)
+            try:
+                with only_sections(sections):
+                    result = await step(chat, values)
+            except BadValue as error:
+                # "Nobody has handed it in" may be true only of these sections.
+                if sections:
+                    error.args = (f"{error}\n{_note(sections, words)}",)
+                raise
             if isinstance(result, Card):
                 return cast(Result, replace(result, reply=_marked(result.reply, command, sections, words)))
             if isinstance(result, Reply):
@@ -159,12 +165,12 @@ def _marked(reply: Reply, command: str, sections: Sequence[str], words: str | No
         option = ",".join(map(handle, sections)) or ALL
         rows = ([_with_option(each, command, option) for each in row] for row in reply.buttons)
         reply = replace(reply, buttons=tuple(kept for row in rows if (kept := tuple(filter(None, row)))))
-    if not sections:
-        return reply
-    note = describe_sections(sections)
-    if words is None:
-        note = _("{sections}. For the whole class, add section=all.", sections=note)
-    return replace(reply, text=lines(reply.text, note))
+    return replace(reply, text=lines(reply.text, _note(sections, words))) if sections else reply
+
+
+def _note(sections: Sequence[str], words: str | None) -> str:
+    named = describe_sections(sections)
+    return named if words else _("{sections}. For the whole class, add section=all.", sections=named)
 
 
 def _with_option(button: Button, command: str, option: str) -> Button | None:
