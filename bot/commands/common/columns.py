@@ -35,14 +35,14 @@ UNUSED_COLUMNS = frozenset(
     {
         *("datelastmodified", "orgsourcedids", "userids", "middlename", "identifier", "sms", "phone"),
         *("agentsourcedids", "grades", "usermasteridentifier", "resourcesourcedids", "preferredgivenname"),
-        *("preferredmiddlename", "preferredfamilyname", "primaryorgsourcedid", "pronouns"),
-        *("lastaccess", "letzterzugriff", "auth", "city"),
+        *("preferredmiddlename", "preferredfamilyname", "primaryorgsourcedid", "pronouns", "section"),
+        *("sections", "group", "groups", "gruppen", "lastaccess", "letzterzugriff", "auth", "city"),
         *("country", "lang", "timezone", "integrationid", "sortablename", "shortname", "schoolsisid"),
         *("rootaccount", "institution", "department", "abteilung", "activedirectorymatchid", "availability"),
         *("orgunitpath", "lastdownloadedfromthiscourse", "zuletztausdiesemkursgeladen"),
     }
 )
-"""Columns of common systems that the classroom does not need."""
+"""Columns of common systems that are not worth a remark if they are not used."""
 
 
 def plain(name: str) -> str:
