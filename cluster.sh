@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Creates the virtual environment if necessary, then runs the Python program for the command.
 set -euo pipefail
+export HOMEROOM_CALLED_FROM=$PWD
 cd "$(dirname "${BASH_SOURCE[0]}")"
 
 usage() {
@@ -10,6 +11,7 @@ Installs what it needs into .venv on first use.
 ./cluster.sh demo                    start a classroom with a demo course and open the chat; without a terminal, play a tour
 ./cluster.sh new                     open your own course, or create it
 ./cluster.sh chat [USER]             open the chat; USER is a user of the demo course
+./cluster.sh sync FOLDER             make the course match a folder; with --export, write the course into one
 ./cluster.sh telegram                run the Telegram bot, with the token in TELEGRAM_BOT_TOKEN
 ./cluster.sh test [PYTEST ARGUMENTS] run the tests
 
@@ -85,7 +87,7 @@ TEST_ROOM_KB=4000000
 command=${1:-help}
 [ $# -gt 0 ] && shift
 case "$command" in
-    demo | new | chat | telegram | up | down | status | kill | restart | add | remove | roll | logs | watch) need; run_homeroom "$command" "$@" ;;
+    demo | new | chat | sync | telegram | up | down | status | kill | restart | add | remove | roll | logs | watch) need; run_homeroom "$command" "$@" ;;
     test)
         if [ "$(uname -sm)" = "Darwin x86_64" ]; then
             echo "The tests need PyTorch, which no longer supports Macs with Intel processors. The other commands do not need it." >&2

@@ -1,4 +1,4 @@
-"""The command line of the bot: `python -m bot console | script FILE… | telegram`."""
+"""The command line of the bot: `python -m bot console | script FILE… | telegram | sync FOLDER`."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ import signal
 import sys
 import tempfile
 from collections.abc import Coroutine, Sequence
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -28,6 +29,7 @@ from bot.config import (
     telegram_settings,
 )
 from bot.store import StoreUnreadable
+from bot.sync_directory import add_arguments, run_sync
 from bot.transcript import TranscriptError
 from bot.transcript_player import Transcript, TranscriptFailed
 
@@ -48,7 +50,7 @@ def main(words: Sequence[str] | None = None) -> None:
 def _run(arguments: argparse.Namespace) -> int:
     """Returns the exit status: 1 after an error, 2 if the command line or the configuration is wrong."""
     at_prompt = arguments.command == "console" and sys.stdin.isatty() and sys.stderr.isatty()
-    _configure_logging(warnings_only=at_prompt or arguments.command == "script")
+    _configure_logging(warnings_only=at_prompt or arguments.command in {"script", "sync"})
     try:
         config = from_addresses(arguments.nodes) if arguments.nodes else from_file(arguments.config)
         match arguments.command:
@@ -56,6 +58,8 @@ def _run(arguments: argparse.Namespace) -> int:
                 return asyncio.run(_until_signal(_console(config, arguments)))
             case "script":
                 return asyncio.run(_until_signal(_script(config, arguments)))
+            case "sync":
+                return _sync(config, arguments)
             case _:
                 return asyncio.run(_until_signal(_telegram(config, arguments)))
     except (ConfigError, TranscriptError, StoreUnreadable, OSError, ModuleNotFoundError) as error:
@@ -111,6 +115,16 @@ async def _telegram(config: Config, arguments: argparse.Namespace) -> int:
     return 0
 
 
+def _sync(config: Config, arguments: argparse.Namespace) -> int:
+    # With the default handler, asyncio would not interrupt a question.
+    signal.signal(signal.SIGINT, partial(signal.default_int_handler))
+    try:
+        return asyncio.run(run_sync(config, arguments, os.environ.get(PASSWORD_VARIABLE, "")))
+    except (KeyboardInterrupt, EOFError):
+        print("\nInterrupted. The same command continues with what is left.", file=sys.stderr)
+        return EXIT_FAILED
+
+
 async def _until_signal(work: Coroutine[Any, Any, int]) -> int:
     """Run `work` until it ends, or until SIGTERM or SIGINT. A signal is not an error: the status is 0."""
     task = asyncio.ensure_future(work)
@@ -164,7 +178,13 @@ def _parser() -> argparse.ArgumentParser:
         help=f"run the Telegram bot with the token in {TOKEN_VARIABLE}; it polls for updates, or starts a "
         f"webhook if {WEBHOOK_URL_VARIABLE} is set",
     )
-    for command in (console, script, telegram):
+    sync = commands.add_parser(
+        "sync",
+        help="make the course match a folder",
+        epilog=f"{PASSWORD_VARIABLE} has the password, if it is set.",
+    )
+    add_arguments(sync)
+    for command in (console, script, telegram, sync):
         command.add_argument(
             "--config", type=Path, default=Path("cluster.toml"), help="default: cluster.toml"
         )

@@ -44,10 +44,12 @@ def main() -> None:
     command.set_defaults(run=lambda arguments: open_chat(arguments.user))
     command = group.add_parser("telegram", help="run the Telegram bot; its token is in TELEGRAM_BOT_TOKEN")
     command.set_defaults(run=run_telegram)
+    command = group.add_parser("sync", add_help=False, help="make the course match a folder, or export it")
+    command.set_defaults(run=run_sync)
     commands.add_commands(group)
     add_watch_command(group)
     arguments, more = parser.parse_known_args()
-    if more and arguments.command != "telegram":
+    if more and arguments.command not in {"telegram", "sync"}:
         parser.error(f"unrecognized arguments: {' '.join(more)}")
     arguments.more = more
     try:
@@ -114,6 +116,7 @@ def open_own_course(arguments: argparse.Namespace) -> NoReturn:
         cluster, (username, password) = own_course.create(folder, HOME, arguments.title or "", arguments.user)
     print(f"\n“{cluster.config.title}” is open, and you are its administrator.")
     print("Add people with /adduser or /importusers. To publish materials and grade yourself, type /teach.")
+    print(f"To prepare a whole term from a folder, type /teach, then run {COMMAND} sync FOLDER.")
     print(f"Dates are in the time zone {cluster.config.time_zone}; {folder / CLUSTER_FILE} has the settings.")
     print(f"To offer the course in Telegram, run {COMMAND} telegram. To stop it, run {COMMAND} down.\n")
     _run_console(folder, username, password)
@@ -149,6 +152,15 @@ def run_telegram(arguments: argparse.Namespace) -> NoReturn:
     folder = current(HOME)
     LocalCluster.open(folder)
     _run_bot(folder, "telegram", dict(os.environ), *arguments.more)
+
+
+def run_sync(arguments: argparse.Namespace) -> NoReturn:
+    """The classroom on this machine is the default, which --config and --nodes override."""
+    config = (current(HOME) / CLUSTER_FILE).absolute()
+    default = ["--config", str(config)] if config.exists() else []
+    # cluster.sh has left the directory from which the user's paths count.
+    os.chdir(os.environ.get("HOMEROOM_CALLED_FROM", "."))
+    os.execv(sys.executable, [sys.executable, "-P", "-m", "bot", "sync", *default, *arguments.more])  # noqa: S606
 
 
 def _run_bot(folder: Path, adapter: str, environment: dict[str, str], *more: str) -> NoReturn:

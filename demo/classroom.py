@@ -1,6 +1,7 @@
 """The demo classroom: a local cluster with the users, materials and assignments of `demo/course/`.
 
-Every request has a fixed id, so loading the course again after an interruption does not duplicate anything.
+The folder is loaded as by `homeroom sync`. Loading the course again after an interruption
+duplicates nothing.
 """
 
 from __future__ import annotations
@@ -9,14 +10,17 @@ import asyncio
 import csv
 import json
 import secrets
-import tomllib
 from collections.abc import Mapping
 from dataclasses import dataclass
-from datetime import UTC, datetime, timedelta
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Final
+from zoneinfo import ZoneInfo
 
 from bot.client import LmsClient, LmsError
+from bot.commands.sync.folder import read_directory
+from bot.commands.sync.plan import carry_out, plan_for
+from bot.core.dates import Calendar
 from lms_cluster.dev_cluster.classrooms import exists
 from lms_cluster.dev_cluster.cluster import COMMAND, ClusterError, LocalCluster
 from lms_cluster.operator_client import OperationRefused
@@ -123,7 +127,7 @@ async def load_course(cluster: LocalCluster, client: LmsClient, accounts: Mappin
     """Adds the users, materials and assignments. Idempotent. Raises LmsError, and OwnCourse."""
     if not has_course(cluster):
         await add_users(cluster, client, accounts)
-        await _add_content(client, first_account(accounts, "instructor"))
+        await _sync_folder(client, first_account(accounts, "instructor"))
         (cluster.folder / _LOADED_MARK).touch()
 
 
@@ -170,26 +174,17 @@ async def _load_course_once(cluster: LocalCluster, accounts: Mapping[str, Accoun
         await client.close()
 
 
-async def _add_content(client: LmsClient, instructor: Account) -> None:
+async def _sync_folder(client: LmsClient, instructor: Account) -> None:
+    """Raises LmsError, and ClusterError."""
     session = await client.login(instructor.username, instructor.password)
-    for path in sorted((COURSE / "materials").glob("*.md")):
-        content = path.read_bytes()
-        title = content.decode().splitlines()[0].lstrip("# ")
-        file = await client.as_user(session.token).upload(path.name, "text/markdown", content)
-        await client.as_user(session.token).add_material(
-            f"demo-page-{path.stem}"[:64], title, "Distributed systems", file
-        )
-    assignments = tomllib.loads((COURSE / "assignments.toml").read_text(encoding="utf-8"))["assignments"]
-    for number, each in enumerate(assignments, start=1):
-        due = datetime.now(UTC) + timedelta(days=each["due_in_days"])
-        await client.as_user(session.token).add_assignment(
-            f"demo-assignment-{number}",
-            each["title"],
-            each["instructions"],
-            each["points"],
-            due.replace(minute=0, second=0, microsecond=0),
-        )
-    await client.as_user(session.token).logout()
+    lms, calendar = (
+        client.as_user(session.token),
+        Calendar(lambda: datetime.now(UTC), ZoneInfo(session.time_zone or "UTC")),
+    )
+    plan = await plan_for(read_directory(COURSE), lms, calendar)
+    if refusals := await carry_out(plan.changes, secrets.token_hex(16), calendar):
+        raise ClusterError(f"The demo course could not be loaded: {refusals[0]}")
+    await lms.logout()
 
 
 def _write_private(path: Path, text: str) -> None:

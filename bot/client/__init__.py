@@ -71,6 +71,7 @@ from bot.client.quizzes import (
     QuizQuestion,
     quiz_change,
 )
+from bot.client.schedule import NewAnnouncement, NewMaterial, ScheduleCalls, Scheduled
 from bot.client.sections import Section, SectionCalls
 from bot.client.teams import Team, TeamCalls, TeamMember, team_change
 from bot.client.terms import (
@@ -93,6 +94,7 @@ class LmsClient(
     CourseworkCalls,
     TeamCalls,
     AnnouncementCalls,
+    ScheduleCalls,
     QuizCalls,
     GradingCalls,
     CourseTotalCalls,
@@ -153,6 +155,8 @@ __all__ = [
     "LmsClient",
     "LmsError",
     "Material",
+    "NewAnnouncement",
+    "NewMaterial",
     "NodeStatus",
     "NumberCount",
     "Outdated",
@@ -175,6 +179,7 @@ __all__ = [
     "RubricLine",
     "RubricScore",
     "SavedBackup",
+    "Scheduled",
     "Section",
     "Session",
     "Spelling",

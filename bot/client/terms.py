@@ -40,6 +40,8 @@ class TermEffects:
     """Questions and regrade requests."""
     materials: tuple[str, ...]
     """Ids of those that stay with the past term."""
+    scheduled: int = 0
+    """Materials and announcements that are cancelled."""
 
 
 @dataclass(frozen=True, slots=True)

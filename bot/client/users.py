@@ -76,6 +76,8 @@ class Session:
     user: User
     cursor: str
     """For `watch`: the events since this login."""
+    time_zone: str = ""
+    """The course's. Not from nodes of 0.2.0."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -26,6 +26,7 @@ from tests.classday.materials import Pages, Solution, Syllabus
 from tests.classday.model import DAY, Notice
 from tests.classday.node import SimulatedClock
 from tests.classday.plan import Plan, generate
+from tests.classday.prepared_term import WEEK_OPENS, PreparedTerm
 from tests.classday.projects import Practice, Project
 from tests.classday.quizzes import WeeklyQuiz
 from tests.classday.sections import SECTIONS, Labs
@@ -136,6 +137,7 @@ class Simulation:
         yield from Announcements(course, plan.days).scenes()
         yield from Pages(course, plan.days).scenes()
         yield from Syllabus(course).scenes()
+        yield from PreparedTerm(course, plan.days).scenes()
         yield from Solution(course).scenes()
         yield from Tasks(course, plan.tasks).scenes()
         yield from Labs(course).scenes()
@@ -152,9 +154,11 @@ class Simulation:
         await asyncio.to_thread(add_first_administrator, self._cluster, root)
         await create_accounts(self._course, root.password)
         scenes = sorted(self._scenes(), key=lambda scene: scene.at)
-        for day, victim in enumerate(self._plan.kills):
+        for day, planned in enumerate(self._plan.kills):
             today = [scene for scene in scenes if scene.at // DAY == day]
             with_kill = self._random.choice([scene for scene in today if scene.with_kill])
+            with_kill = next((scene for scene in today if scene.name == WEEK_OPENS), with_kill)
+            victim = "leader" if with_kill.name == WEEK_OPENS else planned
             for scene in today:
                 self._cluster.clock.advance_to(self._course.moment(scene.at))
                 try:

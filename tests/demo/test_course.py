@@ -65,18 +65,17 @@ def test_a_paragraph_is_one_line_so_that_its_sentences_can_be_quoted(page: Path)
 
 
 def test_assignments_have_a_title_points_a_deadline_and_instructions() -> None:
-    assignments = read_tables("assignments.toml", "assignments")
+    assignments = read_tables("course.toml", "assignment")
     assert len(assignments) == 3
     assert len({assignment["title"] for assignment in assignments}) == 3
     for assignment in assignments:
-        assert assignment.keys() == {"title", "points", "due_in_days", "instructions"}
+        assert assignment.keys() == {"title", "points", "due", "instructions"}
         assert assignment["points"] > 0
-        assert assignment["due_in_days"] > 0
         assert 100 <= len(assignment["instructions"]) <= 20_000
 
 
 def test_the_points_named_in_an_assignments_instructions_add_up_to_its_points() -> None:
-    for assignment in read_tables("assignments.toml", "assignments"):
+    for assignment in read_tables("course.toml", "assignment"):
         parts = re.findall(r"\((\d+) points\)", assignment["instructions"])
         assert sum(map(int, parts)) == assignment["points"], assignment["title"]
 

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from bot.client import Announcement, Part, current_term
+from bot.client import Announcement, NewAnnouncement, Part, current_term
 from bot.commands.announcements import router
 from bot.commands.common import arguments
 from bot.commands.common.replies import PAGE, button, card, menu_button, read_page, saved_card
 from bot.commands.common.sections import SECTION, by_section, describe_sections
 from bot.commands.common.text_edits import describe_edits
+from bot.commands.materials.scheduled import at_arg, scheduled_card
 from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
@@ -123,13 +124,14 @@ async def preview(chat: Chat, values: Values) -> Reply:
             (await chat.lms.enabled_users(role.value, Part(0, 1))).total
             for role in (Role.STUDENT, Role.INSTRUCTOR)
         ]
+    when = [_("It is sent {when}.", when=chat.calendar.due(values["at"]))] if values["at"] else []
     if sections:
         question = ngettext(
             "Send this announcement to {count} student?",
             "Send this announcement to {count} students?",
             students,
         )
-        return card(question, quote(values["text"]))
+        return card(question, quote(values["text"]), *when)
     return card(
         _("Send this announcement to the whole course?"),
         quote(values["text"]),
@@ -139,6 +141,7 @@ async def preview(chat: Chat, values: Values) -> Reply:
             students + instructors - 1,  # without the author
             students=students,
         ),
+        *when,
     )
 
 
@@ -154,10 +157,16 @@ async def preview(chat: Chat, values: Values) -> Reply:
         rest=True,
     ),
     SECTION,
+    at_arg,
     confirm=preview,
 )
 @by_section("announce")
 async def announce(chat: Chat, values: Values) -> Reply:
+    if values["at"]:
+        content = NewAnnouncement(values["text"], tuple(SECTIONS.get()))
+        return scheduled_card(
+            chat, await chat.lms.schedule_announcement(chat.request_id, values["at"], content)
+        )
     receipt = await chat.lms.announce(chat.request_id, values["text"], SECTIONS.get())
     title = _("Sent announcement {item}", item=receipt.item.id)
     return saved_card(receipt, title, buttons=[_edit_button(receipt.item), menu_button("inbox")])

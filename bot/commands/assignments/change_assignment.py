@@ -297,7 +297,7 @@ def _described(chat: Chat, changed: ChangedAssignment) -> list[str]:
     return [
         *describe_change(change, chat.calendar),
         *([_("The due date is in the past.")] if is_past else []),
-        *_describe_effects(changed.effects),
+        *describe_effects(changed.effects),
         _("The students are notified.")
         if changed.effects.notified
         else _("Students are notified when it opens."),
@@ -336,7 +336,7 @@ def _late(rules: AssignmentRules, words: str) -> LatePolicy:
     return replace(rules.late, minimum_percent=minimum)
 
 
-def _describe_effects(effects: AssignmentEffects) -> list[str]:
+def describe_effects(effects: AssignmentEffects) -> list[str]:
     lines = []
     if effects.no_longer_late:
         lines.append(

@@ -167,6 +167,14 @@ def _leaving(effects: TermEffects) -> list[str]:
 
 def _staying(effects: TermEffects) -> list[str]:
     lines = [_("Instructors, materials and the FAQ stay.")]
+    if effects.scheduled:
+        lines.append(
+            ngettext(
+                "{count} scheduled item is cancelled.",
+                "{count} scheduled items are cancelled.",
+                effects.scheduled,
+            )
+        )
     if effects.materials:
         lines.append(
             _(

@@ -5,7 +5,7 @@ from bot.core.i18n import N_
 
 _COMMANDS = (
     *("materials", "upload", "withdrawmaterial", "announcements", "announce", "edit", "gaps", "answergap"),
-    *("dismissgap",),
+    *("dismissgap", "scheduled", "sync"),
 )
 TOPIC = Topic(1, "materials", N_("Materials"), _COMMANDS)
 router = Router(TOPIC)

@@ -6,8 +6,9 @@ import asyncio
 import logging
 from collections.abc import Callable, Sequence
 from dataclasses import replace
+from typing import Any
 
-from bot.client import LmsError, Material, Receipt
+from bot.client import File, LmsError, Material, NewMaterial, Receipt
 from bot.commands.common import arguments, spelling
 from bot.commands.common.earlier_files import EARLIER, EarlierFiles
 from bot.commands.common.replies import (
@@ -27,6 +28,7 @@ from bot.commands.materials.documents import PAGES_MAX as PDF_PAGES_MAX
 from bot.commands.materials.documents import can_be_typeset, pdf
 from bot.commands.materials.reading import Block, is_shown_as_written, pages, read_blocks
 from bot.commands.materials.replacement import replace_material, replaces_arg, title_of
+from bot.commands.materials.scheduled import at_arg, scheduled_card
 from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
@@ -259,6 +261,7 @@ async def _notify_choices(chat: Chat, values: Values) -> list[Choice]:
         required=False,
         named=True,
     ),
+    at_arg,
     replaces_arg(),
     Arg(
         "file",
@@ -269,7 +272,11 @@ async def _notify_choices(chat: Chat, values: Values) -> list[Choice]:
     label=N_("Upload a material"),
 )
 async def upload(chat: Chat, values: Values) -> Reply:
+    if values["at"] and values["replaces"]:
+        raise BadValue(_("A new version cannot be scheduled. Leave out at= or replaces=."))
     (file,) = await upload_files(chat, values["file"])
+    if values["at"]:
+        return await _schedule(chat, file, values)
     headline: Callable[[str, str], str]
     if values["replaces"]:
         receipt = await replace_material(chat, values["replaces"], file, values)
@@ -294,7 +301,14 @@ async def upload(chat: Chat, values: Values) -> Reply:
     )
 
 
-def _skipped_files(receipt: Receipt[Material]) -> list[str]:
+async def _schedule(chat: Chat, file: File, values: Values) -> Reply:
+    title = values["title"] or title_of(file.name)
+    content = NewMaterial(title, values["topic"] or "", file, not values["notify"], values["tutor"] is False)
+    receipt = await chat.lms.schedule_material(chat.request_id, values["at"], content)
+    return scheduled_card(chat, receipt, *_skipped_files(receipt))
+
+
+def _skipped_files(receipt: Receipt[Any]) -> list[str]:
     shown = receipt.skipped_files[:SKIPPED_SHOWN_MAX]
     if not shown:
         return []

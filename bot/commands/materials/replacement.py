@@ -48,7 +48,7 @@ async def replace_material(chat: Chat, material_id: str, file: File, values: Val
 
 async def _question(chat: Chat, values: Values) -> Part | None:
     """None if no material matches."""
-    if values["replaces"] is not None:
+    if values["replaces"] is not None or values["at"]:
         return None
     found = await _matching(chat, values)
     if not found:

@@ -19,7 +19,8 @@ from bot.core.command import GROUP, SIGNED_IN, Arg, BadValue, Values
 from bot.core.dates import Calendar
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
-from bot.core.richtext import Text, bold, italic, join, lines, plain, quote
+from bot.core.richtext import Text, bold, code, italic, join, lines, plain, quote
+from protos.material_formats import Format, format_of
 
 _WHICH_ANSWER = N_("Which question? For example /source Q1.")
 FROM_CLASSROOM = "classroom"
@@ -373,7 +374,8 @@ def _passages(citations: Sequence[Citation], calendar: Calendar) -> list[Text]:
             continue
         shown += [Text()] if shown and first.quote else []
         shown.append(italic(source(first)))
-        shown += [quote(_joined_quotes(passage))] if first.quote else []
+        style = code if format_of(first.material_title) is Format.CODE else quote
+        shown += [style(_joined_quotes(passage))] if first.quote else []
     return shown
 
 

@@ -1,0 +1,159 @@
+"""/scheduled: the materials and announcements that are published later."""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime
+
+from bot.client import NewAnnouncement, NewMaterial, Receipt, Scheduled
+from bot.commands.common import arguments
+from bot.commands.common.replies import (
+    PAGE,
+    all_pages,
+    button,
+    card,
+    download_file,
+    menu_button,
+    paginate,
+    saved_card,
+)
+from bot.commands.common.sections import describe_sections
+from bot.commands.materials import router
+from bot.commands.routing import Chat
+from bot.core import phrases
+from bot.core.command import STAFF, Arg, Values
+from bot.core.dates import Calendar, continues_date, date_arg
+from bot.core.i18n import N_, _, ngettext, words_in_all_languages
+from bot.core.messages import Reply
+from bot.core.richtext import Text, quote
+
+NOW, CANCEL = "now", "cancel"
+_WORDS = {
+    **dict.fromkeys(words_in_all_languages(N_("now")), NOW),
+    **dict.fromkeys(words_in_all_languages(N_("cancel")), CANCEL),
+}
+_LONG_AGO = datetime(2000, 1, 1, tzinfo=UTC)
+"""Means now, also in a retry and on a node whose clock is behind."""
+
+
+def at_arg(calendar: Calendar) -> Arg:
+    """For the commands that publish."""
+    return date_arg(calendar, "at", N_("When is it published? Until then, only staff see it."), named=True)
+
+
+def name_of(content: NewMaterial | NewAnnouncement | None) -> str:
+    if isinstance(content, NewAnnouncement):
+        return _("Announcement “{text}”", text=phrases.shorten(" ".join(content.text.split())))
+    return content.title if content else ""
+
+
+def scheduled_card(chat: Chat, receipt: Receipt[Scheduled], *details: str) -> Reply:
+    item = receipt.item
+    return saved_card(
+        receipt,
+        _("Scheduled {item}", item=_label(item)),
+        *_when(chat, item),
+        *details,
+        buttons=[button(phrases.open_item(item.id), "scheduled", item.id), menu_button("scheduled")],
+    )
+
+
+def _change_arg(calendar: Calendar) -> Arg:
+    return Arg(
+        "change",
+        N_("When is it published? Type a date, now or cancel."),
+        parse=lambda words: _WORDS.get(words.strip().lower()) or calendar.parse(words),
+        canonical=lambda value: value if isinstance(value, str) else calendar.canonical(value),
+        goes_on=continues_date,
+        required=False,
+    )
+
+
+async def preview(chat: Chat, values: Values) -> Reply | None:
+    if values["item"] is None or values["change"] not in {NOW, CANCEL}:
+        return None
+    label = _label(await chat.lms.scheduled_item(values["item"]))
+    return card(
+        _("Publish {item} now?", item=label) if values["change"] == NOW else _("Delete {item}?", item=label)
+    )
+
+
+@router.command(
+    "scheduled",
+    N_("list, move or cancel what is published later"),
+    "/scheduled P1 mon 9:00",
+    STAFF,
+    PAGE,
+    Arg("item", N_("Which one? Its id, for example P1."), parse=arguments.item_id("P"), required=False),
+    _change_arg,
+    confirm=preview,
+    confirms=N_("Asks before it publishes or deletes."),
+    lists=("scheduled",),
+    label=N_("Scheduled"),
+)
+async def scheduled(chat: Chat, values: Values) -> Reply:
+    id_, change = values["item"], values["change"]
+    if id_ is None:
+        return await _list(chat, values["page"])
+    if change is None:
+        return await _show(chat, await chat.lms.scheduled_item(id_))
+    receipt = await chat.lms.change_schedule(
+        chat.request_id, id_, {NOW: _LONG_AGO, CANCEL: None}.get(change, change)
+    )
+    if change not in {NOW, CANCEL}:
+        return scheduled_card(chat, receipt)
+    label = _label(receipt.item)
+    headline = (
+        _("{item} is published in a few seconds", item=label)
+        if change == NOW
+        else _("Deleted {item}", item=label)
+    )
+    return saved_card(receipt, headline, buttons=[menu_button("scheduled")])
+
+
+async def _list(chat: Chat, page: int | None) -> Reply:
+    items = await all_pages(lambda token: chat.lms.scheduled(page=token))
+    if not items:
+        return card(
+            _("Nothing is scheduled."),
+            _("Add at= with a date to /upload or /announce, or send a whole term with /sync."),
+            buttons=[menu_button("materials")],
+        )
+    shown = paginate(sorted(items, key=lambda each: each.at or _LONG_AGO), page, "scheduled")
+    return card(
+        ngettext("{count} scheduled item", "{count} scheduled items", len(items)),
+        *(f"{_label(each)}, {chat.calendar.absolute(each.at)}" for each in shown.items if each.at),
+        *shown.place,
+        buttons=[button(_label(each), "scheduled", each.id) for each in shown.items],
+        pager=shown.pager,
+    )
+
+
+async def _show(chat: Chat, item: Scheduled) -> Reply:
+    details: list[Text | str] = []
+    if item.announcement:
+        details += [describe_sections(item.announcement.sections)] if item.announcement.sections else []
+        details.append(quote(item.announcement.text))
+    if item.material:
+        details += [_("Topic: {topic}", topic=item.material.topic)] if item.material.topic else []
+        details += [_("The tutor does not use it.")] if item.material.unquotable else []
+    return card(
+        _label(item),
+        *_when(chat, item),
+        *details,
+        buttons=[
+            button(_("Publish now"), "scheduled", item.id, NOW),
+            button(_("Delete"), "scheduled", item.id, CANCEL),
+            menu_button("scheduled"),
+        ],
+        files=[await download_file(chat, item.id, item.material.file)] if item.material else [],
+    )
+
+
+def _label(item: Scheduled) -> str:
+    return f"{item.id}: {name_of(item.material or item.announcement)}"
+
+
+def _when(chat: Chat, item: Scheduled) -> list[str]:
+    if item.at is None or item.at <= chat.calendar.now():
+        return []
+    return [_("Students get it {when}. Until then, only staff see it.", when=chat.calendar.due(item.at))]

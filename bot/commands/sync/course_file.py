@@ -1,0 +1,168 @@
+"""Reads course.toml into tables that know their lines, and collects all problems of a folder."""
+
+from __future__ import annotations
+
+import re
+import tomllib
+from collections import Counter
+from collections.abc import Callable, Collection, Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import dataclass
+from difflib import get_close_matches
+from typing import Any, TypeVar
+
+from bot.commands.sync.folder import COURSE_FILE, FolderFile
+from bot.core import phrases
+from bot.core.command import BadFiles, BadValue
+from bot.core.i18n import _
+from bot.core.messages import file_too_large
+from protos import text_files
+
+T = TypeVar("T")
+
+TEXT_BYTES_MAX = 1024 * 1024
+PROBLEMS_SHOWN = 15
+
+_LONG_STRING = re.compile(r'""".*?"""|\'\'\'.*?\'\'\'', re.DOTALL)
+_HEADER = re.compile(r"\s*\[\[?\s*([\w.-]+)\s*\]")
+_KEY = re.compile(r"""\s*(?:([\w-]+)|"([^"]*)"|'([^']*)')\s*=""")
+_AT_LINE = re.compile(r" \(at (?:line (\d+), column \d+|end of document)\)")
+
+Lines = Mapping[tuple[str, int, str], int]
+"""By the name of a table, its place among those of that name, and the key; empty for its header."""
+
+
+class Problems:
+    """The same problem is named once, also if an entry is for many files."""
+
+    def __init__(self) -> None:
+        self._found: dict[str, None] = {}
+
+    def add(self, place: object, why: object) -> None:
+        self._found[f"{place}: {why}"] = None
+
+    @contextmanager
+    def at(self, place: object) -> Iterator[None]:
+        """Records a BadValue, and goes on after the block."""
+        try:
+            yield
+        except BadValue as bad:
+            self.add(place, bad)
+
+    def done(self) -> None:
+        """Raises BadFiles if there are any."""
+        if self._found:
+            shown = list(self._found)[:PROBLEMS_SHOWN]
+            raise BadFiles("\n".join([*shown, *phrases.and_more(len(self._found) - len(shown))]))
+
+
+@dataclass(frozen=True, slots=True)
+class Table:
+    """Its methods record a wrong value as a problem, and treat it as missing."""
+
+    values: Mapping[str, Any]
+    lines: Mapping[str, int]
+    """By key; that of the table itself by the empty one."""
+    problems: Problems
+
+    def __or__(self, later: Table) -> Table:
+        return Table({**self.values, **later.values}, {**self.lines, **later.lines}, self.problems)
+
+    def place(self, key: str = "") -> str:
+        line = self.lines.get(key) or self.lines[""]
+        return _("{file}, line {line}", file=COURSE_FILE, line=line) + (f", {key}" if key else "")
+
+    def wrong(self, key: str, why: str) -> None:
+        self.problems.add(self.place(key), why)
+
+    def get(self, key: str, parse: Callable[[str], T]) -> T | None:
+        """Numbers, dates and true or false are parsed as their text, so quotes make no difference."""
+        value = self.values.get(key)
+        with self.problems.at(self.place(key)):
+            if isinstance(value, list | dict):
+                raise BadValue(_("Enter one value, not a list."))
+            return None if value is None else parse(_as_text(value))
+        return None
+
+    def all(self, key: str, parse: Callable[[str], T]) -> list[T]:
+        """Of a list, or a single value."""
+        value = self.values.get(key, [])
+        with self.problems.at(self.place(key)):
+            return [parse(_as_text(each)) for each in (value if isinstance(value, list) else [value])]
+        return []
+
+    def require(self, *keys: str) -> None:
+        for key in keys:
+            if key not in self.values:
+                self.wrong("", _("{key} is missing.", key=key))
+
+    def allow(self, keys: Collection[str]) -> None:
+        for key in self.values:
+            if key not in keys:
+                meant = get_close_matches(key.lower(), keys, 1)
+                hint = _("Did you mean {key}?", key=meant[0]) if meant else ", ".join(keys)
+                self.wrong(key, _("There is no such setting here. {hint}", hint=hint))
+
+
+class CourseFile:
+    def __init__(self, file: FolderFile | None, problems: Problems) -> None:
+        """Raises BadFiles if it is not TOML."""
+        text, values = "", {}
+        with problems.at(COURSE_FILE):
+            text = text_of(file) if file else ""
+        try:
+            values = tomllib.loads(text)
+        except (tomllib.TOMLDecodeError, RecursionError) as error:
+            at = _AT_LINE.search(str(error))
+            line = int(at[1]) if at and at[1] else text.count("\n") + 1
+            hint = _(
+                'Texts need straight quotes, as in due = "fri 18:00", and each entry a line like [[quiz]].'
+            )
+            Table({}, {"": line}, problems).wrong("", f"{_AT_LINE.sub('', str(error))}. {hint}")
+        problems.done()
+        self._lines = _lines(text)
+        self.top = self._table("", 0, values, problems)
+
+    def entries(self, name: str) -> list[Table]:
+        """Those of [[name]]."""
+        found = self.top.values.get(name, [])
+        found = found if isinstance(found, list) else [found]
+        if not all(isinstance(each, dict) for each in found):
+            self.top.wrong(name, _("Begin each entry with a line [[{name}]].", name=name))
+            return []
+        return [self._table(name, place, each, self.top.problems) for place, each in enumerate(found)]
+
+    def _table(self, name: str, place: int, values: Mapping[str, Any], problems: Problems) -> Table:
+        lines = {key: line for (*table, key), line in self._lines.items() if table == [name, place]}
+        return Table(values, {"": self._lines.get(("", 0, name), 1), **lines}, problems)
+
+
+def text_of(file: FolderFile) -> str:
+    """With line feeds. Raises BadValue."""
+    if file.size > TEXT_BYTES_MAX:
+        raise BadValue(file_too_large(file.path.name, TEXT_BYTES_MAX))
+    try:
+        return text_files.decode(file.read()).text.replace("\r\n", "\n").replace("\r", "\n")
+    except UnicodeDecodeError:
+        raise BadValue(_("Please save it as UTF-8.")) from None
+
+
+def _as_text(value: object) -> str:
+    return ("yes" if value else "no") if isinstance(value, bool) else str(value)
+
+
+def _lines(text: str) -> Lines:
+    """`tomllib` has no positions. Keys within a line, as in inline tables, are left out."""
+    lines: dict[tuple[str, int, str], int] = {}
+    seen: Counter[str] = Counter()
+    table = "", 0
+    short = _LONG_STRING.sub(lambda found: "\n" * found[0].count("\n"), text)
+    for number, line in enumerate(short.split("\n"), start=1):
+        if header := _HEADER.match(line):
+            table = header[1], seen[header[1]]
+            seen[header[1]] += 1
+            lines.setdefault(("", 0, header[1]), number)
+            lines[*table, ""] = number
+        elif key := _KEY.match(line):
+            lines[*table, key[key.lastindex or 1]] = number
+    return lines

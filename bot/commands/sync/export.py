@@ -1,0 +1,145 @@
+"""The course as a folder. Reading it again changes nothing, and another `start` moves all its dates."""
+
+from __future__ import annotations
+
+from collections.abc import AsyncIterator, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from typing import Any
+
+import tomli_w
+
+from bot.client import Assignment, File, GradeGroup, LmsClient, NewMaterial, Quiz, current_term
+from bot.commands.assignments.differences import late_words
+from bot.commands.common.archives import portable_name
+from bot.commands.common.replies import all_pages
+from bot.commands.quizzes.quiz_text import source
+from bot.commands.sync.folder import COURSE_FILE
+from bot.commands.sync.folder_materials import MATERIALS
+from bot.commands.sync.plan_assignments import existing_assignments
+from bot.commands.sync.weeks import NOW, WEEK, WEEKS_MAX, Weeks
+from bot.core.dates import Calendar
+
+
+@dataclass(frozen=True, slots=True)
+class _Stored:
+    item_id: str
+    file: File
+
+
+async def exported_files(lms: LmsClient, calendar: Calendar) -> AsyncIterator[tuple[str, bytes]]:
+    """Paths with their content, the course file first. Raises LmsError."""
+    with current_term():
+        export = await _read(lms, calendar)
+    yield COURSE_FILE, "\n".join(export.tables).encode()
+    for path, file in export.files.items():
+        yield (
+            path,
+            file if isinstance(file, bytes) else (await lms.download(file.item_id, file.file.sha256))[1],
+        )
+
+
+async def _read(lms: LmsClient, calendar: Calendar) -> _Export:
+    scheduled = await all_pages(lambda page: lms.scheduled(page=page))
+    materials = await all_pages(lambda page: lms.materials(page=page))
+    announcements = await all_pages(lambda page: lms.announcements(page=page))
+    assignments, weights = await existing_assignments(lms), await lms.grade_weights()
+    groups = weights.groups if weights else ()
+    dates = [each.at for each in scheduled if each.at] + [each.announced_at for each in announcements]
+    dates += [each.rules.opens or each.everybodys_due for each, _quiz in assignments]
+    first = min(dates, default=calendar.now()).astimezone(calendar.course_zone).date()
+    export = _Export(Weeks(calendar.course_zone, first - timedelta(first.weekday())))
+    for group in groups:
+        weight = group.weight + group.weight_hundredths / 100 if group.weight_hundredths else group.weight
+        export.add("group", name=group.name, weight=weight, drop=group.drop_lowest or None)
+    for each in materials:
+        if each.file and not each.withdrawn:
+            content = NewMaterial(each.title, each.topic, each.file, unquotable=each.unquotable)
+            export.add_material(each.id, content, each.published_at)
+    for waiting in scheduled:
+        if waiting.material and waiting.at:
+            export.add_material(waiting.id, waiting.material, waiting.at)
+    for assignment, quiz in assignments:
+        export.add_assignment(assignment, quiz, groups)
+    texts = [(each.announced_at, each.text, each.sections) for each in announcements]
+    texts += [
+        (each.at, each.announcement.text, each.announcement.sections)
+        for each in scheduled
+        if each.announcement and each.at
+    ]
+    for at, text, sections in sorted(texts):
+        export.add("announcement", at=export.weeks.written(at), sections=list(sections) or None, text=text)
+    return export
+
+
+class _Export:
+    def __init__(self, weeks: Weeks) -> None:
+        self.weeks = weeks
+        self.tables = [tomli_w.dumps({"start": weeks.start})]
+        self.files: dict[str, _Stored | bytes] = {}
+
+    def add(self, kind: str, /, **values: Any) -> None:
+        given = {key: value for key, value in values.items() if value is not None}
+        self.tables.append(f"[[{kind}]]\n{tomli_w.dumps(given, multiline_strings=True)}")
+
+    def add_material(self, item_id: str, content: NewMaterial, at: datetime) -> None:
+        week = self._week_folder(at)
+        self.add(
+            "material",
+            file=self._store(week or MATERIALS, content.file.name, _Stored(item_id, content.file)),
+            title=content.title,
+            topic=content.topic,
+            opens=self.weeks.written(at) if week or self._is_after_start(at) else NOW,
+            tutor=not content.unquotable,
+            notify=False if content.silent else None,
+        )
+
+    def add_assignment(self, item: Assignment, quiz: Quiz | None, groups: Sequence[GradeGroup]) -> None:
+        rules, due = item.rules, item.everybodys_due
+        folder = f"{self._week_folder(rules.opens or due) or 'assignments'}/{portable_name(item.title)}"
+        late, _space, minimum = late_words(rules.late).partition(" min=") if rules.late else ("", "", "")
+        own: Mapping[str, Any]
+        if quiz:
+            path = self._store(folder, "questions.txt", source(quiz.questions).encode())
+            own = {"instructions": item.instructions or None, "practice": quiz.practice}
+        else:
+            path = self._store(folder, "task.md", f"# {item.title}\n\n{item.instructions.strip()}\n".encode())
+            rubric = ", ".join(f"{line.criterion}:{line.points}" for line in rules.rubric)
+            own = {"points": item.points, "rubric": rubric or None}
+        self.add(
+            "quiz" if quiz else "assignment",
+            file=path,
+            title=item.title,
+            **own,
+            files=[self._store(folder, file.name, _Stored(item.id, file)) for file in rules.files] or None,
+            opens=self.weeks.written(rules.opens) if rules.opens else NOW,
+            due=self.weeks.written(due),
+            cutoff=self.weeks.written(rules.cutoff) if rules.cutoff else None,
+            attempts=rules.attempts_max if rules.attempts_max or quiz else None,
+            late=late or None,
+            min=minimum or None,
+            group=next((group.name for group in groups if item.id in group.assignment_ids), None),
+        )
+
+    def _days_after_start(self, at: datetime) -> timedelta:
+        day = at.astimezone(self.weeks.zone).date()
+        return day - (self.weeks.start or day)
+
+    def _is_after_start(self, at: datetime) -> bool:
+        return self._days_after_start(at) >= timedelta()
+
+    def _week_folder(self, at: datetime) -> str:
+        """Empty outside of the term."""
+        week = self._days_after_start(at) // WEEK + 1
+        return f"week{week:02}" if 1 <= week <= WEEKS_MAX else ""
+
+    def _store(self, folder: str, name: str, file: _Stored | bytes) -> str:
+        """Returns its path. A second file of the same name keeps it, in a folder of its own."""
+        taken, name = {path.casefold() for path in self.files}, portable_name(name)
+        paths = (
+            f"{folder}/{number}/{name}" if number > 1 else f"{folder}/{name}"
+            for number in range(1, len(taken) + 2)
+        )
+        path = next(path for path in paths if path.casefold() not in taken)
+        self.files[path] = file
+        return path

@@ -1,0 +1,133 @@
+"""Dates that count from the start of the term, such as "week 3 fri 18:00", and weeks in names of files."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from datetime import UTC, date, datetime, time, timedelta
+from pathlib import PurePosixPath
+from zoneinfo import ZoneInfo
+
+from bot.core.command import BadValue
+from bot.core.date_phrases import END_OF_DAY, read_date
+from bot.core.i18n import _
+from bot.core.phrases import shorten
+from protos.dates import moved
+
+MORNING = time(8)
+WEEK = timedelta(weeks=1)
+WEEKS_MAX = 99
+NOW = "now"
+
+_IN_NAME = re.compile(r"(?:(?<![^\W\d_])(week|woche|wk)[ _.-]*|^w)(\d{1,2})(?![^\W_])", re.IGNORECASE)
+_DATE = re.compile(
+    r"(?:(?:week|woche) ?(?P<week>\d{1,2})\b[ ,]*)?(?P<day>.*?)"
+    r" ?(?:\+ ?(?P<count>\d{1,3}) ?(?P<unit>[hdw])[a-z]*)?"
+)
+_YEAR = re.compile(r"\d{4}")
+_WEEKDAYS = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")
+
+
+def week_in(path: PurePosixPath) -> int | None:
+    """Of "week03/slides.pdf", "Woche 3 - Schleifen/a.py" and "labs/week-3.md"."""
+    found = next(filter(None, map(_IN_NAME.search, path.parts)), None)
+    return None if found is None else int(found[2])
+
+
+def readable(name: str) -> str:
+    """ "week03-while_loops" is "Week 3: while loops"."""
+    found = _IN_NAME.match(name)
+    rest = re.sub(r"[\s_-]+", " ", name[found.end() if found else 0 :]).strip(" :.–")
+    if found is None:
+        return rest
+    word = "Woche" if (found[1] or "").lower() == "woche" else "Week"
+    return f"{word} {int(found[2])}: {rest}".removesuffix(": ")
+
+
+@dataclass(frozen=True, slots=True)
+class Weeks:
+    """A week is seven days, from the weekday of `start`. Times are those of the course's clock."""
+
+    zone: ZoneInfo
+    start: date | None = None
+    breaks: tuple[date, ...] = ()
+    """The weeks with these days are not counted."""
+    opens: str = ""
+    """When a week opens, such as "mon 9:00". Empty: in the morning of its first day."""
+
+    def opening(self, words: str, week: int | None) -> datetime:
+        """`week`: that of the item, for words that name none. Raises BadValue."""
+        return self._read(words, week, MORNING, self.opens)
+
+    def due(self, words: str, week: int | None) -> datetime:
+        """As `opening`, but by default at the end of the day, and of the week."""
+        return self._read(words, week, END_OF_DAY, "")
+
+    def cutoff(self, words: str, week: int | None, due: datetime) -> datetime:
+        """As `due`, but "+2d" counts from the due date."""
+        found = _parts(words)
+        if found["week"] or found["day"]:
+            return self.due(words, week)
+        return moved(due, _span(found), self.zone)
+
+    def written(self, moment: datetime) -> str:
+        """Words that are read as this minute. There are no breaks."""
+        local = moment.astimezone(self.zone)
+        week = (local.date() - self._first_day(1)) // WEEK + 1
+        day = f"week {week} {_WEEKDAYS[local.weekday()]}" if 0 <= week <= WEEKS_MAX else f"{local:%Y-%m-%d}"
+        return f"{day} {local:%H:%M}"
+
+    def _read(self, words: str, week: int | None, alone: time, usual_day: str) -> datetime:
+        found = _parts(words)
+        day, span = found["day"], _span(found)
+        week = int(found["week"]) if found["week"] else week
+        try:
+            if _YEAR.search(day):
+                return self._in_utc(read_date(day, datetime.min, alone) + span)
+            if week is None and day and not any(map(str.isdigit, day.split()[0])):
+                raise BadValue(_("“{words}” needs a week, as in week 3 fri 18:00.", words=shorten(words)))
+            week = 1 if week is None else week
+            if found["unit"] == "w":
+                week, span = week + int(found["count"]), timedelta()
+            first = datetime.combine(self._first_day(week), time())
+            if not (day := day or usual_day):
+                is_last_day = alone == END_OF_DAY and found["unit"] != "d"
+                return self._in_utc(datetime.combine(first + timedelta(6 * is_last_day), alone) + span)
+            moment = read_date(day, first - timedelta(seconds=1), alone)
+            if moment < first or (found["week"] and moment >= first + WEEK):
+                raise ValueError(words)
+            return self._in_utc(moment + span)
+        except BadValue:
+            raise
+        except (ValueError, OverflowError):
+            raise _no_date(words) from None
+
+    def _in_utc(self, local: datetime) -> datetime:
+        return local.replace(tzinfo=self.zone).astimezone(UTC)
+
+    def _first_day(self, week: int) -> date:
+        """Raises BadValue without a start."""
+        if self.start is None:
+            raise BadValue(_("Weeks need their first day. Begin course.toml with a line: start = 2027-02-01"))
+        passed = week - 1
+        for skipped in sorted({(day - self.start) // WEEK for day in self.breaks}):
+            passed += 0 <= skipped <= passed
+        return self.start + passed * WEEK
+
+
+def _parts(words: str) -> re.Match[str]:
+    """Raises BadValue."""
+    found = _DATE.fullmatch(" ".join(words.lower().split())[:100])
+    if found is None or found["day"].startswith(("+", "-")):
+        raise _no_date(words)
+    return found
+
+
+def _span(found: re.Match[str]) -> timedelta:
+    hours = {"h": 1, "d": 24, "w": 7 * 24}.get(found["unit"], 0)
+    return timedelta(hours=hours * int(found["count"] or 0))
+
+
+def _no_date(words: str) -> BadValue:
+    examples = _("Use week 3 fri 18:00, fri +1w or 2027-02-19 18:00.")
+    return BadValue(_("“{words}” is not a date. {examples}", words=shorten(words), examples=examples))

@@ -1,0 +1,207 @@
+"""A folder becomes the course, in the chat and on the command line."""
+
+from __future__ import annotations
+
+import argparse
+import io
+import zipfile
+from collections.abc import Awaitable, Callable, Mapping
+from datetime import timedelta
+from pathlib import Path
+from zoneinfo import ZoneInfo
+
+import pytest
+
+from bot.client import LmsError
+from bot.config import Config, ConfigError
+from bot.core.command import Card
+from bot.core.messages import Reply
+from bot.sync_directory import add_arguments, run_sync
+from tests.bot.commands.chatting import Chat
+from tests.bot.commands.conftest import Clock
+from tests.bot.commands.sync.test_contents import zipped
+from tests.solo.classroom import SoloClassroom
+from tests.world import PEOPLE
+
+Chats = Callable[[str], Awaitable[Chat]]
+Files = Mapping[str, str | bytes]
+
+SETTINGS = """start = 2026-11-02
+[[group]]
+name = "Homework"
+weight = 87.5
+drop = 1
+[[group]]
+name = "Quizzes"
+weight = 12.5
+[[assignment]]
+file = "week*/homework.md"
+files = ["*.py"]
+rubric = "code:8, style:2"
+due = "fri 18:00"
+cutoff = "+2d"
+late = "10%/day"
+min = "50%"
+group = "Homework"
+[[assignment]]
+file = "week2/homework.md"
+due = "fri 18:00 +1w"
+[[quiz]]
+file = "week*/quiz.txt"
+due = "sun"
+group = "Quizzes"
+[[announcement]]
+at = "week 2 wed 9:00"
+text = "Bring a laptop."
+[[announcement]]
+at = "week 3 wed 9:00"
+text = "Bring a laptop."
+"""
+TERM = {
+    "course.toml": SETTINGS,
+    "week1/notes.md": "# Input\nPrograms read.",
+    "week1/homework.md": "# Greeting\r\n\r\nPrint a name.\r\n",
+    "week1/solution.py": "print(1)",
+    "week1/starter.py": "print()",
+    "week2/notes.md": "# Loops\nLoops repeat.",
+    "week2/handout.txt": "Count to ten.",
+    "week2/homework.md": "# Counting\nPrint ten numbers.",
+    "week2/quiz.txt": "What repeats? (0.5 points)\n* a loop\n- a name\n",
+}
+
+
+async def plan(chat: Chat, files: Files | bytes) -> tuple[str, str]:
+    """The card's text, empty if there is none, and its basis."""
+    file = chat.attach("course.zip", files if isinstance(files, bytes) else zipped(files))
+    shown = await chat.preview("sync")({"export": None, "file": (file,)})
+    return shown.reply.text.plain if isinstance(shown, Card) else "", shown.basis
+
+
+async def confirm(chat: Chat, basis: str) -> Reply:
+    return await chat.run("sync", file=(chat.attach("course.zip", chat.contents["course.zip"]),), basis=basis)
+
+
+async def sync(chat: Chat, files: Files) -> str:
+    """Returns the card's text, after checking that a second run would do nothing."""
+    shown, basis = await plan(chat, files)
+    assert "Refused" not in (reply := await confirm(chat, basis)).text.plain, reply.text.plain
+    assert (await plan(chat, files))[0] == ""
+    return shown
+
+
+async def titles(chat: Chat) -> list[str]:
+    return [f"{each.id} {each.title}" for each in (await chat.lms.materials()).items]
+
+
+async def test_a_term_is_shown_first_and_survives_an_export(chat: Chats, clock: Clock) -> None:
+    grace, ada = await chat("grace"), await chat("ada")
+    assert "Make 9 changes?" in (await plan(grace, TERM))[0]
+    assert await titles(ada) == []
+    await sync(grace, TERM)
+    assert await titles(ada) == ["M1 Input"]
+    first, quiz, second = [await grace.lms.assignment(id_) for id_ in ("A1", "A2", "A3")]
+    assert (first.title, first.instructions, first.points) == ("Greeting", "Print a name.", 10)
+    assert (await ada.lms.download("A1"))[1] == b"print()"
+    assert (quiz.title, quiz.maximum, quiz.rules.attempts_max) == ("Week 2: quiz", 50, 1)
+    assert grace.calendar.absolute(second.closes) == "Sun 22 Nov 2026 18:00 CET"
+    assert [each.assignment_ids for each in (await grace.lms.grade_weights()).groups] == [
+        ("A1", "A3"),
+        ("A2",),
+    ]
+
+    exported = (await grace.run("sync", export=True)).files[0].content
+    shown, basis = await plan(grace, exported)
+    assert (shown, (await confirm(grace, basis)).text.plain) == ("", "Nothing to change.")
+
+
+async def test_edited_renamed_and_moved_files_stay_the_same_items(chat: Chats) -> None:
+    grace, ada = await chat("grace"), await chat("ada")
+    await sync(grace, TERM)
+    await ada.lms.submit("the-work", "A1", "Hello", ())
+    files = {
+        path.replace("week1/notes", "week1/input").replace("week2/handout", "week3/extra"): text
+        for path, text in TERM.items()
+    }
+    files["week1/input.md"] = "# Input\nPrograms read lines."
+    files["week1/homework.md"] = "# Hello\n\nPrint a name."
+    files["week2/quiz.txt"] = "What repeats?\n* a loop\n- a name\n"
+    files["course.toml"] = SETTINGS.replace('due = "fri 18:00"', 'due = "tue 9:00"').replace(
+        "week 3 wed", "week 4 wed"
+    )
+    shown = await sync(grace, files)
+    assert "Change (5):" in shown
+    assert "1 submission is now late." in shown
+    assert await titles(ada) == ["M1 Input"]
+    assert (await ada.lms.assignment("A1")).title == "Hello"
+    assert len((await grace.lms.scheduled()).items) == 4
+
+
+async def test_nothing_is_withdrawn_until_that_is_confirmed_too(chat: Chats) -> None:
+    grace, ada = await chat("grace"), await chat("ada")
+    await sync(grace, TERM)
+    reply = await confirm(grace, (await plan(grace, {"welcome.md": "Hello."}))[1])
+    assert "not in the folder (8)" in reply.text.plain
+    assert await titles(ada) == ["M1 Input", "M2 welcome"]
+    await confirm(grace, grace.bases["Withdraw 8 items"])
+    assert await titles(ada) == ["M2 welcome"]
+    assert (await ada.lms.assignments()).items == (await grace.lms.scheduled()).items == ()
+
+
+async def test_a_card_that_is_outdated_changes_nothing_and_a_bad_file_stops_no_other(chat: Chats) -> None:
+    grace = await chat("grace")
+    files = {"a.pdf": "not a PDF", "b.md": "Text."}
+    basis = (await plan(grace, files))[1]
+    reply = await confirm(grace, basis)
+    assert "Made 1 change.\nRefused (1):\n• a.pdf: " in reply.text.plain
+    with pytest.raises(LmsError, match="changed meanwhile"):
+        await confirm(grace, basis)
+    assert await titles(grace) == ["M1 b"]
+
+
+async def test_the_next_term_changes_one_line(chat: Chats, clock: Clock) -> None:
+    grace = await chat("grace")
+    await sync(grace, TERM)
+    clock.pass_by(timedelta(weeks=4))
+    starts = clock() + timedelta(weeks=9)
+    values = {"term": "Spring", "starts": starts, "began": starts - timedelta(weeks=13)}
+    shown = await grace.preview("newterm")({"ending": "Autumn", **values})
+    await grace.run("newterm", **values, basis=shown.basis)
+    shown = await sync(grace, TERM | {"course.toml": SETTINGS.replace("2026-11-02", "2027-03-22")})
+    assert "Hide until their dates" in shown
+    assert [each.id for each in (await grace.lms.assignments()).items] == ["A4", "A5", "A6"]
+    assert {
+        grace.calendar.absolute(each.at) for each in (await grace.lms.scheduled()).items if each.material
+    } == {
+        "Mon 22 Mar 2027 08:00 CET",
+        "Mon 29 Mar 2027 08:00 CEST",
+    }
+
+
+async def test_the_command_line_uses_the_course_s_time_zone_and_asks_for_its_flags(
+    classroom: SoloClassroom, chat: Chats, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    async def run(folder: str, *flags: str, user: str = "grace") -> tuple[int, str]:
+        parser = argparse.ArgumentParser()
+        add_arguments(parser)
+        arguments = parser.parse_args([str(tmp_path / folder), "--user", user, *flags])
+        status = await run_sync(
+            Config({"n1": classroom.address}, ZoneInfo("UTC")), arguments, PEOPLE[user].password
+        )
+        return status, capsys.readouterr().out
+
+    grace = await chat("grace")
+    files = {"course.toml": "start = 2090-01-02", "week1/a.md": "Later.", "b.md": "Now."}
+    zipfile.ZipFile(io.BytesIO(zipped(files))).extractall(tmp_path / "c")
+    assert "week1/a.md: Mon 2 Jan 2090 08:00 CET" in (await run("c", "--dry-run"))[1]
+    assert (await run("c"))[0] == 1
+    with pytest.raises(ConfigError, match="only instructors"):
+        await run("c", "--yes", user="ada")
+    assert await titles(grace) == []
+    assert "Made 2 changes." in (await run("c", "--yes"))[1]
+    await run("copy", "--export")
+    assert "Nothing to change." in (await run("copy"))[1]
+    (tmp_path / "c" / "b.md").unlink()
+    assert "without --withdraw" in (await run("c", "--yes"))[1]
+    assert not (await grace.lms.material("M1")).withdrawn
+    await run("c", "--yes", "--withdraw")
+    assert (await grace.lms.material("M1")).withdrawn
