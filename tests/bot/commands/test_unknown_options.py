@@ -19,8 +19,8 @@ from tests.world import PEOPLE, sign_in
 QUESTION = "Did you mean an option?"
 
 DOUBTFUL = {
-    '/announce at="mon 9:00" Lab moves.': ['at="mon 9:00"'],
-    "/announce Lab moves. at=mon 9:00 Pin=yes": ["at=mon 9:00", "Pin=yes"],
+    '/announce on="mon 9:00" Lab moves.': ['on="mon 9:00"'],
+    "/announce Lab moves. on=mon 9:00 Pin=yes": ["on=mon 9:00", "Pin=yes"],
     "/announce --fällig=“Mo 9:00” Lab moves.": ["--fällig=“Mo 9:00”"],
     "/announce Lab moves. pin=yes\nBring a laptop.": ["pin=yes"],
     "/newassignment Essay 10 +7d latedays=3 Write.": ["latedays=3"],
@@ -77,17 +77,17 @@ async def grace(registry: Registry, tmp_path: Path) -> AsyncIterator[Chatting]:
 
 
 async def test_nothing_is_sent_until_the_instructor_has_decided(grace: Chatting, client: LmsClient) -> None:
-    (asked,) = await grace.say('/announce at="mon 9:00" Lab moves.')
+    (asked,) = await grace.say('/announce on="mon 9:00" Lab moves.')
     assert QUESTION in asked
     assert "/announce has no such option." in asked
     assert "Please choose a button first." in (await grace.say("yes"))[0]
     await grace.say("/whoami")
-    assert 'at="mon 9:00" Lab moves.' in (await grace.press("Keep as text"))[0]
+    assert 'on="mon 9:00" Lab moves.' in (await grace.press("Keep as text"))[0]
     await grace.press("Confirm")
     await grace.say("/announce pin=yes Never sent.")
     assert await grace.say("cancel") == ["Cancelled /announce. Nothing was saved."]
     sent = (await client.as_user(await sign_in(client, "ada")).announcements()).items
-    assert [each.text for each in sent] == ['at="mon 9:00" Lab moves.']
+    assert [each.text for each in sent] == ['on="mon 9:00" Lab moves.']
 
 
 @pytest.mark.parametrize("rest", ["latedays=3 attempts=2 Write it.", "Write it. attempts=2 latedays=3"])
