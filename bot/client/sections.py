@@ -54,8 +54,12 @@ class SectionCalls(Calls):
         """An empty `role` does not change it."""
         new = lms_pb2.NewStaffChange(
             username=username,
-            allow=[f"PERMISSION_{each.upper()}" for each in allow],
-            forbid=[f"PERMISSION_{each.upper()}" for each in forbid],
-            role=f"ROLE_{role.upper()}" if role else None,
+            allow=map(_permission, allow),
+            forbid=map(_permission, forbid),
+            role=lms_pb2.Role.Value(f"ROLE_{role.upper()}") if role else lms_pb2.ROLE_UNSPECIFIED,
         )
         return await self._write(User, PostRequest(request_id=request_id, staff_change=new))
+
+
+def _permission(name: str) -> lms_pb2.Permission.ValueType:
+    return lms_pb2.Permission.Value(f"PERMISSION_{name.upper()}")

@@ -62,7 +62,7 @@ def _joined_by_and(part: str, alone: Set[str]) -> list[str]:
     """Canvas writes two sections as "Lab 1 and Lecture 2", but "Logic and Sets 2" is one."""
     for match in _AND.finditer(part):
         pair = [part[: match.start()], part[match.end() :]]
-        if alone.intersection(pair) or all(re.search(r"\d|\b[A-Z]$", name) for name in pair):
+        if not alone.isdisjoint(pair) or all(re.search(r"\d|\b[A-Z]$", name) for name in pair):
             return pair
     return [part]
 
