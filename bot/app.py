@@ -17,6 +17,7 @@ from pathlib import Path
 from bot.adapters.console import ConsoleAdapter, JsonPrinter, Output, PipedLines, PromptLines, TextPrinter
 from bot.after_absence import Absences, after_absence
 from bot.alerts import Alerts
+from bot.approvals import Approvals
 from bot.client import LmsClient, LmsError
 from bot.commands.registry import build_registry
 from bot.config import Config, TelegramSettings
@@ -95,10 +96,12 @@ async def run_adapter(
     notifier.listeners.roles_changed = engine.change_roles
     notifier.listeners.unlinked = engine.end_session
 
+    approvals = Approvals(classroom.client, adapter, store, engine, notifier.session_changed)
     active: set[str] = set()
 
     async def handle(incoming: Incoming) -> None:
-        if active_only:
+        if active_only and incoming.chat not in active:
+            await approvals.check(incoming.chat)
             active.add(incoming.chat)
         notifier.ensure_stream(incoming.chat)
         await engine.handle(incoming)
@@ -109,6 +112,7 @@ async def run_adapter(
     if not active_only:
         notifier.start()
         background = [asyncio.create_task(reminders.run()), asyncio.create_task(overview.run())]
+    background.append(asyncio.create_task(approvals.run(active if active_only else None)))
     if with_alerts:
         alerts = Alerts(classroom.client, adapter, store, classroom.calendar, active if active_only else None)
         background.append(asyncio.create_task(alerts.run()))

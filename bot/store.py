@@ -95,6 +95,7 @@ CREATE TABLE overview (
     # The documents also have new fields, which earlier releases cannot read.
     """
 CREATE TABLE alert (adapter TEXT NOT NULL, chat TEXT NOT NULL, problem BLOB NOT NULL);
+CREATE INDEX chat_joining ON chat (adapter) WHERE json_extract(state, '$.join_token') != '';
 CREATE TABLE download (
     path TEXT PRIMARY KEY,
     adapter TEXT NOT NULL,
@@ -238,6 +239,14 @@ class BotStore:
         ).fetchall()
         for chat, token, username, role, state in rows:
             yield chat, _session(token, username, role, json.loads(state))
+
+    def join_tokens(self) -> list[tuple[str, str, bool]]:
+        """The chats that wait for approval, each with its token, and whether it is signed in by now."""
+        return self._database.execute(
+            "SELECT chat, json_extract(state, '$.join_token'), token != '' FROM chat"
+            " WHERE adapter = ? AND json_extract(state, '$.join_token') != ''",
+            (self._adapter,),
+        ).fetchall()
 
     # --- messages ---
 
@@ -488,6 +497,7 @@ def _state(session: Session | None, document: dict[str, Any]) -> ChatState:
         sent_once=document.get("sent_once", {}),
         open_question=tuple(document.get("open_question", ())),
         active_at=document.get("active_at", 0.0),
+        join_token=document.get("join_token", ""),
         past_term=document.get("past_term", 0),
         past_term_name=document.get("past_term_name", ""),
         pages_read=document.get("pages_read", {}),

@@ -105,6 +105,10 @@ class Command(_message.Message):
     SCHEDULE_ANNOUNCEMENT_FIELD_NUMBER: _builtins.int
     CHANGE_SCHEDULE_FIELD_NUMBER: _builtins.int
     PUBLISH_SCHEDULED_FIELD_NUMBER: _builtins.int
+    SET_INVITATION_FIELD_NUMBER: _builtins.int
+    DECIDE_JOIN_REQUESTS_FIELD_NUMBER: _builtins.int
+    ASK_TO_JOIN_FIELD_NUMBER: _builtins.int
+    WITHDRAW_JOIN_REQUEST_FIELD_NUMBER: _builtins.int
     request_id: _builtins.str
     """Makes the command idempotent, together with its author."""
     token_sha256: _builtins.bytes
@@ -281,6 +285,14 @@ class Command(_message.Message):
     def change_schedule(self) -> _lms_pb2.NewScheduleChange: ...
     @_builtins.property
     def publish_scheduled(self) -> Global___PublishScheduled: ...
+    @_builtins.property
+    def set_invitation(self) -> _lms_pb2.NewInvitation: ...
+    @_builtins.property
+    def decide_join_requests(self) -> _lms_pb2.NewJoinDecisions: ...
+    @_builtins.property
+    def ask_to_join(self) -> Global___AskToJoin: ...
+    @_builtins.property
+    def withdraw_join_request(self) -> Global___WithdrawJoinRequest: ...
     def __init__(
         self,
         *,
@@ -363,12 +375,16 @@ class Command(_message.Message):
         schedule_announcement: _lms_pb2.NewScheduledAnnouncement | None = ...,
         change_schedule: _lms_pb2.NewScheduleChange | None = ...,
         publish_scheduled: Global___PublishScheduled | None = ...,
+        set_invitation: _lms_pb2.NewInvitation | None = ...,
+        decide_join_requests: _lms_pb2.NewJoinDecisions | None = ...,
+        ask_to_join: Global___AskToJoin | None = ...,
+        withdraw_join_request: Global___WithdrawJoinRequest | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["accept_sent_time", b"accept_sent_time", "add_first_administrator", b"add_first_administrator", "add_user", b"add_user", "allow_attempt", b"allow_attempt", "announce", b"announce", "announce_opening", b"announce_opening", "answer", b"answer", "answer_quiz", b"answer_quiz", "ask", b"ask", "change_assignment", b"change_assignment", "change_schedule", b"change_schedule", "change_staff", b"change_staff", "change_team_membership", b"change_team_membership", "close_quiz", b"close_quiz", "correct", b"correct", "create_assignment", b"create_assignment", "create_link_codes", b"create_link_codes", "create_session", b"create_session", "data", b"data", "delete_uploads", b"delete_uploads", "edit_announcement", b"edit_announcement", "edit_answer", b"edit_answer", "end_session", b"end_session", "endorse", b"endorse", "erase", b"erase", "follow_up", b"follow_up", "grade", b"grade", "grade_team", b"grade_team", "grant_extension", b"grant_extension", "grant_late_days", b"grant_late_days", "import_grades", b"import_grades", "import_roster", b"import_roster", "link_group", b"link_group", "publish_material", b"publish_material", "publish_scheduled", b"publish_scheduled", "put_chunk", b"put_chunk", "put_file", b"put_file", "rate", b"rate", "read_material", b"read_material", "record_backup", b"record_backup", "record_transfer", b"record_transfer", "record_tutor_answer", b"record_tutor_answer", "reextract_material", b"reextract_material", "release", b"release", "remind_of_due", b"remind_of_due", "rename_user", b"rename_user", "replace_material", b"replace_material", "replace_password", b"replace_password", "reply_regrade", b"reply_regrade", "report_tutor_delay", b"report_tutor_delay", "request_regrade", b"request_regrade", "reset_administrator", b"reset_administrator", "reset_password", b"reset_password", "reset_time", b"reset_time", "resolve", b"resolve", "reveal", b"reveal", "review_totals", b"review_totals", "reword_question", b"reword_question", "schedule_announcement", b"schedule_announcement", "schedule_material", b"schedule_material", "set_course_rules", b"set_course_rules", "set_disabled", b"set_disabled", "set_grade_weights", b"set_grade_weights", "set_password", b"set_password", "set_section_due", b"set_section_due", "set_sections", b"set_sections", "set_teams", b"set_teams", "set_tutoring", b"set_tutoring", "start_teaching", b"start_teaching", "start_term", b"start_term", "submit", b"submit", "withdraw", b"withdraw", "withdraw_assignment", b"withdraw_assignment", "withdraw_material", b"withdraw_material"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["accept_sent_time", b"accept_sent_time", "add_first_administrator", b"add_first_administrator", "add_user", b"add_user", "allow_attempt", b"allow_attempt", "announce", b"announce", "announce_opening", b"announce_opening", "answer", b"answer", "answer_quiz", b"answer_quiz", "ask", b"ask", "ask_to_join", b"ask_to_join", "change_assignment", b"change_assignment", "change_schedule", b"change_schedule", "change_staff", b"change_staff", "change_team_membership", b"change_team_membership", "close_quiz", b"close_quiz", "correct", b"correct", "create_assignment", b"create_assignment", "create_link_codes", b"create_link_codes", "create_session", b"create_session", "data", b"data", "decide_join_requests", b"decide_join_requests", "delete_uploads", b"delete_uploads", "edit_announcement", b"edit_announcement", "edit_answer", b"edit_answer", "end_session", b"end_session", "endorse", b"endorse", "erase", b"erase", "follow_up", b"follow_up", "grade", b"grade", "grade_team", b"grade_team", "grant_extension", b"grant_extension", "grant_late_days", b"grant_late_days", "import_grades", b"import_grades", "import_roster", b"import_roster", "link_group", b"link_group", "publish_material", b"publish_material", "publish_scheduled", b"publish_scheduled", "put_chunk", b"put_chunk", "put_file", b"put_file", "rate", b"rate", "read_material", b"read_material", "record_backup", b"record_backup", "record_transfer", b"record_transfer", "record_tutor_answer", b"record_tutor_answer", "reextract_material", b"reextract_material", "release", b"release", "remind_of_due", b"remind_of_due", "rename_user", b"rename_user", "replace_material", b"replace_material", "replace_password", b"replace_password", "reply_regrade", b"reply_regrade", "report_tutor_delay", b"report_tutor_delay", "request_regrade", b"request_regrade", "reset_administrator", b"reset_administrator", "reset_password", b"reset_password", "reset_time", b"reset_time", "resolve", b"resolve", "reveal", b"reveal", "review_totals", b"review_totals", "reword_question", b"reword_question", "schedule_announcement", b"schedule_announcement", "schedule_material", b"schedule_material", "set_course_rules", b"set_course_rules", "set_disabled", b"set_disabled", "set_grade_weights", b"set_grade_weights", "set_invitation", b"set_invitation", "set_password", b"set_password", "set_section_due", b"set_section_due", "set_sections", b"set_sections", "set_teams", b"set_teams", "set_tutoring", b"set_tutoring", "start_teaching", b"start_teaching", "start_term", b"start_term", "submit", b"submit", "withdraw", b"withdraw", "withdraw_assignment", b"withdraw_assignment", "withdraw_join_request", b"withdraw_join_request", "withdraw_material", b"withdraw_material"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_sent_time", b"accept_sent_time", "add_first_administrator", b"add_first_administrator", "add_user", b"add_user", "allow_attempt", b"allow_attempt", "announce", b"announce", "announce_opening", b"announce_opening", "answer", b"answer", "answer_quiz", b"answer_quiz", "ask", b"ask", "change_assignment", b"change_assignment", "change_schedule", b"change_schedule", "change_staff", b"change_staff", "change_team_membership", b"change_team_membership", "close_quiz", b"close_quiz", "correct", b"correct", "create_assignment", b"create_assignment", "create_link_codes", b"create_link_codes", "create_session", b"create_session", "data", b"data", "delete_uploads", b"delete_uploads", "edit_announcement", b"edit_announcement", "edit_answer", b"edit_answer", "end_session", b"end_session", "endorse", b"endorse", "erase", b"erase", "first_sent_ms", b"first_sent_ms", "follow_up", b"follow_up", "grade", b"grade", "grade_team", b"grade_team", "grant_extension", b"grant_extension", "grant_late_days", b"grant_late_days", "import_grades", b"import_grades", "import_roster", b"import_roster", "link_group", b"link_group", "publish_material", b"publish_material", "publish_scheduled", b"publish_scheduled", "put_chunk", b"put_chunk", "put_file", b"put_file", "rate", b"rate", "read_material", b"read_material", "record_backup", b"record_backup", "record_transfer", b"record_transfer", "record_tutor_answer", b"record_tutor_answer", "reextract_material", b"reextract_material", "release", b"release", "remind_of_due", b"remind_of_due", "rename_user", b"rename_user", "replace_material", b"replace_material", "replace_password", b"replace_password", "reply_regrade", b"reply_regrade", "report_tutor_delay", b"report_tutor_delay", "request_id", b"request_id", "request_regrade", b"request_regrade", "reset_administrator", b"reset_administrator", "reset_password", b"reset_password", "reset_time", b"reset_time", "resolve", b"resolve", "reveal", b"reveal", "review_totals", b"review_totals", "reword_question", b"reword_question", "schedule_announcement", b"schedule_announcement", "schedule_material", b"schedule_material", "set_course_rules", b"set_course_rules", "set_disabled", b"set_disabled", "set_grade_weights", b"set_grade_weights", "set_password", b"set_password", "set_section_due", b"set_section_due", "set_sections", b"set_sections", "set_teams", b"set_teams", "set_tutoring", b"set_tutoring", "start_teaching", b"start_teaching", "start_term", b"start_term", "submit", b"submit", "time_ms", b"time_ms", "token_sha256", b"token_sha256", "utc_offset_changes", b"utc_offset_changes", "version", b"version", "withdraw", b"withdraw", "withdraw_assignment", b"withdraw_assignment", "withdraw_material", b"withdraw_material"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_sent_time", b"accept_sent_time", "add_first_administrator", b"add_first_administrator", "add_user", b"add_user", "allow_attempt", b"allow_attempt", "announce", b"announce", "announce_opening", b"announce_opening", "answer", b"answer", "answer_quiz", b"answer_quiz", "ask", b"ask", "ask_to_join", b"ask_to_join", "change_assignment", b"change_assignment", "change_schedule", b"change_schedule", "change_staff", b"change_staff", "change_team_membership", b"change_team_membership", "close_quiz", b"close_quiz", "correct", b"correct", "create_assignment", b"create_assignment", "create_link_codes", b"create_link_codes", "create_session", b"create_session", "data", b"data", "decide_join_requests", b"decide_join_requests", "delete_uploads", b"delete_uploads", "edit_announcement", b"edit_announcement", "edit_answer", b"edit_answer", "end_session", b"end_session", "endorse", b"endorse", "erase", b"erase", "first_sent_ms", b"first_sent_ms", "follow_up", b"follow_up", "grade", b"grade", "grade_team", b"grade_team", "grant_extension", b"grant_extension", "grant_late_days", b"grant_late_days", "import_grades", b"import_grades", "import_roster", b"import_roster", "link_group", b"link_group", "publish_material", b"publish_material", "publish_scheduled", b"publish_scheduled", "put_chunk", b"put_chunk", "put_file", b"put_file", "rate", b"rate", "read_material", b"read_material", "record_backup", b"record_backup", "record_transfer", b"record_transfer", "record_tutor_answer", b"record_tutor_answer", "reextract_material", b"reextract_material", "release", b"release", "remind_of_due", b"remind_of_due", "rename_user", b"rename_user", "replace_material", b"replace_material", "replace_password", b"replace_password", "reply_regrade", b"reply_regrade", "report_tutor_delay", b"report_tutor_delay", "request_id", b"request_id", "request_regrade", b"request_regrade", "reset_administrator", b"reset_administrator", "reset_password", b"reset_password", "reset_time", b"reset_time", "resolve", b"resolve", "reveal", b"reveal", "review_totals", b"review_totals", "reword_question", b"reword_question", "schedule_announcement", b"schedule_announcement", "schedule_material", b"schedule_material", "set_course_rules", b"set_course_rules", "set_disabled", b"set_disabled", "set_grade_weights", b"set_grade_weights", "set_invitation", b"set_invitation", "set_password", b"set_password", "set_section_due", b"set_section_due", "set_sections", b"set_sections", "set_teams", b"set_teams", "set_tutoring", b"set_tutoring", "start_teaching", b"start_teaching", "start_term", b"start_term", "submit", b"submit", "time_ms", b"time_ms", "token_sha256", b"token_sha256", "utc_offset_changes", b"utc_offset_changes", "version", b"version", "withdraw", b"withdraw", "withdraw_assignment", b"withdraw_assignment", "withdraw_join_request", b"withdraw_join_request", "withdraw_material", b"withdraw_material"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["create_session", "end_session", "add_user", "put_chunk", "put_file", "publish_material", "create_assignment", "submit", "grade", "release", "ask", "answer", "record_tutor_answer", "announce", "read_material", "add_first_administrator", "report_tutor_delay", "grant_extension", "import_grades", "request_regrade", "reply_regrade", "follow_up", "resolve", "endorse", "correct", "rate", "reveal", "import_roster", "create_link_codes", "set_password", "reset_password", "set_disabled", "remind_of_due", "record_transfer", "record_backup", "set_tutoring", "reset_administrator", "announce_opening", "withdraw", "delete_uploads", "reset_time", "start_teaching", "change_assignment", "withdraw_assignment", "withdraw_material", "replace_material", "set_grade_weights", "answer_quiz", "close_quiz", "grade_team", "change_team_membership", "set_teams", "allow_attempt", "start_term", "edit_announcement", "edit_answer", "reword_question", "rename_user", "replace_password", "link_group", "reextract_material", "accept_sent_time", "review_totals", "set_sections", "change_staff", "set_section_due", "erase", "set_course_rules", "grant_late_days", "schedule_material", "schedule_announcement", "change_schedule", "publish_scheduled"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["create_session", "end_session", "add_user", "put_chunk", "put_file", "publish_material", "create_assignment", "submit", "grade", "release", "ask", "answer", "record_tutor_answer", "announce", "read_material", "add_first_administrator", "report_tutor_delay", "grant_extension", "import_grades", "request_regrade", "reply_regrade", "follow_up", "resolve", "endorse", "correct", "rate", "reveal", "import_roster", "create_link_codes", "set_password", "reset_password", "set_disabled", "remind_of_due", "record_transfer", "record_backup", "set_tutoring", "reset_administrator", "announce_opening", "withdraw", "delete_uploads", "reset_time", "start_teaching", "change_assignment", "withdraw_assignment", "withdraw_material", "replace_material", "set_grade_weights", "answer_quiz", "close_quiz", "grade_team", "change_team_membership", "set_teams", "allow_attempt", "start_term", "edit_announcement", "edit_answer", "reword_question", "rename_user", "replace_password", "link_group", "reextract_material", "accept_sent_time", "review_totals", "set_sections", "change_staff", "set_section_due", "erase", "set_course_rules", "grant_late_days", "schedule_material", "schedule_announcement", "change_schedule", "publish_scheduled", "set_invitation", "decide_join_requests", "ask_to_join", "withdraw_join_request"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_data) -> _WhichOneofReturnType_data | None: ...
 
@@ -474,6 +490,57 @@ class EndSession(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___EndSession: _TypeAlias = EndSession  # noqa: Y015
+
+@_typing.final
+class AskToJoin(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CODE_FIELD_NUMBER: _builtins.int
+    TOKEN_SHA256_FIELD_NUMBER: _builtins.int
+    INTRODUCTION_FIELD_NUMBER: _builtins.int
+    DISPLAY_NAME_FIELD_NUMBER: _builtins.int
+    USERNAME_FIELD_NUMBER: _builtins.int
+    code: _builtins.str
+    token_sha256: _builtins.bytes
+    introduction: _builtins.str
+    display_name: _builtins.str
+    """For a new account, as the accepting node has read them in the introduction. Empty if it has no name."""
+    username: _builtins.str
+    def __init__(
+        self,
+        *,
+        code: _builtins.str = ...,
+        token_sha256: _builtins.bytes = ...,
+        introduction: _builtins.str = ...,
+        display_name: _builtins.str = ...,
+        username: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["code", b"code", "display_name", b"display_name", "introduction", b"introduction", "token_sha256", b"token_sha256", "username", b"username"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___AskToJoin: _TypeAlias = AskToJoin  # noqa: Y015
+
+@_typing.final
+class WithdrawJoinRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TOKEN_SHA256_FIELD_NUMBER: _builtins.int
+    token_sha256: _builtins.bytes
+    def __init__(
+        self,
+        *,
+        token_sha256: _builtins.bytes = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["token_sha256", b"token_sha256"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___WithdrawJoinRequest: _TypeAlias = WithdrawJoinRequest  # noqa: Y015
 
 @_typing.final
 class AddUser(_message.Message):

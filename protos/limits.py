@@ -31,6 +31,12 @@ RENAMES_MAX: Final = 50
 """In one import."""
 LINK_CODES_MAX: Final = 1_000
 """In one request."""
+EMAIL_CHARACTERS_MAX: Final = 254
+INTRODUCTION_CHARACTERS_MAX: Final = 200
+JOIN_REQUESTS_MAX: Final = 1_000
+"""That wait at the same time. A class of this size admits nobody without approval."""
+JOIN_CHECKS_MAX: Final = 500
+"""In one request."""
 
 # Assignments and grades
 POINTS_MAX: Final = 1_000

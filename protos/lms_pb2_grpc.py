@@ -74,6 +74,16 @@ class LmsServiceStub:
                 request_serializer=protos_dot_lms__pb2.CorrectSpellingRequest.SerializeToString,
                 response_deserializer=protos_dot_lms__pb2.CorrectSpellingResponse.FromString,
                 _registered_method=True)
+        self.AskToJoin = channel.unary_unary(
+                '/lms.v1.LmsService/AskToJoin',
+                request_serializer=protos_dot_lms__pb2.AskToJoinRequest.SerializeToString,
+                response_deserializer=protos_dot_lms__pb2.JoinStatus.FromString,
+                _registered_method=True)
+        self.CheckJoinRequests = channel.unary_unary(
+                '/lms.v1.LmsService/CheckJoinRequests',
+                request_serializer=protos_dot_lms__pb2.CheckJoinRequestsRequest.SerializeToString,
+                response_deserializer=protos_dot_lms__pb2.CheckJoinRequestsResponse.FromString,
+                _registered_method=True)
 
 
 class LmsServiceServicer:
@@ -131,6 +141,20 @@ class LmsServiceServicer:
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def AskToJoin(self, request, context):
+        """Asks to join the class, with the code of the invitation. Idempotent. Limits count for each "homeroom-chat", as in Login.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def CheckJoinRequests(self, request, context):
+        """What has become of such requests. A client asks for all its waiting users at once.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
 
 def add_LmsServiceServicer_to_server(servicer, server):
     rpc_method_handlers = {
@@ -173,6 +197,16 @@ def add_LmsServiceServicer_to_server(servicer, server):
                     servicer.CorrectSpelling,
                     request_deserializer=protos_dot_lms__pb2.CorrectSpellingRequest.FromString,
                     response_serializer=protos_dot_lms__pb2.CorrectSpellingResponse.SerializeToString,
+            ),
+            'AskToJoin': grpc.unary_unary_rpc_method_handler(
+                    servicer.AskToJoin,
+                    request_deserializer=protos_dot_lms__pb2.AskToJoinRequest.FromString,
+                    response_serializer=protos_dot_lms__pb2.JoinStatus.SerializeToString,
+            ),
+            'CheckJoinRequests': grpc.unary_unary_rpc_method_handler(
+                    servicer.CheckJoinRequests,
+                    request_deserializer=protos_dot_lms__pb2.CheckJoinRequestsRequest.FromString,
+                    response_serializer=protos_dot_lms__pb2.CheckJoinRequestsResponse.SerializeToString,
             ),
     }
     generic_handler = grpc.method_handlers_generic_handler(
@@ -391,6 +425,60 @@ class LmsService:
             '/lms.v1.LmsService/CorrectSpelling',
             protos_dot_lms__pb2.CorrectSpellingRequest.SerializeToString,
             protos_dot_lms__pb2.CorrectSpellingResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def AskToJoin(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/lms.v1.LmsService/AskToJoin',
+            protos_dot_lms__pb2.AskToJoinRequest.SerializeToString,
+            protos_dot_lms__pb2.JoinStatus.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def CheckJoinRequests(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/lms.v1.LmsService/CheckJoinRequests',
+            protos_dot_lms__pb2.CheckJoinRequestsRequest.SerializeToString,
+            protos_dot_lms__pb2.CheckJoinRequestsResponse.FromString,
             options,
             channel_credentials,
             insecure,

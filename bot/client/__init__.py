@@ -45,6 +45,16 @@ from bot.client.grading import (
     Statistics,
     staged_import,
 )
+from bot.client.invitations import (
+    Admission,
+    Decisions,
+    Invitation,
+    InvitationCalls,
+    JoinMatch,
+    JoinRequest,
+    JoinState,
+    JoinStatus,
+)
 from bot.client.personal_data import Erasure, OwnData, PersonalDataCalls
 from bot.client.questions import (
     Answer,
@@ -89,6 +99,7 @@ from bot.core.errors import LmsError
 
 
 class LmsClient(
+    InvitationCalls,
     UserCalls,
     PersonalDataCalls,
     CourseworkCalls,
@@ -119,6 +130,7 @@ __all__ = [
     "FETCHED_PAGES_MAX",
     "PAGE_SIZE",
     "UPLOAD_BYTES_MAX",
+    "Admission",
     "Announcement",
     "Answer",
     "Assignment",
@@ -133,6 +145,7 @@ __all__ = [
     "CorrectedTotals",
     "CorrectedWord",
     "CourseTotal",
+    "Decisions",
     "EarlierFile",
     "Erasure",
     "Event",
@@ -148,6 +161,11 @@ __all__ = [
     "ImportCounts",
     "ImportedChange",
     "ImportedGrade",
+    "Invitation",
+    "JoinMatch",
+    "JoinRequest",
+    "JoinState",
+    "JoinStatus",
     "KnownAnswer",
     "LatePolicy",
     "Lateness",

@@ -52,6 +52,9 @@ class User:
     """A student of a past term, who is no longer in the class."""
     former_usernames: tuple[str, ...] = ()
     distinct_name: str = ""
+    email: str = ""
+    unused: bool = False
+    """Only from `user`: a student who has never signed in and has no password."""
     assistant: bool = False
     """`role` is "instructor" then."""
     permissions: tuple[str, ...] = ()
@@ -87,6 +90,7 @@ class RosterRow:
     role: str
     sourced_id: str = ""
     sections: tuple[str, ...] = ()
+    email: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -127,14 +131,16 @@ class UserCalls(Calls):
         super().__init__(nodes, certificate)
         self._chat_key = secrets.token_bytes(32)
 
+    def _from_chat(self, chat: str) -> tuple[tuple[str, str], ...]:
+        """The nodes only need to distinguish chats, so they do not get the id."""
+        return ((CHAT_HEADER, hmac.digest(self._chat_key, chat.encode(), "sha256").hex()),)
+
     async def login(self, username: str, password: str, chat: str = "") -> Session:
         """Wrong passwords of one chat do not lock the account in other chats."""
-        # The nodes only need to distinguish chats, so they do not get the id.
-        pseudonym = hmac.digest(self._chat_key, chat.encode(), "sha256").hex()
         # Needs no request id: a retry opens a second session, and the first one does no harm.
         request = lms_pb2.LoginRequest(username=username, password=password)
         response = await self._nodes.call(
-            lambda stub, seconds: stub.Login(request, timeout=seconds, metadata=((CHAT_HEADER, pseudonym),)),
+            lambda stub, seconds: stub.Login(request, timeout=seconds, metadata=self._from_chat(chat)),
             READ_SECONDS,
         )
         return _session(response)
@@ -236,6 +242,7 @@ class UserCalls(Calls):
                 display_name=row.display_name,
                 role=_role(row.role),
                 sourced_id=row.sourced_id,
+                email=row.email,
                 sections=row.sections,
             )
             for row in rows

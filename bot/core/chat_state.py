@@ -199,6 +199,8 @@ class ChatState:
     past_term_name: str = ""
     pages_read: dict[str, int] = field(default_factory=dict)
     """The page that the user last saw, by material."""
+    join_token: str = ""
+    """Of a request to join that waits for approval. It then becomes the token of the session."""
     handled: tuple[str, ...] = ()
     """The latest request ids, the newest last: a message that is delivered again is ignored."""
 

@@ -261,6 +261,18 @@ class Conversation(Protocol[Client_co]):
 
     def sign_out(self) -> None: ...
 
+    @property
+    def join_token(self) -> str:
+        """As in ChatState."""
+        ...
+
+    def begin_joining(self) -> str:
+        """Returns the join token. A new one is stored at once, so that a message that is delivered again
+        makes no second request."""
+        ...
+
+    def end_joining(self) -> None: ...
+
     def page_read(self, material_id: str) -> int:
         """The page that the user last saw; 1 at first."""
         ...
@@ -457,6 +469,8 @@ def permission_error(command: Command, state: ChatState, incoming: Incoming, now
         return _("{command} only works in a private chat with me.", command=f"/{command.name}")
     roles = state.session.roles if state.session else NOT_SIGNED_IN
     if not roles & command.roles:
+        if state.join_token and not state.session:
+            return _("You can use {command} as soon as your request is approved.", command=f"/{command.name}")
         return wrong_role(command, roles) if state.session else sign_in_first(command)
     if signs_in(command) and now < state.locked_until:
         return _(
@@ -471,6 +485,8 @@ def sign_in_first(command: Command) -> str:
 
 
 def wrong_role(command: Command, roles: frozenset[Role]) -> str:
+    if command.roles == NOT_SIGNED_IN:
+        return _("You are already signed in here. /whoami shows as whom.")
     if Role.ASSISTANT in roles and (needed := command.roles & PERMISSIONS):
         return _(
             "For {command} you need the permission “{permission}”. An instructor can give it with "

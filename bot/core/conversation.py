@@ -42,6 +42,7 @@ T = TypeVar("T")
 
 REPEATABLE_MAX = 8
 PAGES_READ_MAX = 50
+TOKEN_BYTES = 32
 RETRY_SECONDS = 300.0
 FALLBACK_SECONDS = 60.0
 """Most outages are shorter; after that a reply is also tried without its buttons and files."""
@@ -186,6 +187,21 @@ class ChatConversation:
     def sign_out(self) -> None:
         self.state = replace(self.state, session=None)
         self._menu = self.roles
+
+    @property
+    def join_token(self) -> str:
+        return self.state.join_token
+
+    def begin_joining(self) -> str:
+        if not self.join_token:
+            token = secrets.token_urlsafe(TOKEN_BYTES)
+            self._before = replace(self._before, join_token=token)
+            self._save(self._before)
+            self.state = replace(self.state, join_token=token)
+        return self.join_token
+
+    def end_joining(self) -> None:
+        self.state = replace(self.state, join_token="")
 
     def page_read(self, material_id: str) -> int:
         return self.state.pages_read.get(material_id, 1)

@@ -110,6 +110,8 @@ class HourlyUse:
         self._used: dict[str, deque[tuple[float, int]]] = {}
 
     def add(self, username: str, amount: int) -> None:
+        if len(self._used) >= NAMES_MAX and username not in self._used:
+            del self._used[next(iter(self._used))]
         self._used.setdefault(username, deque()).append((self._clock(), amount))
 
     def left(self, username: str) -> int:
@@ -161,24 +163,24 @@ class LoginLimiter:
         return len(self._names)
 
     @asynccontextmanager
-    async def attempt(self, key: Hashable) -> AsyncIterator[Attempt]:
-        """Call `wrong` or `right` inside. Raises LmsError LOCKED."""
+    async def attempt(self, key: Hashable, reason: str = "LOCKED") -> AsyncIterator[Attempt]:
+        """Call `wrong` or `right` inside. Raises LmsError with the `reason` if the key is locked."""
         record = self._names.setdefault(key, Attempt())
         self._names.move_to_end(key)
         record.callers += 1
         try:
             async with record.lock:
-                self._require_unlocked(record)
+                self._require_unlocked(record, reason)
                 yield record
         finally:
             record.callers -= 1
             self._forget(key, record)
 
-    def _require_unlocked(self, record: Attempt) -> None:
+    def _require_unlocked(self, record: Attempt, reason: str) -> None:
         if record.wrong >= self._wrong_max:
             left = record.last_at + LOCK_SECONDS - self._clock()
             if left > 0:
-                raise lms_error("LOCKED", retry_seconds=left)
+                raise lms_error(reason, retry_seconds=left)
             record.wrong = 0
 
     def _forget(self, key: Hashable, record: Attempt) -> None:

@@ -13,6 +13,7 @@ from lms_cluster.api.auth import Caller, Sessions, session_token_sha256
 from lms_cluster.api.errors import client_streaming, server_streaming, unary
 from lms_cluster.api.events import EventStreams
 from lms_cluster.api.files import FileTransfers
+from lms_cluster.api.joining import Joining
 from lms_cluster.api.limits import Admission, Deadline
 from lms_cluster.api.spelling import Spelling
 from lms_cluster.api.writes import Writes
@@ -65,6 +66,7 @@ class LmsService(LmsServiceServicer):
         files: FileTransfers,
         events: EventStreams,
         spelling: Spelling,
+        joining: Joining,
     ) -> None:
         self._sessions = sessions
         self._writes = writes
@@ -72,6 +74,7 @@ class LmsService(LmsServiceServicer):
         self._files = files
         self._events = events
         self._spelling = spelling
+        self._joining = joining
         self._admission = Admission(CALLS_MAX, "NODE_BUSY")
 
     @unary
@@ -84,6 +87,19 @@ class LmsService(LmsServiceServicer):
     async def Logout(self, request: lms.LogoutRequest, context: Context) -> lms.LogoutResponse:  # noqa: N802
         with self._admission.admitted():
             return await self._sessions.logout(_token_sha256(context), _call_deadline(context, POST_SECONDS))
+
+    @unary
+    async def AskToJoin(self, request: lms.AskToJoinRequest, context: Context) -> lms.JoinStatus:  # noqa: N802
+        with self._admission.admitted():
+            caller = Caller.of(context.peer(), context.invocation_metadata())
+            return await self._joining.ask(request, caller, _call_deadline(context, POST_SECONDS))
+
+    @unary
+    async def CheckJoinRequests(  # noqa: N802
+        self, request: lms.CheckJoinRequestsRequest, context: Context
+    ) -> lms.CheckJoinRequestsResponse:
+        with self._admission.admitted():
+            return await self._joining.check(request, _call_deadline(context, READ_SECONDS))
 
     @unary
     async def Post(self, request: lms.PostRequest, context: Context) -> lms.PostResponse:  # noqa: N802

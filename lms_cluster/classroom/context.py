@@ -37,6 +37,8 @@ FAIR_POINTS_VERSION: Final = 9
 grade, and course totals drop what helps the student most."""
 ASSISTANTS_VERSION: Final = 9
 """The first version of the rules with assistants."""
+ARRIVALS_VERSION: Final = 9
+"""The first version of the rules that records who has signed in."""
 
 
 @dataclass(slots=True)

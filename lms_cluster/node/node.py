@@ -24,6 +24,7 @@ from lms_cluster.api.auth import PasswordCheck, Passwords, Sessions
 from lms_cluster.api.backups import Backups
 from lms_cluster.api.events import EventFeed, EventStreams
 from lms_cluster.api.files import FileTransfers
+from lms_cluster.api.joining import Joining
 from lms_cluster.api.limits import LoginLimiter
 from lms_cluster.api.link_cuts import LinkCuts
 from lms_cluster.api.lms_service import LmsService, Reads
@@ -378,6 +379,7 @@ class Services:
             FileTransfers(proposer, self.reader, hourly.upload_mb),
             EventStreams(self.reader, self._feed),
             Spelling(self.reader, tutor),
+            Joining(proposer, self.reader),
         )
         self._admin = AdminService(
             raft_node,

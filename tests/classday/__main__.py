@@ -20,7 +20,9 @@ from tests.classday.run import Result, Simulation
 
 def main() -> None:
     parser = argparse.ArgumentParser(prog="cluster.sh classday", description="Simulate a whole course.")
-    parser.add_argument("--students", type=int, default=80, metavar="N", help=f"{STUDENTS_MIN} or more (80)")
+    parser.add_argument(
+        "--students", type=int, default=200, metavar="N", help=f"{STUDENTS_MIN} or more (200)"
+    )
     parser.add_argument("--days", type=int, default=14, metavar="N", help=f"{TASK_DAYS} or more (14)")
     parser.add_argument("--seed", type=int, default=2026, metavar="N", help="of the events (2026)")
     arguments = parser.parse_args()

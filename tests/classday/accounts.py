@@ -8,6 +8,7 @@ import re
 from collections.abc import Iterator
 
 from bot.core.messages import Reply, Role
+from tests.classday.arrival import Arrival, email_of, number_of
 from tests.classday.chat import Person, Unexpected
 from tests.classday.course import Course, Scene, concurrently, scene
 from tests.classday.model import DAY
@@ -19,15 +20,20 @@ QUIET_HOURS = "12:00-15:00"
 _LINK_CODE = re.compile(r"[A-Za-z0-9_-]{43}")
 
 
-async def create_accounts(course: Course, root_password: str) -> None:
-    """The administrator imports a roster and sends sign-in links. Raises Unexpected."""
+async def create_accounts(course: Course, root_password: str, arrival: Arrival) -> None:
+    """The administrator imports a roster, invites the class, and sends staff their sign-in links. Raises
+    Unexpected."""
     root = course.people["root"]
     await root.say("/login root")
     await root.say(root_password)
     others = [person for person in course.people.values() if person is not root]
     await root.do("/importusers", ("roster.csv", _roster(others)))
-    codes = _link_codes(await root.do(f"/linkcode {' '.join(person.username for person in others)}"))
-    await concurrently(person.do(f"/start {codes[person.username]}") for person in others)
+    await arrival.play()
+    staff = [person for person in others if person.role is not Role.STUDENT]
+    links = await root.do("/linkcode newcomers")
+    course.expect(links, f"{len(staff)} sign-in links", *map(email_of, staff))
+    codes = _link_codes(links)
+    await concurrently(person.do(f"/start {codes[person.username]}") for person in staff)
     for student in course.students[:QUIET_STUDENTS]:
         await student.do(f"/settings quiet={QUIET_HOURS} zone=Asia/Kolkata")
 
@@ -36,11 +42,13 @@ def _roster(people: list[Person]) -> bytes:
     """With the column names of OneRoster."""
     table = io.StringIO()
     rows = csv.writer(table)
-    rows.writerow(("sourcedId", "username", "givenName", "familyName", "role", "section"))
-    for number, person in enumerate(people):
+    rows.writerow(("sourcedId", "username", "givenName", "familyName", "role", "section", "email"))
+    for person in people:
         given, _, family = person.name.partition(" ")
         role = {Role.STUDENT: "student", Role.ASSISTANT: "TA"}.get(person.role, "teacher")
-        rows.writerow((f"sis-{number}", person.username, given, family, role, person.section))
+        rows.writerow(
+            (number_of(person), person.username, given, family, role, person.section, email_of(person))
+        )
     return table.getvalue().encode()
 
 

@@ -17,6 +17,7 @@ from lms_cluster.config import CLUSTER_FILE
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from lms_cluster.dev_cluster.process import Process
 from tests.classday.accounts import Renaming, create_accounts, start_new_term
+from tests.classday.arrival import Arrival
 from tests.classday.assignments import CourseTotal, Tasks
 from tests.classday.chat import ZONE, Bot, Person, RecordingAdapter, Unexpected
 from tests.classday.checks import Secrets, gradebook_differences, notices_in
@@ -130,6 +131,10 @@ class Simulation:
         self._bot = Bot(self._cluster.config.addresses, self._folder, self._adapter, self._cluster.clock)
         await self._bot.start()
 
+    async def _restart_bot(self) -> None:
+        await self._bot.stop()
+        await self._start_bot()
+
     # --- the course ---
 
     def _scenes(self) -> Iterator[Scene]:
@@ -152,7 +157,9 @@ class Simulation:
     async def _play(self, report: Callable[[str], None]) -> None:
         root = Account("root", "Root", "administrator", secrets.token_urlsafe())
         await asyncio.to_thread(add_first_administrator, self._cluster, root)
-        await create_accounts(self._course, root.password)
+        await create_accounts(
+            self._course, root.password, Arrival(self._course, self._adapter, self._restart_bot)
+        )
         scenes = sorted(self._scenes(), key=lambda scene: scene.at)
         for day, planned in enumerate(self._plan.kills):
             today = [scene for scene in scenes if scene.at // DAY == day]
@@ -166,8 +173,7 @@ class Simulation:
                 except Unexpected as error:
                     raise Unexpected(f"day {day + 1}, {scene.name}: {error}") from error
             if day % DAYS_BETWEEN_BOT_RESTARTS == 2:
-                await self._bot.stop()
-                await self._start_bot()
+                await self._restart_bot()
             report(
                 f"day {day + 1} of {self._plan.days}: {self._counts()}; {victim} killed in “{with_kill.name}”"
             )

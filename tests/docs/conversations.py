@@ -19,6 +19,7 @@ from zoneinfo import ZoneInfo
 
 from bot import transcript
 from bot.adapters.local import is_notification
+from bot.approvals import Approvals
 from bot.commands.registry import build_registry
 from bot.core.dates import Calendar
 from bot.core.engine import Engine
@@ -45,6 +46,7 @@ _MESSAGE = re.compile(r"([\w./-]+) > (.*)", re.DOTALL)
 _LATER = re.compile(r"(\d+) (hour|day)s? later")
 # Codes, digests, and the disk and paths of this machine differ in every run.
 _RANDOM = re.compile(
+    r"(?<=/start join-)\w{10}|(?<=/join )\w{10}\b|"
     r"(?<=/start )[A-Za-z0-9_-]{16,}|(?<=\d-)[0-9a-f]{16}\b"
     r"|[\d.,]+ [MG]B(?= of disk free)|/\S+(?=/backups/)"
 )
@@ -129,8 +131,10 @@ class Recorder(ScriptAdapter):
         registry = build_registry(client, calendar, shown_answers)
         store = BotStore(self._state / "bot.db", self.name)
         notifier = Notifier(client, self, store, shown_answers, calendar)
+        engine = Engine(self, registry, store, time.time, notifier.session_changed)
+        self._approvals = Approvals(client, self, store, engine, notifier.session_changed)
         try:
-            await Engine(self, registry, store, time.time, notifier.session_changed).run()
+            await engine.run()
         finally:
             await notifier.stop()
             store.close()
@@ -147,6 +151,8 @@ class Recorder(ScriptAdapter):
                 await self._step(replace(step, speaker=speaker))
 
     async def _step(self, step: Step) -> None:
+        if isinstance(step, Expect) and step.later:
+            await self._approvals.check(step.speaker)
         await self._player.play([step])
         if isinstance(step, Expect) and step.later:
             self._add_notification(step)

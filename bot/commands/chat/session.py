@@ -101,6 +101,10 @@ async def start(chat: Chat, values: Values) -> Reply:
     roles, welcome = chat.roles, _("Welcome to {course}", course=chat.course_title)
     if roles == GROUP and not chat.signed_in:
         return card(welcome, _LINK_FIRST)
+    if roles == NOT_SIGNED_IN and chat.join_token:
+        (status,) = await chat.client.join_statuses([chat.join_token])
+        if status.id:
+            return card(welcome, waiting_for_approval(status.id))
     buttons = first_steps(roles)
     if roles == GROUP:
         buttons = [*buttons, Button(_("Open the private chat"), "start", Opens.PRIVATE)]
@@ -118,7 +122,7 @@ async def start(chat: Chat, values: Values) -> Reply:
 )
 async def login(chat: Chat, values: Values) -> Reply:
     session = await chat.client.login(values["username"], values["password"], chat.incoming.chat)
-    return await _signed_in(chat, session)
+    return await signed_in(chat, session)
 
 
 async def _sign_in_by_link(chat: Chat, code: str) -> Reply:
@@ -149,10 +153,10 @@ async def _sign_in_by_link(chat: Chat, code: str) -> Reply:
         if error.reason in _LINK_ERRORS:
             raise LmsError(error.code, error.reason, str(_LINK_ERRORS[error.reason])) from error
         raise
-    return await _signed_in(chat, session)
+    return await signed_in(chat, session)
 
 
-async def _signed_in(chat: Chat, session: Session) -> Reply:
+async def signed_in(chat: Chat, session: Session) -> Reply:
     if chat.role is not Role.ANYONE:
         await _end_session(chat, chat.token)
     user = session.user
@@ -291,6 +295,13 @@ def _password_error(error: LmsError) -> LmsError:
     else:
         return error
     return BadArgument(field, sentence)
+
+
+def waiting_for_approval(request_id: str) -> str:
+    return _(
+        "Your request has the number {id}. I will write here as soon as an instructor has approved it.",
+        id=request_id,
+    )
 
 
 def first_steps(roles: frozenset[Role]) -> list[Button]:

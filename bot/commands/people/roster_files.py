@@ -19,7 +19,7 @@ from bot.commands.people.roster_sections import count_members, read_sections, se
 from bot.core import phrases
 from bot.core.command import BadFiles
 from bot.core.i18n import N_, AnyText, LazyText, _, ngettext
-from protos.limits import DISPLAY_NAME_CHARACTERS_MAX, SOURCED_ID_CHARACTERS_MAX
+from protos.limits import DISPLAY_NAME_CHARACTERS_MAX, EMAIL_CHARACTERS_MAX, SOURCED_ID_CHARACTERS_MAX
 from protos.texts import search_words
 
 _COLUMNS: Mapping[str, Sequence[str]] = {
@@ -50,6 +50,7 @@ _INACTIVE = frozenset({"tobedeleted", "inactive", "deleted", "suspended", "inakt
 _FULL_NAME = re.compile(r"[^\W\d_][^\d@]*[ ,][^\d@]*")
 _IS_DATA = re.compile(r"\d+|[^\s@]+@[^\s@]+")
 """What no column is named: a number or an e-mail address."""
+_EMAIL = re.compile(r"[\w.+'-]+@[\w-]+(?:\.[\w-]+)+")
 _ROUNDED = re.compile(r"\d(?:[.,]\d+)?E\+\d+", re.IGNORECASE)
 """What a spreadsheet makes of a long number."""
 _USERS_FILE, _ROLES_FILE = "users.csv", "roles.csv"
@@ -368,7 +369,13 @@ def _row(line: int, cells: Mapping[str, str], id_column: str, problems: list[Pro
         )
     elif len(sourced_id) > SOURCED_ID_CHARACTERS_MAX:
         wrong(id_column, _("an id has at most {count} characters", count=SOURCED_ID_CHARACTERS_MAX))
-    return RosterRow(username, name, role or "", sourced_id)
+    return RosterRow(username, name, role or "", sourced_id, email=_email(cells))
+
+
+def _email(cells: Mapping[str, str]) -> str:
+    """The first address. Lists have "n/a" or "-" for none, and some have addresses as user names."""
+    found = _EMAIL.search(f"{cells.get('email', '')} {cells['username']}"[: 2 * EMAIL_CHARACTERS_MAX])
+    return found[0] if found and len(found[0]) <= EMAIL_CHARACTERS_MAX else ""
 
 
 def _in(field: str, sentence: AnyText) -> str:

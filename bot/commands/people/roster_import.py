@@ -93,7 +93,12 @@ async def _card(chat: Chat, values: Values) -> Card:
         *_renames_listed(renames, roster),
         *await _kept_roles(chat, roster),
         *_remarks(counts, roster),
-        _("Either all rows are imported or none. New users have no password: send them sign-in links."),
+        _("Either all rows are imported or none."),
+        *(
+            [_("New users have no password: invite the class, or send sign-in links.")]
+            if counts.added
+            else []
+        ),
     ]
     return Card(card(_import_question(counts.added, counts.changed), *details), json.dumps(names))
 
@@ -130,12 +135,12 @@ async def run(chat: Chat, values: Values) -> Reply:
     renames = json.loads(values.get(BASIS) or "[]")
     roster = await _with_roles(chat, await _roster(chat, values), renames)
     receipt = await _import(chat, roster, renames)
-    links = [button(_("Create sign-in links"), "linkcode", "newcomers")] if receipt.item.added else []
+    ways_in = [menu_button("invite"), button(_("Create sign-in links"), "linkcode", "newcomers")]
     return saved_card(
         receipt,
         _imported(receipt.item.added, receipt.item.changed),
         *_remarks(receipt.item, roster),
-        buttons=[*links, menu_button("users")],
+        buttons=[*(ways_in if receipt.item.added else []), menu_button("users")],
     )
 
 

@@ -6,7 +6,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import replace
 
-from bot.client import LinkCode, LmsError, Receipt
+from bot.client import LinkCode, LmsError, Receipt, User
 from bot.commands.common import arguments, csv_files
 from bot.commands.common.people import all_users, named_users, require_user, unknown_users
 from bot.commands.common.replies import (
@@ -26,7 +26,7 @@ from protos.limits import LINK_CODES_MAX
 
 _WHO_PROMPT = N_("For whom? User names, or newcomers for everyone who cannot sign in yet.")
 _LINKS_FILE = "sign-in-links.csv"
-_LINK_COLUMNS = ("username", "name", "link", "expires")
+_LINK_COLUMNS = ("username", "name", "link", "expires", "email")
 NEWCOMERS = "newcomers"
 NAMES_SHOWN_MAX = 10
 
@@ -73,7 +73,7 @@ async def _newcomers(chat: Chat, values: Values) -> list[Choice]:
 )
 async def make_links(chat: Chat, values: Values) -> Reply:
     who: tuple[str, ...] = values["who"]
-    names = await _names(chat, who)
+    users = await _users(chat, who)
     if BASIS in values:
         receipt = await _replace_links(chat, values[BASIS].split())
     elif who == (NEWCOMERS,):
@@ -93,7 +93,7 @@ async def make_links(chat: Chat, values: Values) -> Reply:
             *one_link(chat, link),
             buttons=[button(_("Create a new link"), "linkcode", link.username)],
         )
-    return _many(chat, receipt, names)
+    return _many(chat, receipt, users)
 
 
 async def _unused_links(chat: Chat) -> Reply:
@@ -129,7 +129,7 @@ async def _replace_links(chat: Chat, usernames: Sequence[str]) -> Receipt[tuple[
     return replace(receipt, item=tuple(links))
 
 
-def _many(chat: Chat, receipt: Receipt[tuple[LinkCode, ...]], names: dict[str, str]) -> Reply:
+def _many(chat: Chat, receipt: Receipt[tuple[LinkCode, ...]], users: dict[str, User]) -> Reply:
     new = [link for link in receipt.item if link.code]
     old = [link.username for link in receipt.item if not link.code]
     details: list[Text | str] = []
@@ -143,7 +143,7 @@ def _many(chat: Chat, receipt: Receipt[tuple[LinkCode, ...]], names: dict[str, s
         ]
     if old:
         details.append(_not_shown_again(old))
-    files = [_file(chat, new, names)] if new else []
+    files = [_file(chat, new, users)] if new else []
     buttons = []
     if len(receipt.item) == LINK_CODES_MAX:
         details.append(_("This is the maximum at once. Repeat the command for the others."))
@@ -156,16 +156,12 @@ def _many(chat: Chat, receipt: Receipt[tuple[LinkCode, ...]], names: dict[str, s
     )
 
 
-def _file(chat: Chat, links: Sequence[LinkCode], names: dict[str, str]) -> OutgoingFile:
-    rows = [
-        (
-            link.username,
-            names.get(link.username, ""),
-            chat.sign_in_link(link.code),
-            chat.calendar.absolute(link.expires),
-        )
-        for link in links
-    ]
+def _file(chat: Chat, links: Sequence[LinkCode], users: dict[str, User]) -> OutgoingFile:
+    rows = []
+    for link in links:
+        name, email = (user.display_name, user.email) if (user := users.get(link.username)) else ("", "")
+        expires = chat.calendar.absolute(link.expires)
+        rows.append((link.username, name, chat.sign_in_link(link.code), expires, email))
     return OutgoingFile(_LINKS_FILE, "text/csv", csv_files.write([_LINK_COLUMNS, *rows]))
 
 
@@ -212,13 +208,13 @@ async def reset(chat: Chat, values: Values) -> Reply:
     )
 
 
-async def _names(chat: Chat, who: tuple[str, ...]) -> dict[str, str]:
+async def _users(chat: Chat, who: tuple[str, ...]) -> dict[str, User]:
     """Read before the write: an error afterwards would suggest that the write had failed."""
     if who == (NEWCOMERS,):
         people = await all_users(chat.lms)
     else:
         people = list((await named_users(chat.lms, who)).values())
-    return {user.username: user.display_name for user in people}
+    return {user.username: user for user in people}
 
 
 def one_link(chat: Chat, link: LinkCode) -> list[Text | str]:

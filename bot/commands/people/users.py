@@ -188,6 +188,7 @@ def _one(chat: Chat, user: User) -> Reply:
         user.display_name,
         _describe_user(user),
         *([_("School id: {id}", id=user.sourced_id)] if user.sourced_id else []),
+        *([user.email] if user.email else []),
         *(
             [_("Earlier user names: {usernames}", usernames=", ".join(user.former_usernames))]
             if user.former_usernames

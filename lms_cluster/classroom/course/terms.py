@@ -15,6 +15,7 @@ from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.course.term_dates import move_dates
 from lms_cluster.classroom.gradebook.course_total import copy_weights
 from lms_cluster.classroom.grading.grade_versions import is_newest, is_superseded
+from lms_cluster.classroom.invitations.invitation import end_invitation
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.people.accounts import class_list, is_enrolled, unlink_groups
 from lms_cluster.classroom.permissions import ADMINISTRATOR, INSTRUCTOR, STAFF, STUDENT
@@ -141,6 +142,7 @@ def _end(current: CourseTerm | None, name: str, context: ApplyContext) -> Course
     User.update(left_term=ended.number).where(is_enrolled()).execute()
     # Their members are the students of the term that has ended.
     unlink_groups()
+    end_invitation()
     for query in _dated_faq():
         delete_known_answer(query)
     return ended

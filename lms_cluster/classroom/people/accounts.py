@@ -10,7 +10,7 @@ from functools import lru_cache
 from google.protobuf.message import Message
 from peewee import Expression, ModelSelect
 
-from lms_cluster.classroom.context import ASSISTANTS_VERSION, ApplyContext
+from lms_cluster.classroom.context import ARRIVALS_VERSION, ASSISTANTS_VERSION, ApplyContext
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.people.section_members import sections_of
@@ -120,6 +120,8 @@ def create_session(data: CreateSession, context: ApplyContext) -> lms.PostRespon
     if user.disabled:
         raise lms_error("ACCOUNT_DISABLED")
     open_session(data.token_sha256, user.username, context.now_ms)
+    if context.version >= ARRIVALS_VERSION and not user.arrived:
+        User.update(arrived=True).where(User.username == user.username).execute()
     return context.accepted(user_item(user))
 
 
@@ -343,6 +345,7 @@ def user_item(
         disabled=row.disabled,
         without_password=not row.password_hash,
         sourced_id=row.sourced_id,
+        email=row.email,
         administers=bool(row.teaching_since),
         left=bool(row.left_term),
         former_usernames=former,

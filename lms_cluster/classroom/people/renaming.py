@@ -69,7 +69,7 @@ def rename_user(data: lms.NewName, context: ApplyContext) -> lms.PostResponse:
     action="import users",
     label="users are imported",
     moves_late_days=True,
-    new_fields={"NewRoster.renames": 9, "RosterRow.sections": 9},
+    new_fields={"NewRoster.renames": 9, "RosterRow.sections": 9, "RosterRow.email": 9},
 )
 def rename_and_import(data: lms.NewRoster, context: ApplyContext) -> lms.PostResponse:
     """Renamed users count as changed."""

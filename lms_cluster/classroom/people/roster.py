@@ -21,6 +21,7 @@ from lms_cluster.classroom.validation import ROSTER_ROWS_MAX_BEFORE_8, Fields
 from protos import lms_pb2 as lms
 from protos.limits import (
     DISPLAY_NAME_CHARACTERS_MAX,
+    EMAIL_CHARACTERS_MAX,
     ROSTER_ROWS_MAX,
     SOURCED_ID_CHARACTERS_MAX,
 )
@@ -32,7 +33,7 @@ INVALID_ROWS_MAX = 50
 
 def import_roster(data: lms.NewRoster, context: ApplyContext, renamed: Set[str]) -> lms.PostResponse:
     """New users get a sign-in link instead of a password. An empty sourced_id keeps the known one, and so
-    do empty sections."""
+    do an empty e-mail address and empty sections."""
     known = {
         user.username: user
         for user in User.select().where(
@@ -67,15 +68,16 @@ def _add_imported(row: lms.RosterRow, now_ms: int) -> None:
         password_hash="",
         created_ms=now_ms,
         sourced_id=row.sourced_id,
+        email=row.email,
     )
 
 
 def _update_imported(user: User, row: lms.RosterRow) -> bool:
     """Returns whether the row changes the user. A student of a past term is in the class again."""
-    sourced_id = row.sourced_id or user.sourced_id
-    if (user.display_name, user.sourced_id, user.left_term) == (row.display_name, sourced_id, 0):
+    imported = row.display_name, row.sourced_id or user.sourced_id, row.email or user.email, 0
+    if (user.display_name, user.sourced_id, user.email, user.left_term) == imported:
         return False
-    user.display_name, user.sourced_id, user.left_term = row.display_name, sourced_id, 0
+    user.display_name, user.sourced_id, user.email, user.left_term = imported
     user.save()
     return True
 
@@ -111,6 +113,7 @@ def _check_roster_row(
         check_new_username(fields, f"{at}.username", row.username)
     fields.line(f"{at}.display_name", row.display_name, DISPLAY_NAME_CHARACTERS_MAX)
     fields.line(f"{at}.sourced_id", row.sourced_id, SOURCED_ID_CHARACTERS_MAX, optional=True)
+    fields.line(f"{at}.email", row.email, EMAIL_CHARACTERS_MAX, optional=True)
     if row.role not in known_roles(context):
         fields.wrong(f"{at}.role", "UNKNOWN_ROLE")
     elif user is not None and not _fits(row.role, user):

@@ -18,6 +18,7 @@ from lms_cluster.classroom.people.accounts import (
     is_person,
     user_item,
 )
+from lms_cluster.classroom.people.arrivals import has_arrived, has_unused_account
 from lms_cluster.classroom.people.section_members import sections_by_user
 from lms_cluster.classroom.people.sign_in_links import (
     has_unused_link,
@@ -72,6 +73,7 @@ def find_account(search: Search) -> list[lms.Item]:
     action="see users",
     filters=[
         "enabled_role",
+        "not_arrived",
         "people",
         "person",
         "sections",
@@ -119,6 +121,7 @@ def find_users(search: Search) -> list[lms.Item]:
     sections = sections_by_user([row.username for row in rows], past_term)
     items = [user_item(row, former.get(row.username, ()), sections[row.username]) for row in rows]
     for item in items:
+        item.user.unused = search.in_full and has_unused_account(item.id)
         if past_term and item.user.role == lms.ROLE_STUDENT:
             # As they were in that term.
             item.user.disabled = item.user.left = False
@@ -139,6 +142,8 @@ def _of_people(query: ModelSelect[User], search: Search) -> ModelSelect[User]:
         query = query.where(User.username == current_username(search.filter.person))
     if search.filter.people:
         query = query.where(_is_among(list(search.filter.people)))
+    if search.filter.not_arrived:
+        query = query.where(is_in_class() & ~has_arrived())
     if search.filter.unused_link:
         COMMANDS["create_link_codes"].require_role(search.principal)
         query = query.where(has_unused_link(search.now_ms))

@@ -45,7 +45,7 @@ def names_of_everybody() -> dict[str, Names]:
             if after in display_names:
                 display_names.append(before)
         usernames = [user.username, *former[user.username]]
-        everybody[user.username] = Names(usernames, display_names, user.sourced_id)
+        everybody[user.username] = Names(usernames, display_names, user.sourced_id, user.email)
     return everybody
 
 

@@ -34,10 +34,11 @@ class Names:
     usernames: Sequence[str]
     display_names: Sequence[str]
     sourced_id: str = ""
+    email: str = ""
 
     @property
     def all(self) -> list[str]:
-        return [name for name in (*self.usernames, *self.display_names, self.sourced_id) if name]
+        return [name for name in (*self.usernames, *self.display_names, self.sourced_id, self.email) if name]
 
 
 class NameEraser:
@@ -102,7 +103,7 @@ def _as_compared(word: str) -> str:
 
 
 def _phrases(person: Names) -> Iterator[_Words]:
-    for name in (*person.usernames, person.sourced_id):
+    for name in (*person.usernames, person.sourced_id, person.email):
         words = _words_of(name)
         if len(words) > 1 and len("".join(words)) >= CHARACTERS_MIN:
             yield words

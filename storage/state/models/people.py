@@ -35,6 +35,9 @@ class User(BaseModel):
     """For a student who is no longer in the class: the last term in which they were. 0 for everybody else."""
     permissions = since(8, IntegerField(default=0))
     """For an assistant: a bit for each lms.v1.Permission, at the place of its number."""
+    email = since(8, special(TextField(default="")))
+    arrived = since(8, BooleanField(default=False))
+    """Has signed in. Rules before version 9 did not record it."""
 
     class Meta:
         personal = Owned("username", Fate.KEPT)

@@ -33,6 +33,7 @@ class Chat:
         self._token = ""
         self.pages_read: dict[str, int] = {}
         self._username = ""
+        self.join_token = ""
         self.dry_run = False
         self.client = registry.services.client
         self.course_title = registry.services.course_title

@@ -28,6 +28,7 @@ IN_EVERY_RUN = {
     "error_outcome_unknown",
     "files_and_captions",
     "hostile_lines",
+    "invitation",
     "markup",
     "questions",
 }

@@ -36,7 +36,7 @@ def test_oneroster_s_columns_are_read_in_any_order() -> None:
         "Rot,Root,administrator,boss,774,,1,,",
     )
     assert roster.rows == (
-        RosterRow("dora", "Dora Dahl", "student", "771"),
+        RosterRow("dora", "Dora Dahl", "student", "771", email="dora@example.org"),
         RosterRow("frida", "Frida Falk", "instructor", "773"),
         RosterRow("boss", "Root Rot", "administrator", "774"),
     )
@@ -100,7 +100,14 @@ def test_an_id_that_a_spreadsheet_has_rounded_is_refused() -> None:
     ],
 )
 def test_the_exports_of_common_systems_are_read(lines: tuple[str, ...]) -> None:
-    assert read(*lines).rows == (RosterRow("ann", "Ann Lee", "student", "7"),)
+    email = "ann@x.example" if "Email" in lines[0] else ""
+    assert read(*lines).rows == (RosterRow("ann", "Ann Lee", "student", "7", email=email),)
+
+
+def test_the_address_is_the_first_one_of_its_cell_or_the_user_name() -> None:
+    lines = "ann,Ann,Ann Lee <Ann.Lee@x.example>; a@y.example", "bo@x.example,Bo,", "cy,Cy,n/a"
+    emails = [row.email for row in read("username,name,E-Mail", *lines).rows]
+    assert emails == ["Ann.Lee@x.example", "bo@x.example", ""]
 
 
 def test_the_gradebook_of_canvas_is_a_list_of_students_too() -> None:

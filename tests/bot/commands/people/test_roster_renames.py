@@ -38,6 +38,12 @@ async def test_the_user_is_renamed_with_the_import(root: Chat, client: LmsClient
     assert {(user.username, user.role) for user in users} == {("nlee", "student"), ("ghopper", "instructor")}
 
 
+async def test_an_import_that_only_renames_says_nothing_about_new_users(root: Chat) -> None:
+    shown = await import_(root, "nlee,Noor Lee,4711")
+    assert shown.startswith("Change 1 user?")
+    assert "New users" not in shown
+
+
 @pytest.mark.parametrize(
     ("rows", "step"),
     [

@@ -44,7 +44,7 @@ async def test_many_links_come_as_a_file_in_which_nothing_runs(chat: Chats, regi
     reply = await root.run("linkcode", who=("eve", "dora"))
     (file,) = reply.files
     header, eve, dora = file.content.decode("utf-8-sig").splitlines()
-    assert header == "username,name,link,expires"
+    assert header == "username,name,link,expires,email"
     assert eve.startswith("""eve,"'=HYPERLINK""")
     cells = csv_files.read(file.content).rows[1].cells
     assert cells[:2] == ("dora", "Dora Dahl")
@@ -206,7 +206,7 @@ async def test_the_card_counts_and_the_import_keeps_to_it(chat: Chats, client: L
         await client.as_user(root.token).user("dora")
     reply = await root.run("importusers", file=(file,))
     assert reply.saved
-    assert labels(reply) == ["Create sign-in links", "Users"]
+    assert labels(reply) == ["Invite the class", "Create sign-in links", "Users"]
     assert (await client.as_user(root.token).user("ada")).display_name == "Ada Lovelace"
 
 

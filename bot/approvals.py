@@ -1,0 +1,124 @@
+"""Notifies those who wait for approval of the decision, and signs them in.
+
+They have no session, and so no event stream. One call asks for all of them. The token of a request is in the
+state of its chat until the message is sent, so a restart loses nothing.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+from collections.abc import Container
+from dataclasses import replace
+
+from bot.client import JoinState, JoinStatus, LmsClient, LmsError
+from bot.commands.invitations.join import REJECTED, approved
+from bot.commands.routing import Notice
+from bot.core.chat_state import Session, using_locale
+from bot.core.conversation import send_with_retry
+from bot.core.engine import Engine, SessionListener
+from bot.core.i18n import _
+from bot.core.messages import Adapter, ChatGone, Reply, Role
+from bot.notifications import as_message
+from bot.store import BotStore, StoreFailed
+
+log = logging.getLogger(__name__)
+
+POLL_SECONDS = 1.0
+
+
+class Approvals:
+    def __init__(
+        self,
+        client: LmsClient,
+        adapter: Adapter,
+        store: BotStore,
+        engine: Engine,
+        on_session: SessionListener,
+    ) -> None:
+        self._client = client
+        self._adapter = adapter
+        self._store = store
+        self._engine = engine
+        self._on_session = on_session
+        self._concluding: set[str] = set()
+
+    async def run(self, only: Container[str] | None = None) -> None:
+        """Until it is cancelled. `only`: the chats to look after, if not all."""
+        async with asyncio.TaskGroup() as tasks:
+            while True:
+                await asyncio.sleep(POLL_SECONDS)
+                for chat, token, status in await self._decided(only):
+                    # A chat that is slow delays no other.
+                    self._concluding.add(chat)
+                    tasks.create_task(self._conclude(chat, token, status))
+
+    async def check(self, chat: str) -> None:
+        """At once, for one chat."""
+        for decided in await self._decided({chat}):
+            await self._conclude(*decided)
+
+    async def _decided(self, only: Container[str] | None) -> list[tuple[str, str, JoinStatus]]:
+        """The chats that need not wait any longer, with their tokens."""
+        try:
+            waiting = [
+                (chat, token, is_signed_in)
+                for chat, token, is_signed_in in self._store.join_tokens()
+                if chat not in self._concluding and (only is None or chat in only)
+            ]
+            statuses = await self._client.join_statuses([token for _chat, token, _signed_in in waiting])
+        except (LmsError, StoreFailed) as error:
+            log.warning("cannot check the requests to join: %s", error)
+            return []
+        return [
+            (chat, token, status)
+            for (chat, token, is_signed_in), status in zip(waiting, statuses, strict=True)
+            if is_signed_in or status.state is not JoinState.WAITING
+        ]
+
+    async def _conclude(self, chat: str, token: str, status: JoinStatus) -> None:
+        """After an error, the next round tries again."""
+        try:
+            async with self._engine.turn(chat):
+                if self._store.load(chat).join_token == token:
+                    await self._end_waiting(chat, token, status)
+        except Exception:
+            log.exception("the request to join of chat %s", chat)
+        finally:
+            self._concluding.discard(chat)
+
+    async def _end_waiting(self, chat: str, token: str, status: JoinStatus) -> None:
+        state = replace(self._store.load(chat), join_token="")
+        if state.session is not None:
+            # They have got in by another way.
+            await self._client.withdraw_join_request(token, chat)
+            self._store.save(chat, state)
+            return
+        if status.session is None:
+            # A message of this chat may have asked meanwhile.
+            (status,) = await self._client.join_statuses([token])
+        with using_locale(state):
+            if status.state is JoinState.WAITING:
+                return
+            if status.state is JoinState.REJECTED:
+                await self._send(chat, as_message(Notice(_("Your request was not approved"), str(REJECTED))))
+            if (granted := status.session) is not None:
+                user = granted.user
+                session = Session(
+                    token,
+                    user.username,
+                    Role(user.role),
+                    granted.cursor,
+                    former_usernames=user.former_usernames,
+                )
+                # An open dialog can only be one to get in.
+                state = replace(state, session=session, dialog=None, past_term=0, past_term_name="")
+                await self._send(chat, replace(as_message(approved(user)), menu=session.roles))
+        self._store.save(chat, state)
+        self._on_session(chat, state.session)
+
+    async def _send(self, chat: str, message: Reply) -> None:
+        try:
+            await send_with_retry(lambda: self._adapter.send(chat, message))
+        except ChatGone:
+            log.info("chat %s no longer receives messages", chat)

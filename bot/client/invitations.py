@@ -1,0 +1,170 @@
+"""The invitation of the class, requests to join, and their approval."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime
+from enum import Enum, auto
+
+from bot.client.connection import READ_SECONDS, WRITE_SECONDS, unexpected_answer
+from bot.client.types import Page, Receipt, event_item, from_message, to_timestamp
+from bot.client.users import Session, User, UserCalls
+from protos import lms_pb2
+from protos.limits import JOIN_CHECKS_MAX
+from protos.lms_pb2 import PostRequest
+
+
+class Admission(Enum):
+    """As in lms.proto, which also describes the next two."""
+
+    ROSTER = auto()
+    APPROVAL = auto()
+    OPEN = auto()
+
+
+class JoinState(Enum):
+    NONE = auto()
+    WAITING = auto()
+    APPROVED = auto()
+    REJECTED = auto()
+
+
+class JoinMatch(Enum):
+    UNKNOWN = auto()
+    EXACT = auto()
+    SIMILAR = auto()
+    NEW = auto()
+    CONTESTED = auto()
+    TAKEN = auto()
+    UNCLEAR = auto()
+
+
+@event_item
+@dataclass(frozen=True, slots=True)
+class Invitation:
+    code: str
+    expires: datetime
+    off: bool
+    admission: Admission
+    waiting: int
+    students: int
+    not_arrived: int
+
+
+@dataclass(frozen=True, slots=True)
+class JoinStatus:
+    state: JoinState
+    id: str
+    """While it waits."""
+    session: Session | None
+    """After the approval."""
+
+
+@dataclass(frozen=True, slots=True)
+class JoinRequest:
+    id: str
+    introduction: str
+    asked_at: datetime
+    match: JoinMatch
+    candidates: tuple[User, ...]
+    rivals: tuple[str, ...]
+    name: str
+    """For a new account; may be empty."""
+
+
+@dataclass(frozen=True, slots=True)
+class Decisions:
+    approved: int
+    rejected: int
+    skipped: int
+
+
+class InvitationCalls(UserCalls):
+    async def check_invitation(self, code: str, chat: str) -> None:
+        """Raises LmsError if nobody can join with the code."""
+        await self._ask(lms_pb2.AskToJoinRequest(code=code), chat)
+
+    async def ask_to_join(self, code: str, introduction: str, token: str, chat: str) -> JoinStatus:
+        """`token` is a new secret. The approval makes it the token of a session."""
+        return await self._ask(
+            lms_pb2.AskToJoinRequest(code=code, introduction=introduction, token=token), chat
+        )
+
+    async def withdraw_join_request(self, token: str, chat: str) -> None:
+        await self._ask(lms_pb2.AskToJoinRequest(token=token, withdraw=True), chat)
+
+    async def _ask(self, request: lms_pb2.AskToJoinRequest, chat: str) -> JoinStatus:
+        response = await self._nodes.call(
+            lambda stub, seconds: stub.AskToJoin(request, timeout=seconds, metadata=self._from_chat(chat)),
+            WRITE_SECONDS,
+            writes=bool(request.token),
+        )
+        return _status(response, request.token)
+
+    async def join_statuses(self, tokens: Sequence[str]) -> list[JoinStatus]:
+        """One for each token."""
+        parts = (tokens[first : first + JOIN_CHECKS_MAX] for first in range(0, len(tokens), JOIN_CHECKS_MAX))
+        return [status for part in parts for status in await self._check(part)]
+
+    async def _check(self, tokens: Sequence[str]) -> list[JoinStatus]:
+        request = lms_pb2.CheckJoinRequestsRequest(tokens=tokens)
+        response = await self._nodes.call(
+            lambda stub, seconds: stub.CheckJoinRequests(request, timeout=seconds), READ_SECONDS
+        )
+        if len(response.statuses) != len(tokens):
+            raise unexpected_answer()
+        return list(map(_status, response.statuses, tokens))
+
+    async def invitation(self) -> Invitation | None:
+        found = await self._list(Invitation, lms_pb2.KIND_INVITATION, lms_pb2.Filter(), page="")
+        return next(iter(found.items), None)
+
+    async def set_invitation(
+        self,
+        request_id: str,
+        *,
+        expires: datetime | None = None,
+        admission: Admission | None = None,
+        off: bool = False,
+        new_code: bool = False,
+    ) -> Receipt[Invitation]:
+        """None leaves a setting as it is."""
+        new = lms_pb2.NewInvitation(
+            expires=to_timestamp(expires),
+            admission=lms_pb2.Admission.Value(f"ADMISSION_{admission.name if admission else 'UNSPECIFIED'}"),
+            off=off,
+            new_code=new_code,
+        )
+        return await self._write(Invitation, PostRequest(request_id=request_id, invitation=new))
+
+    async def join_requests(self, *, page: str = "") -> Page[JoinRequest]:
+        return await self._list(JoinRequest, lms_pb2.KIND_JOIN_REQUEST, lms_pb2.Filter(), page)
+
+    async def join_request(self, id_: str) -> JoinRequest:
+        return await self._one(JoinRequest, lms_pb2.KIND_JOIN_REQUEST, id_)
+
+    async def students_not_arrived(self, *, page: str = "") -> Page[User]:
+        return await self._list(User, lms_pb2.KIND_USER, lms_pb2.Filter(not_arrived=True), page)
+
+    async def approve(
+        self, request_id: str, approvals: Iterable[Sequence[str]], *, take_over: bool = False
+    ) -> Receipt[Decisions]:
+        """`approvals`: pairs of a request's id and a user name, which is empty for a new account."""
+        messages = [
+            lms_pb2.JoinApproval(id=id_, username=name, take_over=take_over) for id_, name in approvals
+        ]
+        return await self._decide(request_id, lms_pb2.NewJoinDecisions(approvals=messages))
+
+    async def reject(self, request_id: str, ids: Iterable[str]) -> Receipt[Decisions]:
+        return await self._decide(request_id, lms_pb2.NewJoinDecisions(rejections=ids))
+
+    async def _decide(self, request_id: str, new: lms_pb2.NewJoinDecisions) -> Receipt[Decisions]:
+        response = await self._post(PostRequest(request_id=request_id, join_decisions=new))
+        decisions = Decisions(response.added, response.changed, response.unchanged)
+        return Receipt(decisions, response.index, response.term)
+
+
+def _status(message: lms_pb2.JoinStatus, token: str) -> JoinStatus:
+    status = from_message(JoinStatus, message)
+    return replace(status, session=status.session and replace(status.session, token=token))

@@ -1,0 +1,203 @@
+"""/approve and /reject."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Sequence
+from dataclasses import replace
+
+from bot.client import Decisions, JoinMatch, JoinRequest, Receipt, current_term
+from bot.commands.common import arguments
+from bot.commands.common.people import find_student, person_name, student_names
+from bot.commands.common.replies import PAGE, as_saved, card
+from bot.commands.invitations import router
+from bot.commands.invitations.requests import (
+    CLEAR,
+    LIST,
+    as_file,
+    describe,
+    list_button,
+    named,
+    one_request,
+    request_list,
+    require_request,
+    waiting_requests,
+)
+from bot.commands.routing import Chat
+from bot.core import phrases
+from bot.core.command import ADMINISTRATORS, BASIS, STAFF, Arg, BadValue, Card, NoCard, Values
+from bot.core.i18n import N_, _, ngettext, words_in_all_languages
+from bot.core.messages import Reply
+from bot.core.richtext import bold, lines, plain
+
+LISTED_MAX = 10
+"""More are in a file."""
+SIMILAR_MAX = 25
+"""In one card. Each has to be read, so further ones wait for the next card."""
+_ALL = N_("all")
+
+_request_id = arguments.never_text(arguments.item_id("J"))
+
+
+def _is_all(word: str) -> bool:
+    return word.strip().lower() in {"alle", *words_in_all_languages(_ALL)}
+
+
+def _request_or_list(word: str) -> str:
+    """Empty for all."""
+    if _is_all(word):
+        return ""
+    return LIST if word.strip().lower() in {LIST, "liste"} else _request_id(word)
+
+
+def _basis(approvals: Sequence[tuple[str, str]], *, take_over: bool = False) -> str:
+    return json.dumps([approvals, take_over])
+
+
+async def _approval_card(chat: Chat, values: Values) -> Card | NoCard | None:
+    """None if the command only shows something."""
+    if not values["request"]:
+        return _bulk_card(await waiting_requests(chat))
+    if values["request"] == LIST or not (values["student"] or values["new"]):
+        return None
+    request = await require_request(chat, values["request"])
+    if values["new"]:
+        return NoCard(_basis([(request.id, "")]))
+    with current_term():
+        username = find_student(await student_names(chat.lms, [values["student"]]), values["student"])
+    student = await chat.lms.user(username)
+    if student.unused:
+        return NoCard(_basis([(request.id, username)]))
+    if not chat.roles & ADMINISTRATORS:
+        raise BadValue(_("Only an administrator can give somebody an account that is in use."))
+    question = card(
+        _("Give the account of {student} to {id}?", student=named(student), id=request.id),
+        _(
+            "The account is in use. Whoever has it now is signed out, and its password stops working. The "
+            "person who asked sees all its work and grades, so make sure who that is."
+        ),
+    )
+    return Card(question, _basis([(request.id, username)], take_over=True))
+
+
+def _bulk_card(requests: Sequence[JoinRequest]) -> Card | None:
+    exact, similar, new = (
+        [each for each in requests if each.match is match]
+        for match in (JoinMatch.EXACT, JoinMatch.SIMILAR, JoinMatch.NEW)
+    )
+    chosen = [*exact, *new, *similar[:SIMILAR_MAX]]
+    if not chosen:
+        return None
+    details = [*map(describe, [*exact, *new][:LISTED_MAX])]
+    details += phrases.and_more(len(exact) + len(new) - LISTED_MAX)
+    if similar:
+        details += [_("Not quite as on the roster, so please check:"), *map(describe, similar[:SIMILAR_MAX])]
+    if others := len(requests) - len(chosen):
+        details.append(
+            ngettext("{count} more request stays open.", "{count} more requests stay open.", others)
+        )
+    question = card(
+        ngettext("Let {count} student in?", "Let {count} students in?", len(chosen)),
+        *details,
+        buttons=[list_button()],
+        files=[as_file(chosen)] if len(exact) + len(new) > LISTED_MAX else [],
+    )
+    approvals = [(each.id, "" if each in new else each.candidates[0].username) for each in chosen]
+    return Card(question, _basis(approvals))
+
+
+@router.command(
+    "approve",
+    N_("let in those who have asked to join"),
+    "/approve",
+    STAFF | ADMINISTRATORS,
+    PAGE,
+    Arg(
+        "request",
+        N_("Which request, such as J17? Without one, all clear ones. list shows all."),
+        parse=_request_or_list,
+        required=False,
+    ),
+    Arg(
+        "new",
+        N_("yes makes a new account for the request."),
+        parse=arguments.yes_or_no,
+        required=False,
+        named=True,
+    ),
+    Arg(
+        "student",
+        N_("Which student is it? A user name, or a name."),
+        parse=person_name,
+        required=False,
+        rest=True,
+    ),
+    confirm=_approval_card,
+    confirms=N_("Asks for confirmation for several requests, and for an account that is in use."),
+    label=N_("Approve requests"),
+)
+async def approve(chat: Chat, values: Values) -> Reply:
+    if values.get(BASIS):
+        approvals, take_over = json.loads(values[BASIS])
+        receipt = await chat.lms.approve(chat.request_id, approvals, take_over=take_over)
+        count = receipt.item.approved
+        return await _decided(
+            chat, receipt, ngettext("Approved {count} request", "Approved {count} requests", count)
+        )
+    if values["request"] and values["request"] != LIST:
+        return one_request(chat, await require_request(chat, values["request"]))
+    return request_list(await waiting_requests(chat), values["page"])
+
+
+def _request_ids(words: str) -> tuple[str, ...]:
+    """Empty for all."""
+    if _is_all(words):
+        return ()
+    return tuple(dict.fromkeys(map(_request_id, re.split(r"[\s,;]+", words.strip(" ,;")))))
+
+
+async def _rejection_card(chat: Chat, values: Values) -> Card | NoCard:
+    if values["requests"]:
+        return NoCard(" ".join([(await require_request(chat, each)).id for each in values["requests"]]))
+    requests = sorted(await waiting_requests(chat), key=lambda each: each.match not in CLEAR)
+    if not requests:
+        raise BadValue(_("Nobody waits for approval."))
+    question = card(
+        ngettext("Reject {count} request?", "Reject {count} requests?", len(requests)),
+        *map(describe, requests[:LISTED_MAX]),
+        *phrases.and_more(len(requests) - LISTED_MAX),
+        _("They can ask again, unless you replace the link with /invite new."),
+    )
+    return Card(question, " ".join(each.id for each in requests))
+
+
+@router.command(
+    "reject",
+    N_("reject requests to join"),
+    "/reject J17",
+    STAFF | ADMINISTRATORS,
+    Arg("requests", N_("Which requests? For example J17 J20, or all."), parse=_request_ids, rest=True),
+    confirm=_rejection_card,
+    confirms=N_("Asks for confirmation for all."),
+)
+async def reject(chat: Chat, values: Values) -> Reply:
+    receipt = await chat.lms.reject(chat.request_id, values[BASIS].split())
+    count = receipt.item.rejected
+    return await _decided(
+        chat, receipt, ngettext("Rejected {count} request", "Rejected {count} requests", count)
+    )
+
+
+async def _decided(chat: Chat, receipt: Receipt[Decisions], headline: str) -> Reply:
+    """With the requests that still wait."""
+    done = [bold(headline)]
+    if skipped := receipt.item.skipped:
+        why = ngettext(
+            "Skipped {count} request that has changed meanwhile.",
+            "Skipped {count} requests that have changed meanwhile.",
+            skipped,
+        )
+        done.append(plain(why))
+    rest = request_list(await waiting_requests(chat), None)
+    return as_saved(replace(rest, text=lines(*done, rest.text)), receipt)

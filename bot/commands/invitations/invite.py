@@ -1,0 +1,165 @@
+"""/invite: the link and the QR code for the class, and who has not arrived."""
+
+from __future__ import annotations
+
+import io
+from dataclasses import replace
+
+import segno
+
+from bot.client import Admission, Invitation, current_term
+from bot.commands.common import arguments, csv_files
+from bot.commands.common.replies import all_pages, as_saved, button, card, menu_button
+from bot.commands.invitations import router
+from bot.commands.invitations.join import link
+from bot.commands.routing import Chat
+from bot.core import phrases
+from bot.core.command import ADMINISTRATORS, INSTRUCTORS, STAFF, Arg, BadValue, Values
+from bot.core.dates import date_arg
+from bot.core.i18n import N_, _, ngettext, words_in_all_languages
+from bot.core.messages import Button, OutgoingFile, Reply
+from bot.core.richtext import code, join
+
+NAMES_SHOWN_MAX = 20
+QR_PIXELS = 24
+"""Of one square. The picture has about a thousand each way, which fills a slide."""
+
+_ON, _OFF, _NEW, _MISSING = N_("on"), N_("off"), N_("new"), N_("missing")
+_ADMISSIONS = {
+    Admission.ROSTER: N_("Students say who they are. You compare that with the roster in /approve."),
+    Admission.APPROVAL: N_(
+        "There is no roster. Students give their name, and you let them in with /approve."
+    ),
+    Admission.OPEN: N_("Everybody who has the link gets in at once, without approval."),
+}
+
+
+def _action(word: str) -> str:
+    for action in (_ON, _OFF, _NEW, _MISSING):
+        if word.strip().lower() in words_in_all_languages(action):
+            return action.message
+    raise BadValue(_("Choose on, off, new or missing. For the last day, type for example /invite until=fri."))
+
+
+@router.command(
+    "invite",
+    N_("invite the class with one link and a QR code"),
+    "/invite until=fri",
+    STAFF | ADMINISTRATORS,
+    Arg(
+        "action",
+        N_("on, off, new for another link, or missing for those who have not arrived."),
+        parse=_action,
+        required=False,
+    ),
+    lambda calendar: date_arg(
+        calendar, "until", N_("Until when does it work? At first 14 days."), named=True
+    ),
+    Arg(
+        "approval",
+        N_("Without a roster: do students need your approval? yes or no."),
+        parse=arguments.yes_or_no,
+        required=False,
+        named=True,
+    ),
+    aside=True,
+    label=N_("Invite the class"),
+)
+async def invite(chat: Chat, values: Values) -> Reply:
+    action, until, approval = values["action"], values["until"], values["approval"]
+    with current_term():
+        if action == "missing":
+            return await _not_arrived(chat)
+        if action is until is approval is None and (invitation := await chat.lms.invitation()):
+            return _card(chat, invitation)
+    receipt = await chat.lms.set_invitation(
+        chat.request_id,
+        expires=until,
+        admission={True: Admission.APPROVAL, False: Admission.OPEN}.get(approval),
+        off=action == "off",
+        new_code=action == "new",
+    )
+    return as_saved(_card(chat, receipt.item, is_replaced=action == "new"), receipt)
+
+
+def _card(chat: Chat, invitation: Invitation, *, is_replaced: bool = False) -> Reply:
+    until, may_change = (
+        chat.calendar.absolute(invitation.expires),
+        chat.roles & (INSTRUCTORS | ADMINISTRATORS),
+    )
+    counts, buttons = _counts(invitation), _next_steps(invitation)
+    if invitation.off or invitation.expires <= chat.calendar.now():
+        state = (
+            _("The invitation is off")
+            if invitation.off
+            else _("The invitation expired on {when}", when=until)
+        )
+        buttons += [button(_("Turn it on"), "invite", "on")] if may_change else []
+        return card(state, _("Nobody can ask to join."), *counts, buttons=buttons)
+    if may_change and invitation.admission is Admission.APPROVAL:
+        buttons.append(button(_("Let everybody in without approval"), "invite", "approval=no"))
+    if may_change:
+        buttons.append(button(_("Turn it off"), "invite", "off"))
+    address = link(chat, invitation.code)
+    return card(
+        _("Invitation to {course}", course=chat.course_title),
+        code(address),
+        join(
+            (_("Students scan the QR code, open the link, or send me:"), code(f"/join {invitation.code}")),
+            " ",
+        ),
+        _("It works until {when}.", when=until),
+        *([_("The earlier link no longer works.")] if is_replaced else []),
+        _ADMISSIONS[invitation.admission],
+        *counts,
+        buttons=buttons,
+        files=[_qr_code(address)],
+    )
+
+
+def _qr_code(address: str) -> OutgoingFile:
+    picture = io.BytesIO()
+    segno.make_qr(address, error="m").save(picture, kind="png", scale=QR_PIXELS)
+    return OutgoingFile("invitation.png", "image/png", picture.getvalue(), picture=True)
+
+
+def _counts(invitation: Invitation) -> list[str]:
+    arrived, students = invitation.students - invitation.not_arrived, invitation.students
+    counts = [_("Students who have arrived: {arrived} of {students}.", arrived=arrived, students=students)]
+    return [*(counts if students else []), *([people_wait(invitation.waiting)] if invitation.waiting else [])]
+
+
+def people_wait(count: int) -> str:
+    return ngettext("{count} person waits for approval.", "{count} people wait for approval.", count)
+
+
+def _next_steps(invitation: Invitation) -> list[Button]:
+    return [
+        *([menu_button("approve")] if invitation.waiting else []),
+        *([missing_button()] if invitation.not_arrived else []),
+    ]
+
+
+def missing_button() -> Button:
+    return button(_("Who has not arrived?"), "invite", "missing")
+
+
+async def _not_arrived(chat: Chat) -> Reply:
+    students = await all_pages(lambda page: chat.lms.students_not_arrived(page=page))
+    invitation = await chat.lms.invitation()
+    waiting = [people_wait(invitation.waiting)] if invitation and invitation.waiting else []
+    buttons = [menu_button("approve")] if waiting else []
+    if not students:
+        return card(_("Nobody in the class is missing."), *waiting, buttons=buttons)
+    if chat.roles & ADMINISTRATORS:
+        buttons.append(button(_("Create sign-in links"), "linkcode", "newcomers"))
+    rows = [(each.username, each.display_name, each.email, ", ".join(each.sections)) for each in students]
+    table = csv_files.write([("username", "name", "email", "section"), *rows])
+    shown = card(
+        ngettext("{count} student has not arrived", "{count} students have not arrived", len(students)),
+        *(phrases.name_and_username(each.display_name, each.username) for each in students[:NAMES_SHOWN_MAX]),
+        *phrases.and_more(len(students) - NAMES_SHOWN_MAX),
+        *waiting,
+        buttons=buttons,
+    )
+    return replace(shown, files=(OutgoingFile("not-arrived.csv", "text/csv", table),))

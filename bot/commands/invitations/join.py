@@ -1,0 +1,81 @@
+"""/join: what the link of the invitation starts."""
+
+from __future__ import annotations
+
+from bot.client import LmsError, User
+from bot.commands.chat.session import first_steps, signed_in, waiting_for_approval
+from bot.commands.common import arguments
+from bot.commands.common.replies import button, card, menu_button
+from bot.commands.invitations import router
+from bot.commands.routing import Chat, Notice
+from bot.core.command import NOT_SIGNED_IN, STUDENTS, Arg, Values
+from bot.core.errors import BadArgument
+from bot.core.i18n import N_, _
+from bot.core.messages import Reply
+from bot.core.richtext import lines
+from protos.limits import INTRODUCTION_CHARACTERS_MAX
+
+REJECTED = N_("If you are in this class, talk to your instructor, and open the invitation again.")
+_LINK_CHARACTERS_MAX = 200
+
+
+def link(chat: Chat, code: str) -> str:
+    return chat.sign_in_link(f"join-{code}")
+
+
+def _code(word: str) -> str:
+    """Also from a whole link."""
+    typed = arguments.bounded(_LINK_CHARACTERS_MAX)(word).lower().rpartition("join-")[2]
+    return "".join(filter(str.isalnum, typed))
+
+
+async def _require_valid(chat: Chat, code: str) -> None:
+    await chat.client.check_invitation(code, chat.incoming.chat)
+
+
+def _introduction(words: str) -> str:
+    return arguments.bounded(INTRODUCTION_CHARACTERS_MAX)(" ".join(words.split()))
+
+
+@router.command(
+    "join",
+    N_("join the class with an invitation"),
+    "/join k7m2xq9fpw Ada Lovelace",
+    NOT_SIGNED_IN,
+    Arg("code", N_("What is the code of the invitation?"), parse=_code, check=_require_valid),
+    Arg(
+        "who",
+        N_("What is your full name? If you have a student number, add it."),
+        parse=_introduction,
+        rest=True,
+    ),
+    label=N_("Join with a code"),
+)
+async def join(chat: Chat, values: Values) -> Reply:
+    code, who = values["code"], values["who"]
+    try:
+        status = await chat.client.ask_to_join(code, who, chat.begin_joining(), chat.incoming.chat)
+    except LmsError as error:
+        if error.reason == "NAME_NEEDED":
+            raise BadArgument("who", error.message) from error
+        raise
+    if status.session is not None:
+        chat.end_joining()
+        return await signed_in(chat, status.session)
+    if not status.id:
+        return card(_("Your request was not approved"), REJECTED)
+    return card(
+        _("You have asked to join {course}", course=chat.course_title),
+        _("You wrote: {introduction}", introduction=who),
+        waiting_for_approval(status.id),
+        buttons=[button(_("Correct my name"), "join", code)],
+    )
+
+
+def approved(user: User) -> Notice:
+    details = lines(
+        _("Your request was approved. Your user name is {username}.", username=user.username),
+        _("To sign in on another device later, choose a password."),
+    )
+    buttons = [menu_button("password"), *first_steps(STUDENTS)]
+    return Notice(_("Welcome, {name}", name=user.display_name), details, tuple((each,) for each in buttons))

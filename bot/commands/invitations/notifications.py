@@ -1,0 +1,19 @@
+"""Notifies staff of people who wait for approval."""
+
+from __future__ import annotations
+
+from bot.client import Event, Invitation
+from bot.commands.common.replies import menu_button
+from bot.commands.invitations import router
+from bot.commands.routing import Notice
+from bot.core.dates import Calendar
+from bot.core.i18n import _
+from protos import lms_pb2 as lms
+
+
+@router.notification(Invitation, lms.EVENT_KIND_JOIN_REQUESTED, muted_with="")
+def join_requested(event: Event, invitation: Invitation, calendar: Calendar) -> Notice | None:
+    """Without a number, which is out of date in seconds while a class arrives."""
+    if not invitation.waiting:
+        return None
+    return Notice(_("People are asking to join the class"), buttons=menu_button("approve"))

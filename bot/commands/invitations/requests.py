@@ -1,0 +1,111 @@
+"""Shows staff the requests to join."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from bot.client import JoinMatch, JoinRequest, LmsError, User, current_term
+from bot.commands.common import csv_files
+from bot.commands.common.replies import all_pages, button, card, menu_button, paginate
+from bot.commands.invitations.invite import missing_button
+from bot.commands.routing import Chat
+from bot.core import phrases
+from bot.core.command import ADMINISTRATORS, BadValue
+from bot.core.i18n import _, ngettext
+from bot.core.messages import Button, OutgoingFile, Reply
+
+LIST = "list"
+CLEAR = frozenset({JoinMatch.EXACT, JoinMatch.SIMILAR, JoinMatch.NEW})
+"""These are approved in bulk."""
+TYPED_CHARACTERS_MAX = 80
+
+
+async def waiting_requests(chat: Chat) -> list[JoinRequest]:
+    with current_term():
+        return await all_pages(lambda page: chat.lms.join_requests(page=page))
+
+
+async def require_request(chat: Chat, id_: str) -> JoinRequest:
+    """Raises BadValue."""
+    try:
+        return await chat.lms.join_request(id_)
+    except LmsError as error:
+        if error.code != "NOT_FOUND":
+            raise
+        raise BadValue(_("{id} does not wait for approval. /approve shows who does.", id=id_)) from error
+
+
+def describe(request: JoinRequest) -> str:
+    """One line, with what the person has typed."""
+    typed = phrases.quoted(phrases.excerpt(request.introduction, TYPED_CHARACTERS_MAX))
+    return f"{request.id} {typed} → {_verdict(request)}"
+
+
+def _verdict(request: JoinRequest) -> str:
+    students = ", ".join(map(named, request.candidates))
+    match request.match:
+        case JoinMatch.EXACT | JoinMatch.SIMILAR:
+            return students
+        case JoinMatch.NEW:
+            return _("a new account")
+        case JoinMatch.CONTESTED:
+            return _("{student}, also claimed by {ids}", student=students, ids=", ".join(request.rivals))
+        case JoinMatch.TAKEN:
+            return _("{student}, whose account is in use", student=students)
+        case JoinMatch.UNCLEAR:
+            return _("perhaps {students}", students=students)
+        case JoinMatch.UNKNOWN:
+            return _("not on the roster")
+
+
+def named(student: User) -> str:
+    return phrases.name_and_username(student.display_name, student.username)
+
+
+def as_file(requests: Sequence[JoinRequest]) -> OutgoingFile:
+    rows = [(each.id, each.introduction, _verdict(each)) for each in requests]
+    return OutgoingFile("requests.csv", "text/csv", csv_files.write([("request", "typed", "student"), *rows]))
+
+
+def request_list(requests: Sequence[JoinRequest], page: int | None) -> Reply:
+    """Those that need a decision of their own come first, and requests for one student together."""
+    if not requests:
+        return card(_("Nobody waits for approval."), buttons=[missing_button()])
+    ordered = sorted(requests, key=lambda each: (each.match in CLEAR, [*map(named, each.candidates[:1])]))
+    shown = paginate(ordered, page, "approve", LIST)
+    buttons = [
+        button(phrases.item_label(each.id, each.introduction), "approve", each.id) for each in shown.items
+    ]
+    return card(
+        ngettext("{count} request to join", "{count} requests to join", shown.total),
+        *map(describe, shown.items),
+        *shown.place,
+        buttons=[*buttons, *([menu_button("approve")] if ordered[-1].match in CLEAR else [])],
+        pager=shown.pager,
+    )
+
+
+def one_request(chat: Chat, request: JoinRequest) -> Reply:
+    """With a button for each decision."""
+    hints, buttons = [], list[Button]()
+    if request.match in {JoinMatch.CONTESTED, JoinMatch.TAKEN, JoinMatch.UNCLEAR}:
+        hints.append(_("To be sure, ask the student for the number of their request: their chat shows it."))
+    if request.match is JoinMatch.TAKEN and not chat.roles & ADMINISTRATORS:
+        hints.append(_("Only an administrator can give somebody an account that is in use."))
+    elif request.match is not JoinMatch.NEW:
+        for each in request.candidates:
+            label = _("This is {student}", student=named(each))
+            buttons.append(button(label, "approve", request.id, each.username))
+    hints.append(_("For another student, type /approve {id} and their name.", id=request.id))
+    if request.name:
+        buttons.append(button(_("Add as a new student"), "approve", request.id, "new=yes"))
+    return card(
+        describe(request),
+        _("Asked: {when}", when=chat.calendar.absolute(request.asked_at)),
+        *hints,
+        buttons=[*buttons, button(_("Reject"), "reject", request.id), list_button()],
+    )
+
+
+def list_button() -> Button:
+    return button(_("All requests"), "approve", LIST)

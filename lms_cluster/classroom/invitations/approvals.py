@@ -1,0 +1,157 @@
+"""Requests to join, as staff see them: compared with the class, and approved or rejected."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Mapping, Sequence, Set
+
+from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.invitations.invitation import admission_of, current_invitation
+from lms_cluster.classroom.invitations.join_requests import JOIN_REQUEST, add_student
+from lms_cluster.classroom.invitations.matching import ClassIndex, Fit, Match, Student
+from lms_cluster.classroom.operations import collection, command
+from lms_cluster.classroom.people.accounts import end_sessions, is_in_class, open_session, user_item
+from lms_cluster.classroom.people.arrivals import is_unused
+from lms_cluster.classroom.permissions import ADMINISTRATOR, STAFF
+from lms_cluster.classroom.times import timestamp
+from lms_cluster.errors import invalid_field, lms_error
+from protos import lms_pb2 as lms
+from protos.limits import JOIN_REQUESTS_MAX
+from storage.state.models.invitations import JoinRequest
+from storage.state.models.people import LinkCode, User
+
+RIVALS_MAX = 5
+REJECTIONS_KEPT = 2 * JOIN_REQUESTS_MAX
+"""So many of the latest requests stay known as rejected."""
+
+
+@collection(
+    lms.KIND_JOIN_REQUEST, ids=JOIN_REQUEST, see_all=STAFF | ADMINISTRATOR, action="see who asks to join"
+)
+def find_join_requests(search: Search) -> list[lms.Item]:
+    """They are compared when they are read, so a roster can come later, and be corrected."""
+    invitation = current_invitation()
+    waiting = JoinRequest.select().where(~JoinRequest.rejected)
+    rows = list(search.page(waiting, JoinRequest.number))
+    if invitation is None or not rows:
+        return []
+    students = {user.username: user for user in User.select().where(is_in_class()).order_by(User.username)}
+    index = ClassIndex(
+        Student(user.username, user.display_name, user.sourced_id, user.email) for user in students.values()
+    )
+    has_roster = admission_of(invitation) == lms.ADMISSION_ROSTER
+    matches = {row.number: index.match(row.introduction) for row in waiting.order_by(JoinRequest.number)}
+    rivals, unused = _rivals(matches, has_roster), _unused_accounts()
+    items = []
+    for row in rows:
+        match, others = matches[row.number], rivals.get(row.number, [])
+        request = lms.JoinRequest(
+            introduction=row.introduction,
+            asked_at=timestamp(row.asked_ms),
+            match=_verdict(match, bool(others), unused, has_roster),
+            candidates=[user_item(students[username]).user for username in match.usernames],
+            rivals=map(JOIN_REQUEST.id, others),
+            name=row.display_name,
+        )
+        items.append(lms.Item(id=JOIN_REQUEST.id(row.number), join_request=request))
+    return items
+
+
+def _names_one(match: Match, has_roster: bool) -> bool:
+    """Without a roster, a similar name is that of a classmate."""
+    return len(match.usernames) == 1 and match.fit >= (Fit.SIMILAR if has_roster else Fit.EXACT)
+
+
+def _rivals(matches: Mapping[int, Match], has_roster: bool) -> dict[int, list[int]]:
+    """By the number of a request: the first others that name the same student."""
+    by_student: defaultdict[str, list[int]] = defaultdict(list)
+    for number, match in matches.items():
+        if _names_one(match, has_roster):
+            by_student[match.usernames[0]].append(number)
+    return {
+        number: [other for other in numbers[: RIVALS_MAX + 1] if other != number][:RIVALS_MAX]
+        for numbers in by_student.values()
+        for number in numbers
+    }
+
+
+def _verdict(match: Match, has_rivals: bool, unused: Set[str], has_roster: bool) -> lms.JoinMatch.ValueType:
+    if not _names_one(match, has_roster):
+        if not has_roster and match.fit < Fit.EXACT:
+            return lms.JOIN_MATCH_NEW
+        return lms.JOIN_MATCH_UNCLEAR if match.usernames else lms.JOIN_MATCH_UNKNOWN
+    if match.usernames[0] not in unused:
+        return lms.JOIN_MATCH_TAKEN
+    if has_rivals:
+        return lms.JOIN_MATCH_CONTESTED
+    return lms.JOIN_MATCH_EXACT if match.fit is Fit.EXACT else lms.JOIN_MATCH_SIMILAR
+
+
+def _unused_accounts() -> set[str]:
+    return {user.username for user in User.select(User.username).where(is_unused())}
+
+
+@command(
+    "decide_join_requests",
+    posted="join_decisions",
+    roles=STAFF | ADMINISTRATOR,
+    action="approve and reject requests to join",
+    label="requests to join are approved or rejected",
+    since=9,
+)
+def decide_join_requests(data: lms.NewJoinDecisions, context: ApplyContext) -> lms.PostResponse:
+    """Skips what somebody else has decided meanwhile, so that several people can approve at once."""
+    count = len(data.approvals) + len(data.rejections)
+    if not 1 <= count <= JOIN_REQUESTS_MAX:
+        raise invalid_field("approvals", "COUNT_OUT_OF_RANGE", min=1, max=JOIN_REQUESTS_MAX, sent=count)
+    if any(each.take_over for each in data.approvals) and not context.author.roles & ADMINISTRATOR:
+        raise lms_error("TAKE_OVER_NOT_ALLOWED")
+    invitation = current_invitation()
+    if invitation is None:
+        raise lms_error("NO_INVITATION")
+    # Stored, so that strangers do not count as new students when the whole roster has arrived.
+    invitation.admission, invitation.notified_ms = admission_of(invitation), 0
+    invitation.save()
+    unused = _unused_accounts()
+    admitted = [username for each in data.approvals if (username := _approve(each, unused, context))]
+    response = context.accepted()
+    response.added, response.changed = len(admitted), _reject(data.rejections, invitation.requests)
+    response.unchanged = count - response.added - response.changed
+    context.detail = ", ".join(admitted)
+    return response
+
+
+def _approve(approval: lms.JoinApproval, unused: set[str], context: ApplyContext) -> str:
+    """Returns the student's username, or nothing if the request is skipped."""
+    number, username = JOIN_REQUEST.number(approval.id), approval.username
+    row = JoinRequest.get_or_none((JoinRequest.number == number) & ~JoinRequest.rejected)
+    if row is None:
+        return ""
+    if not username:
+        if not row.display_name:
+            raise invalid_field("approvals", "REQUEST_WITHOUT_NAME", id=approval.id)
+        username = add_student(row.username, row.display_name, context)
+    elif username in unused:
+        unused.remove(username)
+    elif not User.select().where((User.username == username) & is_in_class()).exists():
+        raise invalid_field("approvals", "NOT_IN_THE_CLASS", username=username)
+    elif approval.take_over:
+        end_sessions(username)
+    else:
+        return ""
+    User.update(arrived=True, password_hash="").where(User.username == username).execute()
+    if approval.take_over:
+        LinkCode.delete().where(LinkCode.user == username).execute()
+    open_session(bytes(row.token_sha256), username, context.now_ms)
+    row.delete_instance()
+    return username
+
+
+def _reject(ids: Sequence[str], newest: int) -> int:
+    """Returns how many of them waited."""
+    JoinRequest.delete().where(
+        JoinRequest.rejected & (JoinRequest.number <= newest - REJECTIONS_KEPT)
+    ).execute()
+    waiting = JoinRequest.number.in_([JOIN_REQUEST.number(each) for each in ids]) & ~JoinRequest.rejected
+    emptied = JoinRequest.update(rejected=True, introduction="", display_name="", username="")
+    return int(emptied.where(waiting).execute())

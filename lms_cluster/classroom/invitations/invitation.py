@@ -1,0 +1,128 @@
+"""The invitation: one code for the class, with an expiry date and an off switch."""
+
+from __future__ import annotations
+
+import hmac
+import re
+
+from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.operations import collection, command
+from lms_cluster.classroom.people.accounts import class_list
+from lms_cluster.classroom.people.arrivals import has_arrived, is_unused
+from lms_cluster.classroom.permissions import ADMINISTRATOR, INSTRUCTOR, STAFF
+from lms_cluster.classroom.times import DAY_MS, timestamp
+from lms_cluster.classroom.validation import Fields
+from lms_cluster.errors import lms_error
+from protos import lms_pb2 as lms
+from storage.state.models.invitations import Invitation, JoinRequest
+from storage.state.models.people import User
+
+ID = "invitation"
+LIFETIME_MS = 14 * DAY_MS
+CODE_LETTERS = "abcdefghjkmnpqrstuvwxyz23456789"
+"""Without those that look alike on a slide."""
+CODE_LENGTH = 10
+"""49 bits."""
+
+
+@command(
+    "set_invitation",
+    posted="invitation",
+    roles=INSTRUCTOR | ADMINISTRATOR,
+    action="invite the class",
+    label="the invitation is changed",
+    since=9,
+)
+def set_invitation(data: lms.NewInvitation, context: ApplyContext) -> lms.PostResponse:
+    fields = Fields()
+    expires_ms = fields.future("expires", data.expires, context.now_ms) if data.HasField("expires") else None
+    fields.one_of("admission", data.admission, lms.Admission.values(), "UNKNOWN_ADMISSION")
+    fields.done()
+    if data.admission == lms.ADMISSION_OPEN and _expects_students():
+        raise lms_error("ROSTER_NEEDS_APPROVAL")
+    if data.off and current_invitation() is None:
+        raise lms_error("NO_INVITATION")
+    row = Invitation.get_or_none() or Invitation.create(
+        number=1, code="", author=context.author.username, expires_ms=0, admission=lms.ADMISSION_APPROVAL
+    )
+    if data.new_code or not row.code:
+        row.code = _new_code(context)
+    if expires_ms is not None:
+        row.expires_ms = expires_ms
+    elif row.expires_ms <= context.now_ms and not data.off:
+        row.expires_ms = context.now_ms + LIFETIME_MS
+    row.admission = data.admission or admission_of(row)
+    row.off, row.author_id = data.off, context.author.username
+    row.save()
+    return context.accepted(_item(row))
+
+
+def _new_code(context: ApplyContext) -> str:
+    """The same on all nodes. Nobody can compute it without the digest of the author's token."""
+    number = int.from_bytes(hmac.digest(context.token_sha256, f"invite {context.index}".encode(), "sha256"))
+    base = len(CODE_LETTERS)
+    return "".join(CODE_LETTERS[number // base**place % base] for place in range(CODE_LENGTH))
+
+
+def plain_code(typed: str) -> str:
+    return re.sub(r"[\s-]", "", typed).lower()
+
+
+def current_invitation() -> Invitation | None:
+    row: Invitation | None = Invitation.get_or_none(Invitation.code != "")
+    return row
+
+
+def valid_invitation(code: str, now_ms: int) -> Invitation:
+    """Raises LmsError INVITATION_UNKNOWN, INVITATION_CLOSED."""
+    row = current_invitation()
+    if row is None or not hmac.compare_digest(row.code.encode(), code.encode()):
+        raise lms_error("INVITATION_UNKNOWN")
+    if row.off or row.expires_ms <= now_ms:
+        raise lms_error("INVITATION_CLOSED")
+    return row
+
+
+def admission_of(row: Invitation) -> lms.Admission.ValueType:
+    """A roster also counts if it was imported after the invitation was made."""
+    return lms.ADMISSION_ROSTER if _expects_students() else lms.Admission.ValueType(row.admission)
+
+
+def _expects_students() -> bool:
+    return bool(User.select().where(is_unused()).exists())
+
+
+def count_waiting() -> int:
+    return int(JoinRequest.select().where(~JoinRequest.rejected).count())
+
+
+def end_invitation() -> None:
+    """At the end of a term. The next class gets another code."""
+    Invitation.update(code="", expires_ms=0, admission=lms.ADMISSION_APPROVAL, notified_ms=0).execute()
+    JoinRequest.delete().execute()
+
+
+@collection(
+    lms.KIND_INVITATION,
+    noun="invitation",
+    see_all=STAFF | ADMINISTRATOR,
+    action="see the invitation",
+    events=[lms.EVENT_KIND_JOIN_REQUESTED],
+)
+def find_invitation(search: Search) -> list[lms.Item]:
+    row = current_invitation()
+    is_wanted = search.after is None and (search.keys is None or ID in search.keys)
+    return [_item(row)] if row is not None and is_wanted else []
+
+
+def _item(row: Invitation) -> lms.Item:
+    invitation = lms.Invitation(
+        code=row.code,
+        expires=timestamp(row.expires_ms),
+        off=row.off,
+        admission=admission_of(row),
+        waiting=count_waiting(),
+        students=class_list().count(),
+        not_arrived=class_list().where(~has_arrived()).count(),
+    )
+    return lms.Item(id=ID, invitation=invitation)

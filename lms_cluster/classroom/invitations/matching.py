@@ -1,0 +1,152 @@
+"""Finds the student whom an introduction means. It only makes suggestions to staff: apply never uses it."""
+
+from __future__ import annotations
+
+import difflib
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Sequence
+from enum import IntEnum
+from functools import lru_cache
+from typing import NamedTuple
+
+from lms_cluster.classroom.invitations.introductions import Introduction, read_introduction
+from lms_cluster.classroom.invitations.nicknames import is_nickname
+from protos.texts import search_words, without_umlauts
+
+CANDIDATES_MAX = 4
+WORDS_MAX = 8
+"""Of a typed name. Further ones are ignored."""
+SIMILARITY_MIN = 0.75
+"""Of a word with a typing error, as difflib measures it."""
+_TITLES = frozenset({"dr", "mr", "mrs", "ms", "miss", "frau", "herr"})
+_PREFIXED_NUMBER = re.compile(r"[a-z]{0,2}0*(\d{3,})")
+
+Word = frozenset[str]
+"""The spellings of a word of a name: "muller" and "mueller"."""
+
+
+class Fit(IntEnum):
+    NONE = 0
+    PARTIAL = 1
+    """Some of the name, or a name and a number that disagree."""
+    SIMILAR = 2
+    EXACT = 3
+
+
+class Match(NamedTuple):
+    fit: Fit
+    usernames: tuple[str, ...]
+    """Of those who fit equally well."""
+
+
+class Student(NamedTuple):
+    username: str
+    name: str
+    sourced_id: str
+    email: str
+
+
+class ClassIndex:
+    def __init__(self, students: Iterable[Student]) -> None:
+        self._names: dict[str, Sequence[Word]] = {}
+        self._by_word: defaultdict[str, set[str]] = defaultdict(set)
+        self._by_id: defaultdict[str, set[str]] = defaultdict(set)
+        for student in students:
+            words = self._names[student.username] = _words(student.name)
+            for spelling in frozenset().union(*words, *_joined_words(words)):
+                self._by_word[spelling].add(student.username)
+            for id_ in (student.username, student.sourced_id, student.email):
+                if id_:
+                    self._by_id[_plain_id(id_)].add(student.username)
+
+    def match(self, typed: str) -> Match:
+        introduction = read_introduction(typed)
+        words = _words(introduction.name)[:WORDS_MAX]
+        sharing = {name for word in words for spelling in word for name in self._by_word.get(spelling, ())}
+        ranks = {username: _rank(words, self._names[username]) for username in sorted(sharing)}
+        best = max(ranks.values(), default=(Fit.NONE, 0))
+        fit, named = best[0], [username for username, rank in ranks.items() if rank == best]
+        has_id = bool(introduction.ids or introduction.emails)
+        if len(words) == 1 and not has_id and self._by_id.get(_plain_id(introduction.name), set()) & sharing:
+            # "ben" is a username, but any Ben could have typed it.
+            return Match(Fit.SIMILAR if len(named) == 1 else Fit.PARTIAL, tuple(named[:CANDIDATES_MAX]))
+        if called := self._by_id.get(_plain_id(typed.strip())):
+            return Match(Fit.EXACT, tuple(sorted(called)))
+        if owners := self._owners(introduction):
+            agreeing = [each for each in owners if each in sharing and (each in named or fit < Fit.SIMILAR)]
+            if len(owners) == 1 and (agreeing or not words):
+                return Match(Fit.EXACT, tuple(owners))
+            fit, named = Fit.PARTIAL, [*owners, *(each for each in named if each not in owners)]
+        elif fit is Fit.EXACT and has_id:
+            fit = Fit.SIMILAR  # the number may be that of somebody else with this name
+        return Match(fit, tuple(named[:CANDIDATES_MAX]))
+
+    def _owners(self, introduction: Introduction) -> list[str]:
+        """Those with one of its numbers, usernames or addresses."""
+        ids = [*introduction.ids]
+        for email in introduction.emails:
+            ids.append(email if email in self._by_id else email.partition("@")[0])
+        return sorted({username for id_ in ids for username in self._by_id.get(_plain_id(id_), ())})
+
+
+def _plain_id(id_: str) -> str:
+    """People leave out the zeros and the letter before a student number, and its hyphens."""
+    plain = id_.casefold()
+    number = _PREFIXED_NUMBER.fullmatch(re.sub(r"[ .-]", "", plain))
+    return number[1] if number else plain
+
+
+@lru_cache(maxsize=8_192)
+def _words(name: str) -> tuple[Word, ...]:
+    plain, written_out = search_words(name), search_words(without_umlauts(name))
+    if len(plain) != len(written_out):
+        written_out = plain
+    return tuple(frozenset(pair) for pair in zip(plain, written_out, strict=True) if pair[0] not in _TITLES)
+
+
+def _joined_words(words: Sequence[Word]) -> list[Word]:
+    """Each word with the next one: "meiling" and "obrien"."""
+    return [
+        frozenset(first + second for first in words[at] for second in words[at + 1])
+        for at in range(len(words) - 1)
+    ]
+
+
+def _joined_as(words: Sequence[Word], others: Sequence[Word]) -> list[Word]:
+    """The words, with neighbours joined if `others` has them as one word."""
+    spellings = frozenset().union(*others)
+    for at, joined in enumerate(_joined_words(words)):
+        if joined & spellings:
+            return [*words[:at], joined, *_joined_as(words[at + 2 :], others)]
+    return list(words)
+
+
+def _rank(typed: Sequence[Word], name: Sequence[Word]) -> tuple[Fit, int]:
+    """How well a typed name fits, in any order, and the number of words that agree."""
+    typed, left = _joined_as(typed, name), _joined_as(name, typed)
+    length, others = len(left), []
+    for word in typed:
+        if same := next((each for each in left if each & word), None):
+            left.remove(same)
+        else:
+            others.append(word)
+    equal = agreeing = length - len(left)
+    for word in others:
+        if alike := next((each for each in left if _is_alike(min(word), min(each))), None):
+            left.remove(alike)
+            agreeing += 1
+    if equal == len(typed) and (equal > 1 or not left):
+        # Middle names are often left out.
+        return Fit.EXACT, equal
+    if agreeing > 1 and (agreeing == len(typed) or not left):
+        return Fit.SIMILAR, agreeing
+    return Fit.PARTIAL, agreeing
+
+
+@lru_cache(maxsize=65_536)
+def _is_alike(one: str, other: str) -> bool:
+    """An initial, a short form, a nickname, or a typing error."""
+    if one.startswith(other) or other.startswith(one) or is_nickname(one, other):
+        return True
+    return difflib.SequenceMatcher(None, one, other).ratio() >= SIMILARITY_MIN

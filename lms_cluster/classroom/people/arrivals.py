@@ -1,0 +1,30 @@
+"""Who has signed in, and whose account nobody has used yet."""
+
+from __future__ import annotations
+
+from peewee import Expression, fn
+
+from lms_cluster.classroom.people.accounts import is_in_class
+from storage.state.models.people import Session, User
+from storage.state.models.submissions import Submission
+
+
+def has_arrived() -> Expression:
+    """A condition on User. Sessions and work stand in for sign-ins from before `User.arrived`."""
+    handed_in = Submission.select(Submission.number).where(
+        (Submission.student == User.username) & (Submission.attempt > 0)
+    )
+    condition: Expression = (
+        (User.arrived == 1) | User.username.in_(Session.select(Session.user)) | fn.EXISTS(handed_in)
+    )
+    return condition
+
+
+def is_unused() -> Expression:
+    """A condition on User: a student of the class who has never signed in and has no password."""
+    condition: Expression = is_in_class() & (User.password_hash == "") & ~has_arrived()
+    return condition
+
+
+def has_unused_account(username: str) -> bool:
+    return bool(User.select().where((User.username == username) & is_unused()).exists())

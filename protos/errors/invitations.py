@@ -1,0 +1,37 @@
+"""Errors about the invitation and requests to join."""
+
+from protos.errors.codes import Code
+
+ERRORS = {
+    "INVITATION_UNKNOWN": (
+        Code.NOT_FOUND,
+        "This invitation is not valid. Check the code, or ask your instructor for the current link.",
+    ),
+    "INVITATION_CLOSED": (
+        Code.FAILED_PRECONDITION,
+        "This invitation has expired or is turned off. Ask your instructor.",
+    ),
+    "NAME_NEEDED": (Code.FAILED_PRECONDITION, "Please send your first and last name."),
+    "TOO_MANY_WRONG_CODES": (Code.RESOURCE_EXHAUSTED, "Too many wrong codes."),
+    "TOO_MANY_JOIN_REQUESTS": (Code.RESOURCE_EXHAUSTED, "Too many requests to join."),
+    "TOO_MANY_WAITING": (
+        Code.FAILED_PRECONDITION,
+        "Too many people are waiting for approval. Please tell your instructor, and try again later.",
+    ),
+    "NO_INVITATION": (Code.FAILED_PRECONDITION, "There is no invitation."),
+    "ROSTER_NEEDS_APPROVAL": (
+        Code.FAILED_PRECONDITION,
+        "Students on the roster have not signed in yet. A name alone must not open their accounts, so "
+        "requests need approval.",
+    ),
+    "TAKE_OVER_NOT_ALLOWED": (
+        Code.PERMISSION_DENIED,
+        "Only an administrator can give somebody an account that is in use.",
+    ),
+}
+
+FIELD_ERRORS = {
+    "UNKNOWN_ADMISSION": "must be by roster, by approval or open",
+    "NOT_IN_THE_CLASS": "{username} is not a student of the class",
+    "REQUEST_WITHOUT_NAME": "{id} has no name for a new account",
+}

@@ -1,0 +1,51 @@
+"""The invitation of the class, and the requests to join it."""
+
+from __future__ import annotations
+
+from peewee import BigIntegerField, BlobField, BooleanField, ForeignKeyField, IntegerField, TextField
+
+from storage.state.columns import PastTimeField
+from storage.state.connection import BaseModel
+from storage.state.models.people import User
+from storage.state.personal import SHARED, secret, written
+
+
+class Invitation(BaseModel):
+    """At most one row."""
+
+    number = IntegerField(primary_key=True)
+    code = secret(TextField())
+    """Not hashed, because staff show it again. Empty after the term has ended."""
+    author = ForeignKeyField(User, column_name="author")
+    author_id: str
+    """Who changed it last."""
+    expires_ms = BigIntegerField()
+    off = BooleanField(default=False)
+    admission = IntegerField()
+    """lms.v1.Admission."""
+    requests = IntegerField(default=0)
+    """How many there have been, so that no number is used twice."""
+    notified_ms = PastTimeField(default=0)
+    """When staff were notified of waiting requests; 0 if they have decided on some since."""
+
+    class Meta:
+        since = 8
+        personal = SHARED
+
+
+class JoinRequest(BaseModel):
+    """Of somebody who has no account yet, or is not signed in to it. The approval deletes the row."""
+
+    number = IntegerField(primary_key=True)
+    token_sha256 = secret(BlobField(unique=True))
+    introduction = written(TextField())
+    display_name = written(TextField())
+    username = written(TextField())
+    """For a new account, as `display_name`."""
+    asked_ms = PastTimeField()
+    rejected = BooleanField(default=False)
+    """The texts are empty then."""
+
+    class Meta:
+        since = 8
+        table_name = "join_request"
