@@ -120,8 +120,9 @@ async def concurrently(acts: Iterable[Coroutine[Any, Any, Any]]) -> None:
 
 
 def id_in(reply: Reply, letter: str) -> str:
-    """The first id in the reply that starts with `letter`, for example A1."""
-    match = re.search(rf"\b{letter}\d+\b", reply.text.plain)
+    """The first id in the reply or its buttons that starts with `letter`, for example A1."""
+    data = (button.data for row in reply.buttons for button in row)
+    match = re.search(rf"\b{letter}\d+\b", " ".join((reply.text.plain, *data)))
     if match is None:
         raise Unexpected(f"no id {letter}… in: {reply.text.plain}")
     return match[0]
