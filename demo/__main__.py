@@ -115,7 +115,8 @@ def open_own_course(arguments: argparse.Namespace) -> NoReturn:
     else:
         cluster, (username, password) = own_course.create(folder, HOME, arguments.title or "", arguments.user)
     print(f"\n“{cluster.config.title}” is open, and you are its administrator.")
-    print("Add people with /adduser or /importusers. To publish materials and grade yourself, type /teach.")
+    print("Type /invite for one link for the class; if you have a roster, /importusers first.")
+    print("To publish materials and grade yourself, type /teach.")
     print(f"To prepare a whole term from a folder, type /teach, then run {COMMAND} sync FOLDER.")
     print(f"Dates are in the time zone {cluster.config.time_zone}; {folder / CLUSTER_FILE} has the settings.")
     print(f"To offer the course in Telegram, run {COMMAND} telegram. To stop it, run {COMMAND} down.\n")

@@ -61,10 +61,13 @@ class ClassIndex:
                     self._by_id[_plain_id(id_)].add(student.username)
 
     def match(self, typed: str) -> Match:
-        introduction = read_introduction(typed)
+        introduction = self._read(typed)
         words = _words(introduction.name)[:WORDS_MAX]
-        sharing = {name for word in words for spelling in word for name in self._by_word.get(spelling, ())}
-        ranks = {username: _rank(words, self._names[username]) for username in sorted(sharing)}
+        having = [{name for spelling in word for name in self._by_word.get(spelling, ())} for word in words]
+        sharing = set[str]().union(*having)
+        # Those with all the words fit best, so a common name is not compared with half of the class.
+        compared = sharing.intersection(*having) or sharing
+        ranks = {username: _rank(words, self._names[username]) for username in sorted(compared)}
         best = max(ranks.values(), default=(Fit.NONE, 0))
         fit, named = best[0], [username for username, rank in ranks.items() if rank == best]
         has_id = bool(introduction.ids or introduction.emails)
@@ -81,6 +84,13 @@ class ClassIndex:
         elif fit is Fit.EXACT and has_id:
             fit = Fit.SIMILAR  # the number may be that of somebody else with this name
         return Match(fit, tuple(named[:CANDIDATES_MAX]))
+
+    def _read(self, typed: str) -> Introduction:
+        """A word with a digit can be part of a name, as in "Student 7"."""
+        said = read_introduction(typed)
+        in_name = [id_ for id_ in said.ids if said.name and id_ in self._by_word]
+        ids = tuple(id_ for id_ in said.ids if id_ not in in_name)
+        return Introduction(" ".join([said.name, *in_name]), said.emails, ids)
 
     def _owners(self, introduction: Introduction) -> list[str]:
         """Those with one of its numbers, usernames or addresses."""
@@ -145,8 +155,8 @@ def _rank(typed: Sequence[Word], name: Sequence[Word]) -> tuple[Fit, int]:
 
 
 @lru_cache(maxsize=65_536)
-def _is_alike(one: str, other: str) -> bool:
-    """An initial, a short form, a nickname, or a typing error."""
-    if one.startswith(other) or other.startswith(one) or is_nickname(one, other):
+def _is_alike(typed: str, known: str) -> bool:
+    """An initial, a short form, a nickname, or a typing error. An initial on the roster fits too many."""
+    if known.startswith(typed) or (len(known) > 1 and typed.startswith(known)) or is_nickname(typed, known):
         return True
-    return difflib.SequenceMatcher(None, one, other).ratio() >= SIMILARITY_MIN
+    return difflib.SequenceMatcher(None, typed, known).ratio() >= SIMILARITY_MIN

@@ -19,6 +19,9 @@ CLASS = ClassIndex(
         Student("wang", "王伟", "", ""),
         Student("olga", "Ольга Иванова", "", ""),
         Student("ab123", "Ann Brown", "", ""),
+        Student("t7", "Tester 7", "", ""),
+        Student("t8", "Tester 8", "", ""),
+        Student("omar", "K. Omar Said", "", ""),
     ]
 )
 
@@ -41,6 +44,8 @@ CLASS = ClassIndex(
         ("wang", Fit.EXACT, "王伟|wang"),
         ("olga", Fit.EXACT, "иванова ольга"),
         ("ab123", Fit.EXACT, "AB123|Ann Brown ab123"),
+        ("t7", Fit.EXACT, "tester 7"),
+        ("omar", Fit.PARTIAL, "Omar Khan"),
     ],
 )
 def test_people_are_found_as_they_introduce_themselves(username: str, fit: Fit, introductions: str) -> None:
