@@ -253,6 +253,6 @@ def test_an_id_is_read_with_the_punctuation_around_it(word: str) -> None:
 
 def test_words_for_roles_and_e_mail_addresses_are_understood() -> None:
     assert [arguments.role(word) for word in ("Learner", "TA", "Lecturer", "Admin")] == [
-        *("student", "instructor", "instructor", "administrator")
+        *("student", "assistant", "instructor", "administrator")
     ]
     assert arguments.username("Ann.Lee@school.example") == "ann.lee"

@@ -234,14 +234,14 @@ async def test_an_opening_waits_for_the_digest_unless_it_is_due_within_a_day(
     bot.begin(EVENING)
     await bot.watches_from("0")
     far = replace(ASSIGNMENT, id="A1", everybodys_due=clock.now + timedelta(days=1, seconds=1))
-    near = replace(ASSIGNMENT, id="A2", everybodys_due=clock.now + timedelta(days=1))
+    near = replace(ASSIGNMENT, id="A2", title="Near", everybodys_due=clock.now + timedelta(days=1))
     feed.happen(lms_pb2.EVENT_KIND_ASSIGNMENT_OPENED, far)
     feed.happen(lms_pb2.EVENT_KIND_ASSIGNMENT_OPENED, near)
     await until(lambda: len(bot.told) == 1)
-    assert bot.told[0].startswith("Assignment A2 is open")
+    assert bot.told[0].startswith("Assignment “Near” is open")
     clock.pass_by(hours=19)
     await until(lambda: len(bot.told) == 2)
-    assert bot.told[1].startswith("Assignment A1 is open")
+    assert bot.told[1].startswith("Assignment “Elections” is open")
 
 
 async def test_a_digest_that_was_missed_is_told_at_once_and_as_one(

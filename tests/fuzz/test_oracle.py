@@ -72,9 +72,9 @@ async def test_what_the_person_reads_as_something_broke_isfound() -> None:
     assert "a defect" in found
 
 
-async def test_a_refusal_that_has_written_isfound() -> None:
+async def test_a_refusal_that_has_written_is_found() -> None:
     (found,) = await Broken().writes_and_refuses()
-    assert found == "refused, and yet other rows in event, announcement, audit"
+    assert found == "refused, and yet other rows in announcement, audit, event"
 
 
 @pytest.mark.parametrize(

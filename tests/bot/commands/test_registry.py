@@ -181,7 +181,9 @@ def test_the_usage_shows_what_is_needed_and_never_a_password(registry: Registry)
     assert usage(commands["login"]) == "/login <username>"
     assert usage(commands["password"]) == "/password"
     assert usage(commands["start"]) == "/start [code]"
-    assert usage(commands["upload"]) == "/upload [title] [topic=] <notify=> [tutor=] [at=] [replaces=] <files>"
+    assert (
+        usage(commands["upload"]) == "/upload [title] [topic=] <notify=> [tutor=] [at=] [replaces=] <files>"
+    )
 
 
 def test_a_command_that_takes_a_password_is_for_private_chats(registry: Registry) -> None:

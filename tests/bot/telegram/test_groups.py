@@ -129,7 +129,7 @@ async def test_a_group_is_told_how_to_address_the_bot_until_that_gets_all_messag
     assert "update_id" not in reader.say("/ask Who elects a leader?")
     assert "update_id" not in reader.say("@homeroom_bot Who elects a leader?")
     await chatting.handled(reader.say(f"{hint} Who elects a leader?"))
-    await reader.hears("Q1")
+    await reader.hears("tutor")
     await chatting.handled(reader.say("/help@homeroom_bot"))
     assert hint in reader.messages()[-1].text
     server.rights.add(GROUP)

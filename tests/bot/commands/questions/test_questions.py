@@ -45,7 +45,7 @@ async def ask(chat: Chat, question: str = "Why do clocks drift?", **values: Any)
 
 async def similar(chat: Chat, question: str) -> Reply | None:
     confirm = chat.preview("ask")
-    card = await confirm({"to": Recipient.TUTOR, "anon": None, "question": question})
+    card = await confirm({"to": Recipient.INSTRUCTOR, "anon": None, "question": question})
     assert isinstance(card, Card | NoCard)
     return card.reply if isinstance(card, Card) else None
 
@@ -164,7 +164,7 @@ async def test_an_answer_quoted_from_the_faq_is_opened_there(chat: Chats, classr
     classroom.set_tutor(tutor)
     reply = await ask(await chat("ada"), to=Recipient.TUTOR)
     assert data(reply, "Open Q7") == "faq:Q7"
-    assert "(Q7)" in reply.text.plain
+    assert "FAQ\nClocks drift by heat." in reply.text.plain
 
 
 async def test_a_handed_over_question_is_not_handed_over_again(chat: Chats, classroom: SoloClassroom) -> None:
