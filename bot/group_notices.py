@@ -36,8 +36,8 @@ def group_notice(event: Event, calendar: Calendar) -> Reply | None:
                 reply = replace(reply, buttons=buttons, pinned=event.kind == lms_pb2.EVENT_KIND_ANNOUNCEMENT)
         case Material():
             reply = notification(event, calendar)
-        case Assignment() as assignment if (
-            event.kind == lms_pb2.EVENT_KIND_DUE_SOON and not assignment.questions
+        case Assignment() as assignment if event.kind == lms_pb2.EVENT_KIND_DUE_SOON and not (
+            assignment.questions or assignment.rules.on_paper
         ):
             reply = _due_soon(assignment, calendar)
         case Assignment() if event.kind in _ASSIGNMENT_EVENTS:

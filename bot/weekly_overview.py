@@ -99,6 +99,13 @@ def _line(assignment: Assignment, role: Role, calendar: Calendar) -> str:
         "title": assignment.title,
         "due": calendar.absolute(assignment.due),
     }
+    if assignment.rules.on_paper:
+        return _(
+            "{assignment}: {title}, on paper, {when}",
+            assignment=assignment.id,
+            title=assignment.title,
+            when=words["due"],
+        )
     if role is Role.STUDENT and assignment.submissions:
         return _("{assignment}: {title}, due {due}; handed in", **words)
     return _("{assignment}: {title}, due {due}", **words)

@@ -83,6 +83,16 @@ from bot.client.quizzes import (
 )
 from bot.client.schedule import NewAnnouncement, NewMaterial, ScheduleCalls, Scheduled
 from bot.client.sections import Section, SectionCalls
+from bot.client.syllabus import (
+    Behind,
+    ChangedRules,
+    CourseRules,
+    LateDayBudget,
+    LateDays,
+    Letter,
+    LetterScale,
+    SyllabusCalls,
+)
 from bot.client.teams import Team, TeamCalls, TeamMember, team_change
 from bot.client.terms import (
     CopiedAssignment,
@@ -109,6 +119,7 @@ class LmsClient(
     QuizCalls,
     GradingCalls,
     CourseTotalCalls,
+    SyllabusCalls,
     QuestionCalls,
     TermCalls,
     SectionCalls,
@@ -139,11 +150,14 @@ __all__ = [
     "AssignmentEffects",
     "AssignmentRules",
     "Audit",
+    "Behind",
     "ChangedAssignment",
+    "ChangedRules",
     "Citation",
     "CopiedAssignment",
     "CorrectedTotals",
     "CorrectedWord",
+    "CourseRules",
     "CourseTotal",
     "Decisions",
     "EarlierFile",
@@ -167,8 +181,12 @@ __all__ = [
     "JoinState",
     "JoinStatus",
     "KnownAnswer",
+    "LateDayBudget",
+    "LateDays",
     "LatePolicy",
     "Lateness",
+    "Letter",
+    "LetterScale",
     "LinkCode",
     "LmsClient",
     "LmsError",

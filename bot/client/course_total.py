@@ -25,6 +25,8 @@ class GradeGroup:
     """How many of the lowest grades do not count."""
     weight_hundredths: int = 0
     """0 to 99, in addition to `weight`."""
+    extra_credit: bool = False
+    """It adds up to its weight to the total, on top of the 100."""
 
 
 @event_item
@@ -51,6 +53,7 @@ class GroupTotal:
     """0 to 99, in addition to `points_max`."""
     weight_hundredths: int = 0
     """As in GradeGroup."""
+    extra_credit: bool = False
 
     @property
     def maximum(self) -> int:
@@ -63,6 +66,8 @@ class CourseTotal:
     percent_hundredths: int | None
     """8350 is 83.5 %. None if no grade counts yet."""
     groups: tuple[GroupTotal, ...]
+    letter: str = ""
+    """Empty if the course has no letter grades."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -94,6 +99,7 @@ def weights_change(groups: Sequence[GradeGroup]) -> str:
                 weight=group.weight,
                 weight_hundredths=group.weight_hundredths,
                 drop_lowest=group.drop_lowest,
+                extra_credit=group.extra_credit,
                 assignment_ids=group.assignment_ids,
             )
             for group in groups

@@ -5,7 +5,7 @@ from __future__ import annotations
 import base64
 import hashlib
 from collections.abc import AsyncIterator, Iterable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import asdict, dataclass, field
 from datetime import datetime, timedelta
 from typing import TYPE_CHECKING
 
@@ -93,6 +93,12 @@ class AssignmentRules:
     """None: late submissions are marked, without a penalty."""
     rubric: tuple[RubricLine, ...] = ()
     files: tuple[File, ...] = ()
+    on_paper: bool = False
+    """It takes place at the due date, and nothing is handed in."""
+    best_attempt: bool = False
+    """Otherwise the newest attempt counts."""
+    late_days_max: int | None = None
+    """None: as the course's budget allows."""
 
 
 NO_RULES = AssignmentRules()
@@ -144,6 +150,10 @@ class Assignment:
     """For a student: that of work which they hand in now. Not in lists, and not from nodes of 0.2.0."""
     lateness_since: datetime | None = None
     """If that is late: since when work has had this lateness."""
+    extra_credit: bool = False
+    """Nobody has to do it."""
+    late_days_usable: int | None = None
+    """For a student: how many free late days they can spend on it. None if nobody can, and in lists."""
     due_section: str = ""
     """The section whose date `extended_due` is; empty for an extension."""
     section_dues: tuple[SectionDue, ...] = ()
@@ -290,6 +300,8 @@ class Submission:
     """The lateness at `sent_at`. None if accepting that time would change nothing."""
     held: bool = False
     """Sent before the cut-off and arrived after it: no attempt until an instructor accepts it."""
+    late_days: int = 0
+    """As in Lateness."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -297,6 +309,8 @@ class Lateness:
     late: bool
     percent: int
     """The penalty, of the maximum points."""
+    late_days: int = 0
+    """The free late days that the work takes. `percent` is the penalty that remains."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -505,7 +519,7 @@ class CourseworkCalls(Calls):
             assignment_id=assignment_id,
             text=text,
             files=[to_file(file) for file in files],
-            shown=None if shown is None else lms_pb2.Lateness(late=shown.late, percent=shown.percent),
+            shown=None if shown is None else lms_pb2.Lateness(**asdict(shown)),
             members=members,
             sent_at=to_timestamp(sent_at),
         )
@@ -553,6 +567,9 @@ def new_assignment(
         late=_late_policy(rules.late),
         rubric=[lms_pb2.RubricLine(criterion=line.criterion, points=line.points) for line in rules.rubric],
         files=[to_file(file) for file in rules.files],
+        on_paper=rules.on_paper,
+        best_attempt=rules.best_attempt,
+        late_days_max=rules.late_days_max,
     )
 
 

@@ -73,6 +73,10 @@ class Grade:
     """For work that was not handed in here."""
     hundredths_max: int = 0
     """0 to 99, in addition to `points_max`."""
+    late_days: int = 0
+    """The free late days that the work has taken."""
+    outdone: bool = False
+    """The best attempt counts, and that is another one."""
 
     @property
     def maximum(self) -> int:

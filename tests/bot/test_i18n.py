@@ -234,7 +234,7 @@ NOT_SHOWN = {
     "today evening ",
 }
 """Compared with what libraries, servers and people say."""
-OF_CANVAS = {"SIS User ID", "SIS Login ID", "Points Possible", "Current Score"}
+OF_CANVAS = {"SIS User ID", "SIS Login ID", "Points Possible", "Current Score", "Current Grade"}
 IN_FILES = {"(read only)"}
 """The same in every language."""
 

@@ -32,7 +32,7 @@ async def gradebook_differences(course: Course) -> list[str]:
         total = decimal(course.model.course_total(student.chat) or Fraction())
         expected[_TOTAL, student.chat] = Fraction(total)
         shown = (await student.do("/grades")).text.plain
-        if not shown.startswith(f"Course total: {total}%\n") or decimal(_calculated(shown)) != total:
+        if not shown.startswith(f"Course total: {total}% (") or decimal(_calculated(shown)) != total:
             wrong.append(f"the course total of {student.username} is {total}%, not as in: {shown}")
     for instructor in course.instructors:
         found = _scores_in(await instructor.do("/gradebook csv"), course.people)
@@ -89,6 +89,7 @@ _KINDS: Mapping[str, re.Pattern[str]] = {
     "submitted for team": re.compile(r"handed in (A\d+) for your team"),
     "permissions": re.compile(r"\nPermissions: (.+)"),
     "weights": re.compile(r"^How your (course total) is calculated"),
+    "rules": re.compile(r"^(?:\d+ )?(free late days|Letter grades)"),
     "asked": re.compile(r"asks (Q\d+)"),
     "answer corrected": re.compile(r"An answer to your question (Q\d+) was corrected"),
     "answered": re.compile(r"Your question (Q\d+) was answered"),

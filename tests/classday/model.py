@@ -6,7 +6,7 @@ stays the same if they are renamed.
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
@@ -77,6 +77,9 @@ class Model:
     """The newest grade, by assignment and student."""
     groups: Sequence[Group] = ()
     """Of the course total."""
+    late_days: int = 0
+    """Free ones, for each student."""
+    late_days_per_assignment: int = 0
     notices: Counter[tuple[str, Notice]] = field(default_factory=Counter)
     """How often each person must be notified."""
 
@@ -126,7 +129,7 @@ class Model:
         self.notify(self.students, ("changed", assignment_id))
         for (of, student), score in self.scores().items():
             if score != before[of, student] and self.grades[of, student].released:
-                self.notify({student}, ("recalculated", assignment_id))
+                self.notify({student}, ("recalculated", of))
 
     def withdrawn(self, assignment_id: str) -> None:
         self.assignments[assignment_id].withdrawn = True
@@ -162,11 +165,24 @@ class Model:
 
     def scores(self) -> dict[tuple[str, str], Fraction | None]:
         """After late penalties, by assignment and student; None if the student is excused."""
+        spent = self.late_days_spent()
         return {
-            key: self._score(grade, key[1])
+            key: self._score(grade, key[1], spent[key[1]][key[0]])
             for key, grade in self.grades.items()
             if not self.assignments[key[0]].withdrawn
         }
+
+    def late_days_spent(self) -> dict[str, Counter[str]]:
+        """By student and assignment. Work takes them in the order in which it was handed in."""
+        spent: dict[str, Counter[str]] = defaultdict(Counter)
+        for submission in self.submissions.values():
+            id_, assignment = submission.assignment, self.assignments[submission.assignment]
+            if assignment.percent_a_day and not assignment.withdrawn and submission.at > assignment.due:
+                for student in submission.students:
+                    own = spent[student]
+                    wanted = min(self._days_late(submission, student), self.late_days_per_assignment)
+                    own[id_] += min(max(0, wanted - own[id_]), self.late_days - own.total())
+        return spent
 
     def course_total(self, student: str) -> Fraction | None:
         """The weighted mean of the groups with grades, in percent."""
@@ -183,13 +199,13 @@ class Model:
                 weights += group.weight
         return 100 * total / weights if weights else None
 
-    def _score(self, grade: Grade, student: str) -> Fraction | None:
+    def _score(self, grade: Grade, student: str, late_days: int) -> Fraction | None:
         """The late penalty leaves at least the minimum score, unless the work is worth less anyway."""
         if grade.points is None or not grade.submission:
             return grade.points
         submission = self.submissions[grade.submission]
         assignment = self.assignments[submission.assignment]
-        percent = self._days_late(submission, student) * assignment.percent_a_day
+        percent = max(0, self._days_late(submission, student) - late_days) * assignment.percent_a_day
         minimum = assignment.points * Fraction(assignment.minimum_percent, 100)
         penalty = min(assignment.points * Fraction(percent, 100), grade.points - minimum)
         return grade.points - max(Fraction(), penalty)

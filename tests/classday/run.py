@@ -31,6 +31,7 @@ from tests.classday.prepared_term import WEEK_OPENS, PreparedTerm
 from tests.classday.projects import Practice, Project
 from tests.classday.quizzes import WeeklyQuiz
 from tests.classday.sections import SECTIONS, Labs
+from tests.classday.syllabus import CourseRules, rule_differences
 from tests.system.fork_server import CLOCK, MODULE
 from tests.system.forked import ForkedNode
 
@@ -150,6 +151,7 @@ class Simulation:
         yield from Project(course).scenes()
         yield from WeeklyQuiz(course).scenes()
         yield from CourseTotal(course, plan.days).scenes()
+        yield from CourseRules(course).scenes()
         yield from Corrections(course, self._secrets).scenes()
         yield from Renaming(course).scenes()
         yield from Questions(course, self._secrets, plan.questions).scenes()
@@ -202,6 +204,7 @@ class Simulation:
     async def _check(self) -> None:
         wrong = self._result.wrong
         wrong += await gradebook_differences(self._course)
+        wrong += await rule_differences(self._course)
         await start_new_term(self._course)
         wrong += await gradebook_differences(self._course)
         await self._check_notifications()

@@ -6,11 +6,18 @@ import re
 from datetime import datetime, timedelta
 
 from bot.client import Assignment, AssignmentRules, LatePolicy, RubricLine
+from bot.commands.common import arguments
 from bot.core import phrases
-from bot.core.command import BadValue
+from bot.core.command import Arg, BadValue
 from bot.core.dates import Calendar
 from bot.core.i18n import N_, LazyText, LazyTimeZone, _, ngettext, percentage
-from protos.limits import CRITERION_CHARACTERS_MAX, LATE_INTERVAL_SECONDS_MAX, POINTS_MAX, RUBRIC_LINES_MAX
+from protos.limits import (
+    CRITERION_CHARACTERS_MAX,
+    LATE_DAYS_MAX,
+    LATE_INTERVAL_SECONDS_MAX,
+    POINTS_MAX,
+    RUBRIC_LINES_MAX,
+)
 
 _LATE_NOT_UNDERSTOOD = N_("Enter the late penalty as 10%/day, 5%/hour, 20%/week or 10%/12h.")
 _RUBRIC_NOT_UNDERSTOOD = N_("Enter the rubric as clarity:8,proof:12, each criterion once with its points.")
@@ -60,21 +67,69 @@ def rubric(words: str) -> tuple[RubricLine, ...]:
     return tuple(lines)
 
 
+BEST = Arg(
+    "best",
+    N_("Does the best attempt count, instead of the newest? Type yes or no."),
+    parse=arguments.yes_or_no,
+    required=False,
+    named=True,
+)
+PAPER = Arg(
+    "paper",
+    N_("Is it an exam on paper, for which nothing is handed in? Type yes or no."),
+    parse=arguments.yes_or_no,
+    required=False,
+    named=True,
+)
+LATE_DAYS = Arg(
+    "latedays",
+    N_("How many free late days can a student spend on it? 0 allows none."),
+    parse=arguments.whole_number(0, LATE_DAYS_MAX),
+    required=False,
+    named=True,
+)
+
+
 def describe_rules(rules: AssignmentRules, due: datetime, calendar: Calendar) -> list[str]:
     """One line for each rule. The opening date is left out once it has passed."""
     lines = []
     opens = opens_later(rules, calendar.now())
     if opens is not None:
         lines.append(_("Opens {when}", when=calendar.due(opens)))
-    lines += _late_work(rules, due, calendar)
+    lines += (
+        [_("On paper: nothing is handed in here")] if rules.on_paper else _late_work(rules, due, calendar)
+    )
     if rules.attempts_max:
         lines.append(ngettext("{count} attempt", "{count} attempts", rules.attempts_max))
+    if rules.best_attempt:
+        lines.append(_("The best attempt counts"))
     if rules.late is not None:
         lines.append(_late_policy(rules.late))
+    if rules.late_days_max is not None:
+        lines.append(_late_days_limit(rules.late_days_max))
     if rules.rubric:
         criteria = ", ".join(f"{line.criterion} {line.points}" for line in rules.rubric)
         lines.append(_("Rubric: {rubric}", rubric=criteria))
     return lines
+
+
+def points_and_date(maximum: int, due: datetime, rules: AssignmentRules, calendar: Calendar) -> str:
+    """`maximum`: in hundredths of a point."""
+    when = calendar.due(due)
+    if rules.on_paper:
+        return ngettext("{count} point, {when}", "{count} points, {when}", maximum / 100, when=when)
+    return ngettext("{count} point, due {due}", "{count} points, due {due}", maximum / 100, due=when)
+
+
+def date_line(assignment: Assignment, calendar: Calendar) -> str:
+    when = calendar.due(assignment.due)
+    return _("On paper, {when}", when=when) if assignment.rules.on_paper else _("Due {when}", when=when)
+
+
+def _late_days_limit(days: int) -> str:
+    if not days:
+        return _("Free late days cannot be spent on it")
+    return ngettext("At most {count} free late day", "At most {count} free late days", days)
 
 
 def _late_work(rules: AssignmentRules, due: datetime, calendar: Calendar) -> list[str]:
@@ -121,12 +176,12 @@ def opens_later(rules: AssignmentRules, now: datetime) -> datetime | None:
 
 def is_open(assignment: Assignment, now: datetime) -> bool:
     """Whether it accepts work from students with attempts left."""
-    if assignment.withdrawn or assignment.past_term:
+    if assignment.withdrawn or assignment.past_term or assignment.rules.on_paper:
         return False
     return not opens_later(assignment.rules, now) and (assignment.closes is None or now <= assignment.closes)
 
 
-def refusal(assignment: Assignment, calendar: Calendar) -> str:
+def refusal(assignment: Assignment, calendar: Calendar) -> str:  # noqa: PLR0911 -- one for each reason
     """Why this student cannot hand in work, with dates in their time zone; empty if they can."""
     now, rules = calendar.now(), assignment.rules
     title = phrases.quoted(assignment.title)
@@ -135,6 +190,8 @@ def refusal(assignment: Assignment, calendar: Calendar) -> str:
         return _("{assignment} belongs to a past term.", assignment=title)
     if assignment.withdrawn:
         return _("{assignment} was withdrawn.", assignment=title)
+    if rules.on_paper:
+        return _("{assignment} takes place on paper, so nothing is handed in.", assignment=title)
     if opens is not None:
         return _("{assignment} opens on {when}.", assignment=title, when=calendar.absolute(opens))
     if assignment.closes is not None and now > assignment.closes:
@@ -150,9 +207,10 @@ def refusal(assignment: Assignment, calendar: Calendar) -> str:
     return ""
 
 
-def explain_penalty(policy: LatePolicy, late_by: timedelta) -> str:
+def explain_penalty(policy: LatePolicy, late_by: timedelta, late_days: int) -> str:
     """ "27 hours late, 10% for every day started"."""
-    return f"{_late_by(late_by)}, {percentage(policy.percent)} {_for_every(policy.interval)}"
+    penalty = f"{_late_by(late_by)}, {percentage(policy.percent)} {_for_every(policy.interval)}"
+    return _("{penalty} after the free late days", penalty=penalty) if late_days else penalty
 
 
 def _late_by(span: timedelta) -> str:

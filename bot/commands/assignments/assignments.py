@@ -27,6 +27,7 @@ from bot.commands.common.replies import (
 from bot.commands.grading.grades import grade_points
 from bot.commands.routing import Chat
 from bot.commands.submissions.submission_drafts import assignment_of
+from bot.commands.syllabus.late_day_lines import usable
 from bot.core import phrases
 from bot.core.command import GROUP, SIGNED_IN, Arg, BadValue, Choice, Values
 from bot.core.i18n import N_, _, ngettext
@@ -147,7 +148,7 @@ def _all_for_calendar(chat: Chat, assignments: Sequence[Assignment]) -> Reply:
 def _one_for_calendar(chat: Chat, assignment: Assignment) -> Reply:
     return card(
         phrases.item_label(assignment.id, assignment.title),
-        _("Due {when}", when=chat.calendar.due(assignment.due)),
+        assignment_rules.date_line(assignment, chat.calendar),
         f"Google: {google_link(assignment)}",
         f"Outlook: {outlook_link(assignment)}",
         buttons=[open_button(assignment)],
@@ -177,7 +178,7 @@ async def _own(chat: Chat, assignment_id: str = "") -> _Own:
     attempts = await all_pages(lambda page: chat.lms.submissions(assignment_id, page=page))
     return _Own(
         # Lists are sorted by id: the newest attempt is last.
-        {grade.assignment_id: grade for grade in grades},
+        {grade.assignment_id: grade for grade in grades if not grade.outdone},
         {attempt.assignment_id: attempt for attempt in attempts},
         frozenset(map(assignment_of, chat.drafts)),
     )
@@ -195,6 +196,14 @@ def _line(chat: Chat, assignment: Assignment, own: _Own) -> str:
             opens=chat.calendar.due(opens),
         )
     due = chat.calendar.due(assignment.due)
+    if assignment.rules.on_paper:
+        line = _(
+            "{assignment}: {title}, on paper, {when}",
+            assignment=assignment.id,
+            title=assignment.title,
+            when=due,
+        )
+        return "; ".join([line, *_state(chat, assignment, own)])
     return _(
         "{assignment}: {title}, due {due}; {state}",
         assignment=assignment.id,
@@ -205,6 +214,8 @@ def _line(chat: Chat, assignment: Assignment, own: _Own) -> str:
 
 
 def _state(chat: Chat, assignment: Assignment, own: _Own) -> list[str]:
+    if assignment.rules.on_paper:
+        return _state_on_paper(chat, assignment, own)
     if chat.role is Role.GROUP:
         is_open = assignment_rules.is_open(assignment, chat.calendar.now())
         return [_("open") if is_open else _("closed")]
@@ -215,7 +226,9 @@ def _state(chat: Chat, assignment: Assignment, own: _Own) -> list[str]:
     grade, newest = own.grades.get(assignment.id), own.newest.get(assignment.id)
     open_ = assignment_rules.is_open(assignment, chat.calendar.now())
     state = []
-    if grade is not None and newest is not None and grade.id == newest.id:
+    if grade is not None and newest is not None and newest.graded and assignment.rules.best_attempt:
+        state.append(_("best attempt {points}", points=grade_points(grade)))
+    elif grade is not None and newest is not None and grade.id == newest.id:
         state.append(_("graded {points}", points=grade_points(grade)))
     elif not assignment.submissions and not open_:
         state.append(_("closed, not handed in"))
@@ -236,7 +249,17 @@ def _state(chat: Chat, assignment: Assignment, own: _Own) -> list[str]:
     if assignment.extended_due is not None:
         section = assignment.due_section
         state.append(_("date of {section}", section=section) if section else _("extended for you"))
+    if assignment.extra_credit:
+        state.append(_("extra credit"))
     return state
+
+
+def _state_on_paper(chat: Chat, assignment: Assignment, own: _Own) -> list[str]:
+    if grade := own.grades.get(assignment.id):
+        return [_("graded {points}", points=grade_points(grade))]
+    if chat.role is Role.INSTRUCTOR:
+        return [_("{count} graded", count=assignment.graded)]
+    return []
 
 
 async def _card(chat: Chat, assignment: Assignment) -> Reply:
@@ -247,23 +270,18 @@ async def _card(chat: Chat, assignment: Assignment) -> Reply:
     details: list[Text | str] = [
         *([_("Withdrawn: it accepts no work and counts in no total.")] if assignment.withdrawn else []),
         *([_("From a past term: it accepts no work.")] if assignment.past_term else []),
-        ngettext(
-            "{count} point, due {due}",
-            "{count} points, due {due}",
-            assignment.maximum / 100,
-            due=chat.calendar.due(assignment.due),
-        ),
+        assignment_rules.points_and_date(assignment.maximum, assignment.due, assignment.rules, chat.calendar),
         *_questions(assignment),
         *_extended(chat, assignment),
         *assignment_rules.describe_rules(assignment.rules, assignment.due, chat.calendar),
+        *usable(assignment),
         *team_size(assignment),
     ]
     if opens is not None:
         details.append(
             _("You can read the instructions when it opens: {when}", when=chat.calendar.due(opens))
         )
-    else:
-        state = _state(chat, assignment, own)
+    elif state := _state(chat, assignment, own):
         details.append(phrases.capitalize(", ".join(state)))
     if chat.role is Role.INSTRUCTOR:
         details += await _extensions(chat, assignment)
@@ -271,7 +289,7 @@ async def _card(chat: Chat, assignment: Assignment) -> Reply:
     details += [phrases.file_line(file.name, file.size) for file in files]
     if assignment.instructions:
         details.append(quote(assignment.instructions))
-    elif opens is None and not files and not assignment.questions:
+    elif opens is None and not files and not assignment.questions and not assignment.rules.on_paper:
         details.append(_("No instructions."))
     return card(
         phrases.item_label(assignment.id, assignment.title),
@@ -346,6 +364,12 @@ def _next_steps(chat: Chat, assignment: Assignment) -> list[Button]:
             if taken and assignment.team_max > 1:
                 steps.append(menu_button("team", assignment.id))
             return [*steps, others]
+        case Role.INSTRUCTOR if assignment.rules.on_paper and not assignment.withdrawn:
+            return [
+                button(_("Enter grades"), "grade", assignment.id),
+                button(_("Gradebook"), "gradebook"),
+                others,
+            ]
         case Role.INSTRUCTOR:
             submissions = [menu_button("submissions", f"assignment={assignment.id}")]
             if assignment.submissions and not assignment.questions:

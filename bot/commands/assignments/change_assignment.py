@@ -64,7 +64,7 @@ _BUTTONS = {
     "rubric": N_("Rubric"),
 }
 """More buttons than these are not shown."""
-FIELDS = (*_BUTTONS, "opens", "attempts")
+FIELDS = (*_BUTTONS, "opens", "attempts", "best", "latedays", "paper")
 
 
 async def _require_assignment(chat: Chat, assignment_id: str) -> None:
@@ -87,6 +87,9 @@ _QUESTIONS = {
     "rubric": N_("What is the rubric? For example clarity:8,proof:12."),
     "opens": N_("When does it open? Until then, students see only its dates."),
     "attempts": N_("How many attempts does a student have?"),
+    "best": assignment_rules.BEST.prompt,
+    "latedays": assignment_rules.LATE_DAYS.prompt,
+    "paper": assignment_rules.PAPER.prompt,
 }
 
 
@@ -148,7 +151,7 @@ async def _values_as_choices(chat: Chat, values: Values) -> list[Choice]:
         "field",
         N_(
             "What do you want to change? Type due, title, instructions, files, points, "
-            "cutoff, late, rubric, opens or attempts."
+            "cutoff, late, rubric, opens, attempts, best, latedays or paper."
         ),
         parse=_field,
         choices=_fields_as_choices,
@@ -238,7 +241,7 @@ def _changed(
         raise BadArgument("value", str(bad)) from bad
 
 
-def _content(
+def _content(  # noqa: PLR0911 -- one for each field
     chat: Chat, assignment: Assignment, field: str, words: str, files: Sequence[File]
 ) -> AssignmentContent:
     """Raises BadValue."""
@@ -267,6 +270,8 @@ def _content(
             rubric = () if none else assignment_rules.rubric(words)
             points = sum(line.points for line in rubric) or now.points
             return replace(now, points=points, rules=replace(rules, rubric=rubric))
+        case "best" | "latedays" | "paper":
+            return replace(now, rules=_changed_option(rules, field, None if none else words))
         case _:
             return replace(now, rules=_changed_rule(chat, rules, field, None if none else words, files))
 
@@ -289,6 +294,20 @@ def _changed_rule(
             return replace(rules, attempts_max=0 if words is None else read(words))
         case _:
             return replace(rules, late=None if words is None else _late(rules, words))
+
+
+def _changed_option(rules: AssignmentRules, field: str, words: str | None) -> AssignmentRules:
+    """As `_changed_rule`. An exam on paper loses the rules for handing in."""
+    if field == "latedays":
+        return replace(
+            rules, late_days_max=None if words is None else assignment_rules.LATE_DAYS.parse(words)
+        )
+    wanted = words is not None and arguments.yes_or_no(words)
+    if field == "best":
+        return replace(rules, best_attempt=wanted)
+    if wanted:
+        return AssignmentRules(opens=rules.opens, rubric=rules.rubric, files=rules.files, on_paper=True)
+    return replace(rules, on_paper=False)
 
 
 def _described(chat: Chat, changed: ChangedAssignment) -> list[str]:

@@ -24,6 +24,9 @@ _LABELS = {
     "rubric": N_("Rubric"),
     "files": N_("Files"),
     "quiz": N_("Questions"),
+    "on_paper": N_("On paper"),
+    "best_attempt": N_("The best attempt counts"),
+    "late_days_max": N_("Late days"),
 }
 """By the name of the field in the API."""
 
@@ -68,6 +71,10 @@ def _value(name: str, content: AssignmentContent, calendar: Calendar) -> str:  #
             return str(rules.attempts_max) if rules.attempts_max else _("no limit")
         case "late":
             return late_words(rules.late) if rules.late else _("none")
+        case "on_paper" | "best_attempt":
+            return _("yes") if getattr(rules, name) else _("no")
+        case "late_days_max":
+            return _("as in the course") if rules.late_days_max is None else str(rules.late_days_max)
         case "rubric":
             return _listed([f"{line.criterion} {line.points}" for line in rules.rubric])
         case "files":

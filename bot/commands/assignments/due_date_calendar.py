@@ -33,13 +33,13 @@ def calendar_file(assignments: Iterable[Assignment], now: datetime) -> OutgoingF
 
 
 def google_link(assignment: Assignment) -> str:
-    dates = f"{_utc(assignment.due - LENGTH)}/{_utc(assignment.due)}"
+    dates = "/".join(map(_utc, _times(assignment)))
     wanted = {"action": "TEMPLATE", "text": _title(assignment), "dates": dates}
     return f"https://calendar.google.com/calendar/render?{urlencode(wanted, quote_via=quote)}"
 
 
 def outlook_link(assignment: Assignment) -> str:
-    begin, end = (moment.astimezone(UTC) for moment in (assignment.due - LENGTH, assignment.due))
+    begin, end = (moment.astimezone(UTC) for moment in _times(assignment))
     wanted = {
         "path": "/calendar/action/compose",
         "rru": "addevent",
@@ -59,13 +59,22 @@ def _event(assignment: Assignment, now: datetime) -> Iterator[str]:
     # The time, because a due date also moves with an extension, which is no new version of the assignment.
     yield f"SEQUENCE:{max(0, (now - (assignment.created_at or SEQUENCE_START)) // timedelta(seconds=1))}"
     yield f"LAST-MODIFIED:{_utc(now)}"
-    yield f"DTSTART:{_utc(assignment.due - LENGTH)}"
-    yield f"DTEND:{_utc(assignment.due)}"
+    begin, end = _times(assignment)
+    yield f"DTSTART:{_utc(begin)}"
+    yield f"DTEND:{_utc(end)}"
     yield f"SUMMARY:{_escaped(_title(assignment))}"
     yield "END:VEVENT"
 
 
+def _times(assignment: Assignment) -> tuple[datetime, datetime]:
+    """An exam on paper begins at its date."""
+    begin = assignment.due if assignment.rules.on_paper else assignment.due - LENGTH
+    return begin, begin + LENGTH
+
+
 def _title(assignment: Assignment) -> str:
+    if assignment.rules.on_paper:
+        return label(assignment.title)
     return label(_("{assignment} is due: {title}", assignment=assignment.id, title=assignment.title))
 
 

@@ -15,10 +15,10 @@ from bot.commands.common.replies import card, menu_button, saved_card, upload_fi
 from bot.commands.gradebook.course_total import new_in_no_group
 from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import MAY_ASSIGN, Arg, Values
+from bot.core.command import MAY_ASSIGN, Arg, BadValue, Values
 from bot.core.dates import Calendar, date_arg
 from bot.core.errors import BadArgument
-from bot.core.i18n import N_, AnyText, _, ngettext
+from bot.core.i18n import N_, AnyText, _
 from bot.core.messages import FileRef, Reply
 from bot.core.richtext import Text, quote
 from protos.dates import moved_cutoff
@@ -90,6 +90,9 @@ async def preview(chat: Chat, values: Values) -> Reply:
         required=False,
         named=True,
     ),
+    assignment_rules.BEST,
+    assignment_rules.LATE_DAYS,
+    assignment_rules.PAPER,
     Arg(
         "instructions",
         N_("What are the instructions?"),
@@ -177,15 +180,10 @@ def _preview(chat: Chat, content: AssignmentContent, files: Sequence[File | File
     if content.instructions:
         task: list[Text | AnyText] = [quote(content.instructions)]
     else:
-        task = [] if files else [_("No instructions.")]
+        task = [] if files or content.rules.on_paper else [_("No instructions.")]
     return card(
         _("Publish the assignment “{title}”?", title=content.title),
-        ngettext(
-            "{count} point, due {due}",
-            "{count} points, due {due}",
-            content.maximum / 100,
-            due=chat.calendar.due(content.due),
-        ),
+        assignment_rules.points_and_date(content.maximum, content.due, content.rules, chat.calendar),
         *_described(chat, content.rules, content.due),
         *(phrases.file_line(file.name, file.size) for file in files),
         *task,
@@ -209,12 +207,7 @@ async def _published(chat: Chat, receipt: Receipt[Assignment]) -> Reply:
     return saved_card(
         receipt,
         phrases.published(assignment.id, assignment.title),
-        ngettext(
-            "{count} point, due {due}",
-            "{count} points, due {due}",
-            assignment.maximum / 100,
-            due=chat.calendar.due(assignment.due),
-        ),
+        assignment_rules.points_and_date(assignment.maximum, assignment.due, assignment.rules, chat.calendar),
         *_described(chat, assignment.rules, assignment.due),
         *(phrases.file_line(file.name, file.size) for file in assignment.rules.files),
         *await new_in_no_group(chat),
@@ -245,6 +238,12 @@ def _require_consistent(chat: Chat, values: Values) -> None:
         raise _wrong("cutoff", _("must not be before the due date ({due})", due=when))
     if values["min"] is not None and values["late"] is None:
         raise _wrong("late", _("min= requires a late policy"))
+    if values["latedays"] and values["late"] is None:
+        raise _wrong("late", _("late days are spent only where late work has a penalty"))
+    for_handing_in = [name for name in ("cutoff", "attempts", "late", "best") if values[name]]
+    if values["paper"] and (for_handing_in or values["latedays"] is not None):
+        why = _("is not possible for an exam on paper, because nothing is handed in")
+        raise BadValue(f"{next(iter(for_handing_in), 'latedays')}: {why}")
     if values["rubric"] is not None:
         total = sum(line.points for line in values["rubric"])
         if total != values["points"]:
@@ -274,6 +273,9 @@ def _rules(values: Values) -> AssignmentRules:
         attempts_max=values["attempts"] or 0,
         late=None if late is None else replace(late, minimum_percent=values["min"] or 0),
         rubric=values["rubric"] or (),
+        on_paper=bool(values["paper"]),
+        best_attempt=bool(values["best"]),
+        late_days_max=values["latedays"],
     )
 
 

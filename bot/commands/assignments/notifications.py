@@ -8,6 +8,7 @@ from bot.client import (
     Extension,
 )
 from bot.commands.assignments import router
+from bot.commands.assignments.assignment_rules import date_line
 from bot.commands.assignments.differences import describe_change
 from bot.commands.common.notices import of_event, open_item_button
 from bot.commands.common.replies import menu_button
@@ -85,18 +86,21 @@ def due_soon(event: Event, assignment: Assignment, calendar: Calendar) -> Notice
     # The notification may be late, if the user has just signed in again.
     if assignment.submissions or assignment.due <= calendar.now():
         return None
+    if assignment.rules.on_paper:
+        headline = _("{assignment} takes place within a day", assignment=quoted(assignment.title))
+        return _assignment(headline, assignment, calendar)
     if assignment.questions:
         return _quiz(
             _("Quiz {quiz} closes within a day", quiz=quoted(assignment.title)), assignment, calendar
         )
     headline = _("{assignment} is due within a day", assignment=quoted(assignment.title))
-    details = _("You have not handed it in yet.")
+    details = _("It is extra credit.") if assignment.extra_credit else _("You have not handed it in yet.")
     due = _("Due {when}", when=calendar.due(assignment.due))
     return Notice(headline, lines(details, due), Button(_("Hand in"), f"submit:{assignment.id}"))
 
 
 def _assignment(headline: str, assignment: Assignment, calendar: Calendar) -> Notice:
-    due = _("Due {when}", when=calendar.due(assignment.due))
+    due = date_line(assignment, calendar)
     return Notice(headline, lines(_worth(assignment), due), open_item_button("assignments", assignment.id))
 
 

@@ -32,7 +32,7 @@ log = logging.getLogger(__name__)
 EXAMPLE = "/weights Homework 40 drop 1: A1-A4; Exam 60: A5"
 _DROP = "|".join(sorted(words_in_all_languages(N_("drop"))))
 _GROUP = re.compile(
-    rf"(?P<name>.+?)[\s:,]+(?P<weight>\d{{1,3}})(?:[.,](?P<fraction>\d+))?\s*%?"
+    rf"(?P<name>.+?)[\s:,]+(?P<extra>\+\s*)?(?P<weight>\d{{1,3}})(?:[.,](?P<fraction>\d+))?\s*%?"
     rf"(?:,?\s*(?:{_DROP})\s+(?:(?:the\s+)?lowest\s*)?(?P<drop>\d{{0,2}}))?\s*:?\s*(?P<ids>A\d.*)",
     re.IGNORECASE | re.DOTALL,
 )
@@ -41,7 +41,8 @@ _NONE_WORDS = words_in_all_languages(N_("none")) | {"none"}
 
 
 def parse_groups(words: str, existing: Collection[str]) -> list[GradeGroup]:
-    """Reads "Homework 40 drop 1: A1-A4; Exam 60: A5". `existing`: assignment ids. Raises BadValue."""
+    """Reads "Homework 40 drop 1: A1-A4; Exam 60: A5; Bonus +3: A6". `existing`: assignment ids. Raises
+    BadValue."""
     return [_group(each.strip(), existing) for each in re.split(r"[;\n]", words) if each.strip()]
 
 
@@ -64,7 +65,7 @@ def _group(words: str, existing: Collection[str]) -> GradeGroup:
     drop = 0 if found["drop"] is None else int(found["drop"] or 1)
     exact = Decimal(f"{found['weight']}.{found['fraction'] or 0}")
     weight, hundredths = divmod(round(100 * exact), 100)
-    return GradeGroup(found["name"], weight, tuple(ids), drop, hundredths)
+    return GradeGroup(found["name"], weight, tuple(ids), drop, hundredths, extra_credit=bool(found["extra"]))
 
 
 def total_lines(total: CourseTotal) -> list[str]:
@@ -73,7 +74,7 @@ def total_lines(total: CourseTotal) -> list[str]:
         return [_("Course total: no grades yet")]
     counted = [group for group in total.groups if group.maximum]
     return [
-        _("Course total: {percent}", percent=total_percent(total)),
+        _("Course total: {percent}", percent=total_and_letter(total)),
         *map(_group_line, total.groups),
         _("Formula: {formula} = {percent}", formula=_formula(counted), percent=total_percent(total)),
     ]
@@ -86,6 +87,11 @@ def total_percent(total: CourseTotal) -> str:
     return exact_percent(total.percent_hundredths)
 
 
+def total_and_letter(total: CourseTotal) -> str:
+    """ "83.5% (B)"."""
+    return f"{total_percent(total)} ({total.letter})" if total.letter else total_percent(total)
+
+
 def exact_percent(hundredths: int) -> str:
     return percentage(phrases.format_points(hundredths))
 
@@ -95,8 +101,13 @@ def _weight(group: GradeGroup | GroupTotal) -> int:
     return 100 * group.weight + group.weight_hundredths
 
 
+def _weight_text(group: GradeGroup | GroupTotal) -> str:
+    weight = exact_percent(_weight(group))
+    return _("extra credit, up to {percent}", percent=weight) if group.extra_credit else weight
+
+
 def _group_line(group: GroupTotal) -> str:
-    values = {"group": group.name, "weight": exact_percent(_weight(group))}
+    values = {"group": group.name, "weight": _weight_text(group)}
     if not group.maximum:
         return _("{group} ({weight}): no grades yet", **values)
     values |= {
@@ -113,7 +124,18 @@ def _group_line(group: GroupTotal) -> str:
 
 
 def _formula(groups: Sequence[GroupTotal]) -> str:
-    """ "(40 × 45/60 + 60 × 18/20) / 100"."""
+    """ "(40 × 45/60 + 60 × 18/20) / 100 + 3% × 5/10"."""
+    on_top = (
+        f"{exact_percent(_weight(group))} × "
+        f"{phrases.format_points(min(group.score_hundredths, group.maximum))}"
+        f"/{phrases.format_points(group.maximum)}"
+        for group in groups
+        if group.extra_credit and group.score_hundredths
+    )
+    return " + ".join([_weighted_mean([group for group in groups if not group.extra_credit]), *on_top])
+
+
+def _weighted_mean(groups: Sequence[GroupTotal]) -> str:
     shares = [
         f"{phrases.format_points(group.score_hundredths)}/{phrases.format_points(group.maximum)}"
         for group in groups
@@ -130,7 +152,7 @@ def group_lines(groups: Iterable[GradeGroup]) -> list[str]:
     for group in groups:
         values = {
             "group": group.name,
-            "weight": exact_percent(_weight(group)),
+            "weight": _weight_text(group),
             "assignments": ", ".join(group.assignment_ids) or "–",
         }
         if group.drop_lowest:
@@ -196,7 +218,10 @@ async def preview(chat: Chat, values: Values) -> Card | None:
     MAY_ASSIGN,
     Arg(
         "groups",
-        N_("Which groups of assignments, with weights that add up to 100? “none” removes the course total."),
+        N_(
+            "Which groups of assignments, with weights that add up to 100? "
+            "A weight such as +3 is extra credit. “none” removes the course total."
+        ),
         parse=arguments.bounded(QUESTION_CHARACTERS_MAX),
         required=False,
         rest=True,

@@ -66,10 +66,16 @@ class Change:
     """The student's newest submission; empty if there is none."""
     known: Collection[str]
     """All submissions of the student for the assignment."""
+    any_attempt: bool
+    """The best attempt counts, so each can be graded."""
 
     def skip_reason(self, submission: str) -> Problem | None:
         """The reason to skip the row: the student has a newer attempt than `submission`."""
-        if submission == self.newest or (self.found.submission and submission not in self.known):
+        if (
+            self.any_attempt
+            or submission == self.newest
+            or (self.found.submission and submission not in self.known)
+        ):
             return None
         return Problem(
             self.found.line,
@@ -91,6 +97,7 @@ async def find_changes(lms: LmsClient, found: Sequence[FoundGrade], book: Gradeb
         for each in await lms.submissions_of(assignment_id, students):
             attempts.setdefault((assignment_id, each.student), []).append(each.id)
     changes = []
+    best = {each.id for each in book.assignments if each.rules.best_attempt}
     for place, grade in differing:
         current = book.grade_for(grade.student, grade.assignment_id)
         # Without an attempt, the current grade is for work that was not handed in here.
@@ -105,7 +112,7 @@ async def find_changes(lms: LmsClient, found: Sequence[FoundGrade], book: Gradeb
             before is None or not _is_same_feedback(grade.feedback, before.feedback)
         )
         chosen = SelectedGrade(place, meant, version, with_feedback)
-        changes.append(Change(grade, chosen, before, submission, known))
+        changes.append(Change(grade, chosen, before, submission, known, grade.assignment_id in best))
     return changes
 
 

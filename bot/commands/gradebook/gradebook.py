@@ -14,7 +14,7 @@ from bot.commands.common.people import all_users
 from bot.commands.common.replies import PAGE, ListPage, all_pages, button, card, menu_button, read_page
 from bot.commands.common.sections import SECTION, by_section
 from bot.commands.gradebook import router
-from bot.commands.gradebook.course_total import not_counted, total_percent
+from bot.commands.gradebook.course_total import not_counted, total_and_letter
 from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import STAFF, Arg, BadValue, Values
@@ -29,7 +29,9 @@ CANVAS_EXCUSED = "EX"
 """Canvas uses these names in every language. "Points Possible" marks the row with the maximum points."""
 CANVAS_TOTAL = "Current Score"
 """In percent. Canvas calculates this column itself and ignores it in imports."""
+CANVAS_LETTER = "Current Grade"
 TOTAL_COLUMN = "course_total"
+LETTER_COLUMN = "letter"
 
 _STUDENT_COLUMNS = ("username", "name", "sis_id")
 GRADE_COLUMNS = (
@@ -67,13 +69,17 @@ class Gradebook:
     """Sorted by user name, without disabled ones."""
     assignments: Sequence[Assignment]
     grades: Mapping[Place, Grade]
-    """The grade of the newest graded attempt, drafts included."""
+    """The grade of the attempt that counts, drafts included."""
     attempts: Mapping[str, Grade] = field(default_factory=dict)
     """All grades, by submission id."""
     disabled: Mapping[str, User] = field(default_factory=dict)
     """Disabled students by user name. They can still be in exported files."""
     totals: Mapping[str, CourseTotal] = field(default_factory=dict)
     """By user name, with drafts. Empty if the course total is not defined."""
+
+    @property
+    def has_letters(self) -> bool:
+        return any(total.letter for total in self.totals.values())
 
     def grade_for(self, student: str, assignment_id: str, submission: str = "") -> Grade | None:
         """The student's grade for `submission`, or by default the one that counts."""
@@ -108,7 +114,7 @@ def empty_gradebook(users: Iterable[User], assignments: Sequence[Assignment]) ->
 
 def with_grades(book: Gradebook, found: Sequence[Grade]) -> Gradebook:
     """`found` is sorted by submission: a later attempt overwrites an earlier one."""
-    grades = {(grade.student, grade.assignment_id): grade for grade in found}
+    grades = {(grade.student, grade.assignment_id): grade for grade in found if not grade.outdone}
     return replace(book, grades=grades, attempts={grade.id: grade for grade in found})
 
 
@@ -124,7 +130,7 @@ def without_withdrawn(book: Gradebook) -> Gradebook:
 def canvas_rows(book: Gradebook) -> list[list[str]]:
     titles = [f"{each.title} ({each.id})" for each in book.assignments]
     possible = [phrases.plain_points(each.maximum) for each in book.assignments]
-    last = [CANVAS_TOTAL] if book.totals else []
+    last = _total_columns(book, CANVAS_TOTAL, CANVAS_LETTER)
     rows = [
         [*CANVAS_COLUMNS, *titles, *last],
         [f"    {POINTS_POSSIBLE}", "", "", "", "", *possible, *("" for _name in last)],
@@ -134,7 +140,7 @@ def canvas_rows(book: Gradebook) -> list[list[str]]:
             _canvas_score(book.grades.get((student.username, assignment.id)))
             for assignment in book.assignments
         ]
-        totals = [_plain_total(book, student.username)] if book.totals else []
+        totals = _total_cells(book, student.username)
         person = (student.display_name, "", student.sourced_id, student.username, ", ".join(student.sections))
         rows.append([*person, *scores, *totals])
     return rows
@@ -143,10 +149,10 @@ def canvas_rows(book: Gradebook) -> list[list[str]]:
 def workbook_rows(book: Gradebook) -> list[list[str | float]]:
     """As `canvas_rows`, with numbers that spreadsheets can calculate with."""
     head, *rows = canvas_rows(book)
-    about_student = len(CANVAS_COLUMNS)
+    first, end = len(CANVAS_COLUMNS), len(head) - book.has_letters
     return [
         [*head],
-        *([*row[:about_student], *map(_number_or_text, row[about_student:])] for row in rows),
+        *([*row[:first], *map(_number_or_text, row[first:end]), *row[end:]] for row in rows),
     ]
 
 
@@ -155,15 +161,25 @@ def _number_or_text(cell: str) -> str | float:
 
 
 def long_rows(book: Gradebook) -> list[list[str]]:
-    rows = [[*LONG_COLUMNS, TOTAL_COLUMN] if book.totals else list(LONG_COLUMNS)]
+    rows = [[*LONG_COLUMNS, *_total_columns(book, TOTAL_COLUMN, LETTER_COLUMN)]]
     for student in book.students:
         for assignment in book.assignments:
             grade = book.grades.get((student.username, assignment.id))
             if grade is not None:
-                totals = [_plain_total(book, student.username)] if book.totals else []
+                totals = _total_cells(book, student.username)
                 person = (student.username, student.display_name, student.sourced_id)
                 rows.append([*person, *grade_cells(grade), *totals])
     return rows
+
+
+def _total_columns(book: Gradebook, total: str, letter: str) -> list[str]:
+    """Those of the two that the course has."""
+    return [*([total] if book.totals else []), *([letter] if book.has_letters else [])]
+
+
+def _total_cells(book: Gradebook, student: str) -> list[str]:
+    letter = book.totals[student].letter if student in book.totals else ""
+    return _total_columns(book, _plain_total(book, student), letter)
 
 
 def _plain_total(book: Gradebook, student: str) -> str:
@@ -249,7 +265,7 @@ async def _in_the_chat(chat: Chat, page: int | None) -> Reply:
     grades = await asyncio.gather(*(_grades_of(chat, each.student) for each in shown.items))
     totals = {each.student: each.draft_total for each in shown.items if each.draft_total is not None}
     # Sorted by submission: a later attempt overwrites an earlier one.
-    places = {(each.student, each.assignment_id): each for own in grades for each in own}
+    places = {(each.student, each.assignment_id): each for own in grades for each in own if not each.outdone}
     weights = await chat.lms.grade_weights() if totals else None
     book = without_withdrawn(Gradebook((), assignments, places, totals=totals))
     return await _chat_card(book, shown, weights)
@@ -369,7 +385,7 @@ def _cell(grade: Grade | None) -> Cell:
 
 def _total(book: Gradebook, student: str) -> str:
     if book.totals:
-        return total_percent(book.totals[student]) if student in book.totals else _NONE
+        return total_and_letter(book.totals[student]) if student in book.totals else _NONE
     earned, most = book.total_hundredths(student)
     if not earned and not most:
         return _NONE

@@ -19,7 +19,7 @@ from bot.commands.common.people import (
 from bot.commands.common.replies import PAGE, button, card, menu_button, read_page
 from bot.commands.common.sections import SECTION, by_section
 from bot.commands.gradebook import router
-from bot.commands.gradebook.course_total import total_lines, total_percent
+from bot.commands.gradebook.course_total import total_and_letter, total_lines
 from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import STAFF, STUDENTS, Values
@@ -189,7 +189,7 @@ def _student_line(progress: Progress) -> str:
             read=read,
             handed_in=handed_in,
             points=points,
-            percent=total_percent(progress.total),
+            percent=total_and_letter(progress.total),
         )
     return _(
         "{student}: read {read}, handed in {handed_in}, {points} points",

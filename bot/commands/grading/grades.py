@@ -26,6 +26,7 @@ from bot.commands.common.sections import SECTION, by_section
 from bot.commands.gradebook.course_total import total_lines
 from bot.commands.grading import router
 from bot.commands.routing import Chat
+from bot.commands.syllabus.late_day_lines import taken
 from bot.core import phrases
 from bot.core.command import STAFF, STUDENTS, Arg, BadValue, Choice, Values
 from bot.core.errors import BadArgument
@@ -67,8 +68,8 @@ REGRADE_ID = arguments.item_id("R")
 )
 async def list_grades(chat: Chat, values: Values) -> Reply:
     grades = await all_pages(lambda page: chat.lms.grades(page=page))
-    # Sorted by attempt: the newest graded one overwrites the others.
-    newest = {grade.assignment_id: grade for grade in grades}
+    # Sorted by attempt: the newest graded one overwrites the others, unless a better one counts.
+    newest = {grade.assignment_id: grade for grade in grades if not grade.outdone}
     wanted = values["assignment"]
     if wanted:
         if wanted not in newest:
@@ -99,6 +100,8 @@ async def _one_grade(chat: Chat, grade: Grade) -> Reply:
     files = await attached_files(chat, grade.id, grade.files)
     return card(
         (f"{grade.assignment_id}: {grade.assignment_title}, {grade_points(grade)} ({grade.id})"),
+        *taken(grade.late_days),
+        *([_("The best attempt counts")] if assignment.rules.best_attempt else []),
         *grade_details(grade, assignment.rules.rubric),
         _(
             "Graded by {grader}, {when}",

@@ -48,6 +48,8 @@ async def team_grades(chat: Chat, submission_id: str) -> list[MemberGrade]:
     members = [member.username for member in submission.team]
     # Without disabled users.
     newest = await newest_attempts(chat.lms, submission.assignment_id, members)
+    if (await chat.lms.assignment(submission.assignment_id)).rules.best_attempt:
+        newest = {}  # no attempt replaces another
     return [
         MemberGrade(
             member,

@@ -15,6 +15,7 @@ from bot.client import (
     Receipt,
     quiz_change,
 )
+from bot.commands.assignments.assignment_rules import BEST
 from bot.commands.assignments.assignments import (
     ASSIGNMENT,
     find_assignment,
@@ -114,6 +115,7 @@ def _checked_text(words: str) -> str:
         required=False,
         named=True,
     ),
+    BEST,
     Arg(
         "practice",
         N_("Show the right answer after each question? Then attempts are unlimited by default."),
@@ -139,7 +141,12 @@ async def create(chat: Chat, values: Values) -> Reply:
         values["title"],
         "",
         values["closes"],
-        AssignmentRules(opens=values["opens"], cutoff=values["closes"], attempts_max=_attempts(values)),
+        AssignmentRules(
+            opens=values["opens"],
+            cutoff=values["closes"],
+            attempts_max=_attempts(values),
+            best_attempt=bool(values["best"]),
+        ),
         questions,
         practice=bool(values["practice"]),
     )
@@ -258,6 +265,7 @@ def _described(chat: Chat, questions: Sequence[QuizQuestion], values: Values) ->
         ngettext("{count} attempt", "{count} attempts", attempts)
         if attempts
         else _("Any number of attempts"),
+        *([_("The best attempt counts")] if values["best"] else []),
         right_answers,
     ]
 

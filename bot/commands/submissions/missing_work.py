@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from bot.client import Assignment, ImportedGrade, LmsError
+from bot.commands.assignments.assignment_rules import refusal
 from bot.commands.assignments.assignments import (
     ASSIGNMENT,
     active_extensions,
@@ -39,6 +40,8 @@ _ARE_DRAFTS = N_("These grades are drafts: students see them after you release t
 @by_section("outstanding")
 async def list_outstanding(chat: Chat, values: Values) -> Reply:
     assignment = await find_assignment(chat, values["assignment"])
+    if assignment.rules.on_paper:
+        return card(refusal(assignment, chat.calendar), buttons=[button(_("Gradebook"), "gradebook")])
     label = phrases.item_label(assignment.id, assignment.title)
     names, extended = await _missing(chat, assignment)
     submissions = menu_button("submissions", assignment.id)
@@ -84,7 +87,12 @@ async def preview(chat: Chat, values: Values) -> Card:
             len(students),
             assignment=phrases.item_label(assignment.id, assignment.title),
         ),
-        _("Handed in nothing: {students}", students=", ".join(shown)),
+        _(
+            "It was on paper. Enter the grades of all who took part first. Without a grade: {students}",
+            students=", ".join(shown),
+        )
+        if assignment.rules.on_paper
+        else _("Handed in nothing: {students}", students=", ".join(shown)),
         *phrases.and_more(len(students) - STUDENTS_SHOWN),
         *_still_with_time([names[student] for student in names if student in extended]),
         _ARE_DRAFTS,

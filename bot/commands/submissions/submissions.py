@@ -26,6 +26,7 @@ from bot.commands.grading.grades import grade_details, grade_points
 from bot.commands.routing import Chat
 from bot.commands.submissions import router, sent_earlier
 from bot.commands.submissions.submission_drafts import describe_drafts
+from bot.commands.syllabus.late_day_lines import taken
 from bot.commands.teams.teams import member_names
 from bot.core import phrases
 from bot.core.command import (
@@ -194,6 +195,7 @@ async def _open(chat: Chat, submission_id: str) -> Reply:
     return card(
         submission_headline(submission, instructor),
         when_handed_in(submission, chat.calendar),
+        *([] if submission.held else taken(submission.late_days)),
         *await _lateness(chat, submission, assignment),
         *sent_earlier.details(submission, chat.calendar),
         *(phrases.file_line(file.name, file.size) for file in submission.files),
@@ -235,7 +237,9 @@ async def _lateness(chat: Chat, submission: Submission, assignment: Assignment) 
     if chat.role is Role.INSTRUCTOR:
         extensions = await active_extensions(chat, assignment)
         due = extensions[submission.student].due if submission.student in extensions else due
-    how_late = assignment_rules.explain_penalty(assignment.rules.late, submission.submitted_at - due)
+    how_late = assignment_rules.explain_penalty(
+        assignment.rules.late, submission.submitted_at - due, submission.late_days
+    )
     return [
         _(
             "{how_late}: up to {percent} of the points off",

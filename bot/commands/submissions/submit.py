@@ -18,6 +18,7 @@ from bot.commands.submissions import router, sent_earlier
 from bot.commands.submissions.photos import describe_files, upload_work
 from bot.commands.submissions.submission_drafts import first_sent
 from bot.commands.submissions.submissions import grade_of, receipt_line, when_handed_in
+from bot.commands.syllabus.late_day_lines import left_line, taken
 from bot.commands.teams.teams import member_names, own_teams
 from bot.core import phrases
 from bot.core.command import (
@@ -39,8 +40,9 @@ from protos.limits import TEXT_CHARACTERS_MAX
 SHOWN_CHARACTERS = 2_000
 
 IN_TIME = "timely"
-"""The first word of the basis of a card for work in time. For late work it is the penalty in percent, or
-empty if the node does not tell it. The user names of the team's members follow."""
+"""The first word of the basis of a card for work in time. For late work it is the penalty in percent and
+the late days, as in "10+2", or empty if the node does not tell them. The user names of the team's members
+follow."""
 
 _CLOSED_REASONS = frozenset({"NOT_OPEN", "CLOSED", "ATTEMPTS_USED"})
 """Errors whose dates are in UTC."""
@@ -119,6 +121,11 @@ async def replaced_attempt(chat: Chat, earlier: Sequence[Submission], assignment
     ]
 
 
+def _best_counts(assignment: Assignment) -> list[str]:
+    has_rival = assignment.rules.best_attempt and assignment.submissions
+    return [_("The best attempt counts, so this one cannot lower your grade.")] if has_rival else []
+
+
 async def preview(chat: Chat, values: Values) -> Card:
     """The basis is the late penalty, and who gets the work. If the penalty has increased or the team has
     changed on confirmation, a new card is shown."""
@@ -148,13 +155,14 @@ async def preview(chat: Chat, values: Values) -> Card:
         headline,
         *(_for_team(team) if team else _invitations(teams)),
         *_due(chat, assignment, lateness, now),
+        *await _late_days(chat, assignment.id, lateness.late_days),
         *([advice] if advice else []),
-        *await replaced_attempt(chat, earlier, assignment.id),
+        *(_best_counts(assignment) or await replaced_attempt(chat, earlier, assignment.id)),
         *content,
     )
     shown = replace(shown, brief=card(headline, *content).text)
     members = [] if team is None else [each.username for each in team.joined if not each.closed]
-    penalty = "" if assignment.lateness is None else str(lateness.percent)
+    penalty = "" if assignment.lateness is None else f"{lateness.percent}+{lateness.late_days}"
     return Card(shown, " ".join([penalty if lateness.late else IN_TIME, *members]))
 
 
@@ -232,6 +240,7 @@ async def submit(chat: Chat, values: Values) -> Reply:
         _receipt_headline(submission, await _label(chat, submission.assignment_id)),
         *([_("For {names}", names=member_names(submission.team))] if submission.team else []),
         when_handed_in(submission, chat.calendar),
+        *([] if submission.held else taken(submission.late_days)),
         *(
             [
                 _(
@@ -273,7 +282,9 @@ def _due(chat: Chat, assignment: Assignment, lateness: Lateness, now: datetime) 
     """The due date, and the late penalty after it."""
     lines = [_due_or_late(chat.calendar.due(assignment.due), lateness.late)]
     if lateness.percent and assignment.rules.late:
-        how_late = assignment_rules.explain_penalty(assignment.rules.late, now - assignment.due)
+        how_late = assignment_rules.explain_penalty(
+            assignment.rules.late, now - assignment.due, lateness.late_days
+        )
         lines.append(
             _(
                 "{how_late}: up to {points} of {points_max} points off ({percent})",
@@ -284,6 +295,16 @@ def _due(chat: Chat, assignment: Assignment, lateness: Lateness, now: datetime) 
             )
         )
     return lines
+
+
+async def _late_days(chat: Chat, assignment_id: str, needed: int) -> list[str]:
+    """The days that the work takes, and those that remain. Earlier attempts may have taken some of them."""
+    own = next(iter((await chat.lms.late_days()).items), None) if needed else None
+    if own is None:
+        return []
+    before = sum(each.days for each in own.spent if each.assignment_id == assignment_id)
+    after = replace(own, left=own.left - max(0, needed - before))
+    return [*taken(needed), _("Afterwards: {days}", days=left_line(after))]
 
 
 async def _open_assignment(chat: Chat, assignment_id: str) -> Assignment:
@@ -355,7 +376,7 @@ def _shown_lateness(basis: str) -> Lateness | None:
     """The late penalty that the card has shown; None if it has shown none."""
     if not basis:
         return None
-    return Lateness(False, 0) if basis == IN_TIME else Lateness(True, int(basis))
+    return Lateness(False, 0) if basis == IN_TIME else Lateness(True, *map(int, basis.split("+")))
 
 
 def _hand_in_card(assignment_id: str, title: str, attempt: int, attempts_max: int) -> str:

@@ -9,10 +9,10 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
-from itertools import islice, product
+from itertools import chain, islice, product
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignment_versions import rubrics_of
@@ -118,7 +118,7 @@ class LogisticsAnswers:
     def answer(self, question: str, query_id: str = "") -> lms.Answer | None:
         """None if the question is about something else or has no answer here. The FAQ entry of the question
         itself, `query_id`, is not used."""
-        asked = parse_question(question, self._candidates, _in_materials)
+        asked = parse_question(question, self._candidates, _in_materials) or self._exam_date(question)
         statements = [each for each in self._statements if each.id != query_id]
         if asked is None:
             return _answer([_cited(quote) for quote in find_announced(question, statements)])
@@ -141,7 +141,9 @@ class LogisticsAnswers:
         ]
         asked = replace(asked, assignments=tuple(each.assignment.number for each in found))
         changes = (_cited(quote) for each in statements for quote in self._changes(asked, each))
-        return _answer([*given, *islice(changes, CHANGES_MAX)])
+        is_exam = any(each.assignment.on_paper for each in found)
+        announced = map(_cited, find_announced(question, statements) if is_exam else ())
+        return _answer([*given, *islice(chain(changes, announced), CHANGES_MAX)])
 
     def refresh(self, item: lms.Item) -> None:
         """Recomputes a logistics answer. One that found no assignment keeps its text."""
@@ -157,6 +159,17 @@ class LogisticsAnswers:
                 del answer.citations[:]
                 answer.outdated = lms.OUTDATED_UNSPECIFIED
                 answer.MergeFrom(current)
+
+    def _exam_date(self, question: str) -> AssignmentQuestion | None:
+        """For "When is the midterm?", if that is an exam on paper. Its date is no deadline."""
+        asked = question.lower()
+        if not _ASKS_WHEN.search(asked) or _ASKS_WHERE.search(asked):
+            return None
+        subject = {stem(word) for word in keywords(asked) if word not in _SMALL_TALK}
+        named = subject - stems("exam examination test prüfung klausur") or subject
+        exams = (each.assignment for each in self._facts if each.assignment.on_paper)
+        numbers = tuple(row.number for row in exams if named and named <= stems(row.title))
+        return AssignmentQuestion((Fact.DUE,), numbers) if numbers else None
 
     def _meant(self, asked: AssignmentQuestion) -> list[AssignmentFacts]:
         """The named assignments, or those that are due next, or those that will open."""
@@ -336,9 +349,9 @@ class AssignmentFacts:
         }
         return optional.get(fact, True) or (row.on_paper and fact is not Fact.RUBRIC)
 
-    def sentences(self, facts: Iterable[Fact]) -> list[lms.Text]:
-        """Before the assignment opens, only the opening time."""
-        if not self.has_opened:
+    def sentences(self, facts: Sequence[Fact]) -> list[lms.Text]:
+        """Before the assignment opens, only the opening time, or the date of an exam."""
+        if not self.has_opened and not (self.assignment.on_paper and set(facts) == {Fact.DUE}):
             return [translatable("OPENS", when=utc(self.assignment.opens_ms or 0))]
         by_fact = {
             Fact.OPEN: self._open,
@@ -353,7 +366,7 @@ class AssignmentFacts:
         found = [sentence for fact in facts for sentence in by_fact[fact]()]
         return list({sentence.english: sentence for sentence in found}.values())
 
-    def text(self, facts: Iterable[Fact]) -> str:
+    def text(self, facts: Sequence[Fact]) -> str:
         """One sentence a line, the first with the title."""
         lines = "\n".join(sentence.english for sentence in self.sentences(facts))
         return f"“{self.assignment.title}”{lines.removeprefix('It')}"

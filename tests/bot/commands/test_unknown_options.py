@@ -23,7 +23,7 @@ DOUBTFUL = {
     "/announce Lab moves. on=mon 9:00 Pin=yes": ["on=mon 9:00", "Pin=yes"],
     "/announce --fällig=“Mo 9:00” Lab moves.": ["--fällig=“Mo 9:00”"],
     "/announce Lab moves. pin=yes\nBring a laptop.": ["pin=yes"],
-    "/newassignment Essay 10 +7d latedays=3 Write.": ["latedays=3"],
+    "/newassignment Essay 10 +7d gracetime=3 Write.": ["gracetime=3"],
     "/newassignment Essay 10 +7d Write. atempts=2 Good luck!": ["atempts=2"],
     "/newassignment Essay 10 +7d Write. attempts=2 Good luck!": ["attempts=2"],
     "/newassignment teams=2 10 +7d": ["teams=2"],
@@ -90,7 +90,7 @@ async def test_nothing_is_sent_until_the_instructor_has_decided(grace: Chatting,
     assert [each.text for each in sent] == ['on="mon 9:00" Lab moves.']
 
 
-@pytest.mark.parametrize("rest", ["latedays=3 attempts=2 Write it.", "Write it. attempts=2 latedays=3"])
+@pytest.mark.parametrize("rest", ["gracetime=3 attempts=2 Write it.", "Write it. attempts=2 gracetime=3"])
 async def test_options_next_to_one_that_is_left_out_apply(
     grace: Chatting, client: LmsClient, rest: str
 ) -> None:

@@ -31,6 +31,9 @@ VALUES = {
     "rubric": "clarity:8,proof:12",
     "opens": "-1d",
     "attempts": "2",
+    "best": "yes",
+    "latedays": "0",
+    "paper": "yes",
 }
 
 

@@ -1,0 +1,94 @@
+"""/behind: students with missing work, a low total, or no sign of life."""
+
+from __future__ import annotations
+
+from bot.client import Behind
+from bot.commands.assignments import assignment_rules
+from bot.commands.common import arguments
+from bot.commands.common.replies import PAGE, all_pages, button, card, paginate
+from bot.commands.common.sections import SECTION, by_section
+from bot.commands.gradebook.course_total import exact_percent
+from bot.commands.routing import Chat
+from bot.commands.syllabus import router
+from bot.core import phrases
+from bot.core.command import STAFF, Arg, Values
+from bot.core.i18n import N_, _, ngettext, percentage
+from bot.core.messages import Reply
+from protos.limits import LOW_TOTAL_PERCENT, QUIET_DAYS
+
+TITLES_SHOWN = 3
+QUIET_DAYS_MAX = 365
+
+
+@router.command(
+    "behind",
+    N_("list the students who are falling behind"),
+    "/behind below=70 quiet=10",
+    STAFF,
+    SECTION,
+    Arg(
+        "below",
+        N_("Below which percentage is a total low? 60 by default."),
+        parse=assignment_rules.percent,
+        required=False,
+        named=True,
+    ),
+    Arg(
+        "quiet",
+        N_("How many days without a sign of life are too many? 14 by default."),
+        parse=arguments.whole_number(1, QUIET_DAYS_MAX),
+        required=False,
+        named=True,
+    ),
+    PAGE,
+    aside=True,
+)
+@by_section("behind")
+async def list_behind(chat: Chat, values: Values) -> Reply:
+    below = LOW_TOTAL_PERCENT if values["below"] is None else values["below"]
+    quiet = values["quiet"] or QUIET_DAYS
+    found = await all_pages(lambda page: chat.lms.behind(below, quiet, page=page))
+    rule = ngettext(
+        "Looked for missing work, a total below {percent} with drafts, "
+        "and {count} day without a sign of life.",
+        "Looked for missing work, a total below {percent} with drafts, "
+        "and {count} days without a sign of life.",
+        quiet,
+        percent=percentage(below),
+    )
+    if not found:
+        return card(_("Nobody is falling behind."), rule, buttons=[button(_("Gradebook"), "gradebook")])
+    options = [f"{name}={values[name]}" for name in ("below", "quiet") if values[name] is not None]
+    shown = paginate(sorted(found, key=_urgency), values["page"], "behind", *options)
+    return card(
+        ngettext(
+            "{count} student may be falling behind", "{count} students may be falling behind", len(found)
+        ),
+        *(_line(chat, each) for each in shown.items),
+        *shown.place,
+        rule,
+        buttons=[button(each.student_name, "progress", each.student) for each in shown.items],
+        pager=shown.pager,
+    )
+
+
+def _urgency(behind: Behind) -> tuple[int, int, int]:
+    """Those with the most reasons first."""
+    reasons = bool(behind.missing) + behind.low + behind.quiet
+    return -reasons, -len(behind.missing), behind.percent_hundredths or 0
+
+
+def _line(chat: Chat, behind: Behind) -> str:
+    reasons = []
+    if behind.missing:
+        titles = map(phrases.quoted, behind.missing[:TITLES_SHOWN])
+        named = ", ".join([*titles, *phrases.and_more(len(behind.missing) - TITLES_SHOWN)])
+        reasons.append(_("missing {assignments}", assignments=named))
+    if behind.low:
+        reasons.append(_("total {percent}", percent=exact_percent(behind.percent_hundredths or 0)))
+    if behind.quiet and behind.active_at is None:
+        reasons.append(_("no sign of life yet"))
+    elif behind.quiet and behind.active_at is not None:
+        days = (chat.calendar.now() - behind.active_at).days
+        reasons.append(ngettext("no sign of life for {count} day", "no sign of life for {count} days", days))
+    return f"{phrases.name_and_username(behind.student_name, behind.student)}: {'; '.join(reasons)}"

@@ -1,0 +1,51 @@
+"""Free late days, as lines for cards and notifications."""
+
+from __future__ import annotations
+
+from bot.client import Assignment, LateDayBudget, LateDays
+from bot.core.i18n import _, ngettext
+
+
+def budget_lines(budget: LateDayBudget) -> list[str]:
+    days = ngettext("{count} free late day for the term", "{count} free late days for the term", budget.days)
+    if budget.per_assignment:
+        days = _("{days}, at most {count} for one assignment", days=days, count=budget.per_assignment)
+    return [
+        days,
+        _("Late work spends them by itself, one for every day started. The late penalty begins after them."),
+        _("They do not move a cut-off."),
+    ]
+
+
+def left_line(days: LateDays) -> str:
+    return ngettext(
+        "{left} of {count} free late day left",
+        "{left} of {count} free late days left",
+        days.days,
+        left=days.left,
+    )
+
+
+def taken(days: int) -> list[str]:
+    """For work that is late."""
+    return (
+        [ngettext("It takes {count} free late day.", "It takes {count} free late days.", days)]
+        if days
+        else []
+    )
+
+
+def usable(assignment: Assignment) -> list[str]:
+    """For the student's card of an assignment."""
+    days = assignment.late_days_usable
+    if days is None:
+        return []
+    if not days:
+        return [_("You have no free late days left for it.")]
+    return [
+        ngettext(
+            "You can spend {count} free late day on it.",
+            "You can spend up to {count} free late days on it.",
+            days,
+        )
+    ]

@@ -1,0 +1,198 @@
+"""/latedays: the budget of free late days, and who has spent them on what."""
+
+from __future__ import annotations
+
+from bot.client import ChangedRules, LateDayBudget, LateDays, Receipt
+from bot.commands.assignments.change_assignment import describe_effects
+from bot.commands.common import arguments
+from bot.commands.common.people import (
+    STUDENT,
+    find_student,
+    require_instructor,
+    student_names,
+    unknown_student,
+)
+from bot.commands.common.replies import PAGE, all_pages, card, menu_button, paginate, saved_card
+from bot.commands.common.sections import SECTION, by_section
+from bot.commands.routing import Chat
+from bot.commands.syllabus import router
+from bot.commands.syllabus.late_day_lines import budget_lines, left_line
+from bot.core import phrases
+from bot.core.command import STAFF, STUDENTS, Arg, BadValue, Values
+from bot.core.i18n import N_, _, ngettext
+from bot.core.messages import Reply, Role
+from protos.limits import LATE_DAYS_MAX
+
+EXAMPLE = "/latedays 5 max=2"
+STUDENTS_SHOWN = 20
+TITLES_SHOWN = 10
+_DAYS = arguments.whole_number(0, LATE_DAYS_MAX)
+
+
+async def preview(chat: Chat, values: Values) -> Reply | None:
+    if not _is_change(values):
+        return None
+    if chat.role is Role.STUDENT:
+        raise BadValue(_("Only instructors can change this. {command} shows it.", command="/latedays"))
+    if values[SECTION.name] is not None:
+        raise BadValue(_("All sections have the same late days. section= only limits the list."))
+    if values["student"]:
+        return await _preview_extra(chat, values)
+    changed = (await _set(chat, values)).item
+    budget = changed.rules.late_days
+    return card(
+        _("Give every student free late days?") if budget.days else _("Remove the free late days?"),
+        *([*budget_lines(budget), *await _without_penalty(chat)] if budget.days else []),
+        *describe_effects(changed.effects),
+        *([_("The students are notified.")] if changed.effects.notified else []),
+    )
+
+
+@router.command(
+    "latedays",
+    N_("show or set the free late days"),
+    EXAMPLE,
+    STUDENTS | STAFF,
+    Arg(
+        "days",
+        N_("How many free late days does each student have? With a student: how many more?"),
+        parse=_DAYS,
+        required=False,
+    ),
+    Arg(
+        "max",
+        N_("How many can be spent on one assignment? 0 means all."),
+        parse=_DAYS,
+        required=False,
+        named=True,
+    ),
+    SECTION,
+    PAGE,
+    STUDENT,
+    confirm=preview,
+    confirms=N_("Asks for confirmation before it changes the definition."),
+    label=N_("Late days"),
+)
+async def late_days(chat: Chat, values: Values) -> Reply:
+    if not _is_change(values):
+        return await _show(chat, values)
+    buttons = [menu_button("latedays")]
+    if values["student"]:
+        granted = await chat.lms.grant_late_days(
+            chat.request_id, await _student(chat, values), values["days"]
+        )
+        return saved_card(granted, _name(granted.item), *_balance(granted.item), buttons=buttons)
+    receipt = await _set(chat, values)
+    budget = receipt.item.rules.late_days
+    return saved_card(
+        receipt,
+        budget_lines(budget)[0] if budget.days else _("Removed the free late days"),
+        *describe_effects(receipt.item.effects),
+        buttons=buttons,
+    )
+
+
+def _is_change(values: Values) -> bool:
+    return values["days"] is not None or values["max"] is not None
+
+
+async def _set(chat: Chat, values: Values) -> Receipt[ChangedRules]:
+    """What is not given stays."""
+    current = (await chat.lms.course_rules()).late_days
+    if values["days"] is None and not current.days:
+        raise BadValue(
+            f"{_('No free late days are set for this course.')} {_('Example: {example}', example=EXAMPLE)}"
+        )
+    budget = LateDayBudget(
+        current.days if values["days"] is None else values["days"],
+        current.per_assignment if values["max"] is None else values["max"],
+    )
+    return await chat.lms.set_course_rules(chat.request_id, late_days=budget, dry_run=chat.dry_run)
+
+
+async def _preview_extra(chat: Chat, values: Values) -> Reply:
+    if values["max"] is not None:
+        raise BadValue(_("max= is the same for all students."))
+    days = await _of_student(chat, values)
+    return card(
+        ngettext(
+            "Give {student} {count} late day more than the others?",
+            "Give {student} {count} late days more than the others?",
+            values["days"],
+            student=_name(days),
+        ),
+        _(
+            "Free late days: {before} → {after}",
+            before=days.days,
+            after=days.days - days.extra + values["days"],
+        ),
+    )
+
+
+async def _student(chat: Chat, values: Values) -> str:
+    return find_student(await student_names(chat.lms, [values["student"]]), values["student"])
+
+
+async def _of_student(chat: Chat, values: Values) -> LateDays:
+    """Raises BadValue."""
+    student = await _student(chat, values)
+    for days in (await chat.lms.late_days(student)).items:
+        return days
+    if (await chat.lms.course_rules()).late_days.days:
+        raise unknown_student({}, student)  # disabled
+    raise BadValue(
+        f"{_('No free late days are set for this course.')} {_('Example: {example}', example=EXAMPLE)}"
+    )
+
+
+@by_section("latedays", unless=["student"])
+async def _show(chat: Chat, values: Values) -> Reply:
+    budget, buttons = (await chat.lms.course_rules()).late_days, [menu_button("assignments")]
+    if not budget.days:
+        how = [] if chat.role is Role.STUDENT else [_("Example: {example}", example=EXAMPLE)]
+        return card(_("No free late days are set for this course."), *how, buttons=buttons)
+    if values["student"]:
+        require_instructor(chat, values["student"], "/latedays")
+        days = await _of_student(chat, values)
+        return card(_name(days), *_balance(days), buttons=buttons)
+    found = await all_pages(lambda page: chat.lms.late_days(page=page))
+    if chat.role is Role.STUDENT:
+        return card(*_balance(found[0]), *budget_lines(budget), buttons=buttons)
+    listed = sorted((each for each in found if each.spent or each.extra), key=lambda each: each.left)
+    shown = paginate(listed, values["page"], "latedays", size=STUDENTS_SHOWN)
+    return card(
+        *budget_lines(budget),
+        *await _without_penalty(chat),
+        *([f"{_name(each)}: {left_line(each)}" for each in shown.items] or [_("Nobody has spent any yet.")]),
+        *shown.place,
+        buttons=buttons,
+        pager=shown.pager,
+    )
+
+
+def _name(days: LateDays) -> str:
+    return phrases.name_and_username(days.student_name, days.student)
+
+
+def _balance(days: LateDays) -> list[str]:
+    return [
+        left_line(days),
+        *(
+            ngettext("{title}: {count} day", "{title}: {count} days", each.days, title=each.assignment_title)
+            for each in days.spent
+        ),
+    ]
+
+
+async def _without_penalty(chat: Chat) -> list[str]:
+    """The assignments on which an instructor may expect days to be spent in vain."""
+    assignments = await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
+    titles = [
+        phrases.quoted(each.title)
+        for each in assignments
+        if not (each.withdrawn or each.rules.late or each.rules.on_paper or each.rules.cutoff == each.due)
+    ]
+    if not titles:
+        return []
+    named = ", ".join([*titles[:TITLES_SHOWN], *phrases.and_more(len(titles) - TITLES_SHOWN)])
+    return [_("Without a late penalty, so late work there spends no days: {assignments}", assignments=named)]

@@ -1,0 +1,129 @@
+"""/letters: the letter grades for the course total."""
+
+from __future__ import annotations
+
+from collections import Counter
+
+from bot.client import ChangedRules, LetterScale, LmsError, Receipt
+from bot.commands.common import arguments
+from bot.commands.common.replies import all_pages, button, card, menu_button, saved_card
+from bot.commands.gradebook.course_total import find_weights
+from bot.commands.routing import Chat
+from bot.commands.syllabus import router
+from bot.commands.syllabus.letter_scales import EXAMPLE, parse_scale, scale_lines
+from bot.core import phrases
+from bot.core.command import STAFF, STUDENTS, Arg, BadValue, Values
+from bot.core.errors import BadArgument
+from bot.core.i18n import N_, _, words_in_all_languages
+from bot.core.messages import Button, Reply, Role
+from protos.limits import QUESTION_CHARACTERS_MAX
+
+_NONE_WORDS = words_in_all_languages(N_("none")) | {"none"}
+
+
+async def preview(chat: Chat, values: Values) -> Reply | None:
+    if not _is_change(values):
+        return None
+    scale = (await _set(chat, values)).item.rules.letters
+    if not scale.letters:
+        return card(_("Remove the letter grades?"), _("The students are notified."))
+    return card(
+        _("Use these letter grades?"),
+        *scale_lines(scale),
+        *await _needs_total(chat),
+        _("The students are notified."),
+    )
+
+
+@router.command(
+    "letters",
+    N_("show or define the letter grades"),
+    f"/letters {EXAMPLE}",
+    STUDENTS | STAFF,
+    Arg(
+        "round",
+        N_("Round the total to a whole percent first? Type yes or no."),
+        parse=arguments.yes_or_no,
+        required=False,
+        named=True,
+    ),
+    Arg(
+        "scale",
+        N_(
+            "Each letter with the lowest total that gets it. "
+            "“standard” is A 93, A- 90 and so on; “none” removes them."
+        ),
+        parse=arguments.bounded(QUESTION_CHARACTERS_MAX),
+        required=False,
+        rest=True,
+    ),
+    confirm=preview,
+    confirms=N_("Asks for confirmation before it changes the definition."),
+)
+async def letters(chat: Chat, values: Values) -> Reply:
+    if not _is_change(values):
+        return await _show(chat)
+    receipt = await _set(chat, values)
+    if not receipt.item.rules.letters.letters:
+        return saved_card(receipt, _("Removed the letter grades"), buttons=[_next_step(chat)])
+    return saved_card(
+        receipt, _("Saved the letter grades"), *await _needs_total(chat), buttons=[_next_step(chat)]
+    )
+
+
+def _is_change(values: Values) -> bool:
+    return values["scale"] is not None or values["round"] is not None
+
+
+async def _set(chat: Chat, values: Values) -> Receipt[ChangedRules]:
+    if chat.role is Role.STUDENT:
+        raise BadValue(_("Only instructors can change this. {command} shows it.", command="/letters"))
+    try:
+        scale = await _wanted(chat, values)
+        return await chat.lms.set_course_rules(chat.request_id, letters=scale, dry_run=chat.dry_run)
+    except BadValue as bad:
+        raise BadArgument("scale", str(bad)) from bad
+    except LmsError as error:
+        if not error.violations:
+            raise
+        why = "\n".join(f"{phrases.capitalize(why)}." for why in error.violations.values())
+        raise BadArgument("scale", why) from error
+
+
+async def _wanted(chat: Chat, values: Values) -> LetterScale:
+    """What is not given stays. Raises BadValue."""
+    words, current = values["scale"], (await chat.lms.course_rules()).letters
+    if words is not None and words.lower() in _NONE_WORDS:
+        return LetterScale()
+    if words is None and not current.letters:
+        raise BadValue(_("There are no letter grades."))
+    rounded = current.rounded if values["round"] is None else values["round"]
+    return LetterScale(current.letters if words is None else parse_scale(words), rounded)
+
+
+async def _show(chat: Chat) -> Reply:
+    scale = (await chat.lms.course_rules()).letters
+    if not scale.letters:
+        how = [] if chat.role is Role.STUDENT else [_("Example: {example}", example=f"/letters {EXAMPLE}")]
+        return card(_("There are no letter grades."), *how, buttons=[_next_step(chat)])
+    progress = await all_pages(lambda page: chat.lms.progress(page=page))
+    totals = [each.draft_total or each.total for each in progress]
+    counts = Counter(total.letter for total in totals if total and total.letter)
+    if not counts:
+        now = [] if chat.role is Role.STUDENT else await _needs_total(chat)
+    elif chat.role is Role.STUDENT:
+        now = [_("With your grades so far: {letter}", letter=next(iter(counts)))]
+    else:
+        found = (f"{counts[each.name]} × {each.name}" for each in scale.letters if counts[each.name])
+        now = [_("So far, with drafts: {letters}", letters=", ".join(found))]
+    return card(_("Letter grades"), *scale_lines(scale), *now, buttons=[_next_step(chat)])
+
+
+async def _needs_total(chat: Chat) -> list[str]:
+    if await find_weights(chat) is not None:
+        return []
+    return [_("Students get a letter once there is a course total. /weights defines it.")]
+
+
+def _next_step(chat: Chat) -> Button:
+    return menu_button("grades") if chat.role is Role.STUDENT else button(_("Gradebook"), "gradebook")

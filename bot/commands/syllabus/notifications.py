@@ -1,0 +1,34 @@
+"""Notifications about late days and letter grades."""
+
+from __future__ import annotations
+
+from bot.client import CourseRules, Event, LateDays
+from bot.commands.common.replies import menu_button
+from bot.commands.routing import Notice
+from bot.commands.syllabus import router
+from bot.commands.syllabus.late_day_lines import budget_lines, left_line
+from bot.commands.syllabus.letter_scales import scale_lines
+from bot.core.dates import Calendar
+from bot.core.i18n import _
+from bot.core.richtext import lines
+from protos import lms_pb2 as lms
+
+
+@router.notification(CourseRules, lms.EVENT_KIND_LATE_DAYS_CHANGED, muted_with="assignments")
+def budget_changed(event: Event, rules: CourseRules, calendar: Calendar) -> Notice:
+    if not rules.late_days.days:
+        return Notice(_("There are no free late days any more"), "", menu_button("assignments"))
+    headline, *details = budget_lines(rules.late_days)
+    return Notice(headline, lines(*details), menu_button("latedays"))
+
+
+@router.notification(LateDays, lms.EVENT_KIND_LATE_DAYS_GRANTED, muted_with="assignments")
+def granted(event: Event, days: LateDays, calendar: Calendar) -> Notice:
+    return Notice(_("An instructor has changed your late days"), left_line(days), menu_button("latedays"))
+
+
+@router.notification(CourseRules, lms.EVENT_KIND_LETTERS_CHANGED, muted_with="grades")
+def letters_changed(event: Event, rules: CourseRules, calendar: Calendar) -> Notice:
+    if not rules.letters.letters:
+        return Notice(_("There are no letter grades any more"), "", menu_button("grades"))
+    return Notice(_("Letter grades"), lines(*scale_lines(rules.letters)), menu_button("grades"))
