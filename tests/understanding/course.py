@@ -170,7 +170,7 @@ async def _fill(classroom: SoloClassroom, clock: Clock) -> None:
         file = await instructor.upload(path.name, "text/markdown", path.read_bytes())
         title = path.read_text(encoding="utf-8").splitlines()[0].lstrip("# ")
         await instructor.add_material(request(), title, "Distributed systems", file)
-    assignments = tomllib.loads((COURSE / "assignments.toml").read_text(encoding="utf-8"))["assignments"]
+    assignments = tomllib.loads((COURSE / "course.toml").read_text(encoding="utf-8"))["assignment"]
     for each, day in zip(assignments, (2, 10, 17), strict=True):
         await instructor.add_assignment(
             request(), each["title"], each["instructions"], each["points"], _on(day)
