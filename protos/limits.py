@@ -3,6 +3,7 @@
 Apply uses most of them. So another value is a change of the rules, and needs a new version of the rules.
 """
 
+import re
 from datetime import timedelta
 from typing import Final
 
@@ -59,6 +60,10 @@ QUIZ_CHOICES_MIN: Final = 2
 QUIZ_CHOICES_MAX: Final = 12
 QUIZ_CHOICE_CHARACTERS_MAX: Final = 200
 QUIZ_EXPLANATION_CHARACTERS_MAX: Final = 1_000
+QUIZ_TEXTS_MAX: Final = 20
+QUIZ_TEXT_CHARACTERS_MAX: Final = 200
+QUIZ_UNIT_CHARACTERS_MAX: Final = 30
+QUIZ_NUMBER: Final = re.compile(r"-?\d{1,24}(?:/[1-9]\d{0,23}|(?:\.\d{1,24})?(?:e-?\d{1,3})?)", re.ASCII)
 
 # Lists
 PAGE_SIZE_MAX: Final = 100

@@ -1544,26 +1544,41 @@ class QuizQuestion(_message.Message):
     TOLERANCE_FIELD_NUMBER: _builtins.int
     CHOOSE_ALL_FIELD_NUMBER: _builtins.int
     EXPLANATION_FIELD_NUMBER: _builtins.int
+    UNIT_FIELD_NUMBER: _builtins.int
+    SHORT_TEXT_FIELD_NUMBER: _builtins.int
+    TEXTS_FIELD_NUMBER: _builtins.int
+    MATCH_CASE_FIELD_NUMBER: _builtins.int
     HUNDREDTHS_FIELD_NUMBER: _builtins.int
     text: _builtins.str
     points: _builtins.int
     number: _builtins.str
-    """The right number in decimal notation, such as "9.81", and by how much an answer may differ from it."""
+    """The right number, such as "9.81", "6.02e23" or "1/3", and by how much an answer may differ from it: a number, or a
+    share of the right one, such as "2%".
+    """
     tolerance: _builtins.str
     choose_all: _builtins.bool
     """Students have to choose all right choices, and no other. False: they choose one."""
     explanation: _builtins.str
     """Why the answer is right, or where it is in the materials. May be empty."""
+    unit: _builtins.str
+    """Of `number`, such as "m/s²". Students see it, and answer in this unit. May be empty."""
+    short_text: _builtins.bool
+    """The answer is one line of text, and right if it is one of `texts`. The amount of white space does not matter;
+    without `match_case`, neither do capitals and a full stop at the end.
+    """
+    match_case: _builtins.bool
     hundredths: _builtins.int
     """0 to 99, in addition to `points`: half a point is 0 and 50."""
     @_builtins.property
     def choices(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
-        """At least two, or none if the answer is a number."""
+        """At least two, or none if the answer is a number or a short text."""
 
     @_builtins.property
     def right(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
         """The indexes of the right choices, from 0 and in order."""
 
+    @_builtins.property
+    def texts(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
     def __init__(
         self,
         *,
@@ -1575,11 +1590,15 @@ class QuizQuestion(_message.Message):
         tolerance: _builtins.str = ...,
         choose_all: _builtins.bool = ...,
         explanation: _builtins.str = ...,
+        unit: _builtins.str = ...,
+        short_text: _builtins.bool = ...,
+        texts: _abc.Iterable[_builtins.str] | None = ...,
+        match_case: _builtins.bool = ...,
         hundredths: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["choices", b"choices", "choose_all", b"choose_all", "explanation", b"explanation", "hundredths", b"hundredths", "number", b"number", "points", b"points", "right", b"right", "text", b"text", "tolerance", b"tolerance"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["choices", b"choices", "choose_all", b"choose_all", "explanation", b"explanation", "hundredths", b"hundredths", "match_case", b"match_case", "number", b"number", "points", b"points", "right", b"right", "short_text", b"short_text", "text", b"text", "texts", b"texts", "tolerance", b"tolerance", "unit", b"unit"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1612,8 +1631,8 @@ class Quiz(_message.Message):
     """If finished: the submission of the attempt."""
     @_builtins.property
     def questions(self) -> _containers.RepeatedCompositeFieldContainer[Global___QuizQuestion]:
-        """Students get them when the quiz opens. `right`, `number`, `tolerance` and `explanation` are empty as long as
-        right_answers is false.
+        """Students get them when the quiz opens. `right`, `number`, `tolerance`, `texts` and `explanation` are empty as
+        long as right_answers is false.
         """
 
     @_builtins.property
@@ -1653,11 +1672,13 @@ class QuizAnswer(_message.Message):
     CHOICES_FIELD_NUMBER: _builtins.int
     NUMBER_FIELD_NUMBER: _builtins.int
     RIGHT_FIELD_NUMBER: _builtins.int
+    TEXT_FIELD_NUMBER: _builtins.int
     question: _builtins.int
     """The index of the question, from 0."""
     number: _builtins.str
     right: _builtins.bool
     """Absent until the attempt is finished, except in a practice quiz."""
+    text: _builtins.str
     @_builtins.property
     def choices(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
         """The indexes of the choices."""
@@ -1669,10 +1690,11 @@ class QuizAnswer(_message.Message):
         choices: _abc.Iterable[_builtins.int] | None = ...,
         number: _builtins.str = ...,
         right: _builtins.bool | None = ...,
+        text: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_right", b"_right", "right", b"right"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_right", b"_right", "choices", b"choices", "number", b"number", "question", b"question", "right", b"right"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_right", b"_right", "choices", b"choices", "number", b"number", "question", b"question", "right", b"right", "text", b"text"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__right: _TypeAlias = _typing.Literal["right"]  # noqa: Y015
     _WhichOneofArgType__right: _TypeAlias = _typing.Literal["_right", b"_right"]  # noqa: Y015
@@ -1723,6 +1745,7 @@ class NumberCount(_message.Message):
     NUMBER_FIELD_NUMBER: _builtins.int
     ANSWERS_FIELD_NUMBER: _builtins.int
     number: _builtins.str
+    """Or a short text, in its most frequent spelling."""
     answers: _builtins.int
     def __init__(
         self,
@@ -4378,6 +4401,7 @@ class NewQuizAnswer(_message.Message):
     QUESTION_FIELD_NUMBER: _builtins.int
     CHOICES_FIELD_NUMBER: _builtins.int
     NUMBER_FIELD_NUMBER: _builtins.int
+    TEXT_FIELD_NUMBER: _builtins.int
     VERSION_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     attempt: _builtins.int
@@ -4385,6 +4409,7 @@ class NewQuizAnswer(_message.Message):
     question: _builtins.int
     """As in QuizAnswer."""
     number: _builtins.str
+    text: _builtins.str
     version: _builtins.int
     """Assignment.version when the question was shown. Fails with ABORTED if another question or other choices have that place now.
     Ignored until all nodes know it.
@@ -4399,11 +4424,12 @@ class NewQuizAnswer(_message.Message):
         question: _builtins.int = ...,
         choices: _abc.Iterable[_builtins.int] | None = ...,
         number: _builtins.str = ...,
+        text: _builtins.str = ...,
         version: _builtins.int | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_version", b"_version", "version", b"version"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_version", b"_version", "assignment_id", b"assignment_id", "attempt", b"attempt", "choices", b"choices", "number", b"number", "question", b"question", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_version", b"_version", "assignment_id", b"assignment_id", "attempt", b"attempt", "choices", b"choices", "number", b"number", "question", b"question", "text", b"text", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__version: _TypeAlias = _typing.Literal["version"]  # noqa: Y015
     _WhichOneofArgType__version: _TypeAlias = _typing.Literal["_version", b"_version"]  # noqa: Y015

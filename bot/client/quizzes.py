@@ -18,18 +18,24 @@ class QuizQuestion:
     text: str
     points: int
     choices: tuple[str, ...] = ()
-    """None if the answer is a number."""
+    """None if the answer is a number or a short text."""
     right: tuple[int, ...] = ()
     """The indexes of the right choices. Empty as long as the right answers are hidden."""
     number: str = ""
-    """In decimal notation with a point."""
+    """As 9.81, 6.02e23 or 1/3."""
     tolerance: str = ""
+    """A number, or one with % after it."""
     choose_all: bool = False
     """All right choices have to be chosen, instead of one."""
     explanation: str = ""
     """Hidden with the right answer."""
     hundredths: int = 0
     """0 to 99, in addition to `points`."""
+    unit: str = ""
+    short_text: bool = False
+    texts: tuple[str, ...] = ()
+    """The right short texts. Hidden like `right`."""
+    match_case: bool = False
 
     @property
     def maximum(self) -> int:
@@ -45,11 +51,13 @@ class QuizAnswer:
     number: str
     right: bool | None
     """None while it is hidden."""
+    text: str = ""
 
 
 @dataclass(frozen=True, slots=True)
 class NumberCount:
     number: str
+    """Or a short text."""
     answers: int
 
 
@@ -123,6 +131,7 @@ class QuizCalls(Calls):
         choices: Sequence[int] = (),
         number: str = "",
         version: int | None = None,
+        text: str = "",
     ) -> Receipt[Submission | None]:
         """Returns the submission if this answer finishes the attempt. `version`: that of the assignment when
         the question was shown."""
@@ -133,6 +142,7 @@ class QuizCalls(Calls):
             choices=choices,
             number=number,
             version=version,
+            text=text,
         )
         request = PostRequest(request_id=request_id, quiz_answer=new)
         response = await self._post_with_optional(request, "version")
@@ -164,6 +174,10 @@ def new_quiz(questions: Sequence[QuizQuestion], *, practice: bool) -> lms_pb2.Ne
                 tolerance=question.tolerance,
                 choose_all=question.choose_all,
                 explanation=question.explanation,
+                unit=question.unit,
+                short_text=question.short_text,
+                texts=question.texts,
+                match_case=question.match_case,
             )
             for question in questions
         ],

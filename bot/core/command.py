@@ -51,6 +51,16 @@ class NotThisArgument(BadValue):
     in `/ask What is a term?`."""
 
 
+class MayBeAnswer(BadValue):
+    """A plain message fits Reply.next_message, but so would any other. The user gets this question, and a
+    button with `label` that answers as a reply to `on_reply` does."""
+
+    def __init__(self, question: str, label: str, on_reply: str) -> None:
+        super().__init__(question)
+        self.label = label
+        self.on_reply = on_reply
+
+
 class BadFiles(BadValue):
     """The files are invalid or missing: the bot asks for them again."""
 

@@ -10,7 +10,7 @@ from bot.core import dialog as steps
 from bot.core import parser
 from bot.core.answers import UNREADABLE, AnswerHandler
 from bot.core.chat_state import Dialog
-from bot.core.command import Arg, BadValue, Command
+from bot.core.command import Arg, BadValue, Command, MayBeAnswer
 from bot.core.conversation import ChatConversation
 from bot.core.dialog_runner import DialogRunner, buttons_for
 from bot.core.i18n import N_, _
@@ -75,15 +75,27 @@ class PlainMessages:
         if expired is not None:
             refusal = str(EXPIRED)
         elif expected and 0 < len(line) <= ANSWER_CHARACTERS_MAX:
-            refusal = await self._starter.try_answer(expected, line)
-            if not refusal:
+            bad = await self._starter.try_answer(expected, line)
+            if isinstance(bad, MayBeAnswer):
+                await self._ask_whether_answer(bad, line)
+            if bad is None or isinstance(bad, MayBeAnswer):
                 return
+            refusal = str(bad)
         readings = await self.read(line)
         takes_text = expired is not None and self._now < expired.expires_at + LATE_ANSWER_SECONDS
         if refusal and not (readings and self._stands_alone(readings[0], line, takes_text)):
             await self._runner.refuse(refusal)
         else:
             await self.follow(readings, expired)
+
+    async def _ask_whether_answer(self, doubt: MayBeAnswer, line: str) -> None:
+        """With a second button if the line could be a request or a question."""
+        call = parser.parse_reply(doubt.on_reply, line, self._starter.arg_names(doubt.on_reply))
+        words = parser.parse_arguments(call.body, self._registry.commands[call.name].args).words
+        answer = Reading(Sense.COMMAND, 1, label=doubt.label, command=call.name, words=words)
+        best = (await self.read(line))[:1]
+        others = [each for each in best if each.command and self._stands_alone(each, line, takes_text=False)]
+        await self._runner.send(str(doubt), *map(self._button, [answer, *others]))
 
     async def follow(self, readings: Sequence[Reading], expired: Dialog | None = None) -> None:
         if not readings:

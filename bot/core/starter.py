@@ -39,18 +39,18 @@ class CommandStarter:
         command = self._commands[reading.command]
         await self._start(command, Arguments(dict(reading.words)), expired, reading.intent)
 
-    async def try_answer(self, expected: str, line: str) -> str:
-        """Run the command of a Reply.next_message. Returns why the line is no answer to it; empty if it is
+    async def try_answer(self, expected: str, line: str) -> BadValue | None:
+        """Run the command of a Reply.next_message. Returns why the line is no answer to it; None if it is
         one."""
         self._runner.reports_bad_values = False
         try:
             await self.start(parser.parse_reply(expected, line, self.arg_names(expected)))
         except BadValue as bad:
             self._conversation.running = None
-            return str(bad)
+            return bad
         finally:
             self._runner.reports_bad_values = True
-        return ""
+        return None
 
     def new_dialog(self, command: Command, intent: str = "", suffix: str = "") -> Dialog:
         """Each further dialog of one message needs a `suffix`."""

@@ -137,6 +137,7 @@ FIELD_ERRORS = {
     "QUIZ_TOTAL": "must be {points}, the sum of the questions, you sent {sent}",
     "QUIZ_CHOICES": "must have {min} to {max} different choices, and mark at least one as right",
     "QUIZ_NUMBER": "must be a number such as 9.81",
+    "QUIZ_KIND": "must have either choices, or a number with its unit, or short texts",
     "QUIZ_IN_USE": (
         "must keep the number and the order of its questions and choices, because students have answered them"
     ),

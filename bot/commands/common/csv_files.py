@@ -93,8 +93,8 @@ class Sheet:
     """A warning if the encoding was guessed, else empty."""
 
 
-def read(content: bytes) -> Sheet:
-    """Raises BadFiles if this is not a CSV file, and BadSheet with all errors."""
+def read_rows(content: bytes) -> tuple[list[Row], str]:
+    """All rows with content, and Sheet.remark. Raises BadFiles if this is not a table."""
     if len(content) > FILE_BYTES_MAX:
         raise BadFiles(
             _(
@@ -112,6 +112,12 @@ def read(content: bytes) -> Sheet:
         words, remark = _decoded(content)
         _require_text(words)
         rows = _rows(words)
+    return rows, remark
+
+
+def read(content: bytes) -> Sheet:
+    """Raises BadFiles if this is not a CSV file, and BadSheet with all errors."""
+    rows, remark = read_rows(content)
     rows = _without_titles(rows)
     if len(rows) < 2:
         raise BadFiles(_("The file has no rows below the column names."))
@@ -124,9 +130,10 @@ def read(content: bytes) -> Sheet:
     return Sheet(columns, tuple(found), remark)
 
 
-def write(rows: Iterable[Sequence[str]]) -> bytes:
-    """A CSV file with these rows. Formulas are escaped, and control characters removed."""
-    return codecs.BOM_UTF8 + b"".join(_line(row) for row in rows)
+def write(rows: Iterable[Sequence[str]], unescaped: str = "") -> bytes:
+    """A CSV file with these rows. Formulas are escaped, and control characters removed. A cell that is
+    `unescaped` stays as it is."""
+    return codecs.BOM_UTF8 + b"".join(_line(row, unescaped) for row in rows)
 
 
 def write_in_parts(rows: Sequence[Sequence[str]]) -> list[bytes]:
@@ -143,11 +150,11 @@ def write_in_parts(rows: Sequence[Sequence[str]]) -> list[bytes]:
     return [b"".join(part) for part in parts]
 
 
-def _line(row: Sequence[str]) -> bytes:
+def _line(row: Sequence[str], unescaped: str = "") -> bytes:
     out = io.StringIO(newline="")
     csv.writer(out, lineterminator="\r\n").writerow(
         # First the control characters: a formula may follow them.
-        [escape_formulas(without_control_characters(cell)) for cell in row]
+        [cell if cell == unescaped else escape_formulas(without_control_characters(cell)) for cell in row]
     )
     return out.getvalue().encode()
 

@@ -15,6 +15,7 @@ from bot.commands.common.replies import PAGE, ListPage, all_pages, button, card,
 from bot.commands.common.sections import SECTION, by_section
 from bot.commands.gradebook import router
 from bot.commands.gradebook.course_total import not_counted, total_and_letter
+from bot.commands.gradebook.moodle import moodle_advice, moodle_file
 from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import STAFF, Arg, BadValue, Values
@@ -60,7 +61,7 @@ _NONE = "–"
 STUDENTS_SHOWN = 16
 COLUMNS_SHOWN = 8
 """The newest assignments are in the chart; the text lists all."""
-CSV, LONG, XLSX = "csv", "long", "xlsx"
+CSV, LONG, XLSX, MOODLE = "csv", "long", "xlsx", "moodle"
 
 
 @dataclass(frozen=True, slots=True)
@@ -219,8 +220,10 @@ def grade_cells(grade: Grade) -> list[str]:
 
 def _form(word: str) -> str:
     found = word.strip().lower()
-    if found not in {CSV, LONG, XLSX}:
-        raise BadValue(_("“{word}” is not a format. Choose xlsx, csv or long.", word=phrases.shorten(word)))
+    if found not in {CSV, LONG, XLSX, MOODLE}:
+        raise BadValue(
+            _("“{word}” is not a format. Choose xlsx, csv, moodle or long.", word=phrases.shorten(word))
+        )
     return found
 
 
@@ -231,7 +234,7 @@ def _form(word: str) -> str:
     STAFF,
     Arg(
         "form",
-        N_("Type xlsx for Excel, csv for Canvas, or long for one row per grade."),
+        N_("Type xlsx for Excel, csv for Canvas, moodle for Moodle, or long for one row per grade."),
         parse=_form,
         required=False,
     ),
@@ -250,7 +253,7 @@ async def show_gradebook(chat: Chat, values: Values) -> Reply:
     if not book.students:
         step = menu_button("assignments")
         return card(_("There are no students yet."), buttons=[step])
-    return _as_file(book, values["form"])
+    return _for_moodle(book) if values["form"] == MOODLE else _as_file(book, values["form"])
 
 
 async def _in_the_chat(chat: Chat, page: int | None) -> Reply:
@@ -317,10 +320,22 @@ async def _chat_card(book: Gradebook, shown: ListPage[Progress], weights: GradeW
         buttons=[
             button(_("Excel workbook"), "gradebook", XLSX),
             button(_("CSV file for Canvas"), "gradebook", CSV),
+            button(_("CSV file for Moodle"), "gradebook", MOODLE),
             button(_("CSV file, one row per grade"), "gradebook", LONG),
         ],
         pager=shown.pager,
         files=await table("gradebook.png", headline, columns, rows),
+    )
+
+
+def _for_moodle(book: Gradebook) -> Reply:
+    name = "gradebook-moodle.csv"
+    return card(
+        ngettext("{name}: {count} row", "{name}: {count} rows", len(book.students), name=name),
+        _("Scores include the late penalty. Drafts are included."),
+        *moodle_advice(book.assignments),
+        buttons=[button(_("Gradebook"), "gradebook")],
+        files=[OutgoingFile(name, "text/csv", moodle_file(book.students, book.assignments, book.grades))],
     )
 
 

@@ -11,7 +11,7 @@ from bot.commands.quizzes.markdown import formatted
 from bot.commands.quizzes.quiz_text import points_note, right_number
 from bot.core import phrases
 from bot.core.i18n import AnyText, _
-from bot.core.richtext import Style, Text, join, plain
+from bot.core.richtext import Style, Text, code, join, plain
 
 EXCERPT_CHARACTERS_MAX = 100
 
@@ -86,8 +86,15 @@ def chosen(question: QuizQuestion, places: Iterable[int]) -> Text:
     return join(choices, "\n\n" if any("\n" in choice.plain for choice in choices) else "; ")
 
 
+def typed(question: QuizQuestion, text: str) -> Text:
+    """A short text."""
+    return code(text) if question.match_case else plain(text)
+
+
 def right_answer(question: QuizQuestion) -> Text:
     """ "the client", "9.81 ± 0.01"; empty while it is hidden."""
+    if question.short_text:
+        return join([typed(question, text) for text in question.texts], " / ")
     return chosen(question, question.right) if question.choices else plain(right_number(question))
 
 
@@ -104,7 +111,14 @@ def describe(questions: Iterable[QuizQuestion], before: Sequence[QuizQuestion] =
         if place <= len(before) and question == before[place - 1]:
             continue
         shown += ["", in_a_row(f"{place}.", heading(question))]
-        if not question.choices:
+        if question.short_text:
+            shown.append(
+                _("Students type one of these texts, with the same capitals:")
+                if question.match_case
+                else _("Students type one of these texts:")
+            )
+            shown += [in_a_row("✓", typed(question, text)) for text in question.texts]
+        elif not question.choices:
             shown.append(f"= {right_number(question)}")
         elif question.choose_all:
             shown.append(_("Students choose all right ones:"))

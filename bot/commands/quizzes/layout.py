@@ -1,4 +1,4 @@
-"""Which lines of a quiz are questions, choices, numbers and explanations.
+"""Which lines of a quiz are questions, choices, right answers and explanations.
 
 A line that could be two of these is a problem, which asks the instructor.
 """
@@ -54,14 +54,15 @@ class Draft:
     heading: str = ""
     text: list[Block] = field(default_factory=list)
     choices: list[DraftChoice] = field(default_factory=list)
-    number: Block | None = None
+    key: list[Block] = field(default_factory=list)
+    """The lines with `=`: a number, or short texts."""
     explanation: list[str] = field(default_factory=list)
     has_problem: bool = False
     """One of its lines was rejected."""
 
     @property
     def has_answer(self) -> bool:
-        return bool(self.choices or self.number)
+        return bool(self.choices or self.key)
 
     @property
     def first(self) -> str:
@@ -111,7 +112,7 @@ class Layout:
 
     def _read_question(self, block: Block, at: int, draft: Draft | None) -> None:
         choice = _choice(block) or self._first_tight_choice(at, draft)
-        if choice is None and not _is_number(block):
+        if choice is None and not _is_key(block):
             if draft is not None and self._has_next_number(block, draft):
                 self._close()
             (self.drafts[-1] if self._is_open else self._begin(block)).text.append(block)
@@ -119,7 +120,7 @@ class Layout:
             if not self.problems or self.problems[-1].line != self._blocks[at - 1].number:
                 raise BadValue(_("Write the question above its answers."))
         elif choice is None:
-            draft.number = block
+            draft.key.append(block)
         else:
             draft.choices.append(choice)
 
@@ -129,11 +130,13 @@ class Layout:
             draft.explanation.append(re.sub(r"^>[ \xa0]?", "", block.first))
         elif choice := _choice(block) or _further_tight_choice(block, last):
             if last is None:
-                raise BadValue(_("A question has either choices or a number."))
+                raise BadValue(_("A question has either choices or an answer after =."))
             draft.choices.append(choice)
             _check_same_list(last, choice)
-        elif _is_number(block):
-            raise BadValue(_("This question already has an answer."))
+        elif _is_key(block):
+            if last is not None or block.gap or draft.explanation:
+                raise BadValue(_("This question already has an answer."))
+            draft.key.append(block)
         elif last is not None and not draft.explanation and self._continues(at, draft):
             _continue(last, block)
         elif last is not None and not draft.explanation and self._may_be_code_of_choice(at, draft):
@@ -266,7 +269,7 @@ class Layout:
     def _may_continue(self, at: int, draft: Draft) -> bool:
         """For a line directly below an answer, where a question can begin too."""
         block, below = self._blocks[at], self._next(at)
-        if draft.number and not draft.explanation:
+        if draft.key and not draft.explanation:
             return False
         if below is None or _ASKS.search(block.first) or LABEL.match(block.first):
             return False
@@ -367,12 +370,12 @@ def _continue(choice: DraftChoice, block: Block) -> None:
     choice.has_code = choice.has_code or block.kind is Kind.CODE
 
 
-def _is_number(block: Block) -> bool:
+def _is_key(block: Block) -> bool:
     return block.kind is Kind.LINE and _EQUALS.match(block.first) is not None
 
 
 def _is_answer(block: Block) -> bool:
-    return bool(_choice(block) or _tight_choice(block) or _is_number(block))
+    return bool(_choice(block) or _tight_choice(block) or _is_key(block))
 
 
 def _underlines_title(block: Block, draft: Draft | None) -> bool:

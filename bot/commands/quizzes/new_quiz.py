@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import asyncio
+import re
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
@@ -28,7 +30,8 @@ from bot.commands.gradebook.course_total import new_in_no_group
 from bot.commands.quizzes import router
 from bot.commands.quizzes.display import describe
 from bot.commands.quizzes.quiz import find_quizzes, quiz_choices
-from bot.commands.quizzes.quiz_text import ReadQuiz, parse_questions, read_quiz, source
+from bot.commands.quizzes.quiz_files import ALL, read_questions, read_quiz_file
+from bot.commands.quizzes.quiz_text import ReadQuiz, source
 from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
@@ -45,14 +48,11 @@ from bot.core.command import (
 from bot.core.dates import date_arg
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, AnyText, LazyTimeZone, _, ngettext
-from bot.core.messages import Reply, file_too_large
-from protos import text_files
+from bot.core.messages import Reply
 from protos.limits import ATTEMPTS_MAX, TITLE_CHARACTERS_MAX
 
-FILE_BYTES_MAX = 200_000
-
 _FORMAT = N_(
-    "Send the questions as text or as a text file. For example:\n"
+    "Send the questions as text or as a file. For example:\n"
     "\n"
     "Who elects a leader?\n"
     "- the client\n"
@@ -61,7 +61,8 @@ _FORMAT = N_(
     "How many of 5 servers can fail?\n"
     "= 2\n"
     "\n"
-    "* marks the right choice, = a number."
+    "* marks the right choice, = a number or a short text. I also read GIFT, "
+    "Aiken, Moodle XML, Canvas QTI, Word and tables."
 )
 
 
@@ -80,8 +81,21 @@ async def preview(chat: Chat, values: Values) -> Reply:
 
 def _checked_text(words: str) -> str:
     """Raises BadValue."""
-    parse_questions(words)
+    read_questions(words)
     return words
+
+
+def _places(word: str) -> range:
+    """Reads "11-20". Raises BadValue."""
+    match = re.fullmatch(r"([1-9]\d{0,3}) ?[-–] ?([1-9]\d{0,3})", word.strip())
+    if match is None or int(match[1]) > int(match[2]):
+        raise BadValue(_("Enter the first and the last question as 11-20."))
+    return range(int(match[1]), int(match[2]) + 1)
+
+
+_ONLY = Arg(
+    "only", N_("Which questions of the file? For example 11-20."), parse=_places, required=False, named=True
+)
 
 
 @router.command(
@@ -123,6 +137,7 @@ def _checked_text(words: str) -> str:
         required=False,
         named=True,
     ),
+    _ONLY,
     Arg(
         "questions",
         N_("What are the questions?"),
@@ -207,6 +222,7 @@ async def _current_questions(chat: Chat, values: Values) -> Part | None:
         choices=_quizzes,
         check=_require_quiz,
     ),
+    _ONLY,
     Arg(
         "questions",
         N_("Send all questions again, with your corrections."),
@@ -218,7 +234,7 @@ async def _current_questions(chat: Chat, values: Values) -> Part | None:
     ),
     Arg(
         "files",
-        N_("Send the questions as a text file."),
+        N_("Send the questions as a file."),
         required=False,
         files=True,
         files_max=1,
@@ -280,10 +296,11 @@ def _effects(effects: AssignmentEffects) -> list[str]:
 
 
 def _left_out(read: ReadQuiz) -> list[str]:
-    return [
+    lines = [
         _("Not part of a question, and left out: {line}", line=phrases.shorten(line))
         for line in read.left_out
     ]
+    return [*lines, *read.remarks]
 
 
 def _attempts(values: Values) -> int:
@@ -294,16 +311,14 @@ def _attempts(values: Values) -> int:
 
 async def _read(chat: Chat, values: Values) -> ReadQuiz:
     """From the file, or else the text. Raises BadFiles."""
+    places = values["only"] or ALL
     if not values["files"]:
         if values["questions"] is None:
             raise BadFiles(_("Please send the questions."))
-        return read_quiz(values["questions"])
-    content = await chat.fetch(values["files"][0])
+        return read_questions(values["questions"], places)
+    file = values["files"][0]
+    content = await chat.fetch(file)
     try:
-        if len(content) > FILE_BYTES_MAX:
-            raise BadFiles(file_too_large(values["files"][0].name, FILE_BYTES_MAX))
-        return read_quiz(text_files.decode(content).text)
-    except UnicodeDecodeError:
-        raise BadFiles(_("Please send a plain text file.")) from None
+        return await asyncio.to_thread(read_quiz_file, file.name, content, places)
     except BadValue as bad:
         raise BadFiles(str(bad)) from bad

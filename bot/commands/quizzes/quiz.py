@@ -25,13 +25,15 @@ from bot.commands.quizzes.display import (
     marked,
     right_answer,
     short,
+    typed,
 )
 from bot.commands.quizzes.practice import PRACTICE, Round, begin_practice, continue_practice
-from bot.commands.quizzes.quiz_text import parse_choices, parse_number
+from bot.commands.quizzes.quiz_text import parse_choices, with_unit
+from bot.commands.quizzes.typed_answers import parse_number, parse_text, without_backticks
 from bot.commands.routing import Chat
 from bot.commands.submissions.submissions import receipt_line
 from bot.core import phrases
-from bot.core.command import STAFF, STUDENTS, Arg, BadValue, Choice, Values
+from bot.core.command import STAFF, STUDENTS, Arg, BadValue, Choice, MayBeAnswer, Values
 from bot.core.i18n import N_, AnyText, _, decimal, ngettext, percentage, words_in_all_languages
 from bot.core.messages import Button, Poll, Reply, Role
 from bot.core.richtext import Text, bold, join, lines, plain, units
@@ -99,6 +101,13 @@ async def _only_one(chat: Chat) -> str | None:
         named=True,
     ),
     Arg(
+        "ask",
+        N_("Should I ask before I save a text as your answer?"),
+        parse=arguments.yes_or_no,
+        required=False,
+        named=True,
+    ),
+    Arg(
         "answer",
         N_("What is your answer to that question? After practice: which topic?"),
         parse=arguments.bounded(QUESTION_CHARACTERS_MAX),
@@ -122,6 +131,8 @@ async def take_quiz(chat: Chat, values: Values) -> Reply:
     if values["answer"] is None:
         # Begins another attempt.
         return await _continue(chat, assignment, quiz, again=asked[1] == quiz.attempt)
+    if values["ask"]:
+        raise _doubt(chat, assignment, quiz, asked, values["answer"])
     return await _answer(chat, assignment, quiz, asked, values["answer"])
 
 
@@ -138,6 +149,27 @@ async def _practise(chat: Chat, round_: Round | None, words: str) -> Reply:
     return await begin_practice(chat, words)
 
 
+def _doubt(chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequence[int], words: str) -> BadValue:
+    """For a plain message after a question with a short text. Any message could be such a text, also days
+    later, and an answer cannot be changed."""
+    if why_not := assignment_rules.refusal(assignment, chat.calendar):
+        return BadValue(why_not)
+    place, attempt, *version = asked
+    answered = () if quiz.finished else [answer.question for answer in quiz.answers]
+    if attempt != quiz.attempt or place in answered:
+        return BadValue(_("You have already answered that question. Continue with /quiz."))
+    parse_text(words)
+    return MayBeAnswer(
+        _("Is that your answer to question {number}? If not, type another one.", number=place + 1),
+        _("Save my answer"),
+        _answer_call(assignment, place, attempt, version[0] if version else assignment.version),
+    )
+
+
+def _answer_call(assignment: Assignment, place: int, attempt: int, version: int) -> str:
+    return f"quiz:{assignment.id}:question={place + 1}/{attempt}/{version}"
+
+
 async def _answer(chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequence[int], words: str) -> Reply:
     place, attempt, *shown = asked
     version = shown[0] if shown else None
@@ -147,7 +179,8 @@ async def _answer(chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequenc
     question = quiz.questions[place]
     try:
         choices = parse_choices(question, words) if question.choices else ()
-        number = "" if question.choices else parse_number(words)
+        text = without_backticks(parse_text(words)) if question.short_text else ""
+        number = "" if choices or text else parse_number(words, question.unit)
     except BadValue:
         if version in {None, assignment.version}:
             raise
@@ -156,7 +189,7 @@ async def _answer(chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequenc
         return replace(await _continue(chat, assignment, quiz, [changed], again=True), refused=True)
     try:
         receipt = await chat.lms.answer_quiz(
-            chat.request_id, assignment.id, attempt, place, choices, number, version
+            chat.request_id, assignment.id, attempt, place, choices, number, version, text
         )
     except LmsError as error:
         if error.reason not in _ANSWERED | _CLOSED:
@@ -266,10 +299,12 @@ def quiz_choices(quizzes: Sequence[Assignment]) -> list[Choice]:
 
 def _ask(assignment: Assignment, quiz: Quiz, place: int, remarks: Sequence[Text | AnyText]) -> Reply:
     question = quiz.questions[place]
-    answer = f"quiz:{assignment.id}:question={place + 1}/{quiz.attempt}/{assignment.version}"
+    answer = _answer_call(assignment, place, quiz.attempt, assignment.version)
     number = _("Question {number} of {count}", number=place + 1, count=len(quiz.questions))
-    if not question.choices:
-        how = _("Type a number.")
+    if question.short_text:
+        how = _("Type your answer. Capitals matter.") if question.match_case else _("Type your answer.")
+    elif not question.choices:
+        how = _("Type a number in {unit}.", unit=question.unit) if question.unit else _("Type a number.")
     elif question.choose_all:
         how = _("Choose all right answers: type their letters, for example: a b")
     else:
@@ -282,7 +317,7 @@ def _ask(assignment: Assignment, quiz: Quiz, place: int, remarks: Sequence[Text 
         text,
         (buttons,) if buttons else (),
         on_reply=answer,
-        next_message=answer,
+        next_message=f"{answer}:ask=yes" if question.short_text else answer,
         poll=poll_of(introduction, question),
     )
 
@@ -337,7 +372,9 @@ def _review(place: int, question: QuizQuestion, answer: QuizAnswer | None) -> Te
 
 
 def _given(question: QuizQuestion, answer: QuizAnswer) -> Text:
-    return chosen(question, answer.choices) if question.choices else plain(decimal(answer.number))
+    if question.short_text:
+        return typed(question, answer.text)
+    return chosen(question, answer.choices) if question.choices else plain(with_unit(question, answer.number))
 
 
 # --- instructors ---
@@ -370,5 +407,6 @@ def _question_results(question: QuizQuestion, results: QuestionResults) -> list[
     if question.choices:
         counted = zip(marked(question), results.chosen, strict=True)
         return [summary, *(filled(f"{{choice}}: {count}", choice=choice) for choice, count in counted)]
-    numbers = ", ".join(f"{decimal(each.number)} ({each.answers})" for each in results.numbers)
+    written = phrases.quoted if question.short_text else decimal
+    numbers = ", ".join(f"{written(each.number)} ({each.answers})" for each in results.numbers)
     return [summary, in_a_row("✓", right_answer(question)), _("Most frequent: {numbers}", numbers=numbers)]

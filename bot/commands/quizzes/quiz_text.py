@@ -13,6 +13,10 @@
     = 9.81 ± 0.01
     > M1, section 3
 
+    Which server sends heartbeats?
+    = leader
+    = the leader
+
 `*` marks the right choice. With `[x]`, students have to choose all right ones. `>` explains the answer.
 Questions and choices are kept as they were typed.
 """
@@ -21,7 +25,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from string import ascii_lowercase
 from textwrap import dedent, indent
 
@@ -40,6 +44,7 @@ from bot.commands.quizzes.layout import (
     without_box,
 )
 from bot.commands.quizzes.markdown import Kind, formatted, without_bold
+from bot.commands.quizzes.typed_answers import key_lines, parse_key
 from bot.core import phrases
 from bot.core.command import BadValue
 from bot.core.i18n import _, decimal, ngettext
@@ -61,10 +66,6 @@ _MARGIN = re.compile(r"^[ \t\xa0]+", re.MULTILINE)
 _POINTS_LAST = re.compile(rf"{POINTS}$")
 _POINTS_FIRST = re.compile(rf"^{POINTS}")
 _LETTER = re.compile(r"[a-zA-Z]\)\s+")
-_TOLERANCE = re.compile(r"±|\+/?-")
-_NUMBER = re.compile(r"[-−]?\d{1,12}(?:[.,]\d{1,9})?", re.ASCII)
-_THOUSANDS = re.compile(r"[-−]?[1-9]\d{0,2},\d{3}", re.ASCII)
-"""1,000 is a thousand in English, and one in German."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -72,6 +73,8 @@ class ReadQuiz:
     questions: tuple[QuizQuestion, ...]
     left_out: tuple[str, ...]
     """Headings, and the first line of an introduction."""
+    remarks: tuple[str, ...] = ()
+    """Sentences on another program's file, such as one for each question that is left out."""
 
 
 def read_quiz(words: str) -> ReadQuiz:
@@ -90,11 +93,12 @@ def read_quiz(words: str) -> ReadQuiz:
     for place, draft in enumerate(layout.drafts, start=1):
         if draft.has_problem:
             continue
-        line = draft.number.number if draft.number else draft.line
+        line = draft.key[0].number if draft.key else draft.line
         try:
-            number, tolerance = _number(draft)
+            typed = [block.first[1:].strip() for block in draft.key]
+            key = parse_key(typed) if typed else QuizQuestion("", 0)
             line = draft.line
-            questions.append(_question(draft, place, number, tolerance))
+            questions.append(_question(draft, place, key))
         except BadValue as bad:
             problems.append(Problem(line, str(bad)))
     if problems:
@@ -122,22 +126,14 @@ def _listed(problems: Sequence[Problem]) -> str:
     return "\n".join([*shown, *phrases.and_more(len(problems) - PROBLEMS_SHOWN)])
 
 
-def _number(draft: Draft) -> tuple[str, str]:
-    """With its tolerance. Raises BadValue."""
-    if draft.number is None:
-        return "", ""
-    number, *tolerance = _TOLERANCE.split(draft.number.first[1:].strip(), maxsplit=1)
-    return parse_number(number), parse_number(tolerance[0]) if any(tolerance) else ""
-
-
-def _question(draft: Draft, place: int, number: str, tolerance: str) -> QuizQuestion:
+def _question(draft: Draft, place: int, key: QuizQuestion) -> QuizQuestion:
     """Raises BadValue."""
     text, worth = _text_and_points(draft, place)
     if not draft.has_answer:
         raise BadValue(
             _(
                 "“{question}” has no answers. Start the line of each choice with - and that of the right one "
-                "with *. If the answer is a number, write it as = 42.",
+                "with *. If students type the answer, write it as = 42 or = Paris.",
                 question=phrases.shorten(text or draft.first),
             )
         )
@@ -154,14 +150,13 @@ def _question(draft: Draft, place: int, number: str, tolerance: str) -> QuizQues
     texts = _without_letters(choices)
     right = tuple(at for at, choice in enumerate(choices) if choice.right)
     if choices:
-        _check_choices(texts, right)
-    return QuizQuestion(
-        text,
-        worth // 100,
-        texts,
-        right,
-        number,
-        tolerance,
+        check_choices(texts, right)
+    return replace(
+        key,
+        text=text,
+        points=worth // 100,
+        choices=texts,
+        right=right,
         choose_all=any(choice.box for choice in choices),
         explanation=explanation,
         hundredths=worth % 100,
@@ -207,7 +202,7 @@ def _without_letters(choices: Sequence[DraftChoice]) -> tuple[str, ...]:
     return tuple(choice.text for choice in choices)
 
 
-def _check_choices(choices: Sequence[str], right: Sequence[int]) -> None:
+def check_choices(choices: Sequence[str], right: Sequence[int]) -> None:
     """Raises BadValue."""
     if not 2 <= len(choices) <= QUIZ_CHOICES_MAX:
         raise BadValue(
@@ -226,23 +221,6 @@ def _check_choices(choices: Sequence[str], right: Sequence[int]) -> None:
     longest = max(map(len, choices))
     if longest > QUIZ_CHOICE_CHARACTERS_MAX:
         raise BadValue(phrases.too_long(longest, QUIZ_CHOICE_CHARACTERS_MAX))
-
-
-def parse_number(words: str) -> str:
-    """Reads "9.81" and "9,81". Raises BadValue."""
-    found = words.strip()
-    if _THOUSANDS.fullmatch(found):
-        raise BadValue(
-            _(
-                "“{word}” is ambiguous. Type {thousand} or {decimal}.",
-                word=found,
-                thousand=found.replace(",", ""),
-                decimal=found.replace(",", "."),
-            )
-        )
-    if not _NUMBER.fullmatch(found):
-        raise BadValue(_("“{word}” is not a number. Type one such as 9.81.", word=phrases.shorten(words)))
-    return found.replace(",", ".").replace("−", "-")
 
 
 def parse_choices(question: QuizQuestion, words: str) -> tuple[int, ...]:
@@ -276,9 +254,13 @@ def points_note(question: QuizQuestion) -> str:
     return "({})".format(ngettext("{count} point", "{count} points", question.maximum / 100))
 
 
+def with_unit(question: QuizQuestion, number: str) -> str:
+    return f"{decimal(number)} {question.unit}".strip() if number else ""
+
+
 def right_number(question: QuizQuestion) -> str:
-    """ "9.81 ± 0.01"; empty while it is hidden."""
-    number = decimal(question.number)
+    """ "9.81 m/s² ± 0.01"; empty while it is hidden."""
+    number = with_unit(question, question.number)
     return f"{number} ± {decimal(question.tolerance)}" if question.tolerance else number
 
 
@@ -321,6 +303,5 @@ def _answers(question: QuizQuestion, *, literally: bool) -> list[str]:
         below = f" {choice}" if is_safe else "\n" + indent(choice, "  ")
         written.append((right if place in question.right else wrong) + below)
     if not question.choices:
-        # With a point: 1,000 could be a thousand.
-        written.append(f"= {question.number}" + (f" ± {question.tolerance}" if question.tolerance else ""))
+        written += [f"= {line}" for line in key_lines(question)]
     return [*written, *(f"> {line}".rstrip() for line in question.explanation.splitlines())]

@@ -54,4 +54,6 @@ def find_zone(source: Source) -> str:
 
 @value
 def find_file_form(source: Source) -> str:
+    if source.says(words_of("moodle")):
+        return "moodle"
     return "csv" if source.says(words_of("csv canvas")) else "xlsx"

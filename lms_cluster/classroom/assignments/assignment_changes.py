@@ -81,6 +81,10 @@ def _move_cutoff(data: lms.NewAssignmentChange, zone: ZoneInfo) -> lms.PostRespo
     new_fields={
         "NewAssignmentChange.move_cutoff": 9,
         "QuizQuestion.hundredths": 9,
+        "QuizQuestion.unit": 9,
+        "QuizQuestion.short_text": 9,
+        "QuizQuestion.texts": 9,
+        "QuizQuestion.match_case": 9,
         "NewAssignment.hundredths": 9,
         "NewAssignment.on_paper": 9,
         "NewAssignment.best_attempt": 9,

@@ -2,12 +2,17 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Mapping, Sequence
-from decimal import Decimal
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.points import hundredths_of, points_text
+from lms_cluster.classroom.quizzes.typed_answers import (
+    is_number,
+    is_right_number,
+    is_right_text,
+    is_tolerance,
+    stored_number,
+)
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
@@ -19,6 +24,9 @@ from protos.limits import (
     QUIZ_EXPLANATION_CHARACTERS_MAX,
     QUIZ_QUESTION_CHARACTERS_MAX,
     QUIZ_QUESTIONS_MAX,
+    QUIZ_TEXT_CHARACTERS_MAX,
+    QUIZ_TEXTS_MAX,
+    QUIZ_UNIT_CHARACTERS_MAX,
 )
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
@@ -26,9 +34,6 @@ from storage.state.models.quizzes import Quiz
 
 CODE_CHOICES_VERSION = 9
 """From these rules on, a choice can have several lines."""
-
-_NUMBER = re.compile(r"-?\d{1,12}(\.\d{1,9})?", re.ASCII)
-"""Few enough digits for exact calculations with Decimal."""
 
 
 def check_quiz(data: lms.NewAssignment, fields: Fields, version: int) -> None:
@@ -54,12 +59,25 @@ def _check_question(field: str, question: lms.QuizQuestion, fields: Fields, vers
     fields.text(f"{field}.explanation", question.explanation, QUIZ_EXPLANATION_CHARACTERS_MAX, optional=True)
     fields.points(f"{field}.points", question.points, POINTS_MAX)
     fields.points(f"{field}.hundredths", question.hundredths, 99)
-    if not question.choices:
-        if not _NUMBER.fullmatch(question.number):
+    is_text = question.short_text or question.texts or question.match_case
+    if (is_text and (question.choices or question.number)) or (question.unit and not question.number):
+        fields.wrong(field, "QUIZ_KIND")
+    elif question.choices:
+        _check_choices(field, question, fields, version)
+    elif question.short_text:
+        if not 1 <= (count := len(question.texts)) <= QUIZ_TEXTS_MAX:
+            fields.wrong(f"{field}.texts", "COUNT_OUT_OF_RANGE", min=1, max=QUIZ_TEXTS_MAX, sent=count)
+        for text in question.texts[:QUIZ_TEXTS_MAX]:
+            fields.line(f"{field}.texts", text, QUIZ_TEXT_CHARACTERS_MAX)
+    else:
+        if not is_number(question.number, version):
             fields.wrong(f"{field}.number", "QUIZ_NUMBER")
-        if question.tolerance and not _NUMBER.fullmatch(question.tolerance):
+        if question.tolerance and not is_tolerance(question.tolerance, version):
             fields.wrong(f"{field}.tolerance", "QUIZ_NUMBER")
-        return
+        fields.line(f"{field}.unit", question.unit, QUIZ_UNIT_CHARACTERS_MAX, optional=True)
+
+
+def _check_choices(field: str, question: lms.QuizQuestion, fields: Fields, version: int) -> None:
     check_choice = fields.text if version >= CODE_CHOICES_VERSION else fields.line
     for choice in question.choices:
         check_choice(f"{field}.choices", choice, QUIZ_CHOICE_CHARACTERS_MAX)
@@ -76,8 +94,8 @@ def check_questions_in_use(before: lms.NewQuiz, after: lms.NewQuiz, fields: Fiel
         fields.wrong("quiz", "QUIZ_IN_USE")
 
 
-def form_of(question: lms.QuizQuestion) -> tuple[int, bool]:
-    return len(question.choices), question.choose_all
+def form_of(question: lms.QuizQuestion) -> tuple[int, bool, bool]:
+    return len(question.choices), question.choose_all, question.short_text
 
 
 def put_quiz(assignment: Assignment, quiz: lms.NewQuiz) -> None:
@@ -103,8 +121,8 @@ def quiz_of(assignment: Assignment) -> lms.NewQuiz:
     return quiz
 
 
-def checked_answer(question: lms.QuizQuestion, data: lms.NewQuizAnswer, fields: Fields) -> str:
-    """The answer as it is stored: "0,2" or "9.81"."""
+def checked_answer(question: lms.QuizQuestion, data: lms.NewQuizAnswer, fields: Fields, version: int) -> str:
+    """The answer as it is stored: "0,2", "9.81" or a text as it was typed."""
     if question.choices:
         choices = sorted(set(data.choices))
         if not choices or choices[-1] >= len(question.choices):
@@ -112,11 +130,13 @@ def checked_answer(question: lms.QuizQuestion, data: lms.NewQuizAnswer, fields: 
         elif len(choices) > 1 and not question.choose_all:
             fields.wrong("choices", "SEVERAL_CHOICES")
         return stored_choices(choices)
-    if not _NUMBER.fullmatch(data.number):
+    if question.short_text:
+        fields.line("text", data.text, QUIZ_TEXT_CHARACTERS_MAX)
+        return data.text
+    if not is_number(data.number, version):
         fields.wrong("number", "QUIZ_NUMBER")
         return ""
-    # Adding 0 removes the sign of a negative zero.
-    return f"{(Decimal(data.number) + 0).normalize():f}"
+    return stored_number(data.number)
 
 
 def is_right(question: lms.QuizQuestion, answer: str) -> bool:
@@ -124,8 +144,7 @@ def is_right(question: lms.QuizQuestion, answer: str) -> bool:
         return (
             answer == stored_choices(question.right) if question.choose_all else int(answer) in question.right
         )
-    difference = abs(Decimal(answer) - Decimal(question.number))
-    return difference <= abs(Decimal(question.tolerance or 0))
+    return (is_right_text if question.short_text else is_right_number)(question, answer)
 
 
 def points_for(question: lms.QuizQuestion, answer: str) -> int:
@@ -133,16 +152,26 @@ def points_for(question: lms.QuizQuestion, answer: str) -> int:
     return hundredths_of(question) if is_right(question, answer) else 0
 
 
-def answer_key(quiz: lms.NewQuiz) -> list[tuple[int, list[int], bool, str, str]]:
+def answer_key(quiz: lms.NewQuiz) -> list[tuple[object, ...]]:
     """All that `points_for` depends on, for each question."""
     return [
-        (hundredths_of(each), list(each.right), each.choose_all, each.number, each.tolerance)
+        (
+            hundredths_of(each),
+            list(each.right),
+            each.choose_all,
+            each.number,
+            each.tolerance,
+            list(each.texts),
+            each.match_case,
+        )
         for each in quiz.questions
     ]
 
 
 def answer_message(place: int, question: lms.QuizQuestion, answer: str, *, graded: bool) -> lms.QuizAnswer:
     right = is_right(question, answer) if graded else None
+    if question.short_text:
+        return lms.QuizAnswer(question=place, text=answer, right=right)
     if not question.choices:
         return lms.QuizAnswer(question=place, number=answer, right=right)
     return lms.QuizAnswer(question=place, choices=chosen(answer), right=right)
@@ -159,6 +188,8 @@ def answers_text(quiz: lms.NewQuiz, answers: Mapping[int, str]) -> str:
         answer = answers.get(place, "–")
         if question.choices and place in answers:
             answer = "; ".join(question.choices[choice] for choice in chosen(answer))
+        elif question.unit and place in answers:
+            answer = f"{answer} {question.unit}"
         lines.append(f"{place + 1}. {answer}")
     return "\n".join(lines)
 
@@ -170,6 +201,9 @@ def without_right_answers(question: lms.QuizQuestion) -> lms.QuizQuestion:
         hundredths=question.hundredths,
         choices=question.choices,
         choose_all=question.choose_all,
+        unit=question.unit,
+        short_text=question.short_text,
+        match_case=question.match_case,
     )
 
 

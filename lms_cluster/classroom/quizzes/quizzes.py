@@ -7,6 +7,7 @@ were begun, unless the student already has as good a grade.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Mapping, Sequence
 
 from peewee import fn
@@ -42,6 +43,7 @@ from lms_cluster.classroom.quizzes.quiz_questions import (
     quizzes_of,
     without_right_answers,
 )
+from lms_cluster.classroom.quizzes.typed_answers import comparable
 from lms_cluster.classroom.submissions.submissions import (
     SubmissionStatus,
     attempt_count,
@@ -60,6 +62,8 @@ from storage.state.models.quizzes import Quiz, QuizAnswer
 from storage.state.models.submissions import Submission, SubmissionReceipt
 
 NUMBERS_SHOWN = 5
+TEXTS_SHOWN = 15
+"""More, because instructors look for spellings that they should accept."""
 
 
 # The audit log records the answer that finishes an attempt, as "submit".
@@ -72,7 +76,7 @@ NUMBERS_SHOWN = 5
     audit=AuditPolicy.NOT,
     lateness=True,
     since=8,
-    new_fields={"NewQuizAnswer.version": 9},
+    new_fields={"NewQuizAnswer.version": 9, "NewQuizAnswer.text": 9},
     optional="version",
 )
 def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostResponse:
@@ -93,7 +97,8 @@ def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostRespo
     fields.done()
     if data.HasField("version"):
         _require_as_shown(assignment, quiz, data)
-    answer = checked_answer(quiz.questions[data.question], data, fields)
+    question = quiz.questions[data.question]
+    answer = checked_answer(question, data, fields, context.version)
     fields.done()
     answers = _unfinished(assignment, student)
     if any(row.question == data.question for row in answers):
@@ -103,7 +108,8 @@ def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostRespo
             assignment=assignment.number,
             student=student,
             question=data.question,
-            answer=answer,
+            answer="" if question.short_text else answer,
+            text=answer if question.short_text else "",
             answered_ms=context.now_ms,
         )
     )
@@ -125,9 +131,11 @@ def _require_as_shown(assignment: Assignment, quiz: lms.NewQuiz, data: lms.NewQu
     earlier = earlier_version(assignment, data.version)
     if earlier is None:
         return
-    shown = [(each.text, each.choices) for each in earlier.quiz.questions[data.question : data.question + 1]]
+    shown = earlier.quiz.questions[data.question : data.question + 1]
     current = quiz.questions[data.question]
-    if shown != [(current.text, current.choices)]:
+    if [(each.text, each.choices, each.unit) for each in shown] != [
+        (current.text, current.choices, current.unit)
+    ]:
         raise lms_error("QUESTION_CHANGED", assignment=ids.ASSIGNMENT.id(assignment.number))
 
 
@@ -147,7 +155,7 @@ def _finish(
 ) -> tuple[Submission, SubmissionReceipt]:
     """Submits the answers of a student at the time of the last one, and releases the grade."""
     student, submitted_ms = answers[-1].student_id, answers[-1].answered_ms
-    given = {row.question: row.answer for row in answers}
+    given = {row.question: row.given for row in answers}
     submission, receipt = create_submission(
         assignment,
         student,
@@ -184,7 +192,7 @@ def regrade_quiz(assignment: Assignment, before: lms.NewQuiz, context: ApplyCont
     answers: dict[int | None, dict[int, str]] = {}
     students: dict[int | None, str] = {}
     for row in rows.where(QuizAnswer.submission.is_null(False)).order_by(QuizAnswer.submission):
-        answers.setdefault(row.submission_id, {})[row.question] = row.answer
+        answers.setdefault(row.submission_id, {})[row.question] = row.given
         students[row.submission_id] = row.student_id
     # An unfinished attempt gets at least the points of the attempt before it.
     previous: dict[str, list[dict[int, str]]] = {}
@@ -259,7 +267,7 @@ def _improves_grade(assignment: Assignment, quiz: lms.NewQuiz, answers: Sequence
     grade = None if submission is None else newest_version(submission)
     if grade is None:
         return True
-    earned = _total(quiz, {row.question: row.answer for row in answers})
+    earned = _total(quiz, {row.question: row.given for row in answers})
     dates = due_dates(assignment, last.student_id)
     percent = lateness_of(assignment, last.student_id, dates, last.answered_ms).percent
     score = earned - late_policy(assignment).deducted_hundredths(earned, assignment.maximum, percent)
@@ -322,7 +330,7 @@ def _for_student(assignment: Assignment, quiz: lms.NewQuiz, student: str, now_ms
     graded = data.finished or data.right_answers
     for row in sorted(answers, key=lambda row: row.question):
         question = quiz.questions[row.question]
-        data.answers.append(answer_message(row.question, question, row.answer, graded=graded))
+        data.answers.append(answer_message(row.question, question, row.given, graded=graded))
     return data
 
 
@@ -336,8 +344,9 @@ def _for_instructors(assignment: Assignment, quiz: lms.NewQuiz) -> lms.Quiz:
     newest = QuizAnswer.select(fn.MAX(QuizAnswer.number)).group_by(QuizAnswer.student, QuizAnswer.question)
     newest = newest.where(QuizAnswer.assignment == assignment.number)
     newest = newest.where(without_index(QuizAnswer.student).in_(counted_in_statistics(assignment)))
-    counted = QuizAnswer.select(QuizAnswer.question, QuizAnswer.answer, fn.COUNT(QuizAnswer.number))
-    counted = counted.where(QuizAnswer.number.in_(newest)).group_by(QuizAnswer.question, QuizAnswer.answer)
+    given = QuizAnswer.answer.concat(QuizAnswer.text)
+    counted = QuizAnswer.select(QuizAnswer.question, given, fn.COUNT(QuizAnswer.number))
+    counted = counted.where(QuizAnswer.number.in_(newest)).group_by(QuizAnswer.question, given)
     answers: dict[int, dict[str, int]] = {}
     for place, answer, count in counted.tuples().iterator():
         answers.setdefault(place, {})[answer] = count
@@ -360,8 +369,22 @@ def _results(question: lms.QuizQuestion, answers: Mapping[str, int]) -> lms.Ques
             for choice in range(len(question.choices))
         )
     else:
-        frequent = sorted(answers.items(), key=lambda each: (-each[1], each[0]))
-        data.numbers.extend(
-            lms.NumberCount(number=number, answers=count) for number, count in frequent[:NUMBERS_SHOWN]
+        frequent = (
+            _frequent_texts(question, answers) if question.short_text else _by_count(answers)[:NUMBERS_SHOWN]
         )
+        data.numbers.extend(lms.NumberCount(number=answer, answers=count) for answer, count in frequent)
     return data
+
+
+def _frequent_texts(question: lms.QuizQuestion, answers: Mapping[str, int]) -> list[tuple[str, int]]:
+    """Each in its most frequent spelling, and without those that were erased."""
+    spellings: dict[str, str] = {}
+    counts: Counter[str] = Counter()
+    for text, count in _by_count(answers):
+        if text:
+            counts[spellings.setdefault(comparable(question, text), text)] += count
+    return _by_count(counts)[:TEXTS_SHOWN]
+
+
+def _by_count(answers: Mapping[str, int]) -> list[tuple[str, int]]:
+    return sorted(answers.items(), key=lambda each: (-each[1], each[0]))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from peewee import AutoField, BlobField, ForeignKeyField, IntegerField, TextField
 
 from protos.lms_pb2 import NewQuiz
-from storage.state.columns import PastTimeField
+from storage.state.columns import PastTimeField, since
 from storage.state.connection import BaseModel
 from storage.state.models.assignments import Assignment
 from storage.state.models.people import User
@@ -35,13 +35,18 @@ class QuizAnswer(BaseModel):
     question = IntegerField()
     """Its index, from 0."""
     answer = impersonal(TextField())
-    """The indexes of the choices, separated by commas, or a number."""
+    """The indexes of the choices, separated by commas, or a number. Empty for a short text."""
     answered_ms = PastTimeField()
     submission = ForeignKeyField(Submission, column_name="submission", null=True)
     submission_id: int | None
     """None until the attempt is finished."""
+    text = since(8, written(TextField(default="")))
 
     class Meta:
         since = 7
         table_name = "quiz_answer"
-        personal = Owned("student", Fate.KEPT)
+        personal = Owned("student", Fate.EMPTIED)
+
+    @property
+    def given(self) -> str:
+        return self.answer or self.text

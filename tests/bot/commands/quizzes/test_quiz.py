@@ -90,7 +90,7 @@ async def test_questions_come_as_text_or_as_a_file(chat: Chats) -> None:
     for encoding in ("utf-8-sig", "utf-16"):
         file = grace.attach("quiz.txt", QUESTIONS.replace(" ", "\xa0").encode(encoding))
         assert "2 questions, 2 points" in (await grace.card("newquiz", **values, files=(file,))).text.plain
-    for content, why in ((b"PK\x03\x04\xff", "a plain text file"), (b"Why?", "has no answers")):
+    for content, why in ((b"\x89PNG\0\xff", "a plain text file"), (b"Why?", "has no answers")):
         with pytest.raises(BadFiles, match=why):
             await grace.card("newquiz", **values, files=(grace.attach("quiz.txt", content),))
     with pytest.raises(BadFiles, match="Please send the questions"):

@@ -8,7 +8,8 @@ from hypothesis import strategies as st
 
 from bot.client import QuizQuestion
 from bot.commands.quizzes.display import describe
-from bot.commands.quizzes.quiz_text import parse_choices, parse_number, parse_questions, source
+from bot.commands.quizzes.quiz_text import parse_choices, parse_questions, source
+from bot.commands.quizzes.typed_answers import parse_number
 from bot.core.command import BadValue
 from bot.core.i18n import using_language
 
@@ -64,7 +65,7 @@ def test_the_source_is_read_as_the_same_questions() -> None:
         ("Who?\na\n* b", "Line 1: This question has 1 choice"),
         ("Who?\n* a\n- a", "Line 1: The choices must be different"),
         ("Who?\n* a\n- b\n= 3", "Line 4: This question already has an answer."),
-        ("How many?\n= many", "Line 2: “many” is not a number"),
+        ("How many?\n= 2n", "Line 2: Is “2n” a number or a text?"),
         ("How many?\n= 1,000", "Line 2: “1,000” is ambiguous. Type 1000 or 1.000."),
         ("Who? (5000 points)\n* a\n- b", "Line 1: Enter a number from 0 to 1000; you sent 5000."),
     ],

@@ -218,7 +218,7 @@ def test_instructors_see_how_many_chose_what(course: Course) -> None:
         (answer(0, 2), "choices"),
         (answer(0, 0, 1), "choices"),
         (answer(2, number="many"), "number"),
-        (answer(2, number="1e9"), "number"),
+        (answer(2, number="1e9999"), "number"),
         (answer(3, 0), "question"),
         (answer(0, 0, attempt=2), "attempt"),
     ],

@@ -1,0 +1,1 @@
+"""Readers for the question files of other programs. `quiz_files` chooses one."""

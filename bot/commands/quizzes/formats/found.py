@@ -1,0 +1,115 @@
+"""What all readers yield: each question of a file, or why a quiz cannot have it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, replace
+from decimal import Decimal
+
+from bot.client import QuizQuestion
+from bot.commands.quizzes.quiz_text import check_choices
+from bot.commands.quizzes.typed_answers import is_unit, parse_number
+from bot.core import phrases
+from bot.core.command import BadValue
+from bot.core.i18n import _
+from bot.core.richtext import without_control_characters
+from protos.limits import POINTS_MAX, QUIZ_EXPLANATION_CHARACTERS_MAX, QUIZ_QUESTION_CHARACTERS_MAX
+
+PICTURE = "\ufffc"
+"""Stands for a picture, or anything else in a text that the chat cannot show."""
+GAP = "_____"
+
+
+@dataclass(frozen=True, slots=True)
+class Found:
+    name: str
+    """Its title or its text."""
+    question: QuizQuestion | None
+    why_not: str = ""
+
+
+def found(
+    text: str, key: Callable[[], QuizQuestion], *, title: str = "", points: str = "", explanation: str = ""
+) -> Found:
+    """`key` returns the answers as a question without text and points, or raises BadValue."""
+    text = without_control_characters(text).strip()
+    name = " ".join(f"{title}: {text}".replace(PICTURE, "").split()).strip(": ")
+    try:
+        answers = key()
+        if PICTURE in "".join([text, *answers.choices]):
+            raise BadValue(_("It has a picture, a formula or a file that the chat cannot show."))
+        if not text:
+            raise BadValue(_("It has no text."))
+        if len(text) > QUIZ_QUESTION_CHARACTERS_MAX:
+            raise BadValue(phrases.too_long(len(text), QUIZ_QUESTION_CHARACTERS_MAX))
+        whole, hundredths = divmod(_hundredths(points), 100)
+    except BadValue as bad:
+        return Found(name, None, str(bad))
+    explanation = without_control_characters(explanation).replace(PICTURE, "").strip()
+    if len(explanation) > QUIZ_EXPLANATION_CHARACTERS_MAX:
+        explanation = explanation[: QUIZ_EXPLANATION_CHARACTERS_MAX - 1] + "…"
+    return Found(
+        name, replace(answers, text=text, points=whole, hundredths=hundredths, explanation=explanation)
+    )
+
+
+def _hundredths(points: str) -> int:
+    hundredths = round(100 * decimal_of(points.strip() or "1"))
+    if not 0 <= hundredths <= 100 * POINTS_MAX:
+        raise BadValue(phrases.out_of_range(points, 0, POINTS_MAX))
+    return hundredths
+
+
+def decimal_of(words: str) -> Decimal:
+    """Raises BadValue."""
+    above, _slash, below = parse_number(words).partition("/")
+    return Decimal(above) / Decimal(below) if below else Decimal(above)
+
+
+def other_kind(kind: str) -> BadValue:
+    return BadValue(_("Quizzes have no questions of this kind ({kind}).", kind=phrases.shorten(kind)))
+
+
+def choice_key(choices: Sequence[tuple[str, bool]], *, choose_all: bool = False) -> QuizQuestion:
+    """Each choice, and whether it is right. Raises BadValue."""
+    texts = tuple(without_control_characters(text).strip() for text, _is_right in choices)
+    right = tuple(place for place, (_text, is_right) in enumerate(choices) if is_right)
+    if not right:
+        raise BadValue(_("The right answer is missing."))
+    if PICTURE not in "".join(texts):
+        check_choices(texts, right)
+    return QuizQuestion("", 0, texts, right, choose_all=choose_all)
+
+
+def true_or_false(*, is_true: bool) -> QuizQuestion:
+    return choice_key([(_("True"), is_true), (_("False"), not is_true)])
+
+
+def number_key(ranges: Sequence[tuple[Decimal, Decimal]], unit: str = "") -> QuizQuestion:
+    """Each right number with its tolerance. One range has to contain the others. Raises BadValue."""
+    if not ranges:
+        raise BadValue(_("The right answer is missing."))
+    number, tolerance = max(ranges, key=lambda each: abs(each[1]))
+    if any(abs(other - number) + abs(margin) > abs(tolerance) for other, margin in ranges):
+        raise BadValue(_("It has several right numbers."))
+    if unit and not is_unit(unit):
+        raise other_kind(unit)
+    return QuizQuestion(
+        "", 0, number=_written(number), tolerance=_written(abs(tolerance)) if tolerance else "", unit=unit
+    )
+
+
+def between(low: Decimal, high: Decimal) -> tuple[Decimal, Decimal]:
+    return (low + high) / 2, (high - low) / 2
+
+
+def _written(number: Decimal) -> str:
+    number = Decimal(f"{number:.18g}").normalize()
+    return parse_number(f"{number:f}" if -7 < number.adjusted() < 12 else f"{number:e}")
+
+
+def without_wildcards(texts: Sequence[str]) -> list[str]:
+    """In Moodle's short answers, * stands for any text and \\* for a star. Raises BadValue."""
+    if any("*" in text.replace("\\*", "") for text in texts):
+        raise BadValue(_("Its answer has the wildcard *."))
+    return [without_control_characters(text).replace("\\*", "*") for text in texts]

@@ -1,0 +1,87 @@
+"""XML and HTML from files that people send."""
+
+from __future__ import annotations
+
+import re
+from html import escape
+
+from lxml import etree
+
+from bot.commands.quizzes.formats.found import PICTURE
+from bot.core.command import BadValue
+from bot.core.i18n import _
+
+Element = etree._Element
+
+_BLOCKS = frozenset("p div li tr ul ol table blockquote h1 h2 h3 h4 h5 h6".split())  # noqa: SIM905
+_MEDIA = frozenset("img svg math video audio object embed iframe".split())  # noqa: SIM905
+_BREAK = "\ue000"
+"""Between blocks. Several of them make one line break."""
+
+
+def parse_xml(content: bytes) -> Element:
+    """Tags have no namespaces. Entities are refused, and no other file is read. Raises BadValue."""
+    parser = etree.XMLParser(resolve_entities=False, no_network=True, remove_comments=True, remove_pis=True)
+    try:
+        root = etree.fromstring(content.lstrip(), parser)
+    except etree.XMLSyntaxError as error:
+        raise BadValue(
+            _("The XML has an error in line {line}. Please export the questions again.", line=error.lineno)
+        ) from None
+    declared = root.getroottree().docinfo.internalDTD
+    if (declared is not None and declared.entities()) or next(root.iter(etree.Entity), None) is not None:
+        raise BadValue(_("I do not read XML that defines entities. Please export the questions again."))
+    for element in root.iter():
+        element.tag = str(element.tag).rpartition("}")[2]
+    return root
+
+
+def html_text(html: str) -> str:
+    """With code between backticks, and PICTURE for what is not text."""
+    parser = etree.HTMLParser(encoding="utf-8", remove_comments=True, remove_pis=True)
+    root = etree.fromstring(f"<html><body>{html}".encode(), parser)
+    text = re.sub(rf" ?{_BREAK}[{_BREAK} ]*", "\n", _inner(root))
+    return re.sub(r"\n{3,}", "\n\n", text.replace("\xa0", " ")).strip()
+
+
+def _inner(element: Element) -> str:
+    parts = [_collapsed(element.text)]
+    for child in element:
+        parts += [_outer(child), _collapsed(child.tail)]
+    return "".join(parts)
+
+
+def _collapsed(text: str | None) -> str:
+    return re.sub(r"[ \t\r\n]+", " ", text or "")
+
+
+def _outer(element: Element) -> str:  # noqa: PLR0911
+    tag = str(element.tag)
+    if tag in {"script", "style"}:
+        return ""
+    if tag in _MEDIA:
+        # Canvas shows formulas as pictures, and keeps their LaTeX.
+        return element.get("data-equation-content") or PICTURE
+    if tag in {"pre", "code"}:
+        for inner in element.iter("br", "div", "p"):
+            inner.tail = "\n" + (inner.tail or "")
+        code = "".join(map(str, element.itertext())).strip("\r\n").rstrip()
+        if tag == "pre" or "\n" in code:
+            return f"{_BREAK}```\n{code}\n```{_BREAK}"
+        return f"`{code}`" if code else ""
+    text = _inner(element)
+    if tag in {"sup", "sub"} and text.strip():
+        return ("^" if tag == "sup" else "_") + (text if re.fullmatch(r"-?\w+", text) else f"({text})")
+    if tag in {"td", "th"}:
+        return text.strip(f"{_BREAK} ") + (" | " if element.getnext() is not None else "")
+    if tag == "li":
+        is_numbered = next(element.iterancestors("ol", "ul"), element).tag == "ol"
+        place = element.xpath("count(preceding-sibling::li[position() < 100])")
+        text = (f"({place + 1:.0f}) " if is_numbered else "· ") + text.lstrip(f"{_BREAK} ")
+    return f"{_BREAK}{text}{_BREAK}" if tag in _BLOCKS or tag == "br" else text
+
+
+def inner_xml(element: Element) -> str:
+    return escape(element.text or "") + "".join(
+        etree.tostring(child, encoding="unicode") for child in element
+    )

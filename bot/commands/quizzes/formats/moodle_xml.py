@@ -1,0 +1,74 @@
+"""Moodle XML."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import partial
+
+from bot.client import QuizQuestion
+from bot.commands.quizzes.formats.found import (
+    Found,
+    choice_key,
+    decimal_of,
+    found,
+    number_key,
+    other_kind,
+    true_or_false,
+    without_wildcards,
+)
+from bot.commands.quizzes.formats.markup import Element, html_text, inner_xml
+from bot.commands.quizzes.typed_answers import text_key
+
+
+def read_moodle_xml(root: Element) -> Iterator[Found]:
+    for question in root.iter("question"):
+        if question.get("type") != "category":
+            yield found(
+                _text(question.find("questiontext")),
+                partial(_key, question),
+                title=question.findtext("name/text", ""),
+                points=question.findtext("defaultgrade", ""),
+                explanation=_text(question.find("generalfeedback")),
+            )
+
+
+def _text(element: Element | None) -> str:
+    if element is None:
+        return ""
+    is_html = element.get("format", "html") in {"html", "moodle_auto_format"}
+    text = element.find("text")
+    if text is None or not len(text):
+        return html_text(_plain(element)) if is_html else _plain(element)
+    # HTML that was written without escaping it.
+    return html_text(inner_xml(text))
+
+
+def _plain(element: Element) -> str:
+    return element.findtext("text", "").strip()
+
+
+def _key(question: Element) -> QuizQuestion:
+    """An answer with a part of the points counts as wrong, unless students choose several."""
+    kind, answers = question.get("type", ""), question.findall("answer")
+    shares = [decimal_of(answer.get("fraction") or "0") for answer in answers]
+    right = [answer for answer, share in zip(answers, shares, strict=True) if share >= 100]
+    if kind == "multichoice":
+        several = question.findtext("single", "").strip() in {"false", "0"}
+        choices = [
+            (_text(answer), share > 0 if several else share >= 100)
+            for answer, share in zip(answers, shares, strict=True)
+        ]
+        return choice_key(choices, choose_all=several)
+    if kind == "truefalse" and right:
+        word = _plain(right[0]).lower()
+        return true_or_false(is_true=word == "true" or (word != "false" and right[0] is answers[0]))
+    if kind == "shortanswer":
+        match_case = question.findtext("usecase", "").strip() in {"1", "true"}
+        return text_key(without_wildcards(list(map(_plain, right))), match_case=match_case)
+    if kind == "numerical":
+        ranges = [
+            (decimal_of(_plain(answer)), decimal_of(answer.findtext("tolerance", "").strip() or "0"))
+            for answer in right
+        ]
+        return number_key(ranges, question.findtext("units/unit/unit_name", "").strip())
+    raise other_kind(kind)

@@ -1,0 +1,123 @@
+"""A table with one question in each row, such as the templates of Kahoot and Quizizz."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from functools import partial
+from string import ascii_lowercase
+
+from bot.client import QuizQuestion
+from bot.commands.common.csv_files import Row
+from bot.commands.quizzes.formats.found import Found, choice_key, found, other_kind, true_or_false
+from bot.commands.quizzes.typed_answers import parse_key
+from bot.core.command import BadValue
+from bot.core.i18n import _
+from protos.text_files import TITLE_ROWS_MAX
+
+_COLUMNS = {
+    "kind": r"(question |frage)?(type|typ)$",
+    "explanation": r"(answer )?(explanation|erklärung|feedback|rationale)",
+    "points": r"(points?|punkte|marks?)\b",
+    "wrong": r"(incorrect|wrong|distract|falsch)",
+    "right": r"(correct|right|richtig|korrekt|lösung|solution|key$|answer key|answers?$|antwort$)",
+    "choice": r"((answer |antwort)?(answer|option|choice|antwort|möglichkeit) ?(\d+|[a-l])\b|[a-l]$)",
+    "question": r"(question|frage|prompt)(?! ?(#|no\b|nr\b|number|id\b))",
+}
+"""How their names begin. The first that fits counts."""
+
+
+@dataclass(frozen=True, slots=True)
+class _Row:
+    cells: dict[str, list[str]]
+    """By the keys of _COLUMNS."""
+
+    def first(self, column: str) -> str:
+        return next(iter(self.filled(column)), "")
+
+    def filled(self, column: str) -> list[str]:
+        return [cell for cell in self.cells.get(column, ()) if cell]
+
+    def by_place(self) -> frozenset[int]:
+        """The right choices, if they are named by numbers or letters."""
+        choices, places = self.cells.get("choice", []), set()
+        for word in re.findall(
+            r"[^\s,;.)]+", re.sub(r"option|answer|choice", "", self.first("right").lower())
+        ):
+            names = ([str(at + 1), ascii_lowercase[at : at + 1]] for at in range(len(choices)))
+            place = next((at for at, each in enumerate(names) if word in each and choices[at]), None)
+            if place is None:
+                return frozenset()
+            places.add(place)
+        return frozenset(places)
+
+    def by_text(self) -> frozenset[int]:
+        choices, right = self.cells.get("choice", []), self.first("right")
+        same = [at for at, text in enumerate(choices) if text and text.casefold() == right.casefold()]
+        return frozenset([at for at in same if choices[at] == right] or same)
+
+
+def read_table(rows: Sequence[Row]) -> Iterator[Found]:
+    """Raises BadValue if it lacks the columns."""
+    for at, header in enumerate(rows[:TITLE_ROWS_MAX]):
+        columns = list(map(_column, header.cells))
+        if {"question", "right"} <= set(columns):
+            # In Kahoot's template, one of the right choices is enough.
+            one_is_enough = "(s)" in header.cells[columns.index("right")]
+            return _read([_row(columns, row) for row in rows[at + 1 :]], one_is_enough=one_is_enough)
+    raise BadValue(
+        _(
+            "A table needs the columns “Question” and “Correct”, and for choices “Option 1”, "
+            "“Option 2” and so on."
+        )
+    )
+
+
+def _column(name: str) -> str:
+    name = " ".join(name.lower().replace("_", " ").split())
+    return next((column for column, start in _COLUMNS.items() if re.match(start, name)), "")
+
+
+def _row(columns: Sequence[str], row: Row) -> _Row:
+    cells: dict[str, list[str]] = {}
+    for column, cell in zip(columns, row.cells, strict=False):
+        cells.setdefault(column, []).append(cell)
+    return _Row(cells)
+
+
+def _read(rows: Sequence[_Row], *, one_is_enough: bool) -> Iterator[Found]:
+    # Among the choices 2, 3 and 4, "2" can be the first or the second. The other rows tell.
+    votes = Counter((bool(row.by_place()), bool(row.by_text())) for row in rows)
+    places = votes[True, False] - votes[False, True] + one_is_enough
+    for row in rows:
+        if row.first("question") or row.filled("choice"):
+            key = partial(_key, row, places, one_is_enough=one_is_enough)
+            yield found(
+                row.first("question"), key, points=row.first("points"), explanation=row.first("explanation")
+            )
+
+
+def _key(row: _Row, places: int, *, one_is_enough: bool) -> QuizQuestion:
+    """`places`: positive if the table names right choices by their places, negative if by their texts."""
+    right, kind = row.filled("right"), row.first("kind").lower()
+    if re.search(r"essay|open|poll|draw|match|order", kind):
+        raise other_kind(kind)
+    if row.filled("wrong"):
+        choices = sorted([(text, True) for text in right] + [(text, False) for text in row.filled("wrong")])
+        return choice_key(choices, choose_all=len(right) > 1)
+    if "blank" in kind:
+        return parse_key([f'"{text}"' for text in right or row.filled("choice")] or [""])
+    if not row.filled("choice"):
+        if row.first("right").lower() in {"true", "false", "wahr", "falsch"}:
+            return true_or_false(is_true=right[0].lower() in {"true", "wahr"})
+        return parse_key(right or [""])
+    by_place, by_text = row.by_place(), row.by_text()
+    if by_place and by_text and by_place != by_text and not places:
+        raise BadValue(_("Its right answer can be the text or the number of a choice. Use its letter."))
+    chosen = (by_place or by_text) if places > 0 else (by_text or by_place)
+    if right and not chosen:
+        raise BadValue(_("Its right answer is not one of its choices."))
+    choices = [(text, at in chosen) for at, text in enumerate(row.cells["choice"]) if text]
+    return choice_key(choices, choose_all=len(chosen) > 1 and not one_is_enough)

@@ -1,0 +1,165 @@
+"""Numbers and short texts as people type them: the right answer after `=`, and the answers of students."""
+
+from __future__ import annotations
+
+import re
+import unicodedata
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import replace
+
+from bot.client import QuizQuestion
+from bot.core import phrases
+from bot.core.command import BadValue
+from bot.core.i18n import _
+from protos.limits import QUIZ_NUMBER, QUIZ_TEXT_CHARACTERS_MAX, QUIZ_TEXTS_MAX, QUIZ_UNIT_CHARACTERS_MAX
+
+_RAISED = "⁰¹²³⁴⁵⁶⁷⁸⁹⁻⁺"
+_LOWERED = str.maketrans(f"{_RAISED}−–⁄", "0123456789-+--/")
+_POWER = rf"10(?:(?:\^|\*\*)[({{]?(?P<power>[-−–+]?[0-9]+)[)}}]?|(?P<raised>[{_RAISED}]+))"
+_NUMBER = re.compile(
+    rf"""(?P<sign>[-−–+]?)(?:
+      (?:(?P<whole>[0-9]{{1,12}})\ )?(?P<above>[0-9]{{1,12}})\ ?[/⁄]\ ?(?P<below>[0-9]{{1,12}})
+    | (?:(?P<factor>[0-9]*[.,]?[0-9]+)\ ?[*x×·⋅]\ ?)?{_POWER}
+    | (?P<digits>[0-9]*[.,]?[0-9]+)(?:[eE](?P<exponent>[-−–+]?[0-9]+))?
+    )""",
+    re.VERBOSE,
+)
+_FRACTION_SIGN = re.compile(r"([0-9]?) ?([¼-¾⅐-⅞])")
+_THOUSANDS = re.compile(r"[1-9][0-9]{0,2},[0-9]{3}")
+"""1,000 is a thousand in English, and one in German."""
+_UNIT = re.compile(r"(?:[^\W\d_]|[%‰°€$£¥]|1?/[^\W\d])(?!.* \d)[^±=+`\"]*")
+_TOLERANCE = re.compile(r"±|\+/?-")
+_QUOTED = re.compile(r'["“„](.+)["”“]')
+_CODE = re.compile(r"`(.+)`")
+
+
+def parse_number(words: str, unit: str = "") -> str:
+    """Reads "9,81", "6.02e23", "3×10^8", "1/3" and "1½", with or without the unit. Another unit is not
+    converted, because converting may be the task. Raises BadValue."""
+    number, rest = _number_and_rest(words)
+    if not rest or (unit and _unit_key(rest) == _unit_key(unit)):
+        return number
+    if unit and _UNIT.fullmatch(rest):
+        raise BadValue(_("Type a number in {unit}.", unit=unit))
+    raise _no_number(words)
+
+
+def _no_number(words: str) -> BadValue:
+    return BadValue(_("“{word}” is not a number. Type one such as 9.81.", word=phrases.shorten(words)))
+
+
+def _number_and_rest(words: str) -> tuple[str, str]:
+    """The number in the notation of the nodes. Raises BadValue."""
+    typed = _FRACTION_SIGN.sub(
+        lambda sign: f"{sign[1]} {unicodedata.normalize('NFKC', sign[2])}".lstrip(), " ".join(words.split())
+    )
+    match = _NUMBER.match(typed)
+    if match is None:
+        raise _no_number(words)
+    digits = match["digits"] or match["factor"] or "1"
+    if _THOUSANDS.fullmatch(digits):
+        raise BadValue(
+            _(
+                "“{word}” is ambiguous. Type {thousand} or {decimal}.",
+                word=match[0],
+                thousand=match[0].replace(",", ""),
+                decimal=match[0].replace(",", "."),
+            )
+        )
+    if match["below"]:
+        below = int(match["below"])
+        number = f"{int(match['whole'] or 0) * below + int(match['above'])}/{below}"
+    else:
+        exponent = match["exponent"] or match["power"] or match["raised"]
+        number = re.sub(r"^\.", "0.", digits.replace(",", ".")) + (f"e{exponent}" if exponent else "")
+    number = (match["sign"] + number).translate(_LOWERED).replace("+", "")
+    if not QUIZ_NUMBER.fullmatch(number):
+        raise _no_number(words)
+    return number, typed[match.end() :].strip()
+
+
+def _unit_key(unit: str) -> str:
+    """The same for m/s², m/s^2 and m/s2. Capitals matter in symbols, as in mW and MW, but not in words."""
+    key = re.sub(r"[\s^*·⋅(){}]", "", unicodedata.normalize("NFKC", unit)).replace("−", "-").replace("μ", "u")
+    return key.casefold() if key.isalpha() and len(key) > 3 else key
+
+
+def parse_text(words: str) -> str:
+    """Raises BadValue."""
+    text = words.strip()
+    if len(text.splitlines()) != 1:
+        raise BadValue(_("Type your answer in one line."))
+    if len(text) > QUIZ_TEXT_CHARACTERS_MAX:
+        raise BadValue(phrases.too_long(len(text), QUIZ_TEXT_CHARACTERS_MAX))
+    return text.replace("\t", " ")
+
+
+def without_backticks(text: str) -> str:
+    """Students put code between them."""
+    code = _CODE.fullmatch(text)
+    return code[1] if code and "`" not in code[1] and code[1].strip() else text
+
+
+def parse_key(lines: Sequence[str]) -> QuizQuestion:
+    """A question without text and points, from what follows each `=`. Raises BadValue."""
+    if len(lines) == 1 and not (_QUOTED.fullmatch(lines[0]) or _CODE.fullmatch(lines[0])):
+        if re.match(r"[-−–+]?[.,]?[0-9¼-¾⅐-⅞]", lines[0]):
+            return _number_key(lines[0])
+    elif all(map(is_number, lines)):
+        raise BadValue(_("A question has only one right number. If these are texts, put them in quotes."))
+    texts = [
+        match[1] if (match := _QUOTED.fullmatch(line) or _CODE.fullmatch(line)) else line for line in lines
+    ]
+    return text_key(texts, match_case=any(map(_CODE.fullmatch, lines)))
+
+
+def is_number(words: str) -> bool:
+    with suppress(BadValue):
+        return bool(parse_number(words))
+    return False
+
+
+def text_key(texts: Sequence[str], *, match_case: bool = False) -> QuizQuestion:
+    """Raises BadValue."""
+    if not texts or not all(map(str.strip, texts)):
+        raise BadValue(_("The right answer is missing."))
+    different = tuple(dict.fromkeys(map(parse_text, texts)))
+    if len(different) > QUIZ_TEXTS_MAX:
+        raise BadValue(_("A question can have up to {count} right texts.", count=QUIZ_TEXTS_MAX))
+    return QuizQuestion("", 0, short_text=True, texts=different, match_case=match_case)
+
+
+def _number_key(line: str) -> QuizQuestion:
+    """The unit can follow the number, the tolerance, or both. Raises BadValue."""
+    first, *second = map(str.strip, _TOLERANCE.split(line, maxsplit=1))
+    number, unit = _number_and_rest(first)
+    is_apart = not unit or first.endswith(f" {unit}") or unit[0] in "%‰°€"
+    key = QuizQuestion("", 0, number=number, unit=unit)
+    if any(second):
+        tolerance, rest = _number_and_rest(second[0])
+        if rest.startswith("%"):
+            tolerance, rest = f"{tolerance}%", rest[1:].strip()
+        if unit and rest and _unit_key(rest) != _unit_key(unit):
+            raise BadValue(_("Give the tolerance in the unit of the number, or in percent."))
+        key = replace(key, tolerance=tolerance, unit=unit or rest)
+    if key.unit and not (is_unit(key.unit) and (is_apart or second)):
+        raise BadValue(
+            _(
+                "Is “{line}” a number or a text? Put a space before a unit, or a text in quotes.",
+                line=phrases.shorten(line),
+            )
+        )
+    return key
+
+
+def is_unit(unit: str) -> bool:
+    return len(unit) <= QUIZ_UNIT_CHARACTERS_MAX and _UNIT.fullmatch(unit) is not None
+
+
+def key_lines(question: QuizQuestion) -> list[str]:
+    """What `parse_key` reads as the right answer of this question."""
+    if question.short_text:
+        return [f"`{text}`" if question.match_case else f'"{text}"' for text in question.texts]
+    number = f"{question.number} {question.unit}".strip()
+    return [f"{number} ± {question.tolerance}" if question.tolerance else number]

@@ -1,0 +1,222 @@
+"""The question files of other programs."""
+
+from __future__ import annotations
+
+import io
+import zipfile
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from bot.client import QuizQuestion
+from bot.commands.common.workbooks import write_workbook
+from bot.commands.quizzes.formats.markup import html_text
+from bot.commands.quizzes.quiz_files import XML_BYTES_MAX, read_quiz_file
+from bot.commands.quizzes.quiz_text import parse_questions, source
+from bot.core.command import BadValue
+
+ONE = QuizQuestion("Who leads?", 1, ("a client", "a server"), (1,))
+ALL = QuizQuestion("Who votes?", 1, ("followers", "clients", "candidates"), (0, 2), choose_all=True)
+TEXT = QuizQuestion("Its name?", 1, short_text=True, texts=("Raft",))
+NUMBER = QuizQuestion("How long?", 1, number="150", tolerance="0.5")
+
+GIFT = """$CATEGORY: week 2
+// a comment
+::Leader:: Who leads? {~a client#no =a server}
+
+[html]<p>Who votes?</p>{
+  ~%50%followers
+  ~%-100%clients
+  ~%50%candidates
+}
+
+Discuss. {}
+
+Its name? {=Raft =%50%Paxos}
+
+How long? {#149.5..150.5}
+"""
+AIKEN = "Who leads?\r\nA. a client\r\nB) a server\r\nANSWER: B\r\nDiscuss.\r\nA. x\r\nB. y\r\nANSWER: C\r\n"
+RESPONDUS = """1) Who leads?
+a. a client
+b. a
+server
+Type: MR
+2) Who votes?
+*a. followers
+b. clients
+*c. candidates
+
+Type: E
+3) Discuss.
+
+Type: F
+4) Its name?
+a. Raft
+
+Answers:
+1. B
+"""
+TABLE = """Question;Type;Option A;Option B;Option C;Correct
+Who leads?;;a client;a server;;a server
+Who votes?;;followers;clients;candidates;A, C
+Discuss.;Essay;;;;
+Its name?;;;;;Raft
+How long?;;;;;150 ± 0,5
+"""
+
+
+def moodle(kind: str, text: str, *answers: tuple[int, str], more: str = "") -> str:
+    listed = "".join(
+        f'<answer fraction="{share}"><text>{words}</text><tolerance>0.5</tolerance></answer>'
+        for share, words in answers
+    )
+    asked = f"<questiontext format='html'><text><![CDATA[<p>{text}</p>]]></text></questiontext>"
+    return f'<question type="{kind}">{asked}{more}{listed}</question>'
+
+
+MOODLE = "".join(
+    [
+        "<quiz><question type='category'/>",
+        moodle("multichoice", "Who leads?", (50, "a client"), (100, "a server")),
+        moodle(
+            "multichoice",
+            "Who votes?",
+            (50, "followers"),
+            (0, "clients"),
+            (50, "candidates"),
+            more="<single>false</single>",
+        ),
+        moodle("shortanswer", "Discuss.<img src='a.png'>", (100, "x")),
+        moodle("shortanswer", "Its name?", (100, "Raft"), (0, "*")),
+        moodle("numerical", "How long?", (100, "1.5E+2"), (0, "*")),
+        "</quiz>",
+    ]
+)
+
+
+def item(question: QuizQuestion, condition: str, cardinality: str = "Single") -> str:
+    labels = "".join(
+        f"<response_label ident='c{at}'><material><mattext>{text}</mattext></material></response_label>"
+        for at, text in enumerate(question.choices)
+    )
+    response = f"<response_lid rcardinality='{cardinality}'>{labels}</response_lid>"
+    typed = (
+        f"<response_str><render_fib fibtype='{'Decimal' if question.number else 'String'}'/></response_str>"
+    )
+    return (
+        f"<item><presentation><material><mattext>{question.text}</mattext></material>"
+        f"{response if labels else typed}</presentation><resprocessing>"
+        "<respcondition><conditionvar><varequal>c0</varequal></conditionvar></respcondition>"
+        f"<respcondition><conditionvar>{condition}</conditionvar><setvar>100</setvar></respcondition>"
+        "</resprocessing></item>"
+    )
+
+
+QTI = "".join(
+    [
+        "<questestinterop xmlns='urn:qti'>",
+        item(ONE, "<varequal>c1</varequal>"),
+        item(
+            ALL,
+            "<varequal>c0</varequal><not><varequal>c1</varequal></not><varequal>c2</varequal>",
+            "Multiple",
+        ),
+        item(replace(ONE, text="Discuss."), "<varequal>c1</varequal><varequal>c0</varequal>", "Ordered"),
+        item(TEXT, "<varequal>Raft</varequal>"),
+        item(
+            NUMBER, "<or><varequal>150</varequal><and><vargte>149.5</vargte><varlte>150.5</varlte></and></or>"
+        ),
+        "</questestinterop>",
+    ]
+)
+
+
+def zipped(files: dict[str, str]) -> bytes:
+    content = io.BytesIO()
+    with zipfile.ZipFile(content, "w", zipfile.ZIP_DEFLATED) as archive:
+        for path, text in files.items():
+            archive.writestr(path, text)
+    return content.getvalue()
+
+
+@pytest.mark.parametrize(
+    ("name", "content", "count"),
+    [
+        ("gift.txt", GIFT.encode("utf-8-sig"), 4),
+        ("aiken.txt", AIKEN.encode("utf-16"), 1),
+        ("respondus.txt", RESPONDUS.encode(), 3),
+        ("table.csv", TABLE.encode("cp1252"), 4),
+        ("moodle.xml", MOODLE.encode(), 4),
+        ("canvas.zip", zipped({"imsmanifest.xml": "<manifest/>", "g1/g1.xml": QTI}), 4),
+    ],
+    ids=lambda value: value if isinstance(value, str) else "",
+)
+def test_each_format_is_read_and_names_what_is_left_out(name: str, content: bytes, count: int) -> None:
+    read = read_quiz_file(name, content)
+    assert read.questions == (ONE, ALL, TEXT, NUMBER)[:count]
+    (remark,) = read.remarks
+    assert "(“Discuss.”)" in remark
+    assert parse_questions(source(read.questions)) == read.questions
+
+
+def test_a_word_document_has_the_letters_of_its_lists() -> None:
+    def paragraph(level: int, text: str) -> str:
+        listed = f"<numPr><ilvl w:val='{level}'/><numId w:val='1'/></numPr>"
+        return f"<p><pPr>{listed}</pPr><r><t>{text}</t></r><del><r><delText>old</delText></r></del></p>"
+
+    space = "xmlns:w='http://schemas.openxmlformats.org/wordprocessingml/2006/main'"
+    body = paragraph(0, "Who leads?") + paragraph(1, "a client") + paragraph(1, "*a server")
+    levels = (
+        "<lvl w:ilvl='0'><numFmt w:val='decimal'/></lvl><lvl w:ilvl='1'><numFmt w:val='lowerLetter'/></lvl>"
+    )
+    lists = f"<abstractNum w:abstractNumId='7'>{levels}</abstractNum><num w:numId='1'><abstractNumId w:val='7'/></num>"
+    files = {
+        "word/document.xml": f"<d {space}>{body * 2}</d>",
+        "word/numbering.xml": f"<n {space}>{lists}</n>",
+    }
+    assert read_quiz_file("quiz.docx", zipped(files)).questions == (ONE, ONE)
+
+
+def test_the_other_rows_tell_whether_a_number_is_a_choice_or_its_place() -> None:
+    head, doubtful = ["", "Question", "Answer 1", "Answer 2", "Correct"], ["1", "1 + 1?", "2", "3", "2"]
+    for other, right in (("1", 1), ("x", 0)):
+        table = write_workbook("Quiz", [["Week 2"], head, doubtful, ["2", "Which?", "x", "y", other]])
+        assert read_quiz_file("quiz.xlsx", table).questions[0].right == (right,)
+    with pytest.raises(BadValue, match="Use its letter"):
+        read_quiz_file("quiz.xlsx", write_workbook("Quiz", [head, doubtful]))
+
+
+def test_a_large_bank_is_read_in_parts_and_its_right_choices_are_not_always_first() -> None:
+    bank = "\n\n".join(f"Q{number}? {{=yes ~no ~maybe}}" for number in range(1, 61)).encode()
+    read = read_quiz_file("bank.gift", bank)
+    assert "question 51 (“Q51?”) and all after it" in read.remarks[0]
+    assert {each.choices[each.right[0]] for each in read.questions} == {"yes"}
+    assert {each.right[0] for each in read.questions} == {0, 1, 2}
+    assert read_quiz_file("bank.gift", bank, range(41, 101)).questions[:10] == read.questions[40:]
+
+
+def test_code_with_braces_is_not_taken_for_gift() -> None:
+    (question,) = read_quiz_file("quiz.txt", b"What is ${#list}?\n* its length\n- a comment").questions
+    assert question.text == "What is ${#list}?"
+
+
+def test_html_keeps_code_and_powers() -> None:
+    html = "<p>Is x<sup>2</sup>\n&lt; <code>n</code>?</p><pre>if x:<br>    y()</pre><script>z</script>"
+    assert html_text(html) == "Is x^2 < `n`?\n```\nif x:\n    y()\n```"
+
+
+def test_hostile_files_are_refused(tmp_path: Path) -> None:
+    (tmp_path / "private").write_text("private")
+    entity = f'<!DOCTYPE quiz [<!ENTITY e SYSTEM "{(tmp_path / "private").as_uri()}">]><quiz>&e;</quiz>'
+    for content, why in (
+        (entity.encode(), "defines entities"),
+        (entity.encode("utf-16"), "defines entities"),
+        (b"<quiz>" + b"<a>" * 5000, "The XML has an error"),
+        (zipped({"a.xml": " " * (XML_BYTES_MAX + 1)}), "too large"),
+        (zipped({"../a.xml": QTI}), "outside of its folders"),
+        (b"%PDF-1.4", "Please send"),
+    ):
+        with pytest.raises(BadValue, match=why):
+            read_quiz_file("quiz", content)
