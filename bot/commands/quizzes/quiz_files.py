@@ -105,6 +105,7 @@ def _read_archive(name: str, content: bytes, places: range) -> ReadQuiz:
     archive = ReceivedArchive(name, content)
     files = {"/".join([*file.folders, file.name]): file for file in archive.files}
     is_word = "word/document.xml" in files
+    paths: list[str]
     if is_word:
         paths = [path for path in ("word/document.xml", "word/numbering.xml") if path in files]
     else:

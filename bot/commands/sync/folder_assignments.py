@@ -10,7 +10,7 @@ from pathlib import PurePosixPath
 from bot.client import AssignmentContent, AssignmentRules, QuizQuestion
 from bot.commands.assignments import assignment_rules
 from bot.commands.common import arguments
-from bot.commands.quizzes.quiz_text import read_quiz
+from bot.commands.quizzes.quiz_files import XML_BYTES_MAX, read_quiz_file
 from bot.commands.sync.course_file import CourseFile, Table, text_of
 from bot.commands.sync.entries import (
     by_file,
@@ -25,6 +25,7 @@ from bot.commands.sync.entries import (
 )
 from bot.commands.sync.folder import Folder, FolderFile
 from bot.commands.sync.weeks import Weeks
+from bot.core.command import BadValue
 from bot.core.i18n import _
 from bot.core.messages import file_too_large
 from bot.core.phrases import quoted
@@ -128,8 +129,11 @@ def _quiz(
     attempts = rules.attempts_max if "attempts" in table.values or practice else 1
     rules = replace(rules, cutoff=rules.cutoff or content.due, attempts_max=attempts)
     with table.problems.at(source.path):
-        quiz = read_quiz(text_of(source))
+        if source.size > XML_BYTES_MAX:
+            raise BadValue(file_too_large(source.path.name, XML_BYTES_MAX))
+        quiz = read_quiz_file(source.path.name, source.read())
         left_out += [f"{source.path}: {line}" for line in quiz.left_out if content.title not in line]
+        left_out += [f"{source.path}: {remark}" for remark in quiz.remarks]
         points, hundredths = divmod(sum(question.maximum for question in quiz.questions), 100)
         content = replace(content, points=points, hundredths=hundredths, rules=rules)
         return replace(read, content=content, questions=quiz.questions, practice=practice)

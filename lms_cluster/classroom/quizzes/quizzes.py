@@ -377,12 +377,11 @@ def _results(question: lms.QuizQuestion, answers: Mapping[str, int]) -> lms.Ques
 
 
 def _frequent_texts(question: lms.QuizQuestion, answers: Mapping[str, int]) -> list[tuple[str, int]]:
-    """Each in its most frequent spelling, and without those that were erased."""
+    """Each in its most frequent spelling."""
     spellings: dict[str, str] = {}
     counts: Counter[str] = Counter()
     for text, count in _by_count(answers):
-        if text:
-            counts[spellings.setdefault(comparable(question, text), text)] += count
+        counts[spellings.setdefault(comparable(question, text), text)] += count
     return _by_count(counts)[:TEXTS_SHOWN]
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from html import escape
+from typing import TypeAlias
 
 from lxml import etree
 
@@ -11,7 +12,7 @@ from bot.commands.quizzes.formats.found import PICTURE
 from bot.core.command import BadValue
 from bot.core.i18n import _
 
-Element = etree._Element
+Element: TypeAlias = etree._Element
 
 _BLOCKS = frozenset("p div li tr ul ol table blockquote h1 h2 h3 h4 h5 h6".split())  # noqa: SIM905
 _MEDIA = frozenset("img svg math video audio object embed iframe".split())  # noqa: SIM905

@@ -44,7 +44,7 @@ def _text(element: Element | None) -> str:
 
 
 def _plain(element: Element) -> str:
-    return element.findtext("text", "").strip()
+    return str(element.findtext("text", "")).strip()
 
 
 def _key(question: Element) -> QuizQuestion:

@@ -25,6 +25,7 @@ from bot.commands.gradebook.gradebook import (
     without_withdrawn,
     workbook_rows,
 )
+from bot.commands.gradebook.moodle import moodle_file
 from bot.core.command import BadValue
 
 NOW = datetime(2026, 11, 3, 12, 30, tzinfo=UTC)
@@ -92,6 +93,17 @@ def test_canvas_gets_its_columns_and_scores_after_lateness() -> None:
         ["'=Ada", "", "007", "ada", "", "13.5", "7"],
         ["Linus", "", "", "linus", "", "", "20"],
     ]
+
+
+def test_moodle_gets_numbers_or_dashes_and_no_ids_with_gaps() -> None:
+    grades = {**BOOK.grades, ("linus", "A2"): replace(graded(LINUS, "A2", 0), excused=True)}
+    content = moodle_file(BOOK.students, BOOK.assignments, grades)
+    assert cells(content) == [
+        ["Username", "Full name", "Work A1 (A1)", "Work A2 (A2)"],
+        ["ada", "'=Ada", "13.5", "7"],
+        ["linus", "Linus", "-", "-"],
+    ]
+    assert [each.score_hundredths for each in read(content).grades] == [1350, 700]
 
 
 def test_the_long_form_has_one_row_a_grade_with_everything() -> None:

@@ -8,7 +8,8 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from bot.client import LmsClient, LmsError
-from bot.core.command import BASIS, BadFiles, BadValue, Card
+from bot.core.command import BASIS, BadFiles, BadValue, Card, MayBeAnswer
+from bot.core.errors import BadArgument
 from bot.core.messages import Reply
 from lms_cluster.node.replication import Proposer
 from tests.bot.commands.chatting import Chat, labels
@@ -104,13 +105,44 @@ async def test_a_correction_shows_what_changes_before_it_is_confirmed(chat: Chat
     await answer(ada, 2, "2")
     confirm = grace.preview("changequiz")
     corrected = QUESTIONS.replace("- the client", "* the client")
-    shown = await confirm({"assignment": "A1", "questions": corrected, "files": ()})
+    shown = await confirm({"assignment": "A1", "questions": corrected, "only": None, "files": ()})
     assert isinstance(shown, Card)
     assert "1 grade changes." in shown.reply.text.plain
     assert "How many" not in shown.reply.text.plain
     assert "A1: Raft, 1 / 2" in (await ada.run("quiz", assignment="A1")).text.plain
     await grace.run("changequiz", **{BASIS: shown.basis})
     assert "A1: Raft, 2 / 2" in (await ada.run("quiz", assignment="A1")).text.plain
+
+
+async def test_a_short_text_is_confirmed_kept_secret_and_graded_again(chat: Chats, clock: Clock) -> None:
+    questions = "Who sends heartbeats?\n= leader\n\nHow often?\n= 5e1 ms ± 10%"
+    await publish(chat, questions=questions)
+    ada, linus, grace = await chat("ada"), await chat("linus"), await chat("grace")
+    plain_message = {"assignment": "A1", "question": (0, 1), "ask": True, "answer": "thanks"}
+    with pytest.raises(MayBeAnswer):
+        await ada.run("quiz", **plain_message)
+    assert "Saved: the  Chief" in await answer(ada, 1, "the  Chief")
+    with pytest.raises(BadValue, match="already answered"):
+        await ada.run("quiz", **plain_message)
+    with pytest.raises(BadValue, match="Type a number in ms"):
+        await answer(ada, 2, "0.05 s")
+    result = await answer(ada, 2, "55 ms")
+    assert "1 / 2" in result
+    assert "leader" not in result
+    await answer(linus, 1, "The chief.")
+    assert "Most frequent: “The chief.” (2)" in (await grace.run("quiz", assignment="A1")).text.plain
+
+    values = {"assignment": "A1", "only": None, "files": ()}
+    with pytest.raises(BadArgument, match="the kind of its questions"):
+        await grace.preview("changequiz")({**values, "questions": questions.replace("leader", "1")})
+    lenient = questions.replace("leader", "leader\n= the chief")
+    shown = await grace.preview("changequiz")({**values, "questions": lenient})
+    assert isinstance(shown, Card)
+    await grace.run("changequiz", **{BASIS: shown.basis})
+    assert "A1: Raft, 2 / 2" in (await ada.run("quiz", assignment="A1")).text.plain
+    clock.pass_by(timedelta(hours=3))
+    with pytest.raises(BadValue, match="closed on"):
+        await linus.run("quiz", **plain_message)
 
 
 async def test_a_moved_quiz_has_one_new_date(chat: Chats) -> None:

@@ -171,7 +171,8 @@ def test_a_word_document_has_the_letters_of_its_lists() -> None:
     levels = (
         "<lvl w:ilvl='0'><numFmt w:val='decimal'/></lvl><lvl w:ilvl='1'><numFmt w:val='lowerLetter'/></lvl>"
     )
-    lists = f"<abstractNum w:abstractNumId='7'>{levels}</abstractNum><num w:numId='1'><abstractNumId w:val='7'/></num>"
+    lists = f"<abstractNum w:abstractNumId='7'>{levels}</abstractNum>"
+    lists += "<num w:numId='1'><abstractNumId w:val='7'/></num>"
     files = {
         "word/document.xml": f"<d {space}>{body * 2}</d>",
         "word/numbering.xml": f"<n {space}>{lists}</n>",
