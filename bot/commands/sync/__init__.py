@@ -1,8 +1,6 @@
 """The course as a folder: makes the course match one, and exports it. /sync and `homeroom sync` share it.
 
-folder ─► contents ─► plan ─► report
-            ▲
-course_file, weeks
+`contents` and the modules `folder_*` read what a folder says. `plan` and `plan_*` compare it with the course.
 """
 
 from bot.commands.materials import TOPIC

@@ -5,12 +5,12 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import date, datetime
 
-from bot.client import GradeGroup
 from bot.commands.common import arguments
 from bot.commands.sync.course_file import CourseFile, Problems, Table
 from bot.commands.sync.folder import Folder
 from bot.commands.sync.folder_assignments import FolderAssignment, read_assignments
 from bot.commands.sync.folder_materials import FolderMaterial, read_materials
+from bot.commands.sync.folder_syllabus import SYLLABUS_KEYS, FolderSyllabus, read_syllabus
 from bot.commands.sync.weeks import WEEKS_MAX, Weeks
 from bot.core.command import BadFiles, BadValue
 from bot.core.dates import Calendar
@@ -18,7 +18,7 @@ from bot.core.i18n import _
 from bot.core.phrases import shorten
 from protos.limits import TEXT_CHARACTERS_MAX
 
-_KEYS = ("start", "breaks", "opens", "ignore", "material", "assignment", "quiz", "announcement", "group")
+_KEYS = ("start", "breaks", "opens", "ignore", "material", "assignment", "quiz", "announcement")
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,8 +34,7 @@ class Contents:
     materials: list[FolderMaterial]
     assignments: list[FolderAssignment]
     announcements: list[FolderAnnouncement]
-    groups: list[GradeGroup]
-    """Without their assignments. Empty: the course total stays as it is."""
+    syllabus: FolderSyllabus
     left_out: list[str]
     """Files and questions, each with the reason."""
 
@@ -46,24 +45,22 @@ def read_contents(folder: Folder, calendar: Calendar) -> Contents:
         raise BadFiles(_("The folder has no files."))
     problems = Problems()
     file = CourseFile(folder.course_file, problems)
-    file.top.allow(_KEYS)
+    file.top.allow((*_KEYS, *SYLLABUS_KEYS))
     weeks = _weeks(file.top, calendar)
     # Every date would be wrong as well.
     problems.done()
     ignored = {each.path for pattern in file.top.all("ignore", str) for each in folder.matching(pattern)}
     folder = Folder(each for each in folder.files.values() if each.path not in ignored)
-    groups = [_group(table) for table in file.entries("group")]
+    syllabus = read_syllabus(file)
     left_out: list[str] = []
-    assignments = read_assignments(folder, file, weeks, [group.name for group in groups], left_out)
+    assignments = read_assignments(folder, file, weeks, [group.name for group in syllabus.groups], left_out)
     used = {path for each in assignments for path in each.paths}
     materials = read_materials(folder, file, weeks, used, left_out)
     announcements = [
         found for table in file.entries("announcement") if (found := _announcement(table, weeks))
     ]
-    if groups and (total := sum(100 * each.weight + each.weight_hundredths for each in groups)) != 100 * 100:
-        file.top.wrong("group", _("The weights add up to {total}, not to 100.", total=f"{total / 100:g}"))
     problems.done()
-    return Contents(materials, assignments, announcements, groups, left_out)
+    return Contents(materials, assignments, announcements, syllabus, left_out)
 
 
 def _weeks(top: Table, calendar: Calendar) -> Weeks:
@@ -91,19 +88,3 @@ def _announcement(table: Table, weeks: Weeks) -> FolderAnnouncement | None:
         at = weeks.opening(table.get("at", str) or "", week)
         return FolderAnnouncement(at, text or "", tuple(table.all("sections", str.strip)), table.place())
     return None
-
-
-def _group(table: Table) -> GradeGroup:
-    table.allow(("name", "weight", "drop"))
-    table.require("name", "weight")
-    weight, hundredths = divmod(table.get("weight", _percent) or 0, 100)
-    drop = table.get("drop", arguments.whole_number(0, 99)) or 0
-    return GradeGroup(table.get("name", str.strip) or "", weight, (), drop, hundredths)
-
-
-def _percent(words: str) -> int:
-    """In hundredths."""
-    try:
-        return round(100 * float(words.rstrip("% ").replace(",", ".")))
-    except (ValueError, OverflowError):
-        raise BadValue(_("“{words}” is not a percentage.", words=shorten(words))) from None

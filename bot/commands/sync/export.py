@@ -9,11 +9,12 @@ from typing import Any
 
 import tomli_w
 
-from bot.client import Assignment, File, GradeGroup, LmsClient, NewMaterial, Quiz, current_term
+from bot.client import Assignment, CourseRules, File, GradeGroup, LmsClient, NewMaterial, Quiz, current_term
 from bot.commands.assignments.differences import late_words
 from bot.commands.common.archives import portable_name
 from bot.commands.common.replies import all_pages
 from bot.commands.quizzes.quiz_text import source
+from bot.commands.syllabus.letter_scales import scale_text
 from bot.commands.sync.folder import COURSE_FILE
 from bot.commands.sync.folder_materials import MATERIALS
 from bot.commands.sync.plan_assignments import existing_assignments
@@ -48,10 +49,18 @@ async def _read(lms: LmsClient, calendar: Calendar) -> _Export:
     dates = [each.at for each in scheduled if each.at] + [each.announced_at for each in announcements]
     dates += [each.rules.opens or each.everybodys_due for each, _quiz in assignments]
     first = min(dates, default=calendar.now()).astimezone(calendar.course_zone).date()
-    export = _Export(Weeks(calendar.course_zone, first - timedelta(first.weekday())))
+    export = _Export(
+        Weeks(calendar.course_zone, first - timedelta(first.weekday())), await lms.course_rules()
+    )
     for group in groups:
         weight = group.weight + group.weight_hundredths / 100 if group.weight_hundredths else group.weight
-        export.add("group", name=group.name, weight=weight, drop=group.drop_lowest or None)
+        export.add(
+            "group",
+            name=group.name,
+            weight=weight,
+            drop=group.drop_lowest or None,
+            extra_credit=group.extra_credit or None,
+        )
     for each in materials:
         if each.file and not each.withdrawn:
             content = NewMaterial(each.title, each.topic, each.file, unquotable=each.unquotable)
@@ -73,9 +82,16 @@ async def _read(lms: LmsClient, calendar: Calendar) -> _Export:
 
 
 class _Export:
-    def __init__(self, weeks: Weeks) -> None:
+    def __init__(self, weeks: Weeks, rules: CourseRules) -> None:
         self.weeks = weeks
-        self.tables = [tomli_w.dumps({"start": weeks.start})]
+        settings = {
+            "start": weeks.start,
+            "late_days": rules.late_days.days,
+            "late_days_per_assignment": rules.late_days.per_assignment,
+            "letters": scale_text(rules.letters),
+            "round": rules.letters.rounded,
+        }
+        self.tables = [tomli_w.dumps({key: value for key, value in settings.items() if value})]
         self.files: dict[str, _Stored | bytes] = {}
 
     def add(self, kind: str, /, **values: Any) -> None:
@@ -118,6 +134,9 @@ class _Export:
             attempts=rules.attempts_max if rules.attempts_max or quiz else None,
             late=late or None,
             min=minimum or None,
+            paper=rules.on_paper or None,
+            best=rules.best_attempt or None,
+            late_days=rules.late_days_max,
             group=next((group.name for group in groups if item.id in group.assignment_ids), None),
         )
 

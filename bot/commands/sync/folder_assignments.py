@@ -33,6 +33,7 @@ from protos.limits import (
     ATTEMPTS_MAX,
     FILE_BYTES_MAX,
     FILES_MAX,
+    LATE_DAYS_MAX,
     POINTS_MAX,
     TEXT_CHARACTERS_MAX,
     TITLE_CHARACTERS_MAX,
@@ -41,9 +42,9 @@ from protos.material_formats import Format, format_of
 
 _SHARED_KEYS = (
     *("file", "title", "instructions", "files", "week", "opens", "due", "cutoff", "attempts", "late", "min"),
-    *("group",),
+    *("group", "best", "late_days"),
 )
-_KEYS = {"assignment": (*_SHARED_KEYS, "points", "rubric"), "quiz": (*_SHARED_KEYS, "practice")}
+_KEYS = {"assignment": (*_SHARED_KEYS, "points", "rubric", "paper"), "quiz": (*_SHARED_KEYS, "practice")}
 _INSTRUCTIONS = arguments.bounded(TEXT_CHARACTERS_MAX)
 
 
@@ -107,6 +108,9 @@ def _assignment(
         )
     if read is None:
         return None
+    if read.paths and (read.content.rules.on_paper or (source and is_private(source.path.name))):
+        # Otherwise students would get the exam at once, or at the start of its week.
+        table.require("opens")
     content = replace(read.content, points=points or total, rules=replace(read.content.rules, rubric=rubric))
     if source and is_text:
         with table.problems.at(source.path):
@@ -205,4 +209,7 @@ def _rules(table: Table, week: int | None, due: datetime, weeks: Weeks) -> Assig
         cutoff=cutoff,
         attempts_max=table.get("attempts", arguments.whole_number(0, ATTEMPTS_MAX)) or 0,
         late=None if late is None else replace(late, minimum_percent=minimum or 0),
+        on_paper=bool(table.get("paper", arguments.yes_or_no)),
+        best_attempt=bool(table.get("best", arguments.yes_or_no)),
+        late_days_max=table.get("late_days", arguments.whole_number(0, LATE_DAYS_MAX)),
     )

@@ -14,8 +14,9 @@ from bot.client import LmsClient, LmsError, current_term
 from bot.commands.common.replies import all_pages
 from bot.commands.sync.contents import read_contents
 from bot.commands.sync.folder import Folder
-from bot.commands.sync.plan_assignments import plan_assignments, plan_weights
+from bot.commands.sync.plan_assignments import plan_assignments
 from bot.commands.sync.plan_materials import plan_announcements, plan_materials
+from bot.commands.sync.plan_syllabus import plan_rules, plan_weights
 from bot.commands.sync.steps import Plan, Step
 from bot.core.dates import Calendar
 
@@ -35,6 +36,7 @@ async def plan_for(folder: Folder, lms: LmsClient, calendar: Calendar) -> Plan:
         await plan_announcements(plan, contents.announcements, scheduled, lms, calendar)
         ids = await plan_assignments(plan, contents.assignments, lms, calendar)
         await plan_weights(plan, contents, ids, lms)
+        await plan_rules(plan, contents.syllabus, lms)
     return plan
 
 

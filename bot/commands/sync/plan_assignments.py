@@ -1,9 +1,9 @@
-"""The steps for assignments, quizzes and the course total."""
+"""The steps for assignments and quizzes."""
 
 from __future__ import annotations
 
 import secrets
-from collections.abc import Hashable, Mapping, Sequence
+from collections.abc import Hashable, Sequence
 from dataclasses import fields, replace
 from functools import partial
 
@@ -13,21 +13,17 @@ from bot.client import (
     AssignmentContent,
     AssignmentRules,
     File,
-    GradeGroup,
     LmsClient,
     LmsError,
     Quiz,
     QuizQuestion,
     assignment_change,
     quiz_change,
-    weights_change,
 )
 from bot.commands.assignments.change_assignment import describe_effects
 from bot.commands.assignments.differences import describe_change
 from bot.commands.common.archives import portable_name
 from bot.commands.common.replies import all_pages
-from bot.commands.gradebook.course_total import exact_percent
-from bot.commands.sync.contents import Contents
 from bot.commands.sync.folder_assignments import FolderAssignment
 from bot.commands.sync.steps import Action, Plan, Step, paired
 from bot.core.dates import Calendar
@@ -61,7 +57,7 @@ async def plan_assignments(
         if old is not None:
             ids[new.content.title] = old[0].id
             plan.changes += filter(None, [await _change(new, *old, lms, calendar)])
-        elif new.content.due <= calendar.now():
+        elif new.content.due <= calendar.now() and not new.content.rules.on_paper:
             plan.left_out.append(_("{place}: Its due date has passed.", place=new.place))
         else:
             ids[new.content.title] = ""
@@ -187,34 +183,3 @@ async def _upload(new: FolderAssignment, lms: LmsClient, known: Sequence[File]) 
     for source, file in zip(new.attachments, new.content.rules.files, strict=True):
         if file not in known:
             await lms.upload(file.name, file.media_type, source.read())
-
-
-async def plan_weights(plan: Plan, contents: Contents, ids: Mapping[str, str], lms: LmsClient) -> None:
-    """`ids`: from `plan_assignments`. Assignments that the folder lacks stay in their groups."""
-    if not contents.groups:
-        return
-    weights = await lms.grade_weights()
-    old = weights.groups if weights else ()
-
-    def with_ids(group: GradeGroup) -> GradeGroup:
-        titles = [each.content.title for each in contents.assignments if each.group == group.name]
-        others = [id_ for each in old if each.name == group.name for id_ in each.assignment_ids]
-        own = [ids[title] for title in titles if title in ids]
-        return replace(group, assignment_ids=(*own, *(id_ for id_ in others if id_ not in ids.values())))
-
-    async def run(request_id: str) -> None:
-        groups = [with_ids(group) for group in contents.groups]
-        created = [replace(each, assignment_ids=tuple(filter(None, each.assignment_ids))) for each in groups]
-        await lms.set_grade_weights(request_id, weights_change(created))
-
-    if list(map(_comparable, map(with_ids, contents.groups))) != list(map(_comparable, old)):
-        details = [
-            f"{each.name} {exact_percent(100 * each.weight + each.weight_hundredths)}"
-            for each in contents.groups
-        ]
-        action = Action.CHANGE if old else Action.PUBLISH
-        plan.changes.append(Step(action, _("Weights"), "course.toml, [[group]]", run, details))
-
-
-def _comparable(group: GradeGroup) -> GradeGroup:
-    return replace(group, assignment_ids=tuple(sorted(group.assignment_ids)))

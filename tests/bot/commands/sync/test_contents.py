@@ -154,6 +154,7 @@ TASK = "[[assignment]]\ntitle = 'A'\npoints = 1\n"
         ("[[material]]\nfile = 'week1/solution.md'", "line 2: opens is missing."),
         ("[[quiz]]\nfile = 'week1/solution.md'\ndue = 'fri'", "week1/solution.md: "),
         ("[[group]]\nname = 'Labs'\nweight = 'nan'", "line 4, weight: “nan” is not a percentage"),
+        (f"{TASK}due = 'fri'\nfile = 'week1/*'\npaper = true", "line 2: opens is missing."),
         ("breaks = ['Easter']", "line 2, breaks: “Easter” is not a day"),
     ],
 )

@@ -27,6 +27,20 @@ Chats = Callable[[str], Awaitable[Chat]]
 Files = Mapping[str, str | bytes]
 
 SETTINGS = """start = 2026-11-02
+late_days = 5
+late_days_per_assignment = 2
+letters = "A 90, B 79.5, F"
+round = true
+[[group]]
+name = "Bonus"
+weight = 5
+extra_credit = true
+[[assignment]]
+title = "Contest"
+points = 4
+due = "week 14 mon 10:00"
+paper = true
+group = "Bonus"
 [[group]]
 name = "Homework"
 weight = 87.5
@@ -46,6 +60,8 @@ group = "Homework"
 [[assignment]]
 file = "week2/homework.md"
 due = "fri 18:00 +1w"
+best = true
+late_days = 0
 [[quiz]]
 file = "week*/quiz.txt"
 due = "sun"
@@ -95,7 +111,7 @@ async def titles(chat: Chat) -> list[str]:
 
 async def test_a_term_is_shown_first_and_survives_an_export(chat: Chats, clock: Clock) -> None:
     grace, ada = await chat("grace"), await chat("ada")
-    assert "Make 9 changes?" in (await plan(grace, TERM))[0]
+    assert "Make 12 changes?" in (await plan(grace, TERM))[0]
     assert await titles(ada) == []
     await sync(grace, TERM)
     assert await titles(ada) == ["M1 Input"]
@@ -105,9 +121,13 @@ async def test_a_term_is_shown_first_and_survives_an_export(chat: Chats, clock: 
     assert (quiz.title, quiz.maximum, quiz.rules.attempts_max) == ("Week 2: quiz", 50, 1)
     assert grace.calendar.absolute(second.closes) == "Sun 22 Nov 2026 18:00 CET"
     assert [each.assignment_ids for each in (await grace.lms.grade_weights()).groups] == [
+        ("A4",),
         ("A1", "A3"),
         ("A2",),
     ]
+
+    assert (second.rules.best_attempt, second.rules.late_days_max) == (True, 0)
+    assert (await ada.lms.course_rules()).late_days.days == 5
 
     exported = (await grace.run("sync", export=True)).files[0].content
     shown, basis = await plan(grace, exported)
@@ -140,9 +160,9 @@ async def test_nothing_is_withdrawn_until_that_is_confirmed_too(chat: Chats) -> 
     grace, ada = await chat("grace"), await chat("ada")
     await sync(grace, TERM)
     reply = await confirm(grace, (await plan(grace, {"welcome.md": "Hello."}))[1])
-    assert "not in the folder (8)" in reply.text.plain
+    assert "not in the folder (9)" in reply.text.plain
     assert await titles(ada) == ["M1 Input", "M2 welcome"]
-    await confirm(grace, grace.bases["Withdraw 8 items"])
+    await confirm(grace, grace.bases["Withdraw 9 items"])
     assert await titles(ada) == ["M2 welcome"]
     assert (await ada.lms.assignments()).items == (await grace.lms.scheduled()).items == ()
 
@@ -168,7 +188,7 @@ async def test_the_next_term_changes_one_line(chat: Chats, clock: Clock) -> None
     await grace.run("newterm", **values, basis=shown.basis)
     shown = await sync(grace, TERM | {"course.toml": SETTINGS.replace("2026-11-02", "2027-03-22")})
     assert "Hide until their dates" in shown
-    assert [each.id for each in (await grace.lms.assignments()).items] == ["A4", "A5", "A6"]
+    assert [each.id for each in (await grace.lms.assignments()).items] == ["A5", "A6", "A7", "A8"]
     assert {
         grace.calendar.absolute(each.at) for each in (await grace.lms.scheduled()).items if each.material
     } == {
