@@ -30,12 +30,12 @@ class PreparedTerm:
     def scenes(self) -> Iterator[Scene]:
         yield scene(0, "8:05", "send the folder", self._send, with_kill=False)
         for week, day in enumerate(range(7 - DAYS_BEFORE, self._days, 7), start=2):
-            yield scene(day, "8:10", "look for the next week", self._look_ahead, week, with_kill=False)
-            yield scene(day, "8:40", WEEK_OPENS, self._opened, week)
-            yield scene(day, "8:45", "send the folder again", self._send_again, with_kill=False)
+            yield scene(day, "11:10", "look for the next week", self._look_ahead, week, with_kill=False)
+            yield scene(day, "11:40", WEEK_OPENS, self._opened, week)
+            yield scene(day, "11:45", "send the folder again", self._send_again, with_kill=False)
 
     def _archive(self) -> tuple[str, bytes]:
-        settings = f'start = {self._course.first_day - DAYS_BEFORE * DAY:%Y-%m-%d}\nopens = "mon 8:40"\n'
+        settings = f'start = {self._course.first_day - DAYS_BEFORE * DAY:%Y-%m-%d}\nopens = "mon 11:40"\n'
         content = io.BytesIO()
         with zipfile.ZipFile(content, "w") as archive:
             for week in range(1, WEEKS + 1):
