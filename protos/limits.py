@@ -52,6 +52,12 @@ TEAM_SIZE_MAX: Final = 50
 GRADES_MAX: Final = 2_000
 """In one request. A larger import is staged."""
 STAGED_GRADES_MAX: Final = 100_000
+CLAIM_LIFETIME: Final = timedelta(minutes=30)
+"""After the grader's last action on the piece."""
+COMMENT_CHARACTERS_MAX: Final = 1_000
+COMMENTS_MAX: Final = 100
+"""Of one assignment. A new one replaces the least used one."""
+GRADERS_MAX: Final = 100
 
 # Quizzes
 QUIZ_QUESTIONS_MAX: Final = 50

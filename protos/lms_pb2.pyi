@@ -131,6 +131,10 @@ class _KindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Kind.ValueType],
     """One item with the id "invitation", or none."""
     KIND_JOIN_REQUEST: _Kind.ValueType  # 211
     """Those that wait for approval."""
+    KIND_DIVISION: _Kind.ValueType  # 130
+    """Only for staff: who grades which share of an assignment. Its id is that of the assignment."""
+    KIND_COMMENT: _Kind.ValueType  # 131
+    """Only for staff: the comments that graders have used."""
 
 class Kind(_Kind, metaclass=_KindEnumTypeWrapper): ...
 
@@ -181,6 +185,10 @@ KIND_INVITATION: Kind.ValueType  # 210
 """One item with the id "invitation", or none."""
 KIND_JOIN_REQUEST: Kind.ValueType  # 211
 """Those that wait for approval."""
+KIND_DIVISION: Kind.ValueType  # 130
+"""Only for staff: who grades which share of an assignment. Its id is that of the assignment."""
+KIND_COMMENT: Kind.ValueType  # 131
+"""Only for staff: the comments that graders have used."""
 Global___Kind: _TypeAlias = Kind  # noqa: Y015
 
 class _Consistency:
@@ -1896,6 +1904,8 @@ class Submission(_message.Message):
     IF_ACCEPTED_FIELD_NUMBER: _builtins.int
     HELD_FIELD_NUMBER: _builtins.int
     LATE_DAYS_FIELD_NUMBER: _builtins.int
+    CLAIMED_BY_FIELD_NUMBER: _builtins.int
+    OWN_CLAIM_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     student: _builtins.str
     student_name: _builtins.str
@@ -1920,6 +1930,10 @@ class Submission(_message.Message):
     """
     late_days: _builtins.int
     """As in Lateness."""
+    claimed_by: _builtins.str
+    """Only for staff: the name of the grader who has claimed it, until the claim lapses."""
+    own_claim: _builtins.bool
+    """That grader is the caller."""
     @_builtins.property
     def files(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]: ...
     @_builtins.property
@@ -1966,10 +1980,12 @@ class Submission(_message.Message):
         if_accepted: Global___Lateness | None = ...,
         held: _builtins.bool = ...,
         late_days: _builtins.int = ...,
+        claimed_by: _builtins.str = ...,
+        own_claim: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["if_accepted", b"if_accepted", "sent_at", b"sent_at", "submitted_at", b"submitted_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "attempt", b"attempt", "files", b"files", "graded", b"graded", "held", b"held", "if_accepted", b"if_accepted", "index", b"index", "late", b"late", "late_days", b"late_days", "late_percent", b"late_percent", "recorded", b"recorded", "same_files_as", b"same_files_as", "sent_accepted", b"sent_accepted", "sent_at", b"sent_at", "sha256", b"sha256", "student", b"student", "student_name", b"student_name", "submitted_at", b"submitted_at", "team", b"team", "term", b"term", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "attempt", b"attempt", "claimed_by", b"claimed_by", "files", b"files", "graded", b"graded", "held", b"held", "if_accepted", b"if_accepted", "index", b"index", "late", b"late", "late_days", b"late_days", "late_percent", b"late_percent", "own_claim", b"own_claim", "recorded", b"recorded", "same_files_as", b"same_files_as", "sent_accepted", b"sent_accepted", "sent_at", b"sent_at", "sha256", b"sha256", "student", b"student", "student_name", b"student_name", "submitted_at", b"submitted_at", "team", b"team", "term", b"term", "text", b"text"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -3560,6 +3576,8 @@ class Item(_message.Message):
     LATE_DAYS_FIELD_NUMBER: _builtins.int
     BEHIND_FIELD_NUMBER: _builtins.int
     SCHEDULED_FIELD_NUMBER: _builtins.int
+    DIVISION_FIELD_NUMBER: _builtins.int
+    COMMENT_FIELD_NUMBER: _builtins.int
     id: _builtins.str
     """M1, A1, S1, Q1, N1, E1, R1 or T1. A grade has the id of its submission, users and progress have the username, an FAQ entry has the
     id of its question, statistics that of their assignment, an audit record its log index, a term its number, and the tutor's policy "tutor".
@@ -3621,6 +3639,10 @@ class Item(_message.Message):
     def behind(self) -> Global___Behind: ...
     @_builtins.property
     def scheduled(self) -> Global___Scheduled: ...
+    @_builtins.property
+    def division(self) -> Global___Division: ...
+    @_builtins.property
+    def comment(self) -> Global___Comment: ...
     def __init__(
         self,
         *,
@@ -3652,12 +3674,14 @@ class Item(_message.Message):
         late_days: Global___LateDays | None = ...,
         behind: Global___Behind | None = ...,
         scheduled: Global___Scheduled | None = ...,
+        division: Global___Division | None = ...,
+        comment: Global___Comment | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "behind", b"behind", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "erasure", b"erasure", "extension", b"extension", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "material", b"material", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "scheduled", b"scheduled", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "material", b"material", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "scheduled", b"scheduled", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "behind", b"behind", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "erasure", b"erasure", "extension", b"extension", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "id", b"id", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "material", b"material", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "scheduled", b"scheduled", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "id", b"id", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "material", b"material", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "scheduled", b"scheduled", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "section", "erasure", "invitation", "join_request", "corrected_totals", "course_rules", "late_days", "behind", "scheduled"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "section", "erasure", "invitation", "join_request", "corrected_totals", "course_rules", "late_days", "behind", "scheduled", "division", "comment"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_data) -> _WhichOneofReturnType_data | None: ...
 
@@ -4513,6 +4537,293 @@ class NewGrade(_message.Message):
 Global___NewGrade: _TypeAlias = NewGrade  # noqa: Y015
 
 @_typing.final
+class Piece(_message.Message):
+    """The work that one grader has claimed: a submission without a grade, or those of a team."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    SUBMISSION_ID_FIELD_NUMBER: _builtins.int
+    COMMENTS_FIELD_NUMBER: _builtins.int
+    EARNED_FIELD_NUMBER: _builtins.int
+    RUBRIC_FIELD_NUMBER: _builtins.int
+    LEFT_FIELD_NUMBER: _builtins.int
+    LEFT_OF_OTHERS_FIELD_NUMBER: _builtins.int
+    CLAIMED_FIELD_NUMBER: _builtins.int
+    assignment_id: _builtins.str
+    submission_id: _builtins.str
+    """Empty if the grader has no piece."""
+    earned: _builtins.int
+    """The maximum minus their deductions, in hundredths of a point."""
+    left: _builtins.int
+    """The numbers of ungraded pieces that nobody else has claimed: in the grader's share, and in those of others."""
+    left_of_others: _builtins.int
+    claimed: _builtins.int
+    """The number of pieces that other graders have claimed."""
+    @_builtins.property
+    def comments(self) -> _containers.RepeatedCompositeFieldContainer[Global___Comment]:
+        """The comments that the grader has chosen for it."""
+
+    @_builtins.property
+    def rubric(self) -> _containers.RepeatedCompositeFieldContainer[Global___RubricScore]:
+        """The same for each criterion. Empty if a deduction names none."""
+
+    def __init__(
+        self,
+        *,
+        assignment_id: _builtins.str = ...,
+        submission_id: _builtins.str = ...,
+        comments: _abc.Iterable[Global___Comment] | None = ...,
+        earned: _builtins.int = ...,
+        rubric: _abc.Iterable[Global___RubricScore] | None = ...,
+        left: _builtins.int = ...,
+        left_of_others: _builtins.int = ...,
+        claimed: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "claimed", b"claimed", "comments", b"comments", "earned", b"earned", "left", b"left", "left_of_others", b"left_of_others", "rubric", b"rubric", "submission_id", b"submission_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Piece: _TypeAlias = Piece  # noqa: Y015
+
+@_typing.final
+class Comment(_message.Message):
+    """Feedback that graders of an assignment can use again. Its id is C and a number."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ID_FIELD_NUMBER: _builtins.int
+    TEXT_FIELD_NUMBER: _builtins.int
+    DEDUCTIONS_FIELD_NUMBER: _builtins.int
+    USES_FIELD_NUMBER: _builtins.int
+    id: _builtins.str
+    text: _builtins.str
+    uses: _builtins.int
+    """The number of pieces that got it."""
+    @_builtins.property
+    def deductions(self) -> _containers.RepeatedCompositeFieldContainer[Global___Deduction]: ...
+    def __init__(
+        self,
+        *,
+        id: _builtins.str = ...,
+        text: _builtins.str = ...,
+        deductions: _abc.Iterable[Global___Deduction] | None = ...,
+        uses: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["deductions", b"deductions", "id", b"id", "text", b"text", "uses", b"uses"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Comment: _TypeAlias = Comment  # noqa: Y015
+
+@_typing.final
+class Deduction(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CRITERION_FIELD_NUMBER: _builtins.int
+    AMOUNT_FIELD_NUMBER: _builtins.int
+    criterion: _builtins.str
+    """Empty: from the total."""
+    amount: _builtins.int
+    """In hundredths of a point."""
+    def __init__(
+        self,
+        *,
+        criterion: _builtins.str = ...,
+        amount: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["amount", b"amount", "criterion", b"criterion"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Deduction: _TypeAlias = Deduction  # noqa: Y015
+
+@_typing.final
+class Division(_message.Message):
+    """Without a NewDivision, work is divided by section. Work that is in nobody's share is in everybody's."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    EVENLY_FIELD_NUMBER: _builtins.int
+    SHARES_FIELD_NUMBER: _builtins.int
+    UNASSIGNED_FIELD_NUMBER: _builtins.int
+    evenly: _builtins.bool
+    unassigned: _builtins.int
+    """The number of ungraded pieces that are in nobody's share."""
+    @_builtins.property
+    def shares(self) -> _containers.RepeatedCompositeFieldContainer[Global___Share]: ...
+    def __init__(
+        self,
+        *,
+        evenly: _builtins.bool = ...,
+        shares: _abc.Iterable[Global___Share] | None = ...,
+        unassigned: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["evenly", b"evenly", "shares", b"shares", "unassigned", b"unassigned"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Division: _TypeAlias = Division  # noqa: Y015
+
+@_typing.final
+class Share(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    GRADER_FIELD_NUMBER: _builtins.int
+    SECTIONS_FIELD_NUMBER: _builtins.int
+    LEFT_FIELD_NUMBER: _builtins.int
+    grader: _builtins.str
+    """The name."""
+    left: _builtins.int
+    """The number of ungraded pieces. Graders of the same section have the same pieces."""
+    @_builtins.property
+    def sections(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Empty if work is divided evenly."""
+
+    def __init__(
+        self,
+        *,
+        grader: _builtins.str = ...,
+        sections: _abc.Iterable[_builtins.str] | None = ...,
+        left: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["grader", b"grader", "left", b"left", "sections", b"sections"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Share: _TypeAlias = Share  # noqa: Y015
+
+@_typing.final
+class NewClaim(_message.Message):
+    """Claims a piece, or renews the claim. Nobody else gets the piece until the claim lapses. A grader has one piece of an assignment at a time."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    OTHERS_FIELD_NUMBER: _builtins.int
+    SUBMISSION_ID_FIELD_NUMBER: _builtins.int
+    ADD_FIELD_NUMBER: _builtins.int
+    REMOVE_FIELD_NUMBER: _builtins.int
+    NEW_COMMENT_FIELD_NUMBER: _builtins.int
+    FORGET_FIELD_NUMBER: _builtins.int
+    SKIP_FIELD_NUMBER: _builtins.int
+    STOP_FIELD_NUMBER: _builtins.int
+    assignment_id: _builtins.str
+    """The piece that the grader has, or else the next one of their share."""
+    others: _builtins.bool
+    """With `assignment_id`: after the own share, also those of others."""
+    submission_id: _builtins.str
+    """Instead of `assignment_id`: this piece."""
+    add: _builtins.str
+    """The id of a comment to choose."""
+    remove: _builtins.str
+    """The id of a chosen comment. It is forgotten if nobody has used it."""
+    forget: _builtins.str
+    """The id of a comment that is no longer offered. Grades keep its text."""
+    skip: _builtins.bool
+    """Gives the piece up and claims the next one. This grader gets it again after all others."""
+    stop: _builtins.bool
+    """Gives the piece up."""
+    @_builtins.property
+    def new_comment(self) -> Global___Comment:
+        """A comment to choose, without `id` and `uses`."""
+
+    def __init__(
+        self,
+        *,
+        assignment_id: _builtins.str = ...,
+        others: _builtins.bool = ...,
+        submission_id: _builtins.str = ...,
+        add: _builtins.str = ...,
+        remove: _builtins.str = ...,
+        new_comment: Global___Comment | None = ...,
+        forget: _builtins.str = ...,
+        skip: _builtins.bool = ...,
+        stop: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["add", b"add", "change", b"change", "forget", b"forget", "new_comment", b"new_comment", "remove", b"remove", "skip", b"skip", "stop", b"stop"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["add", b"add", "assignment_id", b"assignment_id", "change", b"change", "forget", b"forget", "new_comment", b"new_comment", "others", b"others", "remove", b"remove", "skip", b"skip", "stop", b"stop", "submission_id", b"submission_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType_change: _TypeAlias = _typing.Literal["add", "remove", "new_comment", "forget", "skip", "stop"]  # noqa: Y015
+    _WhichOneofArgType_change: _TypeAlias = _typing.Literal["change", b"change"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType_change) -> _WhichOneofReturnType_change | None: ...
+
+Global___NewClaim: _TypeAlias = NewClaim  # noqa: Y015
+
+@_typing.final
+class NewPieceGrade(_message.Message):
+    """Grades a piece and claims the next one. The chosen comments become the feedback. The response has the grades of all members of a team."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SUBMISSION_ID_FIELD_NUMBER: _builtins.int
+    EARNED_FIELD_NUMBER: _builtins.int
+    GRADE_FIELD_NUMBER: _builtins.int
+    submission_id: _builtins.str
+    earned: _builtins.int
+    """Piece.earned as the grader has seen it. Fails with ABORTED if it has changed."""
+    @_builtins.property
+    def grade(self) -> Global___NewGrade:
+        """Other points, in `points`, `hundredths`, `rubric`, `bonus` and `excused`. Its feedback becomes a comment with the missing points."""
+
+    def __init__(
+        self,
+        *,
+        submission_id: _builtins.str = ...,
+        earned: _builtins.int = ...,
+        grade: Global___NewGrade | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["earned", b"earned", "grade", b"grade", "points", b"points"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["earned", b"earned", "grade", b"grade", "points", b"points", "submission_id", b"submission_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType_points: _TypeAlias = _typing.Literal["earned", "grade"]  # noqa: Y015
+    _WhichOneofArgType_points: _TypeAlias = _typing.Literal["points", b"points"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType_points) -> _WhichOneofReturnType_points | None: ...
+
+Global___NewPieceGrade: _TypeAlias = NewPieceGrade  # noqa: Y015
+
+@_typing.final
+class NewDivision(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    EVENLY_FIELD_NUMBER: _builtins.int
+    GRADERS_FIELD_NUMBER: _builtins.int
+    assignment_id: _builtins.str
+    evenly: _builtins.bool
+    """Otherwise by section."""
+    @_builtins.property
+    def graders(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """With `evenly`: usernames. By default all assistants, or all instructors if there are none."""
+
+    def __init__(
+        self,
+        *,
+        assignment_id: _builtins.str = ...,
+        evenly: _builtins.bool = ...,
+        graders: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "evenly", b"evenly", "graders", b"graders"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewDivision: _TypeAlias = NewDivision  # noqa: Y015
+
+@_typing.final
 class NewRelease(_message.Message):
     """Releases draft grades: either of an assignment (the newest graded attempt of each student) or of one submission."""
 
@@ -4658,6 +4969,7 @@ class ImportedGrade(_message.Message):
     BONUS_FIELD_NUMBER: _builtins.int
     EXCUSED_FIELD_NUMBER: _builtins.int
     RECORDED_FIELD_NUMBER: _builtins.int
+    RUBRIC_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     student: _builtins.str
     points: _builtins.int
@@ -4675,6 +4987,10 @@ class ImportedGrade(_message.Message):
     excused: _builtins.bool
     recorded: _builtins.bool
     """The student has handed in nothing: a submission is recorded. Fails with ABORTED if there is one by then."""
+    @_builtins.property
+    def rubric(self) -> _containers.RepeatedCompositeFieldContainer[Global___RubricScore]:
+        """As in NewGrade, not with `score_hundredths`. If they do not add up to the points, whichever differs from `version` counts."""
+
     def __init__(
         self,
         *,
@@ -4689,10 +5005,11 @@ class ImportedGrade(_message.Message):
         bonus: _builtins.bool = ...,
         excused: _builtins.bool = ...,
         recorded: _builtins.bool = ...,
+        rubric: _abc.Iterable[Global___RubricScore] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_score_hundredths", b"_score_hundredths", "score_hundredths", b"score_hundredths"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_score_hundredths", b"_score_hundredths", "assignment_id", b"assignment_id", "bonus", b"bonus", "excused", b"excused", "feedback", b"feedback", "hundredths", b"hundredths", "points", b"points", "recorded", b"recorded", "score_hundredths", b"score_hundredths", "student", b"student", "submission_id", b"submission_id", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_score_hundredths", b"_score_hundredths", "assignment_id", b"assignment_id", "bonus", b"bonus", "excused", b"excused", "feedback", b"feedback", "hundredths", b"hundredths", "points", b"points", "recorded", b"recorded", "rubric", b"rubric", "score_hundredths", b"score_hundredths", "student", b"student", "submission_id", b"submission_id", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__score_hundredths: _TypeAlias = _typing.Literal["score_hundredths"]  # noqa: Y015
     _WhichOneofArgType__score_hundredths: _TypeAlias = _typing.Literal["_score_hundredths", b"_score_hundredths"]  # noqa: Y015
@@ -5710,6 +6027,9 @@ class PostRequest(_message.Message):
     SCHEDULE_CHANGE_FIELD_NUMBER: _builtins.int
     INVITATION_FIELD_NUMBER: _builtins.int
     JOIN_DECISIONS_FIELD_NUMBER: _builtins.int
+    CLAIM_FIELD_NUMBER: _builtins.int
+    PIECE_GRADE_FIELD_NUMBER: _builtins.int
+    DIVISION_FIELD_NUMBER: _builtins.int
     FIRST_SENT_FIELD_NUMBER: _builtins.int
     request_id: _builtins.str
     """8 to 64 characters, the same for every attempt. A repeated post changes nothing and returns the first response."""
@@ -5846,6 +6166,14 @@ class PostRequest(_message.Message):
     @_builtins.property
     def join_decisions(self) -> Global___NewJoinDecisions: ...
     @_builtins.property
+    def claim(self) -> Global___NewClaim:
+        """The responses of these two have `piece`."""
+
+    @_builtins.property
+    def piece_grade(self) -> Global___NewPieceGrade: ...
+    @_builtins.property
+    def division(self) -> Global___NewDivision: ...
+    @_builtins.property
     def first_sent(self) -> _timestamp_pb2.Timestamp:
         """For a retry long after the first attempt: when that was. Outcomes are not kept for ever, and without this time the retry of a
         request whose outcome is deleted would have a second effect. With it, the retry is refused with REQUEST_TOO_OLD.
@@ -5916,13 +6244,16 @@ class PostRequest(_message.Message):
         schedule_change: Global___NewScheduleChange | None = ...,
         invitation: Global___NewInvitation | None = ...,
         join_decisions: Global___NewJoinDecisions | None = ...,
+        claim: Global___NewClaim | None = ...,
+        piece_grade: Global___NewPieceGrade | None = ...,
+        division: Global___NewDivision | None = ...,
         first_sent: _timestamp_pb2.Timestamp | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "rating", b"rating", "reading", b"reading", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "claim", b"claim", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "piece_grade", b"piece_grade", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "rating", b"rating", "reading", b"reading", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "rating", b"rating", "reading", b"reading", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "request_id", b"request_id", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "claim", b"claim", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "piece_grade", b"piece_grade", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "rating", b"rating", "reading", b"reading", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "request_id", b"request_id", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "grade_import", "regrade", "regrade_reply", "follow_up", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "team_submission", "team_grade", "team_membership", "teams", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "group", "sent_time_acceptance", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "scheduled_material", "scheduled_announcement", "schedule_change", "invitation", "join_decisions"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "grade_import", "regrade", "regrade_reply", "follow_up", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "team_submission", "team_grade", "team_membership", "teams", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "group", "sent_time_acceptance", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "scheduled_material", "scheduled_announcement", "schedule_change", "invitation", "join_decisions", "claim", "piece_grade", "division"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_data) -> _WhichOneofReturnType_data | None: ...
 
@@ -5947,6 +6278,7 @@ class PostResponse(_message.Message):
     MISSING_FILES_FIELD_NUMBER: _builtins.int
     SKIPPED_FILES_FIELD_NUMBER: _builtins.int
     SKIPPED_COUNT_FIELD_NUMBER: _builtins.int
+    PIECE_FIELD_NUMBER: _builtins.int
     index: _builtins.int
     """The log entry of the post."""
     term: _builtins.int
@@ -5989,6 +6321,10 @@ class PostResponse(_message.Message):
     def skipped_files(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """For a material that is a zip archive: the first 50 of its files whose text was not read, and how many there are."""
 
+    @_builtins.property
+    def piece(self) -> Global___Piece:
+        """For a claim, and for the grade of a piece: the piece that the grader has now."""
+
     def __init__(
         self,
         *,
@@ -6007,10 +6343,11 @@ class PostResponse(_message.Message):
         missing_files: _abc.Iterable[_builtins.str] | None = ...,
         skipped_files: _abc.Iterable[_builtins.str] | None = ...,
         skipped_count: _builtins.int = ...,
+        piece: Global___Piece | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["effects", b"effects", "item", b"item", "term_effects", b"term_effects"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["effects", b"effects", "item", b"item", "piece", b"piece", "term_effects", b"term_effects"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["added", b"added", "changed", b"changed", "changes", b"changes", "effects", b"effects", "index", b"index", "item", b"item", "items", b"items", "link_codes", b"link_codes", "missing_files", b"missing_files", "released", b"released", "skipped_count", b"skipped_count", "skipped_files", b"skipped_files", "term", b"term", "term_effects", b"term_effects", "unchanged", b"unchanged"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["added", b"added", "changed", b"changed", "changes", b"changes", "effects", b"effects", "index", b"index", "item", b"item", "items", b"items", "link_codes", b"link_codes", "missing_files", b"missing_files", "piece", b"piece", "released", b"released", "skipped_count", b"skipped_count", "skipped_files", b"skipped_files", "term", b"term", "term_effects", b"term_effects", "unchanged", b"unchanged"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -6219,6 +6556,7 @@ class Filter(_message.Message):
     SECTIONS_FIELD_NUMBER: _builtins.int
     BELOW_PERCENT_FIELD_NUMBER: _builtins.int
     QUIET_DAYS_FIELD_NUMBER: _builtins.int
+    OWN_SHARE_FIELD_NUMBER: _builtins.int
     student: _builtins.str
     assignment_id: _builtins.str
     words: _builtins.str
@@ -6253,6 +6591,8 @@ class Filter(_message.Message):
     """For KIND_BEHIND: a total below this percentage is low. Absent: 60."""
     quiet_days: _builtins.int
     """For KIND_BEHIND: so many days without activity are too many. 0: 14."""
+    own_share: _builtins.bool
+    """With `assignment_id`: only the submissions that the caller is to grade by the assignment's Division."""
     @_builtins.property
     def since(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -6290,10 +6630,11 @@ class Filter(_message.Message):
         sections: _abc.Iterable[_builtins.str] | None = ...,
         below_percent: _builtins.int | None = ...,
         quiet_days: _builtins.int = ...,
+        own_share: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent", "below_percent", b"below_percent", "since", b"since"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent", "assignment_id", b"assignment_id", "below_percent", b"below_percent", "enabled_role", b"enabled_role", "not_arrived", b"not_arrived", "object", b"object", "operator", b"operator", "past_term", b"past_term", "pending", b"pending", "people", b"people", "person", b"person", "quiet_days", b"quiet_days", "sections", b"sections", "sent_earlier", b"sent_earlier", "since", b"since", "student", b"student", "unused_link", b"unused_link", "without_counts", b"without_counts", "without_team", b"without_team", "without_work", b"without_work", "words", b"words"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent", "assignment_id", b"assignment_id", "below_percent", b"below_percent", "enabled_role", b"enabled_role", "not_arrived", b"not_arrived", "object", b"object", "operator", b"operator", "own_share", b"own_share", "past_term", b"past_term", "pending", b"pending", "people", b"people", "person", b"person", "quiet_days", b"quiet_days", "sections", b"sections", "sent_earlier", b"sent_earlier", "since", b"since", "student", b"student", "unused_link", b"unused_link", "without_counts", b"without_counts", "without_team", b"without_team", "without_work", b"without_work", "words", b"words"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__below_percent: _TypeAlias = _typing.Literal["below_percent"]  # noqa: Y015
     _WhichOneofArgType__below_percent: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent"]  # noqa: Y015

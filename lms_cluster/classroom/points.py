@@ -48,26 +48,36 @@ def checked_points(data: lms.NewGrade, assignment: Assignment, fields: Fields) -
     _check_points(data, assignment.maximum, fields, "points", bonus=data.bonus)
     if not data.rubric:
         return []
-    rubric = list(
+    return checked_scores(data, rubric_of(assignment), fields)
+
+
+def rubric_of(assignment: Assignment) -> list[RubricLine]:
+    return list(
         RubricLine.select().where(RubricLine.assignment == assignment.number).order_by(RubricLine.place)
     )
-    return _checked_scores(data, rubric, fields)
 
 
-def _checked_scores(data: lms.NewGrade, rubric: Sequence[RubricLine], fields: Fields) -> Scores:
+def checked_scores(
+    data: lms.NewGrade | lms.ImportedGrade, rubric: Sequence[RubricLine], fields: Fields, row: str = ""
+) -> Scores:
+    """`row` comes before the names of invalid fields."""
     if not rubric:
-        fields.wrong("rubric", "NO_RUBRIC")
+        fields.wrong(f"{row}rubric", "NO_RUBRIC")
         return []
     criteria = [line.criterion for line in rubric]
     if sorted(score.criterion for score in data.rubric) != sorted(criteria):
-        fields.wrong("rubric", "RUBRIC_INCOMPLETE", criteria=", ".join(criteria))
+        fields.wrong(f"{row}rubric", "RUBRIC_INCOMPLETE", criteria=", ".join(criteria))
         return []
     given = {score.criterion: score for score in data.rubric}
     for line in rubric:
         _check_points(
-            given[line.criterion], 100 * line.points, fields, f"rubric.{line.criterion}", bonus=data.bonus
+            given[line.criterion],
+            100 * line.points,
+            fields,
+            f"{row}rubric.{line.criterion}",
+            bonus=data.bonus,
         )
     total, sent = sum(map(hundredths_of, data.rubric)), hundredths_of(data)
     if sent != total:
-        fields.wrong("points", "NOT_RUBRIC_TOTAL", points=points_text(total), sent=points_text(sent))
+        fields.wrong(f"{row}points", "NOT_RUBRIC_TOTAL", points=points_text(total), sent=points_text(sent))
     return [(line.place, hundredths_of(given[line.criterion])) for line in rubric]

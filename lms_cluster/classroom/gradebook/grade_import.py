@@ -15,10 +15,11 @@ from peewee import Expression
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.due_dates import Extensions, late_policy
 from lms_cluster.classroom.context import EXACT_GRADES_VERSION, ApplyContext
+from lms_cluster.classroom.gradebook.imported_scores import ImportedScores
 from lms_cluster.classroom.grading.grade_versions import is_newest
 from lms_cluster.classroom.grading.grades import Marks, marks_of
 from lms_cluster.classroom.people.accounts import enrolled_among
-from lms_cluster.classroom.points import hundredths_of, points_text
+from lms_cluster.classroom.points import Scores, hundredths_of, points_text
 from lms_cluster.classroom.submissions.submissions import record_submission
 from lms_cluster.classroom.syllabus.late_days import LateDaysByTerm
 from lms_cluster.classroom.validation import Fields
@@ -55,6 +56,17 @@ _insert_version = CompiledStatement(
         }
     )
 )
+_insert_score = CompiledStatement(
+    RubricScore.insert(
+        {
+            RubricScore.submission: PARAMETER,
+            RubricScore.version: PARAMETER,
+            RubricScore.place: PARAMETER,
+            RubricScore.points: PARAMETER,
+            RubricScore.hundredths: PARAMETER,
+        }
+    )
+)
 _feedback_files = CompiledSelect(FeedbackFile.select().where(FeedbackFile.submission.in_(LIST_PARAMETER)))
 _rubric_scores = CompiledSelect(RubricScore.select().where(RubricScore.submission.in_(LIST_PARAMETER)))
 
@@ -71,6 +83,7 @@ class NewVersion:
     replaces: GradeVersion | None
     files: Mapping[int, lms.File] = field(default_factory=dict)
     """Those that are added, by their place."""
+    scores: Scores = ()
 
 
 def import_rows(
@@ -132,6 +145,7 @@ class _Check:
         self._late_days = LateDaysByTerm(usernames)
         self._seen: dict[Key, int] = {}
         self._fields = Fields(VIOLATIONS_MAX)
+        self._scores = ImportedScores(self._is_named, self._fields)
         self._changed: list[Violation] = []
 
     def row(self, place: int, grade: lms.ImportedGrade) -> NewVersion | None:
@@ -151,12 +165,15 @@ class _Check:
         newest, exported = self._grades.get(submission.number), self._exported_version(grade, attempt)
         if exported is not None and is_windows_1252_copy(exported.feedback, grade.feedback):
             grade = _without_feedback(grade)
-        if any(each is not None and _is_unchanged(grade, each) for each in (newest, exported)):
+        grade = self._scores.settled(grade, exported)
+        scores = self._scores.checked(place, grade, assignment)
+        versions = [each for each in (newest, exported) if each is not None]
+        if any(_is_unchanged(grade, each) and self._scores.keep(scores, each) for each in versions):
             return None
         if attempt != submission:
             old, new = ids.SUBMISSION.id(attempt.number), ids.SUBMISSION.id(submission.number)
             raise _InvalidRow("", "LATER_ATTEMPT_EXISTS", submission=old, newest=new)
-        if newest is not None and _has_the_same_points(grade, newest):
+        if newest is not None and _has_the_same_points(grade, newest) and self._scores.keep(scores, newest):
             marks = marks_of(newest)
         else:
             marks = self._marks(grade, assignment, submission)
@@ -172,6 +189,7 @@ class _Check:
             marks=marks,
             feedback=grade.feedback or ("" if newest is None else newest.feedback),
             replaces=newest,
+            scores=scores,
         )
 
     def _referenced_attempt(self, grade: lms.ImportedGrade, newest: Submission) -> Submission:
@@ -327,7 +345,7 @@ def newest_versions(condition: Expression) -> dict[int, GradeVersion]:
 
 
 def write_versions(rows: Sequence[NewVersion]) -> None:
-    """Copies the feedback files, and the rubric's scores if the points are unchanged."""
+    """Copies the feedback files, and the rubric's scores if the row has none and the points are unchanged."""
     for row in rows:
         marks, number = row.marks, row.submission.number
         _insert_version.run(
@@ -335,6 +353,8 @@ def write_versions(rows: Sequence[NewVersion]) -> None:
             *(marks.deducted_hundredths, marks.late_percent, marks.earned % 100, marks.excused),
             marks.late_days,
         )
+        for place, earned in row.scores:
+            _insert_score.run(number, row.version, place, *divmod(earned, 100))
         for place, new in row.files.items():
             FeedbackFile.create(
                 submission=number,
@@ -356,7 +376,11 @@ def write_versions(rows: Sequence[NewVersion]) -> None:
                 name=file.name,
                 media_type=file.media_type,
             )
-    same_marks = [earlier.submission_id for row, earlier in replaced if row.marks == marks_of(earlier)]
+    same_marks = [
+        earlier.submission_id
+        for row, earlier in replaced
+        if row.marks == marks_of(earlier) and not row.scores
+    ]
     for score in list(_rubric_scores.rows(same_marks)):
         if score.version == before[score.submission_id]:
             RubricScore.create(

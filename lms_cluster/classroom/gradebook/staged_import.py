@@ -44,6 +44,7 @@ STAGED_FEEDBACK_MAX = 5_000
         "ImportedGrade.bonus": 8,
         "ImportedGrade.excused": 8,
         "ImportedGrade.recorded": 8,
+        "ImportedGrade.rubric": 9,
         "NewGradeImport.staged_sha256": 9,
         "NewGradeImport.missing_work": 9,
     },

@@ -23,6 +23,8 @@ from lms_cluster.classroom.assignments.assignments import (
 from lms_cluster.classroom.assignments.due_dates import DueDates, Extensions, due_dates
 from lms_cluster.classroom.context import ApplyContext, Row, Search, without_index
 from lms_cluster.classroom.files import all_attached, files_of
+from lms_cluster.classroom.grading.claims import holders, piece_of
+from lms_cluster.classroom.grading.shares import Shares
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import COLLECTIONS, ItemFiles, collection
 from lms_cluster.classroom.people.accounts import class_list
@@ -340,7 +342,16 @@ def _files_of_item(item: lms.Item, search: Search) -> ItemFiles:
     see_all=STAFF,
     see_own=STUDENT,
     action="see submissions",
-    filters=["assignment_id", "pending", "people", "sections", "sent_earlier", "since", "student"],
+    filters=[
+        "assignment_id",
+        "own_share",
+        "pending",
+        "people",
+        "sections",
+        "sent_earlier",
+        "since",
+        "student",
+    ],
     windows=True,
     files=_files_of_item,
     events=[
@@ -361,12 +372,22 @@ def find_submissions(search: Search) -> list[lms.Item]:
     items = [
         submission_item(row, shown_name(row.student), files[row.number], statuses[row.number]) for row in rows
     ]
+    if not search.own:
+        _name_graders(rows, items, search)
     if found is not None:
         for item in items:
             team = [member for member in item.submission.team if member.submission_id in found]
             del item.submission.team[:]
             item.submission.team.extend(team)
     return items
+
+
+def _name_graders(rows: Sequence[Submission], items: Sequence[lms.Item], search: Search) -> None:
+    graders = holders(map(piece_of, rows), search.now_ms)
+    for row, item in zip(rows, items, strict=True):
+        if (grader := graders.get(piece_of(row))) and not item.submission.graded:
+            item.submission.claimed_by = shown_name(grader)
+            item.submission.own_claim = grader.username == search.principal.username
 
 
 def _part(
@@ -447,6 +468,9 @@ def _matching(search: Search) -> ModelSelect[Submission]:
         query = query.where(Submission.submitted_ms >= search.since_ms)
     if search.filter.pending:
         query = query.where(awaits_grade(search.own))
+    if search.filter.own_share and not search.own:
+        shares = Shares(existing_assignment(search.filter.assignment_id))
+        query = query.where(_original_number().in_(shares.pieces_for(search.principal.username)))
     return query
 
 

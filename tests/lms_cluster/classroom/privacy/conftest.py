@@ -83,6 +83,8 @@ def _work(course: Course) -> None:
     shared = course.upload(HER, b"our project", "zqxfirst_zqxlast.txt")
     work = {"assignment_id": project, "text": "By Zqxfirst Zqxlast and Bob.", "files": [shared]}
     course.accepted(HER, submit=work)
+    comment = {"text": "Ask Zqxfirst Zqxlast.", "deductions": [{"amount": 100}]}
+    course.accepted("grace", claim={"submission_id": "S2", "new_comment": comment})
     questions = [{"text": "1 + 1?", "points": 1, "number": "2"}]
     quiz = {"title": "Quiz", "points": 1, "due": due, "cutoff": due, "quiz": {"questions": questions}}
     course.accepted("grace", create_assignment=quiz)

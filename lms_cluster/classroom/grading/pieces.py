@@ -1,0 +1,212 @@
+"""Grading in a row: a grader claims a piece, chooses comments, grades it, and gets the next one."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.assignments.assignments import existing_assignment, require_not_withdrawn
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.grading import claims, comments
+from lms_cluster.classroom.grading.division import ungraded_pieces
+from lms_cluster.classroom.grading.grades import existing_submission, grade, require_newest_attempt
+from lms_cluster.classroom.grading.shares import Shares
+from lms_cluster.classroom.operations import AuditPolicy, command
+from lms_cluster.classroom.permissions import STAFF
+from lms_cluster.classroom.points import hundredths_of, points_text
+from lms_cluster.errors import invalid_field, lms_error
+from protos import lms_pb2 as lms
+from protos.limits import COMMENT_CHARACTERS_MAX
+from storage.state.models.assignments import Assignment
+from storage.state.models.submissions import Submission
+
+
+class _Queue:
+    """The ungraded work of an assignment, as the author of a command sees it."""
+
+    def __init__(self, assignment: Assignment, context: ApplyContext) -> None:
+        """Raises LmsError WITHDRAWN."""
+        require_not_withdrawn(assignment)
+        self._assignment = assignment
+        self._grader = context.author.username
+        self._now_ms = context.now_ms
+        self._shares = Shares(assignment)
+        self.ungraded = dict(ungraded_pieces(assignment))
+        holders = claims.holders(self.ungraded, context.now_ms)
+        self._of_others = {piece for piece, user in holders.items() if user.username != self._grader}
+
+    def is_own(self, piece: int) -> bool:
+        return self._shares.is_for(self._grader, piece)
+
+    def take(self, submission: Submission) -> int:
+        """Returns the piece. Raises LmsError PIECE_CLAIMED, PIECE_GRADED, and as `require_newest_attempt`."""
+        piece, id_ = claims.piece_of(submission), ids.SUBMISSION.id(submission.number)
+        if piece not in self.ungraded:
+            require_newest_attempt(submission)
+            raise lms_error("PIECE_GRADED", submission=id_)
+        if piece in self._of_others:
+            raise lms_error("PIECE_CLAIMED", submission=id_)
+        claims.take(piece, self._grader, self._assignment.number, self._now_ms)
+        return piece
+
+    def take_next(self, *, others: bool, without: int | None = None) -> int | None:
+        """The piece that the grader has. Otherwise the oldest one of their share, then one that is in
+        nobody's, then with `others` the newest one of somebody else, and last those that they have
+        skipped."""
+        earlier = list(claims.claims_of(self._grader, self._assignment.number))
+        held = {each.submission_id for each in earlier if not each.skipped}
+        skipped = {each.submission_id: turn for turn, each in enumerate(earlier, start=1) if each.skipped}
+
+        def order(piece: int) -> tuple[bool, int, bool, bool, int]:
+            own, unassigned = self.is_own(piece), not self._shares.owners(piece)
+            return piece not in held, skipped.get(piece, 0), not own, unassigned, piece if own else -piece
+
+        free = [piece for piece in self._free() if others or piece in held or self.is_own(piece)]
+        found = min((piece for piece in free if piece != without), key=order, default=None)
+        if found is not None:
+            claims.take(found, self._grader, self._assignment.number, self._now_ms)
+        return found
+
+    def _free(self) -> list[int]:
+        return [piece for piece in self.ungraded if piece not in self._of_others]
+
+    def describe(self, piece: int | None) -> lms.Piece:
+        own = [self.is_own(each) for each in self._free()]
+        described = lms.Piece(
+            assignment_id=ids.ASSIGNMENT.id(self._assignment.number),
+            left=own.count(True),
+            left_of_others=own.count(False),
+            claimed=len(self._of_others),
+        )
+        if piece is not None:
+            chosen = comments.chosen_comments(piece)
+            described.submission_id = ids.SUBMISSION.id(self.ungraded[piece][0])
+            described.comments.extend(chosen)
+            described.earned, scores = comments.after_deductions(chosen, self._assignment)
+            described.rubric.extend(_rubric_scores(scores))
+        return described
+
+
+def _rubric_scores(scores: Mapping[str, int]) -> list[lms.RubricScore]:
+    return [
+        lms.RubricScore(criterion=criterion, points=score // 100, hundredths=score % 100)
+        for criterion, score in scores.items()
+    ]
+
+
+@command(
+    "claim",
+    posted="claim",
+    roles=STAFF,
+    action="claim work to grade",
+    label="a grader claims a submission",
+    audit=AuditPolicy.NOT,
+    since=9,
+)
+def claim(data: lms.NewClaim, context: ApplyContext) -> lms.PostResponse:
+    if data.submission_id:
+        if data.assignment_id:
+            raise invalid_field("assignment_id", "NOT_WITH_SUBMISSION_ID")
+        submission = existing_submission(data.submission_id)
+        queue = _Queue(submission.assignment, context)
+        piece = _change(data, queue.take(submission), submission.assignment, queue)
+    else:
+        if change := data.WhichOneof("change"):
+            raise invalid_field(change, "ONLY_WITH_SUBMISSION")
+        queue = _Queue(existing_assignment(data.assignment_id), context)
+        piece = queue.take_next(others=data.others)
+    response = context.accepted()
+    response.piece.CopyFrom(queue.describe(piece))
+    return response
+
+
+def _change(data: lms.NewClaim, piece: int, assignment: Assignment, queue: _Queue) -> int | None:
+    """Returns the piece that the grader has afterwards."""
+    if data.skip or data.stop:
+        claims.give_up(piece, skipped=data.skip)
+        return queue.take_next(others=not queue.is_own(piece), without=piece) if data.skip else None
+    if data.HasField("new_comment"):
+        comments.check_comment(data.new_comment, assignment)
+        comments.choose(comments.keep_comment(data.new_comment, assignment), piece)
+    elif data.add:
+        comments.choose(comments.existing_comment(data.add, assignment), piece)
+    elif data.remove:
+        comments.take_back(data.remove, piece)
+    elif data.forget:
+        comments.forget(comments.existing_comment(data.forget, assignment))
+        comments.take_back(data.forget, piece)
+    return piece
+
+
+@command(
+    "grade_piece",
+    posted="piece_grade",
+    roles=STAFF,
+    action="grade in a row",
+    label="a submission is graded",
+    moves_late_days=True,
+    since=9,
+)
+def grade_piece(data: lms.NewPieceGrade, context: ApplyContext) -> lms.PostResponse:
+    """Never replaces a grade: members of a team who have one keep it."""
+    submission = existing_submission(data.submission_id)
+    assignment = submission.assignment
+    queue = _Queue(assignment, context)
+    piece = queue.take(submission)
+    shown = queue.describe(piece)
+    new = _with_typed_points(data.grade, shown.comments) if data.HasField("grade") else _as_shown(data, shown)
+    items = []
+    for number in queue.ungraded.pop(piece):
+        new.submission_id = ids.SUBMISSION.id(number)
+        items.append(grade(new, context).item)
+    if typed := _comment_in(data.grade, shown):
+        comments.choose(comments.keep_comment(typed, assignment), piece)
+    comments.count_uses(piece)
+    claims.finish(piece)
+    context.detail = ", ".join(item.id for item in items[1:])
+    response = context.accepted(items[0])
+    response.items.extend(items)
+    response.piece.CopyFrom(queue.describe(queue.take_next(others=not queue.is_own(piece))))
+    return response
+
+
+def _as_shown(data: lms.NewPieceGrade, shown: lms.Piece) -> lms.NewGrade:
+    """Raises LmsError COMMENTS_CHANGED, INVALID_FIELD."""
+    if not data.HasField("earned"):
+        raise invalid_field("earned", "EMPTY")
+    if data.earned != shown.earned:
+        raise lms_error("COMMENTS_CHANGED", points=points_text(shown.earned))
+    return lms.NewGrade(
+        points=shown.earned // 100,
+        hundredths=shown.earned % 100,
+        rubric=shown.rubric,
+        feedback="\n".join(map(comments.feedback_line, shown.comments)),
+    )
+
+
+def _with_typed_points(typed: lms.NewGrade, chosen: Sequence[lms.Comment]) -> lms.NewGrade:
+    """The feedback names no deductions, since they need not add up to these points."""
+    texts = dict.fromkeys([*(each.text for each in chosen), typed.feedback])
+    return lms.NewGrade(
+        points=typed.points,
+        hundredths=typed.hundredths,
+        rubric=typed.rubric,
+        bonus=typed.bonus,
+        excused=typed.excused,
+        feedback="\n".join(filter(None, texts)),
+    )
+
+
+def _comment_in(typed: lms.NewGrade, shown: lms.Piece) -> lms.Comment | None:
+    """The feedback, with the missing points that the chosen comments do not explain. None if it would not
+    give the same points again."""
+    if not typed.feedback.strip() or len(typed.feedback) > COMMENT_CHARACTERS_MAX or typed.excused:
+        return None
+    given = {score.criterion: hundredths_of(score) for score in typed.rubric}
+    missing = {"": shown.earned - hundredths_of(typed)}
+    if given and shown.rubric:
+        missing = {each.criterion: hundredths_of(each) - given[each.criterion] for each in shown.rubric}
+    if min(missing.values()) < 0:
+        return None
+    deductions = [lms.Deduction(criterion=name, amount=amount) for name, amount in missing.items() if amount]
+    return lms.Comment(text=typed.feedback, deductions=deductions)

@@ -1,0 +1,88 @@
+"""Who grades which work, and the comments that graders use again."""
+
+from __future__ import annotations
+
+from peewee import AutoField, BooleanField, CompositeKey, ForeignKeyField, IntegerField, TextField
+
+from storage.state.columns import PastTimeField
+from storage.state.connection import BaseModel
+from storage.state.models.assignments import Assignment
+from storage.state.models.people import User
+from storage.state.models.submissions import Submission
+from storage.state.personal import Fate, Owned, written
+
+
+class EvenGrader(BaseModel):
+    """One of those among whom the work is divided evenly. Without such rows, it is divided by section."""
+
+    assignment = ForeignKeyField(Assignment, column_name="assignment")
+    assignment_id: int
+    place = IntegerField()
+    grader = ForeignKeyField(User, column_name="grader")
+    grader_id: str
+
+    class Meta:
+        since = 8
+        table_name = "even_grader"
+        primary_key = CompositeKey("assignment", "place")
+        personal = Owned("grader", Fate.DELETED)
+
+
+class Claim(BaseModel):
+    """A grader has a piece, or has skipped it."""
+
+    submission = ForeignKeyField(Submission, column_name="submission")
+    """For a team: that of the member who handed in."""
+    submission_id: int
+    grader = ForeignKeyField(User, column_name="grader")
+    grader_id: str
+    renewed_ms = PastTimeField()
+    skipped = BooleanField(default=False)
+
+    class Meta:
+        since = 8
+        primary_key = CompositeKey("submission", "grader")
+        personal = Owned("grader", Fate.DELETED)
+
+
+class Comment(BaseModel):
+    number = AutoField()
+    assignment = ForeignKeyField(Assignment, column_name="assignment")
+    assignment_id: int
+    text = written(TextField())
+    uses = IntegerField(default=0)
+    forgotten = BooleanField(default=False)
+    """The row stays, so that an old button never chooses another comment with the same number."""
+
+    class Meta:
+        since = 8
+
+
+class Deduction(BaseModel):
+    comment = ForeignKeyField(Comment, column_name="comment")
+    comment_id: int
+    place = IntegerField()
+    criterion = written(TextField())
+    """Empty: from the total."""
+    amount = IntegerField()
+    """In hundredths of a point."""
+
+    class Meta:
+        since = 8
+        primary_key = CompositeKey("comment", "place")
+
+
+class ChosenComment(BaseModel):
+    """For a piece that is not graded yet."""
+
+    submission = ForeignKeyField(Submission, column_name="submission")
+    """As in Claim."""
+    submission_id: int
+    comment = ForeignKeyField(Comment, column_name="comment")
+    comment_id: int
+
+    class Meta:
+        since = 8
+        table_name = "chosen_comment"
+        primary_key = CompositeKey("submission", "comment")
+        personal = Owned("submission", Fate.DELETED)
