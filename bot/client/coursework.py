@@ -302,6 +302,9 @@ class Submission:
     """Sent before the cut-off and arrived after it: no attempt until an instructor accepts it."""
     late_days: int = 0
     """As in Lateness."""
+    claimed_by: str = ""
+    """For staff: the name of the grader who has it now."""
+    own_claim: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -424,9 +427,10 @@ class CourseworkCalls(Calls):
         return await self._one(Assignment, lms_pb2.KIND_ASSIGNMENT, assignment_id)
 
     async def submissions(
-        self, assignment_id: str = "", pending: bool = False, *, page: str = ""
+        self, assignment_id: str = "", pending: bool = False, *, own_share: bool = False, page: str = ""
     ) -> Page[Submission]:
-        wanted = lms_pb2.Filter(assignment_id=assignment_id, pending=pending)
+        """`own_share`: only those that the user is to grade."""
+        wanted = lms_pb2.Filter(assignment_id=assignment_id, pending=pending, own_share=own_share)
         return await self._list(Submission, lms_pb2.KIND_SUBMISSION, wanted, page)
 
     async def submissions_of(self, assignment_id: str, students: Iterable[str]) -> list[Submission]:

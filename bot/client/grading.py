@@ -39,6 +39,13 @@ class RubricScore:
         return 100 * self.points + self.hundredths
 
 
+def to_scores(scores: Iterable[RubricScore]) -> list[lms_pb2.RubricScore]:
+    return [
+        lms_pb2.RubricScore(criterion=each.criterion, points=each.points, hundredths=each.hundredths)
+        for each in scores
+    ]
+
+
 @event_item
 @dataclass(frozen=True, slots=True)
 class Grade:
@@ -170,6 +177,8 @@ class ImportedGrade:
     excused: bool = False
     recorded: bool = False
     """The student has handed in nothing. If there is a submission by then, the import fails with ABORTED."""
+    rubric: tuple[RubricScore, ...] = ()
+    """If they do not add up to `earned`, whichever differs from the grade's `version` counts."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -220,6 +229,7 @@ def _imported_grade(grade: ImportedGrade) -> lms_pb2.ImportedGrade:
         bonus=grade.bonus,
         excused=grade.excused,
         recorded=grade.recorded,
+        rubric=to_scores(grade.rubric),
     )
 
 
@@ -264,10 +274,7 @@ class GradingCalls(Calls):
             excused=excused,
             feedback=feedback,
             version=version,
-            rubric=[
-                lms_pb2.RubricScore(criterion=each.criterion, points=each.points, hundredths=each.hundredths)
-                for each in rubric
-            ],
+            rubric=to_scores(rubric),
             files=[to_file(each) for each in files],
             release=release,
         )

@@ -36,8 +36,6 @@ SURE = 0.7
 VERY_SURE = 0.9
 """And this one if the message may be a part of the user's work."""
 ASIDE_WORDS_MAX = 12
-ANSWER_CHARACTERS_MAX = 500
-"""Of a typed answer to a quiz."""
 LATE_ANSWER_SECONDS = 3600.0
 """For so long after a dialog expired, a text without a question mark may be meant for it."""
 
@@ -74,7 +72,7 @@ class PlainMessages:
         refusal = ""
         if expired is not None:
             refusal = str(EXPIRED)
-        elif expected and 0 < len(line) <= ANSWER_CHARACTERS_MAX:
+        elif expected and line:
             bad = await self._starter.try_answer(expected, line)
             if isinstance(bad, MayBeAnswer):
                 await self._ask_whether_answer(bad, line)

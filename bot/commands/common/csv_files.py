@@ -39,7 +39,7 @@ linear time."""
 _DELIMITER = re.compile(r".*[;\t\r\n]\s*", re.DOTALL)
 """Where a spreadsheet with another delimiter than the comma starts a new cell. Quotes can follow."""
 _CONTROL = re.compile(r"[\x01-\x08\x0b\x0c\x0e-\x1f\x7f-\x84\x86-\x9f]")
-_ROW_FIELD = re.compile(r"(?:rows|grades)\[(\d+)\](?:\.(\w+))?")
+_ROW_FIELD = re.compile(r"(?:rows|grades)\[(\d+)\](?:\.(?:rubric\.)?(.+))?")
 
 
 @dataclass(frozen=True, slots=True)

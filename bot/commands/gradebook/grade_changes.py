@@ -45,6 +45,7 @@ class SelectedGrade:
             bonus=grade.bonus,
             excused=grade.excused,
             recorded=not self.submission,
+            rubric=grade.rubric,
         )
 
 
@@ -138,4 +139,4 @@ def _is_unchanged(found: FoundGrade, book: Gradebook) -> bool:
         return found.excused == current.excused
     if found.score_hundredths is not None:
         return found.score_hundredths == current.score_hundredths
-    return found.earned == current.earned
+    return found.earned == current.earned and found.rubric in {(), current.rubric}

@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from decimal import Decimal
 from types import MappingProxyType
 
-from bot.client import Assignment, User
+from bot.client import Assignment, RubricScore, User
 from bot.commands.common.arguments import EXCUSED_WORDS
 from bot.commands.common.csv_files import BadSheet, Problem, Row, Sheet
 from bot.commands.common.student_rows import StudentRows
@@ -22,6 +22,7 @@ from bot.commands.gradebook.gradebook import (
     Gradebook,
     grade_cells,
 )
+from bot.commands.gradebook.rubric_columns import find_rubric_columns
 from bot.core import phrases
 from bot.core.command import BadFiles, BadValue
 from bot.core.i18n import AnyText, _
@@ -61,6 +62,8 @@ class FoundGrade:
     """The attempt that the exported grade belongs to."""
     feedback: str = ""
     """Empty if the file has none."""
+    rubric: tuple[RubricScore, ...] = ()
+    """As in ImportedGrade."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -263,10 +266,16 @@ def _is_excused(words: str) -> bool:
 def read_long_form(sheet: Sheet, columns: Mapping[str, int], reading: GradeReader) -> list[str]:
     """Returns the names of skipped columns: unknown ones, and computed ones that were edited."""
     known = {*LONG_COLUMNS, *SUBMISSION_COLUMNS}
-    left_out = {sheet.columns[place] for name, place in columns.items() if name not in known}
+    others = {place: sheet.columns[place] for name, place in columns.items() if name not in known}
+    rubrics = {
+        id_: find_rubric_columns(others, each.rules.rubric) for id_, each in reading.assignments.items()
+    }
+    named = {cell(row, columns, "assignment").upper() for row in sheet.rows}
+    used = {place for id_ in named for place in rubrics.get(id_, {}).values()}
+    left_out = {name for place, name in others.items() if place not in used}
     computed = {name for name in sheet.columns if name.casefold() in _COMPUTED}
     for row in sheet.rows:
-        grade = _grade(row, columns, reading)
+        grade = _grade(row, columns, rubrics.get(cell(row, columns, "assignment").upper(), {}), reading)
         if grade is not None and reading.add(grade):
             exported = _computed(grade, reading)
             left_out |= {
@@ -278,9 +287,15 @@ def read_long_form(sheet: Sheet, columns: Mapping[str, int], reading: GradeReade
     return [name for name in sheet.columns if name in left_out]
 
 
-def _grade(row: Row, columns: Mapping[str, int], reading: GradeReader) -> FoundGrade | None:
-    """None for an empty or invalid row."""
-    earned = _earned(row, columns, reading)
+def _grade(
+    row: Row, columns: Mapping[str, int], criteria: Mapping[str, int], reading: GradeReader
+) -> FoundGrade | None:
+    """None for an empty or invalid row. `criteria`: the places of the rubric's columns."""
+    scores = _scores(row, columns, criteria, reading)
+    if scores is None:
+        return None
+    only_scores = scores and not cell(row, columns, "points")
+    earned = sum(each.earned for each in scores) if only_scores else _earned(row, columns, reading)
     version = cell(row, columns, "version")
     feedback = cell(row, columns, "feedback").replace("\r\n", "\n")
     if earned is None:
@@ -301,10 +316,37 @@ def _grade(row: Row, columns: Mapping[str, int], reading: GradeReader) -> FoundG
         id_,
         earned=earned,
         excused=excused,
-        bonus=earned > reading.assignments[id_].maximum,
+        bonus=earned > reading.assignments[id_].maximum or _has_bonus(scores, reading.assignments[id_]),
         version=int(whole[1]) if whole else None,
         submission=cell(row, columns, "submission").upper(),
         feedback=feedback,
+        rubric=scores,
+    )
+
+
+def _scores(
+    row: Row, columns: Mapping[str, int], criteria: Mapping[str, int], reading: GradeReader
+) -> tuple[RubricScore, ...] | None:
+    """Of all criteria or of none. None if they are invalid."""
+    given = {name: row.cells[place] for name, place in criteria.items()}
+    given = {name: words for name, words in given.items() if words.casefold() not in _NO_GRADE}
+    if not given or _is_excused(cell(row, columns, "points")):
+        return ()
+    scores = []
+    rubric = reading.assignments[cell(row, columns, "assignment").upper()].rules.rubric
+    for line in rubric:
+        if line.criterion not in given:
+            reading.wrong(row.line, line.criterion, _("the score is missing; fill in all criteria or none"))
+        elif (
+            score := reading.hundredths(row.line, line.criterion, given[line.criterion], line.points)
+        ) is not None:
+            scores.append(RubricScore(line.criterion, *divmod(score, 100)))
+    return tuple(scores) if len(scores) == len(rubric) else None
+
+
+def _has_bonus(scores: Sequence[RubricScore], assignment: Assignment) -> bool:
+    return any(
+        each.earned > 100 * line.points for each, line in zip(scores, assignment.rules.rubric, strict=False)
     )
 
 

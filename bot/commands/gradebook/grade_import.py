@@ -314,6 +314,8 @@ def _describe(chat: Chat, change: Change, outcome: ImportedChange, book: Gradebo
     else:
         when = chat.calendar.absolute(before.graded_at)
         line = f"{name}, {found.assignment_id}: {grade_points(before)} ({before.grader}, {when}) → {points}"
+    if found.rubric and sum(each.earned for each in found.rubric) == outcome.earned:
+        line += f" ({' + '.join(phrases.format_points(each.earned) for each in found.rubric)})"
     if not outcome.new_feedback:
         return line
     return _with_feedback(line, found.feedback, _replaced_text(change, outcome))

@@ -155,7 +155,7 @@ def grade_details(grade: Grade, rubric: Sequence[RubricLine] = ()) -> list[Text 
     """Rubric scores, feedback and files. `rubric` adds the maximum of each criterion."""
     most = {line.criterion: line.points for line in rubric}
     details: list[Text | str] = [
-        _rubric_line(score.criterion, score.earned, most.get(score.criterion)) for score in grade.rubric
+        rubric_line(score.criterion, score.earned, most.get(score.criterion)) for score in grade.rubric
     ]
     if grade.feedback:
         details.append(join((f"{_FEEDBACK} ", quote(grade.feedback))))
@@ -178,7 +178,7 @@ def _open_grade(grade: Grade) -> Button:
     )
 
 
-def _rubric_line(criterion: str, hundredths: int, points_max: int | None) -> str:
+def rubric_line(criterion: str, hundredths: int, points_max: int | None) -> str:
     """`points_max` is None if unknown."""
     points = phrases.format_points(hundredths)
     return f"   {criterion}: {points}" if points_max is None else f"   {criterion}: {points} / {points_max}"

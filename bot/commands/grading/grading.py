@@ -19,6 +19,7 @@ from bot.commands.common.replies import (
     saved_card,
     upload_files,
 )
+from bot.commands.common.sections import SECTION, by_section
 from bot.commands.grading import router
 from bot.commands.grading.graded_work import grade_of_work, resolve_work, work_arg
 from bot.commands.grading.grades import grade_details, grade_points
@@ -32,6 +33,7 @@ from bot.commands.grading.team_grades import (
     team_grades,
     whose_grades,
 )
+from bot.commands.grading_queue.shares import DIVIDE, divide, shares_of
 from bot.commands.routing import Chat
 from bot.commands.submissions import sent_earlier
 from bot.commands.submissions.submissions import (
@@ -108,7 +110,7 @@ async def after_grading(chat: Chat, grade: Grade, everybody: str) -> list[Button
         log.info("cannot read the queue: %s %s", error.code, error.reason)
     else:
         if waiting is not None:
-            steps.append(button(_("Next: {submission}", submission=waiting.id), "submissions", waiting.id))
+            steps.append(button(_("Grade the next one"), "gradenext", waiting.assignment_id))
         if unreleased > 1:
             steps.append(release_button(grade.assignment_id, unreleased))
     return [*steps, menu_button("pending")]
@@ -310,13 +312,20 @@ _VERSION_TO_OVERWRITE = VersionArgument(
     STAFF,
     replace(ASSIGNMENT, required=False),
     PAGE,
+    SECTION,
+    DIVIDE,
     aside=True,
     label=N_("To grade"),
 )
+@by_section("pending", unless=("divide",))
 async def pending(chat: Chat, values: Values) -> Reply:
     wanted = values["assignment"] or ""
     if wanted:
         await find_assignment(chat, wanted)
+    if values["divide"]:
+        return await divide(chat, wanted, values["divide"])
+    shares = await shares_of(chat, wanted) if wanted else []
+    in_a_row = menu_button("gradenext", *([wanted] if wanted else []))
     shown = await read_page(
         lambda part: chat.lms.submissions_part(part, wanted, pending=True),
         values["page"],
@@ -331,18 +340,21 @@ async def pending(chat: Chat, values: Values) -> Reply:
         submissions = menu_button("submissions")
         return card(
             _("Nothing to grade."),
+            *shares,
             *sent,
             *_drafts_waiting(unreleased),
-            buttons=[*sent_buttons, *(releases or [submissions])],
+            buttons=[*([in_a_row] if shares else []), *sent_buttons, *(releases or [submissions])],
         )
     return card(
         ngettext("{count} submission to grade", "{count} submissions to grade", shown.total),
         *(submission_line(each, chat.calendar, instructor=True) for each in shown.items),
         *shown.place,
+        *shares,
         *sent,
         *_drafts_waiting(unreleased),
         buttons=[
             *(button(phrases.open_item(each.id), "submissions", each.id) for each in shown.items),
+            in_a_row,
             *sent_buttons,
             *releases,
         ],

@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
-from bot.client import Assignment, File, Grade, LmsError, Receipt, RubricLine, RubricScore
+from bot.client import Assignment, File, GivenGrade, Grade, LmsError, Receipt, RubricLine, RubricScore
 from bot.commands.common import arguments
 from bot.commands.routing import Chat
 from bot.core import phrases
@@ -301,18 +301,6 @@ def _line_out_of_range(line: RubricLine, hundredths: int) -> str:
     )
 
 
-@dataclass(frozen=True, slots=True)
-class GivenGrade:
-    """A grade as typed, after the rubric was applied."""
-
-    earned: int
-    """In hundredths of a point."""
-    scores: tuple[RubricScore, ...]
-    feedback: str
-    bonus: bool = False
-    excused: bool = False
-
-
 def points_arg(*, required: bool) -> Arg:
     """An optional one is named, and asked for only if it turns out to be necessary."""
     return Arg(
@@ -333,22 +321,26 @@ async def scored(chat: Chat, work: str, given: Marks, feedback: str) -> GivenGra
     """
     if given.points is not None and not given.rest and given.out_of is None:
         return GivenGrade(given.points, (), feedback, given.bonus, given.excused)
-    assignment = await _assignment(chat, work)
-    given = split_by_rubric(assignment.rules.rubric, given)
     try:
-        if given.out_of not in {None, assignment.maximum / 100}:
-            raise BadValue(
-                _(
-                    "{assignment} has {points_max} points, not {sent}.",
-                    assignment=assignment.id,
-                    points_max=phrases.format_points(assignment.maximum),
-                    sent=given.out_of,
-                )
-            )
-        points, scores = apply_rubric(given, assignment)
+        return read_grade(await _assignment(chat, work), given, feedback)
     except BadValue as bad:
         raise BadArgument("points", str(bad)) from bad
-    return GivenGrade(points, scores, f"{given.rest} {feedback}".strip(), given.bonus)
+
+
+def read_grade(assignment: Assignment, given: Marks, feedback: str) -> GivenGrade:
+    """As `scored`. Raises BadValue."""
+    given = split_by_rubric(assignment.rules.rubric, given)
+    if given.out_of not in {None, assignment.maximum / 100}:
+        raise BadValue(
+            _(
+                "{assignment} has {points_max} points, not {sent}.",
+                assignment=assignment.id,
+                points_max=phrases.format_points(assignment.maximum),
+                sent=given.out_of,
+            )
+        )
+    points, scores = apply_rubric(given, assignment)
+    return GivenGrade(points, scores, f"{given.rest} {feedback}".strip(), given.bonus, given.excused)
 
 
 async def put_grade(

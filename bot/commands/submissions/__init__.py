@@ -3,6 +3,16 @@
 from bot.commands.routing import Router, Topic
 from bot.core.i18n import N_
 
-_COMMANDS = ("submit", "submissions", "download", "outstanding", "missing", "team", "teams", "setteams")
+_COMMANDS = (
+    "submit",
+    "submissions",
+    "gradenext",
+    "download",
+    "outstanding",
+    "missing",
+    "team",
+    "teams",
+    "setteams",
+)
 TOPIC = Topic(3, "submissions", N_("Submissions"), _COMMANDS)
 router = Router(TOPIC)

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 
-from bot.client import User
+from bot.client import Assignment, User
 from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment
-from bot.commands.common import csv_files, people
+from bot.commands.common import arguments, csv_files, people
 from bot.commands.common.archives import ArchiveWriter, divided, numbered, packed_size
 from bot.commands.common.replies import all_pages, button, card
 from bot.commands.common.sections import SECTION, by_section
@@ -57,14 +57,26 @@ def _all(word: str) -> bool:
         required=False,
         named=True,
     ),
+    Arg(
+        "mine",
+        N_("Only your share of the grading: yes or no?"),
+        parse=arguments.yes_or_no,
+        required=False,
+        named=True,
+    ),
     SECTION,
     lists=("assignments",),
 )
-@by_section("download")
+@by_section("download", unless=("mine",))
 async def download(chat: Chat, values: Values) -> Reply:
     """Sends several messages if there are several archives."""
     assignment = await find_assignment(chat, values["assignment"])
-    work = works_of(await all_pages(lambda page: chat.lms.submissions(assignment.id, page=page)))
+    mine = bool(values["mine"])
+    work = works_of(
+        await all_pages(lambda page: chat.lms.submissions(assignment.id, own_share=mine, page=page))
+    )
+    if not work and mine:
+        raise BadValue(_("Your share of {assignment} is empty.", assignment=assignment.id))
     if not work:
         raise BadValue(_("Nobody has handed in {assignment} yet.", assignment=assignment.id))
     folders = _after(folders_of(work), values["after"])
@@ -72,9 +84,9 @@ async def download(chat: Chat, values: Values) -> Reply:
     chosen = _count_within_limit(files)
     students, left = _count_students(folders[:chosen]), _count_students(folders[chosen:])
     missing = []
-    if not left and not assignment.past_term:
+    if not (left or mine or assignment.past_term):
         missing = await _missing(chat, {each.student for each in work})
-    sheets = await _sheets(chat, assignment.id, folders[:chosen], missing)
+    sheets = await _sheets(chat, assignment, folders[:chosen], missing)
     used = sum(packed_size(name, len(sheet)) for name, sheet in sheets.items())
     archives = divided(
         [file for each in files[:chosen] for file in each],
@@ -129,15 +141,15 @@ async def _missing(chat: Chat, handed_in: Collection[str]) -> list[User]:
 
 
 async def _sheets(
-    chat: Chat, assignment_id: str, folders: Sequence[Folder], missing: Sequence[User]
+    chat: Chat, assignment: Assignment, folders: Sequence[Folder], missing: Sequence[User]
 ) -> Mapping[str, bytes]:
     """The CSV files by name."""
-    grades = await all_pages(lambda page: chat.lms.grades(assignment_id, page=page))
+    grades = await all_pages(lambda page: chat.lms.grades(assignment.id, page=page))
     by_submission = {grade.id: grade for grade in grades}
-    rows = sheet_rows(assignment_id, folders, missing, by_submission, chat.calendar)
+    rows = sheet_rows(assignment, folders, missing, by_submission, chat.calendar)
     sheets = csv_files.write_in_parts(rows)
     return {
-        numbered(f"{assignment_id}-grades", ".csv", number, len(sheets)): sheet
+        numbered(f"{assignment.id}-grades", ".csv", number, len(sheets)): sheet
         for number, sheet in enumerate(sheets, start=1)
     }
 
@@ -203,5 +215,5 @@ def _limit_reached(students: int) -> str:
 
 
 def _continue(assignment_id: str, last: Folder, values: Values) -> Button:
-    attempts = [ALL] if values["attempts"] else []
-    return button(_("Continue"), "download", assignment_id, *attempts, f"after={last.works[0].student}")
+    options = [*([ALL] if values["attempts"] else []), *(["mine=yes"] if values["mine"] else [])]
+    return button(_("Continue"), "download", assignment_id, *options, f"after={last.works[0].student}")

@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from bot.client import File, Grade, Submission, User
+from bot.client import Assignment, File, Grade, Submission, User
 from bot.commands.common.archives import NamesInFolder, portable_name
 from bot.commands.common.arguments import number_of
 from bot.commands.gradebook.gradebook import GRADE_COLUMNS, SUBMISSION_COLUMNS, grade_cells
+from bot.commands.gradebook.rubric_columns import column_name, score_cells
 from bot.commands.submissions.submissions import original_id
 from bot.core import phrases
 from bot.core.dates import Calendar
@@ -20,8 +21,7 @@ NAMES_BYTES_MAX = 50
 
 _FOLDER, *_SUBMITTED = SUBMISSION_COLUMNS
 _GRADE = ("points", "version", "feedback")
-SHEET_COLUMNS = (_FOLDER, "name", "username", "assignment", "submission", *_SUBMITTED, *_GRADE)
-"""/importgrades accepts them."""
+_STUDENT_AND_WORK = (_FOLDER, "name", "username", "assignment", "submission", *_SUBMITTED)
 
 
 @dataclass(frozen=True, slots=True)
@@ -95,15 +95,16 @@ def folders_of(works: Sequence[Work]) -> list[Folder]:
 
 
 def sheet_rows(
-    assignment_id: str,
+    assignment: Assignment,
     folders: Sequence[Folder],
     missing: Sequence[User],
     grades: Mapping[str, Grade],
     calendar: Calendar,
 ) -> list[list[str]]:
-    """The rows of the CSV file, with the current grades. `missing` are students who have not
-    handed in here, but may have a grade. `grades` are by submission id."""
-    rows = [list(SHEET_COLUMNS)]
+    """The rows of the CSV file, with the current grades, as /importgrades accepts them. `missing` are students
+    who have not handed in here, but may have a grade. `grades` are by submission id."""
+    assignment_id, rubric = assignment.id, assignment.rules.rubric
+    rows = [[*_STUDENT_AND_WORK, *map(column_name, rubric), *_GRADE]]
     for folder in folders:
         for work in folder.works:
             newest = work.newest
@@ -111,11 +112,13 @@ def sheet_rows(
                 *(folder.name, work.name, work.student, assignment_id, newest.id, str(newest.attempt)),
                 *(calendar.canonical(newest.submitted_at), "yes" if newest.late else "no"),
             ]
-            rows.append([*submitted, *_grade_cells(grades.get(newest.id))])
+            grade = grades.get(newest.id)
+            rows.append([*submitted, *score_cells(grade, rubric), *_grade_cells(grade)])
     recorded = {grade.student: grade for grade in grades.values() if grade.recorded}
     for user in missing:
         grade = recorded.get(user.username)
-        graded = ["", *[""] * 6] if grade is None else [grade.id, "", "", "", *_grade_cells(grade)]
+        graded = ["" if grade is None else grade.id, "", "", "", *score_cells(grade, rubric)]
+        graded += [""] * len(_GRADE) if grade is None else _grade_cells(grade)
         rows.append(["", user.display_name, user.username, assignment_id, *graded])
     return rows
 

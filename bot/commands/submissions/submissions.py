@@ -25,6 +25,7 @@ from bot.commands.common.sections import SECTION, by_section
 from bot.commands.grading.grades import grade_details, grade_points
 from bot.commands.routing import Chat
 from bot.commands.submissions import router, sent_earlier
+from bot.commands.submissions.previews import Preview, preview_of
 from bot.commands.submissions.submission_drafts import describe_drafts
 from bot.commands.syllabus.late_day_lines import taken
 from bot.commands.teams.teams import member_names
@@ -40,13 +41,11 @@ from bot.core.command import (
 )
 from bot.core.dates import Calendar
 from bot.core.i18n import N_, _, ngettext, percentage
-from bot.core.messages import Button, OutgoingFile, Reply, Role
-from bot.core.richtext import quote
+from bot.core.messages import Button, Reply, Role
 from protos.limits import FILES_MAX
 from protos.receipts import short_receipt
 
 EXAMPLE = "/submissions S1"
-SHOWN_CHARACTERS = 2_000
 
 SUBMISSION_ID = arguments.never_text(arguments.item_id("S"))
 """Rejects anything but an id: feedback typed after a name must never reach another student."""
@@ -188,19 +187,13 @@ async def _open(chat: Chat, submission_id: str) -> Reply:
     assignment = await chat.lms.assignment(submission.assignment_id)
     grade = await grade_of(chat, submission_id)
     instructor = chat.role is Role.INSTRUCTOR
-    files = await attached_files(chat, submission.id, submission.files)
-    if len(submission.text) > SHOWN_CHARACTERS:
-        files.insert(0, OutgoingFile(f"{submission.id}.txt", "text/plain", submission.text.encode()))
-    same = submission.same_files_as
+    work = await (preview_of if instructor else _as_handed_in)(chat, submission)
     return card(
         submission_headline(submission, instructor),
-        when_handed_in(submission, chat.calendar),
-        *([] if submission.held else taken(submission.late_days)),
-        *await _lateness(chat, submission, assignment),
-        *sent_earlier.details(submission, chat.calendar),
-        *(phrases.file_line(file.name, file.size) for file in submission.files),
-        *([_("The same file is in {submissions}", submissions=", ".join(same))] if same else []),
-        *([quote(phrases.excerpt(submission.text, SHOWN_CHARACTERS))] if submission.text else []),
+        *await circumstances(chat, submission, assignment),
+        *work.lines,
+        *same_files(submission),
+        *_being_graded(submission),
         *([_grade_detail(grade, instructor)] if grade else []),
         *(await _different_grades(chat, submission, grade) if instructor else []),
         *(grade_details(grade) if grade and instructor else []),
@@ -214,8 +207,37 @@ async def _open(chat: Chat, submission_id: str) -> Reply:
                 else _student_buttons(chat, submission, assignment)
             ),
         ],
-        files=files,
+        files=work.files,
     )
+
+
+async def _as_handed_in(chat: Chat, submission: Submission) -> Preview:
+    """Students get their files back."""
+    work = Preview([phrases.file_line(file.name, file.size) for file in submission.files])
+    work.add_text(submission.text, f"{submission.id}.txt")
+    work.files += await attached_files(chat, submission.id, submission.files)
+    return work
+
+
+async def circumstances(chat: Chat, submission: Submission, assignment: Assignment) -> list[str]:
+    """When it was handed in, and what that costs."""
+    return [
+        when_handed_in(submission, chat.calendar),
+        *([] if submission.held else taken(submission.late_days)),
+        *await _lateness(chat, submission, assignment),
+        *sent_earlier.details(submission, chat.calendar),
+    ]
+
+
+def same_files(submission: Submission) -> list[str]:
+    same = submission.same_files_as
+    return [_("The same file is in {submissions}", submissions=", ".join(same))] if same else []
+
+
+def _being_graded(submission: Submission) -> list[str]:
+    if not submission.claimed_by or submission.own_claim:
+        return []
+    return [_("{grader} is grading it", grader=submission.claimed_by)]
 
 
 async def _different_grades(chat: Chat, submission: Submission, grade: Grade | None) -> list[str]:
@@ -326,7 +348,7 @@ def submission_line(submission: Submission, calendar: Calendar, instructor: bool
     headline = submission_headline(submission, instructor)
     marks = ([_("LATE")] if submission.late else []) + ([_("graded")] if submission.graded else [])
     when = calendar.absolute(submission.submitted_at)
-    return ", ".join([headline, when, *marks, *sent_earlier.mark(submission)])
+    return ", ".join([headline, when, *marks, *sent_earlier.mark(submission), *_being_graded(submission)])
 
 
 def _grade_detail(grade: Grade, instructor: bool) -> str:

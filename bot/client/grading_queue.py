@@ -1,0 +1,155 @@
+"""Grading in a row: the division among graders, claimed pieces, and comments."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from bot.client.connection import Calls, item_of
+from bot.client.grading import Grade, RubricScore, to_scores
+from bot.client.types import Page, Receipt, from_message
+from protos import lms_pb2
+from protos.lms_pb2 import PostRequest
+
+
+@dataclass(frozen=True, slots=True)
+class Deduction:
+    criterion: str
+    """Empty: from the total."""
+    amount: int
+    """In hundredths of a point."""
+
+
+@dataclass(frozen=True, slots=True)
+class Comment:
+    text: str
+    deductions: tuple[Deduction, ...] = ()
+    id: str = ""
+    uses: int = 0
+
+
+@dataclass(frozen=True, slots=True)
+class Piece:
+    """The work that the user has claimed, and how much is left."""
+
+    assignment_id: str
+    submission_id: str
+    """Empty if the user has none."""
+    comments: tuple[Comment, ...]
+    """Those that the user has chosen."""
+    earned: int
+    """After their deductions, in hundredths of a point."""
+    rubric: tuple[RubricScore, ...]
+    left: int
+    """In the user's share, with this piece."""
+    left_of_others: int
+    claimed: int
+    """By other graders."""
+
+
+@dataclass(frozen=True, slots=True)
+class GradedPiece:
+    grades: tuple[Grade, ...]
+    """Several for a team."""
+    next: Piece
+
+
+@dataclass(frozen=True, slots=True)
+class GivenGrade:
+    """A grade as typed, after the rubric was applied."""
+
+    earned: int
+    """In hundredths of a point."""
+    scores: tuple[RubricScore, ...]
+    feedback: str
+    bonus: bool = False
+    excused: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Share:
+    grader: str
+    """The name."""
+    sections: tuple[str, ...]
+    left: int
+
+
+@dataclass(frozen=True, slots=True)
+class Division:
+    evenly: bool
+    shares: tuple[Share, ...]
+    unassigned: int
+    """The number of ungraded pieces in nobody's share."""
+
+
+class GradingQueueCalls(Calls):
+    async def claim_next(self, request_id: str, assignment_id: str, *, others: bool = False) -> Piece:
+        """`others`: after the user's share, also those of others."""
+        return await self._claim(request_id, lms_pb2.NewClaim(assignment_id=assignment_id, others=others))
+
+    async def claim(self, request_id: str, submission_id: str) -> Piece:
+        return await self._claim(request_id, lms_pb2.NewClaim(submission_id=submission_id))
+
+    async def give_up(self, request_id: str, submission_id: str, *, skip: bool) -> Piece:
+        """`skip`: claims the next piece."""
+        new = lms_pb2.NewClaim(submission_id=submission_id, skip=skip or None, stop=not skip or None)
+        return await self._claim(request_id, new)
+
+    async def change_comments(
+        self,
+        request_id: str,
+        submission_id: str,
+        *,
+        add: str | None = None,
+        remove: str | None = None,
+        forget: str | None = None,
+    ) -> Piece:
+        """Takes the id of one comment."""
+        new = lms_pb2.NewClaim(submission_id=submission_id, add=add, remove=remove, forget=forget)
+        return await self._claim(request_id, new)
+
+    async def write_comment(self, request_id: str, submission_id: str, comment: Comment) -> Piece:
+        new = lms_pb2.NewClaim(submission_id=submission_id, new_comment=lms_pb2.Comment(text=comment.text))
+        for each in comment.deductions:
+            new.new_comment.deductions.add(criterion=each.criterion, amount=each.amount)
+        return await self._claim(request_id, new)
+
+    async def _claim(self, request_id: str, new: lms_pb2.NewClaim) -> Piece:
+        return from_message(Piece, (await self._post(PostRequest(request_id=request_id, claim=new))).piece)
+
+    async def grade_piece(
+        self, request_id: str, submission_id: str, given: GivenGrade | int
+    ) -> Receipt[GradedPiece]:
+        """`given`: typed points, or Piece.earned as the user has seen it."""
+        new = lms_pb2.NewPieceGrade(submission_id=submission_id)
+        if isinstance(given, int):
+            new.earned = given
+        else:
+            new.grade.points, new.grade.hundredths = divmod(given.earned, 100)
+            new.grade.rubric.extend(to_scores(given.scores))
+            new.grade.feedback, new.grade.bonus, new.grade.excused = (
+                given.feedback,
+                given.bonus,
+                given.excused,
+            )
+        response = await self._post(PostRequest(request_id=request_id, piece_grade=new))
+        grades = tuple(item_of(Grade, item) for item in response.items)
+        return Receipt(
+            GradedPiece(grades, from_message(Piece, response.piece)), response.index, response.term
+        )
+
+    async def comments(self, assignment_id: str, *, page: str = "") -> Page[Comment]:
+        """The oldest first."""
+        return await self._list(
+            Comment, lms_pb2.KIND_COMMENT, lms_pb2.Filter(assignment_id=assignment_id), page
+        )
+
+    async def division(self, assignment_id: str) -> Division:
+        return await self._one(Division, lms_pb2.KIND_DIVISION, assignment_id)
+
+    async def divide_grading(
+        self, request_id: str, assignment_id: str, graders: Sequence[str] = (), *, evenly: bool
+    ) -> Receipt[Division]:
+        """`graders`: usernames; by default all assistants."""
+        new = lms_pb2.NewDivision(assignment_id=assignment_id, evenly=evenly, graders=graders)
+        return await self._write(Division, PostRequest(request_id=request_id, division=new))

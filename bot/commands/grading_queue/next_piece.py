@@ -1,0 +1,221 @@
+"""/gradenext: shows a piece that nobody else gets, takes its comments and points, and shows the next one."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from bot.client import Assignment, Comment, GivenGrade, LmsError, Piece, Submission
+from bot.commands.assignments.assignments import ASSIGNMENT
+from bot.commands.common import arguments
+from bot.commands.common.replies import PAGE, all_pages, button, card, menu_button, saved_card
+from bot.commands.grading.grades import grade_points
+from bot.commands.grading.grading import grade_saved, ungraded_submissions
+from bot.commands.grading_queue import router
+from bot.commands.grading_queue.piece_cards import (
+    COMMAND,
+    COMMENTS_SHOWN,
+    describe,
+    end_card,
+    how_to_grade,
+    points_card,
+    work_card,
+)
+from bot.commands.grading_queue.typed_lines import criterion_called, read_line
+from bot.commands.routing import Chat
+from bot.commands.submissions.submissions import SUBMISSION_ID
+from bot.core import phrases
+from bot.core.command import STAFF, Arg, BadValue, Choice, Parse, Values
+from bot.core.errors import BadArgument
+from bot.core.i18n import N_, LazyText, _, words_in_all_languages
+from bot.core.messages import Reply
+from bot.core.richtext import lines
+from bot.core.vocabulary import CANCEL_WORDS, CONFIRM_WORDS, DONE_WORDS
+from protos.limits import CRITERION_CHARACTERS_MAX, FEEDBACK_CHARACTERS_MAX
+
+SKIP, STOP = "skip", "stop"
+_SKIP_WORDS = words_in_all_languages(N_("skip"))
+_STOP_WORDS = words_in_all_languages(N_("stop quit"))
+_UNCLEAR_WORDS = words_in_all_languages(N_("save next help")) | CANCEL_WORDS | CONFIRM_WORDS | DONE_WORDS
+"""They are not meant for the student."""
+_GONE = frozenset({"PIECE_CLAIMED", "PIECE_GRADED", "EARLIER_ATTEMPT", "WITHDRAWN"})
+"""Reasons why the user can no longer grade the piece."""
+
+
+def _then(word: str) -> str:
+    if word.lower() not in {SKIP, STOP}:
+        raise BadValue(phrases.not_a_choice(word))
+    return word.lower()
+
+
+def _option(name: str, prompt: LazyText, parse: Parse) -> Arg:
+    return Arg(name, prompt, parse=parse, required=False, named=True)
+
+
+async def _criteria(chat: Chat, values: Values) -> list[Choice]:
+    """By their place, since a name may not fit a button."""
+    submission = await chat.lms.submission(values["submission"])
+    rubric = (await chat.lms.assignment(submission.assignment_id)).rules.rubric
+    return [Choice(str(place), phrases.shorten(line.criterion)) for place, line in enumerate(rubric, start=1)]
+
+
+@router.command(
+    COMMAND,
+    N_("grade your share of the submissions, one after the other"),
+    "/gradenext A1",
+    STAFF,
+    replace(ASSIGNMENT, required=False),
+    _option("others", N_("After your share, also those of other graders: yes or no?"), arguments.yes_or_no),
+    _option("submission", N_("Which submission?"), SUBMISSION_ID),
+    _option("add", N_("Which comment does it get?"), arguments.item_id("C")),
+    _option("remove", N_("Which comment do you take back?"), arguments.item_id("C")),
+    _option("forget", N_("Which comment should no longer be offered?"), arguments.bounded(100)),
+    _option("save", N_("How many points do its comments give?"), arguments.points),
+    _option("then", N_("Leave it without a grade: skip or stop?"), _then),
+    replace(
+        _option("criterion", N_("Which criterion?"), arguments.bounded(CRITERION_CHARACTERS_MAX)),
+        choices=_criteria,
+    ),
+    PAGE,
+    Arg(
+        "text",
+        N_("A comment, or the points with your feedback."),
+        parse=arguments.bounded(FEEDBACK_CHARACTERS_MAX),
+        required=False,
+        rest=True,
+    ),
+    lists=("pending",),
+    label=N_("Grade in a row"),
+)
+async def grade_next(chat: Chat, values: Values) -> Reply:
+    if not values["submission"]:
+        return await _begin(chat, values)
+    submission = await chat.lms.submission(values["submission"])
+    assignment = await chat.lms.assignment(submission.assignment_id)
+    try:
+        if values["text"]:
+            return await _typed(chat, values, submission, assignment)
+        return await _pressed(chat, values, assignment)
+    except LmsError as error:
+        if error.reason in _GONE:
+            go_on = button(_("Continue"), COMMAND, assignment.id)
+            reply = card(error.message, _("Nothing was saved."), buttons=[go_on])
+            return replace(reply, refused=True, next_message="")
+        if error.reason != "COMMENTS_CHANGED":
+            raise
+        piece = await chat.lms.claim(f"{chat.request_id}-again", submission.id)
+        reply = await points_card(chat, piece, submission, assignment, 1)
+        return replace(reply, text=lines(error.message, reply.text), refused=True)
+
+
+async def _begin(chat: Chat, values: Values) -> Reply:
+    """Without an assignment: the one whose work has waited longest and has a piece for the user."""
+    if any(values[name] is not None for name in ("text", "add", "remove", "save", "then")):
+        raise BadValue(_("Type /gradenext and an assignment, such as /gradenext A1."))
+    wanted = [values["assignment"]]
+    if not values["assignment"]:
+        wanted = list(dict.fromkeys(each.assignment_id for each in await ungraded_submissions(chat)))
+    if not wanted:
+        return card(_("Nothing to grade."), buttons=[menu_button("pending")])
+    for id_ in wanted:
+        piece = await chat.lms.claim_next(f"{chat.request_id}-{id_}", id_, others=bool(values["others"]))
+        if piece.submission_id:
+            break
+    assignment = await chat.lms.assignment(piece.assignment_id)
+    if values["forget"] and piece.submission_id:
+        return await _pressed(chat, {**values, "submission": piece.submission_id}, assignment)
+    return await _show(chat, piece, assignment, how_to_grade(assignment))
+
+
+async def _show(chat: Chat, piece: Piece, assignment: Assignment, hint: str = "") -> Reply:
+    if not piece.submission_id:
+        return await end_card(chat, piece, assignment)
+    submission = await chat.lms.submission(piece.submission_id)
+    await chat.send(await work_card(chat, submission, assignment))
+    return await points_card(chat, piece, submission, assignment, 1, hint)
+
+
+async def _pressed(chat: Chat, values: Values, assignment: Assignment) -> Reply:
+    id_ = values["submission"]
+    if values["save"] is not None:
+        return await _save(chat, id_, values["save"], assignment)
+    if values["then"]:
+        return await _leave(chat, id_, assignment, skip=values["then"] == SKIP)
+    change = {name: values[name] for name in ("add", "remove") if values[name]}
+    if values["forget"]:
+        change = {"forget": await _comment_with(chat, values["forget"], assignment)}
+    piece = await chat.lms.change_comments(chat.request_id, id_, **change)
+    if not change and not values["page"]:
+        return await _show(chat, piece, assignment, how_to_grade(assignment))
+    return await points_card(chat, piece, await chat.lms.submission(id_), assignment, values["page"] or 1)
+
+
+async def _comment_with(chat: Chat, words: str, assignment: Assignment) -> str:
+    """The id of the comment with these words. Raises BadValue."""
+    known = await all_pages(lambda page: chat.lms.comments(assignment.id, page=page))
+    found = [each for each in known if each.id == words.upper()] or [
+        each for each in known if words.casefold() in each.text.casefold()
+    ]
+    if not found:
+        raise BadValue(_("No comment contains “{words}”.", words=phrases.shorten(words)))
+    if len(found) > 1:
+        shown = [f"forget={each.id}: {phrases.shorten(describe(each))}" for each in found[:COMMENTS_SHOWN]]
+        raise BadValue("\n".join([_("Which comment should no longer be offered?"), *shown]))
+    return found[0].id
+
+
+async def _typed(chat: Chat, values: Values, submission: Submission, assignment: Assignment) -> Reply:
+    word = values["text"].lower().strip(" .!")
+    if word in _SKIP_WORDS | _STOP_WORDS:
+        return await _leave(chat, submission.id, assignment, skip=word in _SKIP_WORDS)
+    if word in _UNCLEAR_WORDS:
+        raise BadValue(_("Please choose Save, Skip or Stop. {hint}", hint=how_to_grade(assignment)))
+    typed = read_line(values["text"], assignment)
+    if isinstance(typed, GivenGrade):
+        return await _save(chat, submission.id, typed, assignment)
+    if not typed.deductions and not submission.own_claim and not chat.incoming.reply_to:
+        # After a break, words are more likely about something else.
+        raise BadValue(_("To go on grading, type /gradenext {assignment}.", assignment=assignment.id))
+    comment = _with_criterion(typed, values["criterion"], assignment)
+    piece = await chat.lms.write_comment(chat.request_id, submission.id, comment)
+    return await points_card(chat, piece, submission, assignment, 1)
+
+
+def _with_criterion(comment: Comment, answer: str | None, assignment: Assignment) -> Comment:
+    """Raises BadArgument to ask for the criterion, and BadValue."""
+    if not comment.deductions:
+        return comment
+    (deduction,), rubric = comment.deductions, assignment.rules.rubric
+    if rubric and not deduction.criterion:
+        by_place = {str(place): line.criterion for place, line in enumerate(rubric, start=1)}
+        answer = "1" if len(rubric) == 1 else (answer or "").strip()
+        deduction = replace(deduction, criterion=by_place.get(answer) or criterion_called(answer, rubric))
+        if not deduction.criterion:
+            criteria = ", ".join(by_place.values())
+            raise BadArgument(
+                "criterion", _("A deduction is from one of these: {criteria}.", criteria=criteria)
+            )
+    most = next(
+        (100 * line.points for line in rubric if line.criterion == deduction.criterion), assignment.maximum
+    )
+    if deduction.amount > most:
+        raise BadValue(_("You can deduct at most {points} here.", points=phrases.format_points(most)))
+    return replace(comment, deductions=(deduction,))
+
+
+async def _leave(chat: Chat, submission_id: str, assignment: Assignment, *, skip: bool) -> Reply:
+    return await _show(chat, await chat.lms.give_up(chat.request_id, submission_id, skip=skip), assignment)
+
+
+async def _save(chat: Chat, submission_id: str, given: GivenGrade | int, assignment: Assignment) -> Reply:
+    receipt = await chat.lms.grade_piece(chat.request_id, submission_id, given)
+    first, *partners = receipt.item.grades
+    change = button(_("Change {submission}", submission=first.id), "grade", first.id)
+    await chat.send(
+        saved_card(
+            receipt,
+            grade_saved(first.id, first.student_name, grade_points(first)),
+            *(f"{each.student_name}: {grade_points(each)}" for each in partners),
+            buttons=[change],
+        )
+    )
+    return await _show(chat, receipt.item.next, assignment)

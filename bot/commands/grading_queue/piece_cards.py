@@ -1,0 +1,154 @@
+"""The messages about a piece: the work, and below it the card with the points and the comments."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from bot.client import Assignment, Comment, Piece, Submission
+from bot.commands.common.replies import all_pages, button, card, file_buttons, menu_button
+from bot.commands.grading.grades import rubric_line
+from bot.commands.grading.grading import count_drafts, release_button
+from bot.commands.routing import Chat
+from bot.commands.submissions.previews import preview_of
+from bot.commands.submissions.submissions import (
+    circumstances,
+    same_files,
+    student_names_of,
+    submission_headline,
+)
+from bot.core import phrases
+from bot.core.i18n import AnyText, _, ngettext
+from bot.core.messages import Button, Reply
+from bot.core.richtext import italic
+
+COMMAND = "gradenext"
+COMMENTS_SHOWN = 8
+NEWEST_SHOWN = 2
+"""Among them, so that a new comment has a chance to be used again."""
+CHOSEN_CHARACTERS = 200
+
+
+async def work_card(chat: Chat, submission: Submission, assignment: Assignment) -> Reply:
+    preview = await preview_of(chat, submission)
+    return card(
+        submission_headline(submission, instructor=True),
+        *await circumstances(chat, submission, assignment),
+        *preview.lines,
+        *same_files(submission),
+        buttons=file_buttons("submissions", submission.id, submission.files),
+        files=preview.files,
+    )
+
+
+async def points_card(
+    chat: Chat, piece: Piece, submission: Submission, assignment: Assignment, page: int, hint: AnyText = ""
+) -> Reply:
+    """What the user types next is for this piece. `page`: of the comments."""
+    known = await all_pages(lambda token: chat.lms.comments(assignment.id, page=token))
+    pages = _comment_pages(known, piece.comments)
+    page = min(page, len(pages))
+    chosen = {each.id for each in piece.comments}
+    points = f"{phrases.format_points(piece.earned)} / {phrases.format_points(assignment.maximum)}"
+    most = {line.criterion: line.points for line in assignment.rules.rubric}
+
+    def action(label: str, *words: str) -> Button:
+        return button(label, COMMAND, f"submission={submission.id}", *words)
+
+    def toggle(comment: Comment) -> Button:
+        mark, change = ("✓ ", "remove") if comment.id in chosen else ("", "add")
+        return action(phrases.shorten(mark + describe(comment)), f"{change}={comment.id}", f"page={page}")
+
+    reply = card(
+        _(
+            "{submission} of {student}: {points}",
+            submission=submission.id,
+            student=student_names_of(submission),
+            points=points,
+        ),
+        *(rubric_line(each.criterion, each.earned, most.get(each.criterion)) for each in piece.rubric),
+        *(f"✓ {phrases.excerpt(describe(each), CHOSEN_CHARACTERS)}" for each in piece.comments),
+        _left(piece),
+        *([italic(hint)] if hint else []),
+        buttons=[
+            *map(toggle, pages[page - 1]),
+            *([action(_("Other comments"), f"page={page % len(pages) + 1}")] if len(pages) > 1 else []),
+            action(_("Save {points}", points=points), f"save={phrases.plain_points(piece.earned)}"),
+        ],
+        pager=[action(_("Skip"), "then=skip"), action(_("Stop"), "then=stop")],
+    )
+    typed = button("", COMMAND, assignment.id, f"submission={submission.id}").data
+    return replace(reply, next_message=typed, on_reply=typed, free_text=True)
+
+
+def _comment_pages(known: Sequence[Comment], chosen: Sequence[Comment]) -> list[list[Comment]]:
+    """The first page has the newest and the most used ones. On a page they keep their order, so that buttons
+    do not move when one is used."""
+    known = [*(each for each in chosen if each.id not in {other.id for other in known}), *known]
+    older = sorted(known[:-NEWEST_SHOWN], key=lambda each: each.uses)[::-1]
+    ranked = [*known[-NEWEST_SHOWN:], *older]
+    starts = range(0, max(1, len(ranked)), COMMENTS_SHOWN)
+    return [sorted(ranked[start : start + COMMENTS_SHOWN], key=known.index) for start in starts]
+
+
+def describe(comment: Comment) -> str:
+    """The deduction comes first, because labels are shortened."""
+    parts = [
+        f"−{phrases.format_points(each.amount)} {phrases.shorten(each.criterion, 14)}".strip()
+        for each in comment.deductions
+    ]
+    return f"{', '.join(parts)}: {comment.text}" if parts else comment.text
+
+
+def _left(piece: Piece) -> str:
+    if piece.left:
+        return ngettext("{count} left for you.", "{count} left for you.", piece.left)
+    return _left_of_others(piece)
+
+
+def _left_of_others(piece: Piece) -> str:
+    return ngettext(
+        "{count} is left in the shares of others.",
+        "{count} are left in the shares of others.",
+        piece.left_of_others,
+    )
+
+
+def how_to_grade(assignment: Assignment) -> str:
+    rubric = assignment.rules.rubric
+    return _(
+        "Type a comment such as “-1 {criterion}Say why.”, or the points with your feedback: “{points} Well "
+        "done.” Comments become buttons.",
+        criterion=f"{rubric[0].criterion}: " if len(rubric) > 1 else "",
+        points=" ".join(str(line.points) for line in rubric) or phrases.format_points(assignment.maximum),
+    )
+
+
+async def end_card(chat: Chat, piece: Piece, assignment: Assignment) -> Reply:
+    """The user has no piece: they have stopped, or none is left for them."""
+    title = phrases.quoted(assignment.title)
+    lines, buttons = [], []
+    if piece.left:
+        headline = ngettext(
+            "{count} submission for {assignment} is left for you.",
+            "{count} submissions for {assignment} are left for you.",
+            piece.left,
+            assignment=title,
+        )
+        buttons.append(button(_("Continue"), COMMAND, assignment.id))
+    elif piece.left_of_others or piece.claimed:
+        headline = _("Your share of {assignment} is graded.", assignment=title)
+    else:
+        headline = _("Nothing is left to grade for {assignment}.", assignment=title)
+        drafts = await count_drafts(chat, assignment.id)
+        buttons += [release_button(assignment.id, count) for count in drafts.values()]
+    if piece.left_of_others and not piece.left:
+        lines.append(_left_of_others(piece))
+        buttons.append(button(_("Help the others"), COMMAND, assignment.id, "others=yes"))
+    if piece.claimed:
+        lines.append(
+            ngettext(
+                "Somebody else is grading {count} now.", "Others are grading {count} now.", piece.claimed
+            )
+        )
+    return replace(card(headline, *lines, buttons=[*buttons, menu_button("pending")]), next_message="")

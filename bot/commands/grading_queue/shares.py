@@ -1,0 +1,86 @@
+"""The argument `divide=` of /pending, and the shares that /pending shows."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+
+from bot.client import Division, LmsError, User
+from bot.commands.common import arguments
+from bot.commands.common.people import all_users
+from bot.commands.common.replies import menu_button, saved_card
+from bot.commands.routing import Chat
+from bot.core import phrases
+from bot.core.command import Arg, BadValue
+from bot.core.i18n import N_, _, ngettext, words_in_all_languages
+from bot.core.messages import Reply
+from protos.texts import search_words
+
+_EVENLY = words_in_all_languages(N_("evenly even"))
+_BY_SECTION = words_in_all_languages(N_("sections section"))
+
+DIVIDE = Arg(
+    "divide",
+    N_("How is the grading divided? Type sections, evenly, or the graders with commas."),
+    parse=arguments.bounded(2_000),
+    required=False,
+    named=True,
+    goes_on=lambda so_far, word: so_far.endswith(",") or word.startswith(","),
+)
+
+
+async def divide(chat: Chat, assignment_id: str, how: str) -> Reply:
+    if not assignment_id:
+        raise BadValue(_("Name the assignment, as in /pending A1 divide=evenly."))
+    graders = []
+    if how.lower() not in _EVENLY | _BY_SECTION:
+        staff = [user for user in await all_users(chat.lms) if user.role != "student" and not user.disabled]
+        graders = [_grader(name.strip(), staff) for name in re.split(r"[,;]", how) if name.strip()]
+    evenly = how.lower() not in _BY_SECTION
+    receipt = await chat.lms.divide_grading(chat.request_id, assignment_id, graders, evenly=evenly)
+    headline, *shares = describe_division(receipt.item) or [
+        _("No grader has a section, so all of them grade from one pile.")
+    ]
+    return saved_card(receipt, headline, *shares, buttons=[menu_button("gradenext", assignment_id)])
+
+
+def _grader(name: str, staff: Sequence[User]) -> str:
+    """The username. Raises BadValue."""
+    words = set(search_words(name))
+    found = [user for user in staff if user.username == name.lower()] or [
+        user for user in staff if words and words <= set(search_words(user.display_name))
+    ]
+    if len(found) != 1:
+        raise BadValue(
+            _(
+                "Who is “{name}”? Type sections, evenly, or some of these with commas: {usernames}",
+                name=phrases.shorten(name),
+                usernames=", ".join(user.username for user in staff if user.role == "instructor"),
+            )
+        )
+    return found[0].username
+
+
+async def shares_of(chat: Chat, assignment_id: str) -> list[str]:
+    """Lines for /pending; none if all is graded, or nobody has a share."""
+    try:
+        division = await chat.lms.division(assignment_id)
+    except LmsError as error:
+        if not error.needs_upgrade:
+            raise
+        return []
+    return describe_division(division) if any(each.left for each in division.shares) else []
+
+
+def describe_division(division: Division) -> list[str]:
+    if not division.shares:
+        return []
+    lines = [_("Divided evenly") if division.evenly else _("Divided by section")]
+    for share in division.shares:
+        grader = f"{share.grader} ({', '.join(share.sections)})" if share.sections else share.grader
+        lines.append(ngettext("{grader}: {count} left", "{grader}: {count} left", share.left, grader=grader))
+    if division.unassigned:
+        lines.append(
+            ngettext("For any grader: {count} left", "For any grader: {count} left", division.unassigned)
+        )
+    return lines

@@ -1,0 +1,138 @@
+"""Shows the text, the code and the small pictures of a submission in the chat. Other files are attached."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import re
+from dataclasses import dataclass, field, replace
+from pathlib import PurePosixPath
+
+from bot.client import Submission
+from bot.commands.common.archives import ReceivedArchive
+from bot.commands.common.replies import attached_files
+from bot.commands.routing import Chat
+from bot.core import phrases
+from bot.core.command import BadFiles
+from bot.core.i18n import _, ngettext
+from bot.core.messages import OutgoingFile
+from bot.core.richtext import Text, bold, code, quote, without_control_characters
+from protos.text_files import decode
+
+SHOWN_CHARACTERS = 7_000
+"""Of all texts together: two messages in Telegram."""
+EXCERPT_CHARACTERS_MIN = 200
+"""Less is not worth showing."""
+READ_BYTES_MAX = 5 * 1024 * 1024
+"""Larger texts and pictures are only attached."""
+PACKED_FILES_SHOWN = 12
+PICTURES_MAX = 10
+
+_PICTURE = re.compile(rb"\x89PNG\r\n|\xff\xd8\xff|GIF8[79]a|RIFF....WEBP", re.DOTALL)
+_DOCUMENT = re.compile(rb"%PDF-|\{\\rtf|%!PS")
+"""These can consist of printable characters."""
+_BINARY = re.compile(r"[\x00-\x07\x0e-\x1a]")
+_PROSE = frozenset({".txt", ".md", ".markdown", ".rst"})
+_OF_TOOLS = re.compile(r"\..*|__pycache__|node_modules|venv")
+"""Names of files and folders in an archive that the student has not written."""
+
+
+@dataclass(slots=True)
+class Preview:
+    lines: list[Text | str] = field(default_factory=list)
+    files: list[OutgoingFile] = field(default_factory=list)
+    """Pictures, and the files that `lines` do not show in full."""
+    _room: int = SHOWN_CHARACTERS
+
+    def add_text(self, text: str, name: str) -> None:
+        """What the student typed. `name`: of the file with the whole text, if it is too long."""
+        if not self._write(text, is_prose=True):
+            self.files.append(OutgoingFile(name, "text/plain", text.encode()))
+
+    def add_file(self, file: OutgoingFile) -> None:
+        self.lines.append(bold(phrases.file_line(file.name, len(file.content))))
+        if file.name.lower().endswith(".zip"):
+            self._unpack(file)
+            self.files.append(file)
+        elif len(file.content) > READ_BYTES_MAX or not self._show(file):
+            self.files.append(file)
+
+    def _show(self, file: OutgoingFile) -> bool:
+        """Returns whether all of it is shown."""
+        if _PICTURE.match(file.content):
+            fits = sum(each.picture for each in self.files) < PICTURES_MAX
+            self.files += [replace(file, picture=True)] if fits else []
+            return fits
+        text, suffix = _text_in(file.content), PurePosixPath(file.name).suffix.lower()
+        if text is None or suffix == ".svg":
+            return False
+        if suffix == ".ipynb":
+            self._write(_cells_in(text), is_prose=False)
+            return False  # the outputs are only in the file
+        return self._write(text, is_prose=suffix in _PROSE)
+
+    def _unpack(self, file: OutgoingFile) -> None:
+        try:
+            archive = ReceivedArchive(file.name, file.content)
+            own = [
+                each
+                for each in archive.files
+                if not any(map(_OF_TOOLS.fullmatch, (*each.folders, each.name)))
+            ]
+            # The smallest first, so that one file with data does not take the room of the code.
+            for each in sorted(own, key=lambda each: each.size)[:PACKED_FILES_SHOWN]:
+                path = phrases.shorten("/".join((*each.folders, each.name)), 100)
+                self.lines.append(bold(phrases.file_line(path, each.size)))
+                if each.size <= READ_BYTES_MAX:
+                    self._show(OutgoingFile(each.name, "application/octet-stream", archive.read(each)))
+            self.lines += phrases.and_more(len(own) - PACKED_FILES_SHOWN)
+        except BadFiles:
+            self.lines.append(_("I cannot unpack this archive."))
+
+    def _write(self, text: str, *, is_prose: bool) -> bool:
+        """Returns whether all of it fits."""
+        text = without_control_characters(re.sub(r"\r\n?", "\n", text)).rstrip().lstrip("\n")
+        shown = text
+        if len(text) > self._room:
+            start = text[: self._room] if self._room >= EXCERPT_CHARACTERS_MIN else ""
+            whole_lines = start.rpartition("\n")[0]
+            shown = whole_lines if 2 * len(whole_lines) > len(start) else start
+        self._room -= len(shown)
+        if shown:
+            self.lines.append(quote(shown) if is_prose else code(shown.expandtabs(4)))
+        if shown != text:
+            left = text[len(shown) :].lstrip("\n").count("\n") + 1
+            self.lines.append(
+                ngettext("… {count} more line is in the file.", "… {count} more lines are in the file.", left)
+            )
+        return shown == text
+
+
+async def preview_of(chat: Chat, submission: Submission) -> Preview:
+    """Files that are too large to come together are only named."""
+    preview = Preview()
+    preview.add_text(submission.text, f"{submission.id}.txt")
+    files = await attached_files(chat, submission.id, submission.files)
+    for file in files:
+        await asyncio.to_thread(preview.add_file, file)
+    if not files:
+        preview.lines += [phrases.file_line(file.name, file.size) for file in submission.files]
+    return preview
+
+
+def _text_in(content: bytes) -> str | None:
+    """None if it is not a text file."""
+    try:
+        text = decode(content).text
+    except UnicodeDecodeError:
+        return None
+    return None if _DOCUMENT.match(content) or _BINARY.search(text) else text
+
+
+def _cells_in(notebook: str) -> str:
+    """The source of a Jupyter notebook's cells; empty if it is damaged."""
+    try:
+        sources = ["".join(cell["source"]).strip("\n") for cell in json.loads(notebook)["cells"]]
+    except (ValueError, KeyError, TypeError, RecursionError):
+        return ""
+    return "\n\n".join(filter(None, sources))
