@@ -9,6 +9,7 @@ from fractions import Fraction
 from tests.classday.chat import Person, everything_shown
 from tests.classday.checks import mark
 from tests.classday.course import Course, Scene, concurrently, id_in, scene
+from tests.classday.grading_in_a_row import grade_in_a_row
 from tests.classday.model import DAY, Assignment
 
 SECTIONS = ("CS101 Lab A", "CS101 Lab B", "CS101 Lab C", "CS101 Lab D")
@@ -74,14 +75,11 @@ class Labs:
         await concurrently(map(self._grade_section, self._course.assistants))
 
     async def _grade_section(self, assistant: Person) -> None:
-        own, submissions = self._students(assistant.section), self._model.newest_submissions(self._id)
+        own = self._students(assistant.section)
         self._course.expect(await assistant.do(f"/submissions {self._id}"), f"{len(own)} submission")
-        for place, student in enumerate(own):
-            points = POINTS - place % POINTS
-            await assistant.do(
-                f"/grade {submissions[student.chat]} {points} {mark('feedback', student.chat)}"
-            )
-            self._model.graded(submissions[student.chat], Fraction(points))
+        graded = [student async for student in grade_in_a_row(self._course, assistant, self._id)]
+        if sorted(graded) != [student.chat for student in own]:
+            self._course.wrong.append(f"{assistant.username} got the work of {graded}, not of their section")
         export = everything_shown(await assistant.do("/gradebook csv"))
         listed = [student for student in self._course.students if f",{student.username}," in export]
         if listed != own:

@@ -93,11 +93,11 @@ def _comment_pages(known: Sequence[Comment], chosen: Sequence[Comment]) -> list[
 
 def describe(comment: Comment) -> str:
     """The deduction comes first, because labels are shortened."""
-    parts = [
-        f"−{phrases.format_points(each.amount)} {phrases.shorten(each.criterion, 14)}".strip()
-        for each in comment.deductions
-    ]
-    return f"{', '.join(parts)}: {comment.text}" if parts else comment.text
+    if not comment.deductions:
+        return comment.text
+    points = phrases.format_points(sum(each.amount for each in comment.deductions))
+    criterion = phrases.shorten(comment.deductions[0].criterion, 14) if len(comment.deductions) == 1 else ""
+    return f"−{points} {criterion}".strip() + f": {comment.text}"
 
 
 def _left(piece: Piece) -> str:

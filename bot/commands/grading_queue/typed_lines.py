@@ -9,6 +9,7 @@ from bot.client import Assignment, Comment, Deduction, GivenGrade, RubricLine
 from bot.commands.common import arguments
 from bot.commands.grading.rubric_input import (
     Marks,
+    one_number_or_two,
     parse_marks,
     points_arg,
     read_grade,
@@ -51,7 +52,8 @@ def _comment_with_deduction(line: str, rubric: Sequence[RubricLine]) -> Comment 
     none."""
     if end := _AT_THE_END.fullmatch(line):
         found = _DEDUCTION.fullmatch(end["deduction"])
-        if found and (criterion := criterion_called(found["before"], rubric)):
+        criterion = criterion_called(found["before"], rubric) if found else ""
+        if found and (criterion or not found["before"]):
             return _comment(end["text"], criterion, found["amount"])
     found = _DEDUCTION.fullmatch(line)
     if found is None:
@@ -71,12 +73,12 @@ def _comment(text: str, criterion: str, amount: str) -> Comment:
 
 
 def criterion_called(words: str, rubric: Sequence[RubricLine]) -> str:
-    """By its name, or by a start of three letters or more that only one has. Empty if there is none."""
+    """By its name, or by three letters or more at the start of a word. Empty unless only one fits."""
     wanted = " ".join(words.casefold().split())
     names = [line.criterion for line in rubric]
     found = [name for name in names if name == words] or [name for name in names if name.casefold() == wanted]
     if not found and len(wanted) >= 3:
-        found = [name for name in names if name.casefold().startswith(wanted)]
+        found = [name for name in names if f" {wanted}" in f" {name.casefold()}"]
     return found[0] if len(found) == 1 else ""
 
 
@@ -95,6 +97,9 @@ def _split_criterion(text: str, rubric: Sequence[RubricLine]) -> tuple[str, str]
 def _grade(line: str, assignment: Assignment) -> GivenGrade | None:
     """None if the line does not begin with points."""
     rubric = assignment.rules.rubric
+    # With a number for each criterion, commas are decimal commas.
+    if len(rubric) > 1 and (scores := re.match(rf"(?:\d+(?:,\d+)?(?:\s+|$)){{{len(rubric)}}}", line)):
+        line = scores[0].replace(",", ".") + line[scores.end() :]
     try:
         points, feedback = split_answer(points_arg(required=True), line)
         marks = parse_marks(points)
@@ -104,7 +109,8 @@ def _grade(line: str, assignment: Assignment) -> GivenGrade | None:
         return None
     if marks.scores and marks.scores[0][0] and not criterion_called(marks.scores[0][0], rubric):
         return None  # "Line:12 never runs"
-    if len(rubric) > 1 and not _is_complete(split_by_rubric(rubric, marks), assignment):
+    is_unclear = one_number_or_two(marks, rubric) is not None
+    if is_unclear or (len(rubric) > 1 and not _is_complete(split_by_rubric(rubric, marks), assignment)):
         raise BadValue(_how_to_type_points(assignment))
     given = read_grade(assignment, marks, feedback)
     if given.earned > assignment.maximum and not given.bonus:

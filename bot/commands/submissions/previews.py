@@ -14,7 +14,7 @@ from bot.commands.common.replies import attached_files
 from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import BadFiles
-from bot.core.i18n import _, ngettext
+from bot.core.i18n import _
 from bot.core.messages import OutgoingFile
 from bot.core.richtext import Text, bold, code, quote, without_control_characters
 from protos.text_files import decode
@@ -101,10 +101,7 @@ class Preview:
         if shown:
             self.lines.append(quote(shown) if is_prose else code(shown.expandtabs(4)))
         if shown != text:
-            left = text[len(shown) :].lstrip("\n").count("\n") + 1
-            self.lines.append(
-                ngettext("… {count} more line is in the file.", "… {count} more lines are in the file.", left)
-            )
+            self.lines.append(_("… The rest is in the file."))
         return shown == text
 
 

@@ -101,8 +101,8 @@ def sheet_rows(
     grades: Mapping[str, Grade],
     calendar: Calendar,
 ) -> list[list[str]]:
-    """The rows of the CSV file, with the current grades, as /importgrades accepts them. `missing` are students
-    who have not handed in here, but may have a grade. `grades` are by submission id."""
+    """The rows of the CSV file, with the current grades, as /importgrades accepts them. `missing` are
+    students who have not handed in here, but may have a grade. `grades` are by submission id."""
     assignment_id, rubric = assignment.id, assignment.rules.rubric
     rows = [[*_STUDENT_AND_WORK, *map(column_name, rubric), *_GRADE]]
     for folder in folders:

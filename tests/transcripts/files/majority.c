@@ -1,0 +1,3 @@
+int majority(int servers) {
+    return servers / 2;
+}
