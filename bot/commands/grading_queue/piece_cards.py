@@ -36,7 +36,10 @@ async def work_card(chat: Chat, submission: Submission, assignment: Assignment) 
         *await circumstances(chat, submission, assignment),
         *preview.lines,
         *same_files(submission),
-        buttons=file_buttons("submissions", submission.id, submission.files),
+        buttons=[
+            *file_buttons("submissions", submission.id, submission.files),
+            *([button(_("Get the files"), "submissions", submission.id)] if preview.shown else []),
+        ],
         files=preview.files,
     )
 

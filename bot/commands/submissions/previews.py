@@ -42,6 +42,8 @@ class Preview:
     lines: list[Text | str] = field(default_factory=list)
     files: list[OutgoingFile] = field(default_factory=list)
     """Pictures, and the files that `lines` do not show in full."""
+    shown: list[OutgoingFile] = field(default_factory=list)
+    """The other files."""
     _room: int = SHOWN_CHARACTERS
 
     def add_text(self, text: str, name: str) -> None:
@@ -56,6 +58,8 @@ class Preview:
             self.files.append(file)
         elif len(file.content) > READ_BYTES_MAX or not self._show(file):
             self.files.append(file)
+        elif not _PICTURE.match(file.content):
+            self.shown.append(file)
 
     def _show(self, file: OutgoingFile) -> bool:
         """Returns whether all of it is shown."""

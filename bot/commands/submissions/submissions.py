@@ -207,7 +207,7 @@ async def _open(chat: Chat, submission_id: str) -> Reply:
                 else _student_buttons(chat, submission, assignment)
             ),
         ],
-        files=work.files,
+        files=[*work.files, *work.shown],
     )
 
 
