@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
+from typing import Literal
 
 from bot.client.connection import Calls, item_of
 from bot.client.grading import Grade, RubricScore, to_scores
@@ -92,20 +93,15 @@ class GradingQueueCalls(Calls):
 
     async def give_up(self, request_id: str, submission_id: str, *, skip: bool) -> Piece:
         """`skip`: claims the next piece."""
-        new = lms_pb2.NewClaim(submission_id=submission_id, skip=skip or None, stop=not skip or None)
+        new = lms_pb2.NewClaim(submission_id=submission_id)
+        setattr(new, "skip" if skip else "stop", True)
         return await self._claim(request_id, new)
 
-    async def change_comments(
-        self,
-        request_id: str,
-        submission_id: str,
-        *,
-        add: str | None = None,
-        remove: str | None = None,
-        forget: str | None = None,
+    async def change_comment(
+        self, request_id: str, submission_id: str, change: Literal["add", "remove", "forget"], comment_id: str
     ) -> Piece:
-        """Takes the id of one comment."""
-        new = lms_pb2.NewClaim(submission_id=submission_id, add=add, remove=remove, forget=forget)
+        new = lms_pb2.NewClaim(submission_id=submission_id)
+        setattr(new, change, comment_id)
         return await self._claim(request_id, new)
 
     async def write_comment(self, request_id: str, submission_id: str, comment: Comment) -> Piece:

@@ -140,12 +140,17 @@ async def _pressed(chat: Chat, values: Values, assignment: Assignment) -> Reply:
         return await _save(chat, id_, values["save"], assignment)
     if values["then"]:
         return await _leave(chat, id_, assignment, skip=values["then"] == SKIP)
-    change = {name: values[name] for name in ("add", "remove") if values[name]}
-    if values["forget"]:
-        change = {"forget": await _comment_with(chat, values["forget"], assignment)}
-    piece = await chat.lms.change_comments(chat.request_id, id_, **change)
-    if not change and not values["page"]:
-        return await _show(chat, piece, assignment, how_to_grade(assignment))
+    if values["add"]:
+        piece = await chat.lms.change_comment(chat.request_id, id_, "add", values["add"])
+    elif values["remove"]:
+        piece = await chat.lms.change_comment(chat.request_id, id_, "remove", values["remove"])
+    elif values["forget"]:
+        comment_id = await _comment_with(chat, values["forget"], assignment)
+        piece = await chat.lms.change_comment(chat.request_id, id_, "forget", comment_id)
+    else:
+        piece = await chat.lms.claim(chat.request_id, id_)
+        if not values["page"]:
+            return await _show(chat, piece, assignment, how_to_grade(assignment))
     return await points_card(chat, piece, await chat.lms.submission(id_), assignment, values["page"] or 1)
 
 
