@@ -108,6 +108,7 @@ NO_RULES = AssignmentRules()
 class SectionDue:
     section: str
     due: datetime
+    cutoff: datetime | None = None
 
 
 @event_item

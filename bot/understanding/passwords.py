@@ -14,12 +14,14 @@ from protos.limits import PASSWORD_CHARACTERS_MIN
 PASSPHRASE_WORDS = range(3, 7)
 FREQUENT_WORDS = 200
 _CODE = re.compile(r"\w\(.*\)|\w\[.*\]|(?i:error|exception)|^https?://|^[A-Z_.]+$")
+_NUMBERS = re.compile(r"\d+(?:[-.,:/]\d+)+")
+"""Such as a mistyped date."""
 
 
 def has_form_of_password(sentence: Sentence) -> bool:
-    """One long word with digits or symbols, which is neither code nor a name such as "homework1"."""
+    """One long word with digits or symbols, which is not code, a date or a name such as "homework1"."""
     line = sentence.text
-    if not _may_be_password(line) or len(line.split()) > 1:
+    if not _may_be_password(line) or len(line.split()) > 1 or _NUMBERS.fullmatch(line):
         return False
     is_name = len(sentence.tokens) == 1 and any(not each.hidden for each in sentence.mentions)
     has_letters = any(character.isalnum() for character in line)

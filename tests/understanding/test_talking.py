@@ -35,6 +35,31 @@ async def test_what_is_missing_is_asked_for_and_the_card_can_be_corrected(course
     assert (await okonkwo.say("never mind")).startswith("Cancelled /extend")
 
 
+async def test_more_days_count_from_the_date_that_the_student_has(course: Course) -> None:
+    okonkwo = await course.sign_in("okonkwo")
+    await okonkwo.say("/sections Lab add=carmen")
+    await okonkwo.say("/extend A3 Lab 2026-11-20 18:00")
+    await okonkwo.press("Confirm")
+    for day in ("Sun 22 Nov", "Tue 24 Nov"):
+        assert f"({day} 2026 18:00" in await okonkwo.say("give Carmen two more days for five logs")
+        await okonkwo.press("Confirm")
+
+
+async def test_a_mistyped_date_is_not_taken_for_a_password(course: Course) -> None:
+    okonkwo = await course.sign_in("okonkwo")
+    await okonkwo.say("/extend A3 carmen")
+    for date in ("31.02.2027", "2026-13-01"):
+        assert date in await okonkwo.say(date)
+
+
+async def test_muting_a_topic_keeps_the_others_as_they_are(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    for message in ("mute the grade notifications", "materialien stummschalten"):
+        await amara.say(message)
+        await amara.press("Confirm")
+    assert amara.state.settings.muted == ("materials", "grades")
+
+
 async def test_questions_during_a_hand_in_are_answered_and_are_no_part_of_the_work(course: Course) -> None:
     amara = await course.sign_in("amara")
     await amara.say("I want to hand in five logs")

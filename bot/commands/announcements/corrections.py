@@ -12,6 +12,7 @@ from bot.client import Part as ListPart
 from bot.commands.announcements import router
 from bot.commands.common import arguments
 from bot.commands.common.replies import button, card, saved_card
+from bot.commands.common.sections import listed
 from bot.commands.common.text_edits import corrected, marked_changes
 from bot.commands.questions.answers import answer_text
 from bot.commands.questions.questions import QUESTION_ID, WHICH_QUESTION
@@ -45,6 +46,8 @@ class _Published:
     """The number of earlier corrections."""
     place: int = 0
     """In Query.answers."""
+    sections: Sequence[str] = ()
+    """Of an announcement that is not for the whole course."""
 
 
 async def preview(chat: Chat, values: Values) -> Card:
@@ -55,6 +58,8 @@ async def preview(chat: Chat, values: Values) -> Card:
         raise BadValue(_("{item} already has this text.", item=item_id))
     if values["notify"] is False:
         notice = _("Nobody is notified.")
+    elif now.sections:
+        notice = _("The students of {sections} are notified.", sections=listed(now.sections))
     elif item_id.startswith("N"):
         notice = _("Everyone in the course is notified.")
     else:
@@ -194,7 +199,7 @@ async def _published(chat: Chat, item_id: str, number: int | None) -> _Published
     """`number` is that of the answer, from 1. Raises BadValue if it is missing and there are several."""
     if item_id.startswith("N"):
         announcement = await chat.lms.announcement(item_id)
-        return _Published(announcement.text, len(announcement.edits))
+        return _Published(announcement.text, len(announcement.edits), sections=announcement.sections)
     query = await chat.lms.query(item_id)
     answers = [(place, answer) for place, answer in enumerate(query.answers) if not answer.by_tutor]
     if not answers:
@@ -215,17 +220,17 @@ async def _public_question(chat: Chat, query_id: str) -> Query:
 
 
 def _which_answer(query_id: str, answers: list[Answer]) -> str:
-    listed = [f"answer={place}: {phrases.shorten(each.text)}" for place, each in enumerate(answers, start=1)]
+    lines = [f"answer={place}: {phrases.shorten(each.text)}" for place, each in enumerate(answers, start=1)]
     question = _("{query} has several answers. Which one? Type its number after the id:", query=query_id)
-    return "\n".join([question, *listed])
+    return "\n".join([question, *lines])
 
 
 def names_warning(students: Sequence[str]) -> list[Text]:
     """`students`: such as "Ben Lee (ben)"."""
     if not students:
         return []
-    listed = _("The question names {students}.", students=", ".join(students[:NAMES_MAX]))
-    return [bold(" ".join([listed, *phrases.and_more(len(students) - NAMES_MAX)]))]
+    warning = _("The question names {students}.", students=", ".join(students[:NAMES_MAX]))
+    return [bold(" ".join([warning, *phrases.and_more(len(students) - NAMES_MAX)]))]
 
 
 def rephrase_button(query: Query) -> Button:

@@ -433,6 +433,24 @@ async def active_extensions(chat: Chat, assignment: Assignment) -> dict[str, Ext
     return {who: each for who, each in newest.items() if each.due > assignment.everybodys_due}
 
 
+async def with_dates_of(chat: Chat, assignment: Assignment, student: str) -> Assignment:
+    """For staff: `due` and `closes` become those of the student, by their extension and their sections."""
+    extension = (await active_extensions(chat, assignment)).get(student)
+    dues, rules = [assignment.everybodys_due, *([extension.due] if extension else [])], assignment.rules
+    if assignment.section_dues:
+        teams = [
+            {each.username for each in team.joined}
+            for team in await chat.lms.teams_of(assignment.id, [student])
+        ]
+        members = next((team for team in teams if student in team), {student})
+        sections = {name for user in await chat.lms.users_among(members) for name in user.sections}
+        if own := [each for each in assignment.section_dues if each.section in sections]:
+            latest = max(own, key=lambda each: each.due)
+            dues.append(latest.due)
+            rules = replace(rules, cutoff=latest.cutoff)
+    return replace(assignment, extended_due=max(dues), rules=rules)
+
+
 async def assignment_choices(chat: Chat, values: Values) -> list[Choice]:
     """All assignments as choices, without withdrawn ones. Raises BadValue if there are none."""
     found = await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))

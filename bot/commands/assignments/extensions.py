@@ -16,6 +16,7 @@ from bot.commands.assignments.assignments import (
     find_assignment,
     open_button,
     require_not_withdrawn,
+    with_dates_of,
 )
 from bot.commands.assignments.section_dates import extend_for, preview_for, section_called
 from bot.commands.common import arguments, people
@@ -330,14 +331,12 @@ async def _partners_with(chat: Chat, assignment: Assignment, extension: Extensio
 
 
 async def _standing(chat: Chat, assignment: Assignment, student: str) -> _Standing:
-    extensions = await active_extensions(chat, assignment)
-    due = extensions[student].due if student in extensions else assignment.everybodys_due
-    cutoff = assignment.rules.cutoff
+    own = await with_dates_of(chat, assignment, student)
     newest = await _newest_attempt(chat, assignment.id, student)
     extra = {each.student: each.attempts_max for each in assignment.extra_attempts}
     return _Standing(
-        due,
-        None if cutoff is None else max(cutoff, due),
+        own.due,
+        own.closes,
         newest.attempt if newest else 0,
         extra.get(student, assignment.rules.attempts_max),
     )

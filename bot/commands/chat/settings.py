@@ -41,7 +41,7 @@ _TOPICS = {
     "submissions": N_("submissions and regrade requests"),
     "questions": N_("questions to instructors"),
 }
-_TOPIC_NAMES = {
+TOPIC_NAMES = {
     "materials": N_("materials"),
     "assignments": N_("assignments"),
     "grades": N_("grades"),
@@ -53,7 +53,7 @@ _TOPIC_NAMES = {
 }
 """The single words that users type."""
 
-_TOPIC_WORDS = {topic: words_in_all_languages(name) for topic, name in _TOPIC_NAMES.items()}
+_TOPIC_WORDS = {topic: words_in_all_languages(name) for topic, name in TOPIC_NAMES.items()}
 _ALL_WORDS = words_in_all_languages(N_("all"))
 _NONE_WORDS = words_in_all_languages(N_("none"))
 _OFF_WORDS = words_in_all_languages(N_("off"))
@@ -63,7 +63,7 @@ _LANGUAGE_WORDS = {"en": words_in_all_languages(N_("english")), "de": words_in_a
 """The names of each language in all languages, by tag."""
 
 _TIME = re.compile(r"([01]?\d|2[0-3])(?:[:.]?([0-5]\d))?")
-_TOPIC_OF = {word: topic for topic, words in _TOPIC_WORDS.items() for word in words}
+TOPIC_OF = {word: topic for topic, words in _TOPIC_WORDS.items() for word in words}
 _LANGUAGE_OF = {word: tag for tag, words in _LANGUAGE_WORDS.items() for word in words}
 
 _TUTOR_POLICIES = {
@@ -116,21 +116,21 @@ def _topics(word: str) -> tuple[str, ...]:
     if len(found) == 1 and found[0] in _NONE_WORDS:
         return ()
     for name in found:
-        if name not in _TOPIC_OF:
+        if name not in TOPIC_OF:
             raise BadValue(
                 _(
                     "“{word}” is not a topic. Choose all, none, or topics from this list: {topics}.",
                     word=shorten(name),
-                    topics=", ".join(str(name) for name in _TOPIC_NAMES.values()),
+                    topics=", ".join(str(name) for name in TOPIC_NAMES.values()),
                 )
             )
-    meant = {_TOPIC_OF[name] for name in found}
+    meant = {TOPIC_OF[name] for name in found}
     return tuple(topic for topic in _TOPICS if topic in meant)
 
 
 def _are_topics(_: str, word: str) -> bool:
     """Whether `word` continues `mute=grades, answers`."""
-    return all(name in _TOPIC_OF for name in word.lower().replace(",", " ").split())
+    return all(name in TOPIC_OF for name in word.lower().replace(",", " ").split())
 
 
 def _hours(word: str) -> tuple[str, str]:

@@ -7,6 +7,7 @@ from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime, timedelta
 
+from bot.commands.assignments.assignments import with_dates_of
 from bot.core.command import BadValue
 from bot.core.date_phrases import WEEKDAY_WORDS
 from bot.understanding.mentions import Kind, Mention
@@ -81,13 +82,22 @@ def find_date(source: Source) -> str:
         return date.value  # the command says what is wrong with it
 
 
+async def _old_due(source: Source) -> datetime | None:
+    """That of the student or the section, if the sentence names one."""
+    wanted, whose = source.words.get("assignment"), source.words.get("student")
+    assignment = next((each for each in source.course.assignments if each.id == wanted), None)
+    if assignment is None:
+        return None
+    if whose and any(each.username == whose for each in source.course.users):
+        return (await with_dates_of(source.chat, assignment, whose)).due
+    return next((each.due for each in assignment.section_dues if each.section == whose), assignment.due)
+
+
 @value
-def find_due(source: Source) -> str:
+async def find_due(source: Source) -> str:
     """A new due date of the assignment. A period and a weekday count from the old one."""
     calendar, date, periods = source.chat.calendar, _named_date(source), source.mentions(Kind.PERIOD)
-    old = next(
-        (each.due for each in source.course.assignments if each.id == source.words.get("assignment")), None
-    )
+    old = await _old_due(source)
     is_earlier = source.says(_EARLIER)
     if periods and not (date and _is_goal(source, date)):
         span = -period(periods[-1]) if is_earlier else period(periods[-1])

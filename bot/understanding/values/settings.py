@@ -4,14 +4,10 @@ from __future__ import annotations
 
 import re
 
+from bot.commands.chat.settings import TOPIC_NAMES, TOPIC_OF
 from bot.understanding.mentions import Kind
 from bot.understanding.values.source import Source, value
-from bot.understanding.words import words_of
-
-_TOPICS = words_of(
-    "materials assignments grades answers announcements reminders submissions questions noten "
-    "ankuendigungen erinnerungen abgaben"
-)
+from bot.understanding.words import folded, words_of
 
 
 def _times_of_day(source: Source) -> list[str]:
@@ -40,10 +36,11 @@ def find_hours(source: Source) -> str:
 
 @value
 def find_topics(source: Source) -> str:
-    typed = (
-        source.sentence.text[each.start : each.end] for each in source.sentence.words if each.text in _TOPICS
-    )
-    return ",".join(typed) or "all"
+    """Those that the sentence names, and those that are muted already."""
+    said = {word.text.removesuffix("s") for word in source.sentence.words}
+    named = {topic for word, topic in TOPIC_OF.items() if folded(word).removesuffix("s") in said}
+    muted = {*named, *source.chat.settings.muted}
+    return ",".join(str(name) for topic, name in TOPIC_NAMES.items() if topic in muted) if named else "all"
 
 
 @value

@@ -51,3 +51,22 @@ async def test_missing_work_leaves_out_a_section_that_still_has_time(chat: Chats
     shown = (await grace.card("missing", assignment="A1")).text.plain
     assert "Give 2 students" in shown
     assert "still has time: Linus" in shown
+
+
+async def test_another_attempt_keeps_the_due_date_of_the_section(chat: Chats, clock: Clock) -> None:
+    grace, linus, due = await chat("grace"), await chat("linus"), clock() + timedelta(days=1)
+    await grace.run("newassignment", title="Lab", points=10, due=due, cutoff=due, attempts=1)
+    await grace.run("sections", section="B", add=["linus"])
+    await grace.run("extend", assignment="A1", student="b", due=due + timedelta(days=3))
+    await linus.lms.submit("the-wrong-file", "A1", "Wrong.", ())
+    clock.pass_by(timedelta(days=2))
+    shown = (await grace.card("allowattempt", assignment="A1", student="linus")).text.plain
+    assert "Due in 2 days" in shown
+
+
+async def test_the_correction_of_an_announcement_names_its_section(chat: Chats) -> None:
+    grace = await chat("grace")
+    await grace.run("sections", section="B", add=["linus"])
+    await grace.run("announce", text="Room 12.", section="B")
+    shown = (await grace.card("edit", item="N1", text="12 -> 13")).text.plain
+    assert shown.endswith("The students of B are notified.")
