@@ -25,7 +25,7 @@ class Event:
     cursor: str
     kind: lms_pb2.EventKind.ValueType
     item: object
-    """None if this release does not know its type."""
+    """None if no dataclass is declared for its type with `@event_item`."""
     happened_at: datetime | None = None
 
 

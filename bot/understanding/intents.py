@@ -33,7 +33,7 @@ class Intent:
     name: str
     roles: frozenset[Role]
     templates: tuple[Template, ...]
-    """The first one counts whose command the user may use. None for small talk."""
+    """The first one counts whose command the user may use. Empty for small talk."""
     label: str
     """Of its button, and the headline of its card. In English, as `reply`."""
     saves: bool

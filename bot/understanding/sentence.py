@@ -48,7 +48,7 @@ def read_sentence(text: str, names: Names, vocabulary: Vocabulary) -> Sentence:
 
 
 def _longest(mentions: Sequence[Mention]) -> dict[int, Mention]:
-    """Those that no longer one overlaps, by their start."""
+    """By their start. Of mentions that overlap, the longest one is kept."""
     chosen: dict[int, Mention] = {}
     for each in sorted(mentions, key=lambda each: (each.start - each.end, -each.weight, each.start)):
         if all(each.end <= other.start or other.end <= each.start for other in chosen.values()):

@@ -113,7 +113,7 @@ def _excerpt_of(announcement: Announcement) -> str:
 
 
 @by_section("announce")
-async def preview(chat: Chat, values: Values) -> Reply:
+async def preview_announcement(chat: Chat, values: Values) -> Reply:
     sections = SECTIONS.get()
     if not chat.roles & MAY_ANNOUNCE and not (
         sections and {*sections} <= {*(await chat.lms.account()).sections}
@@ -158,7 +158,7 @@ async def preview(chat: Chat, values: Values) -> Reply:
     ),
     SECTION,
     at_arg,
-    confirm=preview,
+    confirm=preview_announcement,
 )
 @by_section("announce")
 async def announce(chat: Chat, values: Values) -> Reply:

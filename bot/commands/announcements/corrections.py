@@ -50,7 +50,7 @@ class _Published:
     """Of an announcement that is not for the whole course."""
 
 
-async def preview(chat: Chat, values: Values) -> Card:
+async def preview_edit(chat: Chat, values: Values) -> Card:
     item_id = values["item"]
     now = await _published(chat, item_id, values["answer"])
     text = corrected(now.text, values["text"])
@@ -80,7 +80,7 @@ async def _ask_for_text(chat: Chat, values: Values) -> Part | None:
     return Part(prompt, str, whole=True)
 
 
-async def _announcements(chat: Chat, values: Values) -> list[Choice]:
+async def _announcement_choices(chat: Chat, values: Values) -> list[Choice]:
     newest = await chat.lms.announcements_part(ListPart(0, CHOICES_MAX, newest_first=True))
     return [Choice(each.id, phrases.item_label(each.id, each.text)) for each in newest.items]
 
@@ -94,7 +94,7 @@ async def _announcements(chat: Chat, values: Values) -> list[Choice]:
         "item",
         N_("Which announcement or question? Its id, for example N1 or Q1."),
         parse=arguments.item_id("N", "Q"),
-        choices=_announcements,
+        choices=_announcement_choices,
     ),
     Arg(
         "answer",
@@ -117,7 +117,7 @@ async def _announcements(chat: Chat, values: Values) -> list[Choice]:
         rest=True,
         parts=_ask_for_text,
     ),
-    confirm=preview,
+    confirm=preview_edit,
     lists=("announcements", "questions"),
 )
 async def edit(chat: Chat, values: Values) -> Reply:
@@ -133,7 +133,7 @@ async def edit(chat: Chat, values: Values) -> Reply:
     return saved_card(receipt, _("Corrected {item}", item=item_id), quote(text), buttons=[opened])
 
 
-async def preview_question(chat: Chat, values: Values) -> Card:
+async def preview_rephrasing(chat: Chat, values: Values) -> Card:
     query = await _public_question(chat, values["question"])
     text = corrected(query.public_text, values["text"])
     if text == query.public_text:
@@ -177,7 +177,7 @@ async def _ask_for_question(chat: Chat, values: Values) -> Part | None:
         rest=True,
         parts=_ask_for_question,
     ),
-    confirm=preview_question,
+    confirm=preview_rephrasing,
     lists=("questions",),
 )
 async def rephrase(chat: Chat, values: Values) -> Reply:

@@ -285,7 +285,7 @@ async def _card(chat: Chat, assignment: Assignment) -> Reply:
         details.append(phrases.capitalize(", ".join(state)))
     if chat.role is Role.INSTRUCTOR:
         details += await _extensions(chat, assignment)
-        details += [_change(chat, change) for change in assignment.changes[-CHANGES_SHOWN:]]
+        details += [_change_line(chat, change) for change in assignment.changes[-CHANGES_SHOWN:]]
     details += [phrases.file_line(file.name, file.size) for file in files]
     if assignment.instructions:
         details.append(quote(assignment.instructions))
@@ -343,7 +343,7 @@ async def _extensions(chat: Chat, assignment: Assignment) -> list[Text | str]:
     ]
 
 
-def _change(chat: Chat, change: AssignmentChange) -> str:
+def _change_line(chat: Chat, change: AssignmentChange) -> str:
     return _(
         "Changed by {author}, {when}: {changes}",
         author=change.author,
@@ -388,10 +388,6 @@ def _next_steps(chat: Chat, assignment: Assignment) -> list[Button]:
             ]
         case _:
             return [others]
-
-
-def _calendar_button() -> Button:
-    return button(_("Add to my calendar"), "assignments", "calendar=yes")
 
 
 def _questions(assignment: Assignment) -> list[str]:

@@ -93,13 +93,13 @@ _QUESTIONS = {
 }
 
 
-async def preview(chat: Chat, values: Values) -> Card:
+async def preview_change(chat: Chat, values: Values) -> Card:
     assignment = await _assignment(chat, values["assignment"])
     files = await upload_files(chat, values["files"])
     content = _changed(chat, assignment, values["field"], values["value"], files)
     moves = values["field"] == "due" and assignment.rules.cutoff is not None
     basis = assignment_change(assignment.id, assignment.version, content, move_cutoff=moves)
-    changed = (await _change(chat, basis)).item
+    changed = (await _send_change(chat, basis)).item
     reply = card(
         _("Change {assignment}?", assignment=phrases.item_label(assignment.id, assignment.title)),
         *_described(chat, changed),
@@ -107,7 +107,7 @@ async def preview(chat: Chat, values: Values) -> Card:
     return Card(reply, basis)
 
 
-async def _question(chat: Chat, values: Values) -> Part | None:
+async def _ask_for_value(chat: Chat, values: Values) -> Part | None:
     field = values["field"]
     if field is None or values["value"] is not None:
         return None
@@ -162,7 +162,7 @@ async def _values_as_choices(chat: Chat, values: Values) -> list[Choice]:
         parse=arguments.bounded(TEXT_CHARACTERS_MAX),
         rest=True,
         choices=_values_as_choices,
-        parts=_question,
+        parts=_ask_for_value,
     ),
     Arg(
         "files",
@@ -171,10 +171,10 @@ async def _values_as_choices(chat: Chat, values: Values) -> list[Choice]:
         files=True,
         unasked=True,
     ),
-    confirm=preview,
+    confirm=preview_change,
 )
 async def change_assignment(chat: Chat, values: Values) -> Reply:
-    receipt = await _change(chat, values[BASIS])
+    receipt = await _send_change(chat, values[BASIS])
     assignment = receipt.item.assignment
     return saved_card(
         receipt,
@@ -205,7 +205,7 @@ async def preview_withdrawal(chat: Chat, values: Values) -> Reply:
     confirm=preview_withdrawal,
     confirm_label=N_("Withdraw"),
 )
-async def withdraw(chat: Chat, values: Values) -> Reply:
+async def withdraw_assignment(chat: Chat, values: Values) -> Reply:
     receipt = await chat.lms.withdraw_assignment(chat.request_id, values["assignment"])
     assignment = receipt.item
     return saved_card(
@@ -216,7 +216,7 @@ async def withdraw(chat: Chat, values: Values) -> Reply:
     )
 
 
-async def _change(chat: Chat, change: str) -> Receipt[ChangedAssignment]:
+async def _send_change(chat: Chat, change: str) -> Receipt[ChangedAssignment]:
     try:
         return await chat.lms.change_assignment(chat.request_id, change, dry_run=chat.dry_run)
     except LmsError as error:

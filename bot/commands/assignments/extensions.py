@@ -52,16 +52,16 @@ class _Standing:
 
 
 async def _require_assignment(chat: Chat, assignment_id: str) -> None:
-    require_not_withdrawn(await _assignment(chat, assignment_id))
+    require_not_withdrawn(await find_assignment(chat, assignment_id))
 
 
 async def _require_student(chat: Chat, username: str) -> None:
-    await _student(chat, username)
+    await _student_name(chat, username)
 
 
 async def _require_student_or_section(chat: Chat, words: str) -> None:
     if await section_called(chat, words) is None:
-        await _student(chat, words)
+        await _student_name(chat, words)
 
 
 async def _count_students(chat: Chat, values: Values) -> int:
@@ -86,14 +86,14 @@ _STUDENT = Arg(
 )
 
 
-async def preview(chat: Chat, values: Values) -> Reply:
-    assignment = await _assignment(chat, values["assignment"])
+async def preview_extension(chat: Chat, values: Values) -> Reply:
+    assignment = await find_assignment(chat, values["assignment"])
     everybodys = chat.calendar.absolute(assignment.everybodys_due)
     if values["due"] < assignment.everybodys_due:
         raise _before_everybodys(chat, assignment, values["due"])
     if section := await section_called(chat, values["student"]):
         return preview_for(chat, assignment, section, values["due"])
-    student = await _student(chat, values["student"])
+    student = await _student_name(chat, values["student"])
     active = await active_extensions(chat, assignment)
     earlier = active.get(values["student"])
     team = await _with_team(chat, assignment.id, values["student"], student)
@@ -160,7 +160,7 @@ def _before_everybodys(chat: Chat, assignment: Assignment, given: datetime) -> L
         canonical=calendar.canonical,
         goes_on=continues_date,
     ),
-    confirm=preview,
+    confirm=preview_extension,
 )
 async def extend(chat: Chat, values: Values) -> Reply:
     if section := await section_called(chat, values["student"]):
@@ -205,8 +205,8 @@ async def extend(chat: Chat, values: Values) -> Reply:
 
 
 async def preview_attempt(chat: Chat, values: Values) -> Reply:
-    assignment = await _assignment(chat, values["assignment"])
-    student = await _student(chat, values["student"])
+    assignment = await find_assignment(chat, values["assignment"])
+    student = await _student_name(chat, values["student"])
     standing = await _standing(chat, assignment, values["student"])
     now, due = chat.calendar.now(), values["due"]
     if standing.can_submit(now):
@@ -239,12 +239,12 @@ async def _new_due_date(chat: Chat, values: Values) -> Part | None:
     """Asks for a date if the work would be late or refused."""
     if values["due"] is not None:
         return None
-    assignment = await _assignment(chat, values["assignment"])
+    assignment = await find_assignment(chat, values["assignment"])
     standing = await _standing(chat, assignment, values["student"])
     now = chat.calendar.now()
     if standing.can_submit(now) or now <= standing.due:
         return None
-    student = await _student(chat, values["student"])
+    student = await _student_name(chat, values["student"])
     return Part(
         _(
             "{assignment} was due {when}. Until when can {student} hand in? For example +2d.",
@@ -257,7 +257,7 @@ async def _new_due_date(chat: Chat, values: Values) -> Part | None:
 
 
 async def _keep_due_date(chat: Chat, values: Values) -> list[Choice]:
-    assignment = await _assignment(chat, values["assignment"])
+    assignment = await find_assignment(chat, values["assignment"])
     standing = await _standing(chat, assignment, values["student"])
     if standing.is_closed(chat.calendar.now()):
         return []
@@ -286,7 +286,7 @@ async def _keep_due_date(chat: Chat, values: Values) -> list[Choice]:
     confirm_label=N_("Allow"),
 )
 async def allow_attempt(chat: Chat, values: Values) -> Reply:
-    student = await _student(chat, values["student"])
+    student = await _student_name(chat, values["student"])
     team = await _with_team(chat, values["assignment"], values["student"], student)
     names = list(team.values())
     receipt = await chat.lms.allow_attempt(
@@ -348,10 +348,6 @@ async def _newest_attempt(chat: Chat, assignment_id: str, student: str) -> Submi
     return next(iter(found.items), None)
 
 
-async def _assignment(chat: Chat, assignment_id: str) -> Assignment:
-    return await find_assignment(chat, assignment_id)
-
-
 async def _read_assignment(chat: Chat, assignment_id: str) -> Assignment | None:
     """None if it cannot be read now. The extension is granted anyway."""
     try:
@@ -373,7 +369,7 @@ async def _reduced_grade(chat: Chat, extension: Extension) -> Grade | None:
     return grade if newest.late_percent < grade.late_percent else None
 
 
-async def _student(chat: Chat, username: str) -> str:
+async def _student_name(chat: Chat, username: str) -> str:
     """The student's name. Raises BadValue with suggestions if there is no such student."""
     students = await people.student_names(chat.lms, [username])
     if username not in students:

@@ -47,9 +47,9 @@ def _opens_arg(calendar: Calendar) -> Arg:
     )
 
 
-async def preview(chat: Chat, values: Values) -> Reply:
+async def preview_assignment(chat: Chat, values: Values) -> Reply:
     _require_consistent(chat, values)
-    return _preview(chat, _content(values), values["files"])
+    return _publication_card(chat, _content(values), values["files"])
 
 
 @router.command(
@@ -106,10 +106,10 @@ async def preview(chat: Chat, values: Values) -> Reply:
         required=False,
         files=True,
     ),
-    confirm=preview,
+    confirm=preview_assignment,
     label=N_("New assignment"),
 )
-async def create(chat: Chat, values: Values) -> Reply:
+async def create_assignment(chat: Chat, values: Values) -> Reply:
     files = await upload_files(chat, values["files"])
     return await _publish(chat, _content(values), files)
 
@@ -117,7 +117,7 @@ async def create(chat: Chat, values: Values) -> Reply:
 async def preview_copy(chat: Chat, values: Values) -> Reply:
     template = await _template(chat, values)
     content = _copied(chat, template, values)
-    return _preview(chat, content, template.rules.files)
+    return _publication_card(chat, content, template.rules.files)
 
 
 @router.command(
@@ -136,7 +136,7 @@ async def preview_copy(chat: Chat, values: Values) -> Reply:
     _opens_arg,
     confirm=preview_copy,
 )
-async def copy(chat: Chat, values: Values) -> Reply:
+async def copy_assignment(chat: Chat, values: Values) -> Reply:
     template = await _template(chat, values)
     # The files belong to whoever uploaded them, perhaps another instructor.
     files = []
@@ -176,7 +176,7 @@ def _copied(chat: Chat, template: Assignment, values: Values) -> AssignmentConte
     )
 
 
-def _preview(chat: Chat, content: AssignmentContent, files: Sequence[File | FileRef]) -> Reply:
+def _publication_card(chat: Chat, content: AssignmentContent, files: Sequence[File | FileRef]) -> Reply:
     if content.instructions:
         task: list[Text | AnyText] = [quote(content.instructions)]
     else:

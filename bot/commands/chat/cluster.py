@@ -55,7 +55,7 @@ async def status(chat: Chat, values: Values) -> Reply:
     return card(_headline(nodes), *details, buttons=[refresh, menu_button("cluster")])
 
 
-async def _transfer_card(chat: Chat, values: Values) -> Reply | None:
+async def preview_transfer(chat: Chat, values: Values) -> Reply | None:
     """None without an action: showing the servers needs no confirmation."""
     if values["action"] is None:
         return None
@@ -88,7 +88,7 @@ def _action(word: str) -> str:
     ADMINISTRATORS,
     Arg("action", N_("Type transfer to transfer leadership."), parse=_action, required=False),
     Arg("node", N_("Which server should become the leader?"), required=False),
-    confirm=_transfer_card,
+    confirm=preview_transfer,
     confirms=N_("Asks for confirmation before a transfer."),
     label=N_("Server details"),
 )
@@ -109,7 +109,7 @@ async def cluster(chat: Chat, values: Values) -> Reply:
     )
 
 
-async def _backup_card(chat: Chat, values: Values) -> Reply:
+async def preview_backup(chat: Chat, values: Values) -> Reply:
     return card(
         _("Save a backup of the whole classroom?"),
         _(
@@ -121,7 +121,7 @@ async def _backup_card(chat: Chat, values: Values) -> Reply:
 
 
 @router.command(
-    "backup", N_("save a backup on a course server"), "/backup", ADMINISTRATORS, confirm=_backup_card
+    "backup", N_("save a backup on a course server"), "/backup", ADMINISTRATORS, confirm=preview_backup
 )
 async def backup(chat: Chat, values: Values) -> Reply:
     saved = await chat.lms.save_backup()

@@ -1,1 +1,1 @@
-"""Shared by several commands: arguments, replies, dates, CSV files, user search, spelling correction."""
+"""Shared by several domains: arguments, replies, tables, archives, people, sections, spelling."""

@@ -21,7 +21,7 @@ TITLE_CHARACTERS_MAX = 60
 @router.command(
     "linkgroup", N_("link a group chat to the course"), "/linkgroup", INSTRUCTORS, for_sender=True, aside=True
 )
-async def link(chat: Chat, values: Values) -> Reply:
+async def link_group(chat: Chat, values: Values) -> Reply:
     if chat.role is not Role.GROUP:
         return card(
             _("Link the group chat of your class"),
@@ -65,7 +65,7 @@ async def link(chat: Chat, values: Values) -> Reply:
     for_sender=True,
     aside=True,
 )
-async def unlink(chat: Chat, values: Values) -> Reply:
+async def unlink_group(chat: Chat, values: Values) -> Reply:
     if chat.role is not Role.GROUP:
         raise BadValue(_("Type /unlinkgroup in the group."))
     if not chat.signed_in:

@@ -11,7 +11,7 @@ from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 
 
-async def _card(chat: Chat, values: Values) -> Reply | None:
+async def preview_teaching(chat: Chat, values: Values) -> Reply | None:
     """None if the user teaches already."""
     if (await chat.lms.account()).administers:
         return None
@@ -29,7 +29,7 @@ async def _card(chat: Chat, values: Values) -> Reply | None:
     N_("become an instructor as well"),
     "/teach",
     ADMINISTRATORS,
-    confirm=_card,
+    confirm=preview_teaching,
     confirms=N_("Asks for confirmation the first time."),
     label=N_("Teach this course"),
 )

@@ -66,7 +66,7 @@ async def _current(chat: Chat) -> Term | None:
     return next((term for term in terms if term.ended_at is None), None)
 
 
-async def preview(chat: Chat, values: Values) -> Card:
+async def preview_term(chat: Chat, values: Values) -> Card:
     starts, began = (values[name].astimezone(chat.calendar.zone).date() for name in ("starts", "began"))
     weeks = (_monday(starts) - _monday(began)) // timedelta(weeks=1)
     if weeks < 1:
@@ -108,7 +108,7 @@ async def preview(chat: Chat, values: Values) -> Card:
         "began",
         N_("On which day did the current term start? All dates move by the weeks between these days."),
     ),
-    confirm=preview,
+    confirm=preview_term,
 )
 async def start_term(chat: Chat, values: Values) -> Reply:
     receipt = await chat.lms.start_term(chat.request_id, values[BASIS], dry_run=chat.dry_run)
@@ -219,7 +219,7 @@ async def show_term(chat: Chat, values: Values) -> Reply:
     terms = await _terms(chat)
     past = [term for term in terms if term.ended_at is not None]
     if values["term"] is None:
-        return _list(chat, terms, past)
+        return _list_terms(chat, terms, past)
     if values["term"].lower() in _CURRENT_WORDS:
         if terms and len(terms) == len(past):
             raise BadValue(_("You are not in the class of the current term."))
@@ -235,7 +235,7 @@ async def show_term(chat: Chat, values: Values) -> Reply:
     return card(term_label(term), _described(chat, term), buttons=buttons)
 
 
-def _list(chat: Chat, terms: Sequence[Term], past: Sequence[Term]) -> Reply:
+def _list_terms(chat: Chat, terms: Sequence[Term], past: Sequence[Term]) -> Reply:
     if not past:
         return card(_("There is no past term."), buttons=[menu_button("assignments")])
     return card(

@@ -192,7 +192,7 @@ async def new_in_no_group(chat: Chat) -> list[str]:
     return [_("It does not count in the course total yet. /weights adds it to a group.")]
 
 
-async def preview(chat: Chat, values: Values) -> Card | None:
+async def preview_weights(chat: Chat, values: Values) -> Card | None:
     if values["groups"] is None:
         return None
     if values["groups"].lower() in _NONE_WORDS:
@@ -201,7 +201,7 @@ async def preview(chat: Chat, values: Values) -> Card | None:
     assignments = await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
     existing = {each.id for each in assignments if not each.withdrawn}
     change = weights_change(parse_groups(values["groups"], existing))
-    weights = (await _set(chat, change)).item
+    weights = (await _send_weights(chat, change)).item
     reply = card(
         _("Calculate the course total like this?"),
         *group_lines(weights.groups),
@@ -226,13 +226,13 @@ async def preview(chat: Chat, values: Values) -> Card | None:
         required=False,
         rest=True,
     ),
-    confirm=preview,
+    confirm=preview_weights,
     confirms=N_("Asks for confirmation before it changes the definition."),
 )
 async def set_weights(chat: Chat, values: Values) -> Reply:
     if values["groups"] is None:
-        return await _show(chat)
-    receipt = await _set(chat, values[BASIS])
+        return await _show_weights(chat)
+    receipt = await _send_weights(chat, values[BASIS])
     weights, gradebook = receipt.item, button(_("Gradebook"), "gradebook")
     headline = _("Saved the course total") if weights.groups else _("Removed the course total")
     return saved_card(
@@ -240,7 +240,7 @@ async def set_weights(chat: Chat, values: Values) -> Reply:
     )
 
 
-async def _show(chat: Chat) -> Reply:
+async def _show_weights(chat: Chat) -> Reply:
     weights = await find_weights(chat)
     if weights is None:
         return card(_("There is no course total yet."), _("Example: {example}", example=EXAMPLE))
@@ -257,7 +257,7 @@ async def _show(chat: Chat) -> Reply:
     )
 
 
-async def _set(chat: Chat, change: str) -> Receipt[GradeWeights]:
+async def _send_weights(chat: Chat, change: str) -> Receipt[GradeWeights]:
     try:
         return await chat.lms.set_grade_weights(chat.request_id, change, dry_run=chat.dry_run)
     except LmsError as error:

@@ -74,12 +74,12 @@ class CheckedSheet:
     """Why there is nothing to import."""
 
 
-async def _question(chat: Chat, values: Values) -> Part | None:
+async def _ask_for_columns(chat: Chat, values: Values) -> Part | None:
     guessed = await _guessed(chat, values)
     return None if guessed is None else guessed.question()
 
 
-async def _answers(chat: Chat, values: Values) -> list[Choice]:
+async def _column_choices(chat: Chat, values: Values) -> list[Choice]:
     guessed = await _guessed(chat, values)
     return [Choice("yes", _("Yes"))] if guessed is not None and guessed.is_complete else []
 
@@ -99,7 +99,7 @@ async def _assignments_and_users(
     return assignments, await users_in_rows(chat.lms, sheet.rows, student_columns(sheet, columns))
 
 
-async def preview(chat: Chat, values: Values) -> Card:
+async def preview_import(chat: Chat, values: Values) -> Card:
     (file,) = values["file"]
     columns = values.get("columns") or {}
     checked = await check_sheet(chat, await chat.fetch(file), columns)
@@ -136,10 +136,10 @@ async def preview(chat: Chat, values: Values) -> Card:
         required=False,
         named=True,
         after_files=True,
-        parts=_question,
-        choices=_answers,
+        parts=_ask_for_columns,
+        choices=_column_choices,
     ),
-    confirm=preview,
+    confirm=preview_import,
     confirm_label=N_("Import"),
     label=N_("Import grades"),
 )
@@ -226,7 +226,7 @@ async def run_import(
     columns: Mapping[str, str] = MappingProxyType({}),
     send: Sending | None = None,
 ) -> tuple[Receipt[GradeImportOutcome], list[str]]:
-    """Imports what `check` has found, and also returns the ids of the assignments. `send` replaces the
+    """Imports what `check_sheet` has found, and also returns the ids of the assignments. `send` replaces the
     request, to import more with it."""
     seen, places = basis.split(":", 1)
     sheet = csv_files.read(content)

@@ -45,7 +45,7 @@ class _Chosen(NamedTuple):
     """Of the files in that folder."""
 
 
-async def preview(chat: Chat, values: Values) -> Card:
+async def preview_feedback(chat: Chat, values: Values) -> Card:
     """The basis has a digest of the archive, the place and the basis of the sheet with new grades, the
     feedback, and its assignments."""
     archives = ReturnedArchives(chat, values["files"])
@@ -97,7 +97,7 @@ async def _check_sheets(chat: Chat, contents: Contents) -> tuple[int, CheckedShe
         file_bytes_max=UNPACKED_BYTES_MAX,
         sent_together=True,
     ),
-    confirm=preview,
+    confirm=preview_feedback,
     confirm_label=N_("Import"),
     label=N_("Return feedback"),
 )

@@ -20,7 +20,7 @@ _ASSIGNMENT = re.compile(r"A[1-9]\d{0,8}", re.ASCII | re.IGNORECASE)
 
 
 def parse_work(words: str) -> str:
-    """Reads "S12" and "A3 ben". "A3" alone is not complete: `WorkArgument` asks for the student."""
+    """Reads "S12" and "A3 ben". "A3" alone is not complete: `work_arg` asks for the student."""
     item_id, _space, student = words.strip().partition(" ")
     if not _ASSIGNMENT.fullmatch(item_id):
         return SUBMISSION_ID(words)

@@ -35,7 +35,7 @@ _VERSION = VersionArgument(
 
 
 @by_section("release")
-async def preview(chat: Chat, values: Values) -> Reply | None:
+async def preview_release(chat: Chat, values: Values) -> Reply | None:
     """None for a single grade, and if the user has typed the correct number of grades."""
     item: str = values["item"]
     if item.startswith("S"):
@@ -65,7 +65,7 @@ async def _count_drafts(chat: Chat, assignment_id: str) -> int:
     return sum(not each.released for each in {grade.student: grade for grade in grades}.values())
 
 
-async def _assignments(chat: Chat, values: Values) -> list[Choice]:
+async def _assignment_choices(chat: Chat, values: Values) -> list[Choice]:
     """All assignments with their number of draft grades."""
     assignments = await all_pages(lambda page: chat.lms.assignments(page=page))
     if not assignments:
@@ -94,7 +94,7 @@ async def _assignments(chat: Chat, values: Values) -> list[Choice]:
         "item",
         N_("Which assignment or submission?"),
         parse=arguments.item_id("A", "S"),
-        choices=_assignments,
+        choices=_assignment_choices,
     ),
     Arg(
         "count",
@@ -105,7 +105,7 @@ async def _assignments(chat: Chat, values: Values) -> list[Choice]:
     ),
     _VERSION.arg(),
     SECTION,
-    confirm=preview,
+    confirm=preview_release,
     confirms=N_("Asks for confirmation before it releases the grades of an assignment."),
     confirm_label=N_("Release"),
     lists=("pending",),

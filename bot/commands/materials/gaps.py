@@ -83,7 +83,7 @@ async def list_gaps(chat: Chat, values: Values) -> Reply:
     )
 
 
-async def answer_card(chat: Chat, values: Values) -> Card:
+async def preview_answer(chat: Chat, values: Values) -> Card:
     gap = await _gap(chat, values["question"])
     first, wording = gap.examples[0], values["faq"]
     names: Sequence[str] = ()
@@ -151,7 +151,7 @@ async def _faq_choices(chat: Chat, values: Values) -> list[Choice]:
         choices=_faq_choices,
         parts=_ask_for_wording,
     ),
-    confirm=answer_card,
+    confirm=preview_answer,
 )
 async def answer_gap(chat: Chat, values: Values) -> Reply:
     query_ids, wording = json.loads(values[BASIS])
@@ -166,7 +166,7 @@ async def answer_gap(chat: Chat, values: Values) -> Reply:
     )
 
 
-async def dismiss_card(chat: Chat, values: Values) -> Card:
+async def preview_dismissal(chat: Chat, values: Values) -> Card:
     gap = await _gap(chat, values["question"])
     reply = card(
         ngettext("Dismiss {count} question?", "Dismiss {count} questions?", len(gap.query_ids)),
@@ -182,7 +182,7 @@ async def dismiss_card(chat: Chat, values: Values) -> Card:
     "/dismissgap Q1",
     STAFF,
     _GAP,
-    confirm=dismiss_card,
+    confirm=preview_dismissal,
 )
 async def dismiss_gap(chat: Chat, values: Values) -> Reply:
     query_ids = json.loads(values[BASIS])

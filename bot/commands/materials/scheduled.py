@@ -68,7 +68,7 @@ def _change_arg(calendar: Calendar) -> Arg:
     )
 
 
-async def preview(chat: Chat, values: Values) -> Reply | None:
+async def preview_scheduled(chat: Chat, values: Values) -> Reply | None:
     if values["item"] is None or values["change"] not in {NOW, CANCEL}:
         return None
     label = _label(await chat.lms.scheduled_item(values["item"]))
@@ -85,7 +85,7 @@ async def preview(chat: Chat, values: Values) -> Reply | None:
     PAGE,
     Arg("item", N_("Which one? Its id, for example P1."), parse=arguments.item_id("P"), required=False),
     _change_arg,
-    confirm=preview,
+    confirm=preview_scheduled,
     confirms=N_("Asks before it publishes or deletes."),
     lists=("scheduled",),
     label=N_("Scheduled"),

@@ -18,7 +18,7 @@ _CONSEQUENCE = N_(
 )
 
 
-async def _published(chat: Chat, values: Values) -> list[Choice]:
+async def _material_choices(chat: Chat, values: Values) -> list[Choice]:
     """Newest first."""
     published = await _all_published(chat)
     if not published:
@@ -31,7 +31,7 @@ async def _all_published(chat: Chat) -> list[Material]:
     return [each for each in materials if not each.withdrawn]
 
 
-async def _card(chat: Chat, values: Values) -> Reply:
+async def preview_withdrawal(chat: Chat, values: Values) -> Reply:
     material = await chat.lms.material(values["material"])
     if material.withdrawn:
         raise BadValue(_("{material} was already withdrawn.", material=material.id))
@@ -56,13 +56,13 @@ async def _card(chat: Chat, values: Values) -> Reply:
         "material",
         N_("Which material? For example M1."),
         parse=arguments.item_id("M"),
-        choices=_published,
+        choices=_material_choices,
     ),
-    confirm=_card,
+    confirm=preview_withdrawal,
     confirm_label=N_("Withdraw"),
     lists=("materials",),
 )
-async def withdraw(chat: Chat, values: Values) -> Reply:
+async def withdraw_material(chat: Chat, values: Values) -> Reply:
     receipt = await chat.lms.withdraw_material(chat.request_id, values["material"])
     material = receipt.item
     return saved_card(

@@ -16,7 +16,7 @@ from bot.core.messages import Reply, Role
 from protos.limits import TITLE_CHARACTERS_MAX
 
 
-async def preview(chat: Chat, values: Values) -> Card:
+async def preview_erasure(chat: Chat, values: Values) -> Card:
     if bool(values["username"]) == bool(values["term"]):
         raise BadValue(_("Name one person, as in /erase barbara, or one past term, as in /erase term=1."))
     headline, erasure = await (_of_term if values["term"] else _of_person)(chat, values)
@@ -119,7 +119,7 @@ def _in_materials(erasure: Erasure) -> list[AnyText]:
         required=False,
         named=True,
     ),
-    confirm=preview,
+    confirm=preview_erasure,
     confirm_label=N_("Erase"),
 )
 async def erase(chat: Chat, values: Values) -> Reply:

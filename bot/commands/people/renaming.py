@@ -35,7 +35,7 @@ def _new_name(words: str) -> _NewName:
     return _NewName(display_name=read_name(words))
 
 
-async def preview(chat: Chat, values: Values) -> Reply:
+async def preview_renaming(chat: Chat, values: Values) -> Reply:
     user = await require_user(chat, values["username"])
     new = values["name"]
     username, name = new.username or user.username, new.display_name or user.display_name
@@ -74,7 +74,7 @@ async def preview(chat: Chat, values: Values) -> Reply:
         parse=_new_name,
         rest=True,
     ),
-    confirm=preview,
+    confirm=preview_renaming,
 )
 async def rename(chat: Chat, values: Values) -> Reply:
     receipt = await chat.lms.rename(

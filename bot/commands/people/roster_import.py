@@ -67,7 +67,7 @@ async def _unknown_column(chat: Chat, values: Values) -> UnknownColumn | None:
     return find_unknown_column(await chat.fetch(values["file"][0]), values["columns"] or {})
 
 
-async def _card(chat: Chat, values: Values) -> Card:
+async def preview_roster(chat: Chat, values: Values) -> Card:
     """The basis has the old and the new user names of those who are renamed."""
     roster = await _roster(chat, values)
     people = [each for row in roster.rows if row.sourced_id for each in (row.username, row.sourced_id)]
@@ -128,10 +128,10 @@ async def _card(chat: Chat, values: Values) -> Card:
         parts=_next_column,
         choices=_column_choices,
     ),
-    confirm=_card,
+    confirm=preview_roster,
     label=N_("Import a roster"),
 )
-async def run(chat: Chat, values: Values) -> Reply:
+async def import_roster(chat: Chat, values: Values) -> Reply:
     renames = json.loads(values.get(BASIS) or "[]")
     roster = await _with_roles(chat, await _roster(chat, values), renames)
     receipt = await _import(chat, roster, renames)

@@ -93,7 +93,7 @@ async def make_links(chat: Chat, values: Values) -> Reply:
             *one_link(chat, link),
             buttons=[button(_("Create a new link"), "linkcode", link.username)],
         )
-    return _many(chat, receipt, users)
+    return _links_card(chat, receipt, users)
 
 
 async def _unused_links(chat: Chat) -> Reply:
@@ -129,7 +129,7 @@ async def _replace_links(chat: Chat, usernames: Sequence[str]) -> Receipt[tuple[
     return replace(receipt, item=tuple(links))
 
 
-def _many(chat: Chat, receipt: Receipt[tuple[LinkCode, ...]], users: dict[str, User]) -> Reply:
+def _links_card(chat: Chat, receipt: Receipt[tuple[LinkCode, ...]], users: dict[str, User]) -> Reply:
     new = [link for link in receipt.item if link.code]
     old = [link.username for link in receipt.item if not link.code]
     details: list[Text | str] = []
@@ -165,7 +165,7 @@ def _file(chat: Chat, links: Sequence[LinkCode], users: dict[str, User]) -> Outg
     return OutgoingFile(_LINKS_FILE, "text/csv", csv_files.write([_LINK_COLUMNS, *rows]))
 
 
-async def _reset_card(chat: Chat, values: Values) -> Reply:
+async def preview_reset(chat: Chat, values: Values) -> Reply:
     user = await require_user(chat, values["username"])
     if user.username == chat.username:
         raise BadValue(
@@ -196,9 +196,9 @@ async def _reset_card(chat: Chat, values: Values) -> Reply:
         parse=arguments.username,
         check=require_user,
     ),
-    confirm=_reset_card,
+    confirm=preview_reset,
 )
-async def reset(chat: Chat, values: Values) -> Reply:
+async def reset_password(chat: Chat, values: Values) -> Reply:
     receipt = await chat.lms.reset_password(chat.request_id, values["username"])
     return saved_card(
         receipt,

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import logging
-from collections.abc import Awaitable, Callable
 
 from bot.client import LinkCode, LmsError, User
 from bot.commands.common import arguments
@@ -29,8 +28,6 @@ from protos.limits import DISPLAY_NAME_CHARACTERS_MAX
 
 log = logging.getLogger(__name__)
 
-Confirm = Callable[[Chat, Values], Awaitable[Reply]]
-
 
 _USER = Arg("username", N_("Which user? Their user name."), parse=arguments.username, check=require_user)
 
@@ -54,7 +51,7 @@ async def _require_new(chat: Chat, username: str) -> None:
         )
 
 
-async def _roles(chat: Chat, values: Values) -> list[Choice]:
+async def _role_choices(chat: Chat, values: Values) -> list[Choice]:
     return [Choice(role, phrases.capitalize(phrases.role_name(role))) for role in phrases.ROLES]
 
 
@@ -73,7 +70,7 @@ async def _link_choice(chat: Chat, values: Values) -> list[Choice]:
         parse=arguments.username,
         check=_require_new,
     ),
-    Arg("role", N_("Which role?"), parse=arguments.role, choices=_roles),
+    Arg("role", N_("Which role?"), parse=arguments.role, choices=_role_choices),
     Arg(
         "display_name",
         N_("What is their full name?"),
@@ -89,7 +86,7 @@ async def _link_choice(chat: Chat, values: Values) -> list[Choice]:
     ),
     label=N_("Add a user"),
 )
-async def add(chat: Chat, values: Values) -> Reply:
+async def add_user(chat: Chat, values: Values) -> Reply:
     receipt = await chat.lms.add_user(
         chat.request_id, values["username"], values["display_name"], values["role"], values["password"]
     )
@@ -149,7 +146,7 @@ async def _new_link(chat: Chat, username: str) -> LinkCode:
 async def list_users(chat: Chat, values: Values) -> Reply:
     who = values["who"] or ""
     if who and (user := await chat.lms.user_once_named(who.lower())):
-        return _one(chat, user)
+        return _user_card(chat, user)
     shown = await read_page(
         lambda part: chat.lms.users_part(part, who),
         values["page"],
@@ -173,7 +170,7 @@ async def list_users(chat: Chat, values: Values) -> Reply:
     )
 
 
-def _one(chat: Chat, user: User) -> Reply:
+def _user_card(chat: Chat, user: User) -> Reply:
     own = user.username == chat.username
     buttons: list[Button] = []
     if not user.disabled:
@@ -202,7 +199,7 @@ def _one(chat: Chat, user: User) -> Reply:
     )
 
 
-async def _disable_card(chat: Chat, values: Values) -> Reply:
+async def preview_disabling(chat: Chat, values: Values) -> Reply:
     user = await require_user(chat, values["username"])
     if user.disabled:
         raise BadValue(_("{username} is already disabled.", username=user.username))
@@ -215,7 +212,7 @@ async def _disable_card(chat: Chat, values: Values) -> Reply:
 
 
 @router.command(
-    "disable", N_("disable a user"), "/disable barbara", ADMINISTRATORS, _USER, confirm=_disable_card
+    "disable", N_("disable a user"), "/disable barbara", ADMINISTRATORS, _USER, confirm=preview_disabling
 )
 async def disable(chat: Chat, values: Values) -> Reply:
     receipt = await chat.lms.set_disabled(chat.request_id, values["username"], True)
@@ -228,7 +225,7 @@ async def disable(chat: Chat, values: Values) -> Reply:
     )
 
 
-async def _enable_card(chat: Chat, values: Values) -> Reply:
+async def preview_enabling(chat: Chat, values: Values) -> Reply:
     user = await require_user(chat, values["username"])
     if not user.disabled:
         raise BadValue(_("{username} is not disabled.", username=user.username))
@@ -239,7 +236,7 @@ async def _enable_card(chat: Chat, values: Values) -> Reply:
 
 
 @router.command(
-    "enable", N_("enable a disabled user"), "/enable barbara", ADMINISTRATORS, _USER, confirm=_enable_card
+    "enable", N_("enable a disabled user"), "/enable barbara", ADMINISTRATORS, _USER, confirm=preview_enabling
 )
 async def enable(chat: Chat, values: Values) -> Reply:
     receipt = await chat.lms.set_disabled(chat.request_id, values["username"], False)

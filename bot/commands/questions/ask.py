@@ -230,7 +230,7 @@ async def _is_off(chat: Chat) -> bool:
         return False
 
 
-async def similar(chat: Chat, values: Values) -> Card | NoCard:
+async def show_similar(chat: Chat, values: Values) -> Card | NoCard:
     """A card with similar questions that have answers. No card if there are none, if the search fails, or
     for the tutor, which quotes the FAQ itself. The basis is the corrected question."""
     read = await spelling.corrected(chat.lms, values["question"])
@@ -289,7 +289,7 @@ def _anon(word: str) -> bool:
         required=False,
     ),
     Arg("question", N_("What is your question?"), parse=_QUESTION, rest=True),
-    confirm=similar,
+    confirm=show_similar,
     confirms=N_(
         "Asks for confirmation before an instructor is asked, if similar questions have been answered."
     ),

@@ -62,7 +62,7 @@ async def inbox(chat: Chat, values: Values) -> Reply:
         nothing = _("No questions are waiting for an answer.")
         return card(nothing, GAPS_HINT, buttons=[menu_button("questions")])
     for query in page.items:
-        await chat.send(_item(chat, query))
+        await chat.send(_inbox_card(chat, query))
     return card(
         ngettext("{count} unanswered question", "{count} unanswered questions", page.total),
         *page.place,
@@ -72,7 +72,7 @@ async def inbox(chat: Chat, values: Values) -> Reply:
     )
 
 
-async def draft_card(chat: Chat, values: Values) -> Reply | None:
+async def preview_answer(chat: Chat, values: Values) -> Reply | None:
     if values["text"] != DRAFT:
         return await (_names_card if values["faq"] else _confirm_without_file)(chat, values)
     return card(_("Send the tutor's answer as yours?"), quote(await _draft(chat, values["question"])))
@@ -102,7 +102,7 @@ async def _draft_choice(chat: Chat, values: Values) -> list[Choice]:
     replace(_QUESTION, choices=_waiting_choices, count_choices=_count_waiting),
     _INTO_FAQ,
     Arg("text", N_("What is your answer?"), parse=_WORDS, rest=True, choices=_draft_choice),
-    confirm=draft_card,
+    confirm=preview_answer,
     confirms=N_(
         "Asks for confirmation before it sends the tutor's answer, or adds a question to the FAQ "
         "that names a student."
@@ -122,11 +122,11 @@ async def send_answer(chat: Chat, values: Values) -> Reply:
         quote(query.text),
         # An older answer can already be in the FAQ. This one replaces it only if it is published.
         _IN_FAQ if values["faq"] else _("The student is notified."),
-        buttons=[*([] if values["faq"] else _publish(query)), menu_button("inbox")],
+        buttons=[*([] if values["faq"] else _publish_button(query)), menu_button("inbox")],
     )
 
 
-async def publish_card(chat: Chat, values: Values) -> Reply | None:
+async def preview_publication(chat: Chat, values: Values) -> Reply | None:
     """Shows the entry before it is published, because a question can reveal its author. None if it cannot
     be published, or is being removed."""
     if values["faq"] is False:
@@ -156,7 +156,7 @@ async def _names_card(chat: Chat, values: Values) -> Reply | None:
     STAFF,
     _QUESTION,
     _INTO_FAQ,
-    confirm=publish_card,
+    confirm=preview_publication,
     confirms=N_("Asks for confirmation before it adds a question."),
     lists=("questions",),
 )
@@ -247,7 +247,7 @@ async def _visibility(chat: Chat, query: Query) -> list[AnyText]:
     return [_IN_FAQ if known.answer.by_tutor else _("The FAQ still shows the instructor's answer.")]
 
 
-def _item(chat: Chat, query: Query) -> Reply:
+def _inbox_card(chat: Chat, query: Query) -> Reply:
     item = card(
         _(
             "{query}: {pseudonym}, {when}",
@@ -310,14 +310,14 @@ def _reasons(query: Query) -> Sequence[Text]:
     return why
 
 
-def _publish(query: Query) -> list[Button]:
+def _publish_button(query: Query) -> list[Button]:
     return [] if query.private else [button(_("Add to the FAQ"), "publish", query.id)]
 
 
 _REASON = arguments.bounded(REVEAL_REASON_CHARACTERS_MAX)
 
 
-async def warn(chat: Chat, values: Values) -> Reply:
+async def preview_reveal(chat: Chat, values: Values) -> Reply:
     return card(
         _(
             "Show who asked {query}? Reason: “{reason}”",
@@ -340,7 +340,7 @@ async def warn(chat: Chat, values: Values) -> Reply:
         parse=_REASON,
         rest=True,
     ),
-    confirm=warn,
+    confirm=preview_reveal,
 )
 async def reveal(chat: Chat, values: Values) -> Reply:
     receipt = await chat.lms.reveal(chat.request_id, values["question"], values["reason"])

@@ -89,7 +89,7 @@ async def list_questions(chat: Chat, values: Values) -> Reply:
     if values["question"]:
         query = await chat.lms.query(values["question"])
         withdrawn = await withdrawn_sources(chat.lms, query.answers)
-        return _thread(chat, chat.role, query, withdrawn)
+        return _thread(chat, query, withdrawn)
     page = await read_page(
         chat.lms.queries_part,
         values["page"],
@@ -205,7 +205,7 @@ async def rate(chat: Chat, values: Values) -> Reply:
     )
 
 
-def _thread(chat: Chat, role: Role, query: Query, withdrawn: set[str]) -> Reply:
+def _thread(chat: Chat, query: Query, withdrawn: set[str]) -> Reply:
     when = chat.calendar.absolute(query.asked_at)
     to_whom = query.recipient.value
     headline = (
@@ -221,7 +221,7 @@ def _thread(chat: Chat, role: Role, query: Query, withdrawn: set[str]) -> Reply:
         *([] if query.answers else [_("Not answered yet.")]),
         *_remarks(query),
     )
-    instructor = role is Role.INSTRUCTOR
+    instructor = chat.role is Role.INSTRUCTOR
     buttons = _instructor_buttons(query, withdrawn) if instructor else _student_buttons(query, withdrawn)
     begun = "answer" if instructor else "followup"
     return replace(shown, buttons=buttons, on_reply=f"{begun}:{query.id}")

@@ -66,7 +66,7 @@ _FORMAT = N_(
 )
 
 
-async def preview(chat: Chat, values: Values) -> Reply:
+async def preview_quiz(chat: Chat, values: Values) -> Reply:
     read = await _read(chat, values)
     if values["opens"] is not None and values["opens"] >= values["closes"]:
         why = _("must be before it closes ({when})", when=chat.calendar.absolute(values["closes"]))
@@ -146,10 +146,10 @@ _ONLY = Arg(
         rest=True,
     ),
     Arg("files", _FORMAT, required=False, files=True, files_max=1),
-    confirm=preview,
+    confirm=preview_quiz,
     label=N_("New quiz"),
 )
-async def create(chat: Chat, values: Values) -> Reply:
+async def create_quiz(chat: Chat, values: Values) -> Reply:
     questions = (await _read(chat, values)).questions
     receipt = await chat.lms.add_quiz(
         chat.request_id,

@@ -64,7 +64,7 @@ async def list_outstanding(chat: Chat, values: Values) -> Reply:
 
 
 @by_section("missing")
-async def preview(chat: Chat, values: Values) -> Card:
+async def preview_missing(chat: Chat, values: Values) -> Card:
     assignment = await find_assignment(chat, values["assignment"])
     require_not_withdrawn(assignment)
     if chat.calendar.now() <= assignment.everybodys_due:
@@ -107,7 +107,7 @@ async def preview(chat: Chat, values: Values) -> Card:
     STAFF,
     replace(ASSIGNMENT, choices=assignment_choices),
     SECTION,
-    confirm=preview,
+    confirm=preview_missing,
     confirm_label=N_("Give 0 points"),
 )
 @by_section("missing")

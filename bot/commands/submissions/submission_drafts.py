@@ -31,12 +31,12 @@ def assignment_of(draft: Dialog) -> str:
     return draft.words.get("assignment", "") if draft.command == COMMAND else ""
 
 
-def first_sent(calendar: Calendar, chat: Chat, assignment_id: str) -> datetime | None:
+def first_sent(chat: Chat, assignment_id: str) -> datetime | None:
     """When the student began to send work that is or can be for this assignment: in a draft, or else with
     the current message."""
     drafts = (each for each in chat.drafts if assignment_of(each) in {"", assignment_id})
     seconds = [chat.incoming.sent_at, *(at for draft in drafts for at in draft.sent.values())]
-    return min(filter(None, (sent_earlier.sent_time(each, calendar) for each in seconds)), default=None)
+    return min(filter(None, (sent_earlier.sent_time(each, chat.calendar) for each in seconds)), default=None)
 
 
 async def describe_drafts(chat: Chat) -> tuple[list[str], list[Button]]:
@@ -57,9 +57,7 @@ async def describe_drafts(chat: Chat) -> tuple[list[str], list[Button]]:
                 raise
             refusal = str(error.message)
         else:
-            refusal = sent_earlier.refusal(
-                assignment, chat.calendar, first_sent(chat.calendar, chat, assignment_id)
-            )
+            refusal = sent_earlier.refusal(assignment, chat.calendar, first_sent(chat, assignment_id))
         line = _("Draft for {assignment}: {content}", assignment=assignment_id, content=contents(draft))
         if refusal:
             shown.append(f"{line}. {refusal}")

@@ -1,4 +1,4 @@
-"""/submissions."""
+"""/submissions: lists and opens submissions, and accepts the time at which one was sent."""
 
 from __future__ import annotations
 

@@ -141,10 +141,10 @@ async def preview(chat: Chat, values: Values) -> Card:
     if team is not None and assignment.closes is not None and now > assignment.closes:
         # It is for those who could hand in when it was sent.
         team = replace(team, members=tuple(replace(each, closed=False) for each in team.members))
-    headline = _hand_in_card(
+    headline = _hand_in_question(
         assignment.id, assignment.title, assignment.submissions + 1, assignment.rules.attempts_max
     )
-    first = first_sent(chat.calendar, chat, assignment.id)
+    first = first_sent(chat, assignment.id)
     advice = sent_earlier.advice(assignment, chat.calendar, first, _sent_at(chat, values))
     content: list[Text | AnyText] = [
         *describe_files(files),
@@ -265,7 +265,7 @@ def _sent_at(chat: Chat, values: Values) -> datetime | None:
 
 
 def _refusal(chat: Chat, assignment: Assignment) -> str:
-    sent = first_sent(chat.calendar, chat, assignment.id)
+    sent = first_sent(chat, assignment.id)
     return sent_earlier.refusal(assignment, chat.calendar, sent)
 
 
@@ -379,7 +379,7 @@ def _shown_lateness(basis: str) -> Lateness | None:
     return Lateness(False, 0) if basis == IN_TIME else Lateness(True, *map(int, basis.split("+")))
 
 
-def _hand_in_card(assignment_id: str, title: str, attempt: int, attempts_max: int) -> str:
+def _hand_in_question(assignment_id: str, title: str, attempt: int, attempts_max: int) -> str:
     """`attempts_max` is 0 if unlimited."""
     if attempts_max:
         return _(

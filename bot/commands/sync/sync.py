@@ -33,7 +33,7 @@ def _export_word(word: str) -> bool:
     return True
 
 
-async def preview(chat: Chat, values: Values) -> Card | NoCard | None:
+async def preview_sync(chat: Chat, values: Values) -> Card | NoCard | None:
     if values["export"]:
         return None
     plan = await _plan(chat, values)
@@ -66,7 +66,7 @@ async def preview(chat: Chat, values: Values) -> Card | NoCard | None:
         file_bytes_max=UNPACKED_BYTES_MAX,
         sent_together=True,
     ),
-    confirm=preview,
+    confirm=preview_sync,
     confirms=N_("Shows the changes first, and withdraws nothing without asking."),
     label=N_("Course from a folder"),
 )

@@ -97,7 +97,7 @@ async def list_teams(chat: Chat, values: Values) -> Reply:
     )
 
 
-async def _for_teams(chat: Chat, values: Values) -> list[Choice]:
+async def _assignment_choices(chat: Chat, values: Values) -> list[Choice]:
     """The assignments for which students can form teams."""
     found = await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
     allowed = [each for each in found if each.team_max > 1]
@@ -115,7 +115,7 @@ async def _for_teams(chat: Chat, values: Values) -> list[Choice]:
         "assignment",
         N_("Which assignment?"),
         parse=arguments.never_text(arguments.item_id("A", "T")),
-        choices=_for_teams,
+        choices=_assignment_choices,
     ),
     Arg(
         "partners",
@@ -146,12 +146,12 @@ async def change_team(chat: Chat, values: Values) -> Reply:
     raise BadArgument("partners", why)
 
 
-async def preview(chat: Chat, values: Values) -> Card:
+async def preview_teams(chat: Chat, values: Values) -> Card:
     assignment = await find_assignment(chat, values["assignment"])
     require_not_withdrawn(assignment)
     teams, team_max = await _wanted(chat, values)
     basis = team_change(assignment.id, teams, team_max)
-    changed = (await _set(chat, basis)).item
+    changed = (await _send_teams(chat, basis)).item
     title = phrases.item_label(assignment.id, assignment.title)
     if team_max is None:
         headline = ngettext(
@@ -195,11 +195,11 @@ async def preview(chat: Chat, values: Values) -> Card:
         files=True,
         files_max=1,
     ),
-    confirm=preview,
+    confirm=preview_teams,
     label=N_("Set teams"),
 )
 async def set_teams(chat: Chat, values: Values) -> Reply:
-    receipt = await _set(chat, values[BASIS])
+    receipt = await _send_teams(chat, values[BASIS])
     assignment_id = values["assignment"]
     assignment = await chat.lms.assignment(assignment_id)
     headline = _("Changed the teams for {assignment}", assignment=assignment_id)
@@ -212,7 +212,7 @@ async def set_teams(chat: Chat, values: Values) -> Reply:
     )
 
 
-async def _set(chat: Chat, change: str) -> Receipt[tuple[Team, ...]]:
+async def _send_teams(chat: Chat, change: str) -> Receipt[tuple[Team, ...]]:
     try:
         return await chat.lms.set_teams(chat.request_id, change, dry_run=chat.dry_run)
     except LmsError as error:
