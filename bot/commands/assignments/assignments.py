@@ -102,7 +102,7 @@ async def list_assignments(chat: Chat, values: Values) -> Reply:
         if len(found) == 1:
             # Lists have no history.
             whole = await chat.lms.assignment(found[0].id)
-            return await _card(chat, whole)
+            return await _assignment_card(chat, whole)
     soonest_first = _by_urgency(found, chat.calendar.now())
     if values["calendar"]:
         return _all_for_calendar(chat, soonest_first)
@@ -167,7 +167,7 @@ async def _open(chat: Chat, values: Values) -> Reply:
     if values["earlier"] is not None:
         files = assignment.earlier_files
         return await _EARLIER.show(chat, assignment.id, files, values["earlier"])
-    return await _card(chat, assignment)
+    return await _assignment_card(chat, assignment)
 
 
 async def _own(chat: Chat, assignment_id: str = "") -> _Own:
@@ -262,7 +262,7 @@ def _state_on_paper(chat: Chat, assignment: Assignment, own: _Own) -> list[str]:
     return []
 
 
-async def _card(chat: Chat, assignment: Assignment) -> Reply:
+async def _assignment_card(chat: Chat, assignment: Assignment) -> Reply:
     own = await _own(chat, assignment.id)
     student = chat.role in {Role.STUDENT, Role.GROUP}
     opens = assignment_rules.opens_later(assignment.rules, chat.calendar.now()) if student else None

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from bot.client import Assignment, Grade, LmsClient, LmsError, Submission
 from bot.commands.assignments import assignment_rules
-from bot.commands.assignments.assignments import ASSIGNMENT, active_extensions, find_assignment
+from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment, with_dates_of
 from bot.commands.common import arguments
 from bot.commands.common.people import STUDENT, find_student, require_instructor, student_names
 from bot.commands.common.replies import (
@@ -253,14 +253,13 @@ async def _different_grades(chat: Chat, submission: Submission, grade: Grade | N
 
 async def _lateness(chat: Chat, submission: Submission, assignment: Assignment) -> list[str]:
     """The late penalty and its explanation."""
-    if submission.held or not submission.late_percent or assignment.rules.late is None:
+    policy = assignment.rules.late
+    if submission.held or not submission.late_percent or policy is None:
         return []
-    due = assignment.due
     if chat.role is Role.INSTRUCTOR:
-        extensions = await active_extensions(chat, assignment)
-        due = extensions[submission.student].due if submission.student in extensions else due
+        assignment = await with_dates_of(chat, assignment, submission.student)
     how_late = assignment_rules.explain_penalty(
-        assignment.rules.late, submission.submitted_at - due, submission.late_days
+        policy, submission.submitted_at - assignment.due, submission.late_days
     )
     return [
         _(

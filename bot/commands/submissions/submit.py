@@ -126,7 +126,7 @@ def _best_counts(assignment: Assignment) -> list[str]:
     return [_("The best attempt counts, so this one cannot lower your grade.")] if has_rival else []
 
 
-async def preview(chat: Chat, values: Values) -> Card:
+async def preview_submission(chat: Chat, values: Values) -> Card:
     """The basis is the late penalty, and who gets the work. If the penalty has increased or the team has
     changed on confirmation, a new card is shown."""
     words, files = values["text"], values["files"]
@@ -214,7 +214,7 @@ async def _open_choices(chat: Chat, values: Values) -> list[Choice]:
         required=False,
         files=True,
     ),
-    confirm=preview,
+    confirm=preview_submission,
     confirm_label=N_("Hand in"),
     collects=True,
 )

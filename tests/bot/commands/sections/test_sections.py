@@ -7,7 +7,7 @@ from datetime import timedelta
 
 import pytest
 
-from bot.client import RosterRow
+from bot.client import LatePolicy, RosterRow
 from bot.commands.common.sections import handle, sections_called
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
@@ -70,3 +70,13 @@ async def test_the_correction_of_an_announcement_names_its_section(chat: Chats) 
     await grace.run("announce", text="Room 12.", section="B")
     shown = (await grace.card("edit", item="N1", text="12 -> 13")).text.plain
     assert shown.endswith("The students of B are notified.")
+
+
+async def test_lateness_counts_from_the_due_date_of_the_section(chat: Chats, clock: Clock) -> None:
+    grace, linus, due = await chat("grace"), await chat("linus"), clock() + timedelta(days=1)
+    await grace.run("newassignment", title="Lab", points=10, due=due, late=LatePolicy(10, timedelta(days=1)))
+    await grace.run("sections", section="B", add=["linus"])
+    await grace.run("extend", assignment="A1", student="b", due=due + timedelta(days=3))
+    clock.pass_by(timedelta(days=4, hours=5))
+    await linus.lms.submit("the-late-work", "A1", "Late.", ())
+    assert "5 hours late" in (await grace.run("submissions", submission="S1")).text.plain
