@@ -81,6 +81,9 @@ def _filters(course: Course, kind: int) -> list[Filter]:
         "without_work": ["A1", "A9"],
         "people": [["ann"], ["bob", "cid"]],
         "sections": [["Lab"]],
+        "not_arrived": [True],
+        "below_percent": [50],
+        "quiet_days": [1, 30],
     }
     assert known <= set(values), "a filter that nobody tries"
     one = [_filter(name, value) for name in values for value in values[name]]
@@ -92,7 +95,7 @@ def _filter(name: str, value: object) -> Filter:
     if isinstance(value, Timestamp):
         wanted.since.CopyFrom(value)
     elif isinstance(value, list):
-        wanted.people.extend(value)
+        getattr(wanted, name).extend(value)
     else:
         setattr(wanted, name, value)
     return wanted

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import AsyncIterator
+from collections import defaultdict
+from collections.abc import AsyncIterator, Iterator
 from contextlib import asynccontextmanager
 from datetime import UTC, datetime
 from itertools import count
@@ -25,20 +26,22 @@ from tests.transcripts.quoting_tutor import quoting_tutor
 from tests.world import PEOPLE
 
 NOW = datetime(2026, 11, 3, 12, 0, tzinfo=UTC)
-_NUMBERS = count(1)
+_NUMBERS: dict[Path, Iterator[int]] = defaultdict(lambda: count(1))
+"""Of messages, by the bot's database: the same in two classrooms, and continued after a restart."""
 
 
 class Conversations:
     """Everybody's chat with one bot; a chat has its person's name."""
 
-    def __init__(self, classroom: SoloClassroom, place: Place, engine: Engine) -> None:
+    def __init__(self, classroom: SoloClassroom, place: Place, engine: Engine, database: Path) -> None:
         self.classroom = classroom
         self.place = place
         self._engine = engine
+        self._numbers = _NUMBERS[database]
 
     async def say(self, speaker: str, line: str, to: str = "") -> None:
         """A line, or a reply to the newest message with `to` in it."""
-        number, replied = str(next(_NUMBERS)), self._message(speaker, to)
+        number, replied = str(next(self._numbers)), self._message(speaker, to)
         await self._engine.handle(Incoming("place", speaker, number, text=line, reply_to=replied))
 
     async def sign_in(self, *speakers: str) -> None:
@@ -52,7 +55,7 @@ class Conversations:
             button for reply in reversed(self.told(speaker)) for row in reply.buttons for button in row
         )
         data = next(button.data for button in buttons if label in button.label)
-        await self._engine.handle(Incoming("place", speaker, str(next(_NUMBERS)), press=data))
+        await self._engine.handle(Incoming("place", speaker, str(next(self._numbers)), press=data))
 
     async def hears(self, speaker: str, words: str) -> None:
         deadline = time.monotonic() + 120
@@ -97,7 +100,7 @@ async def bot_of(classroom: SoloClassroom, database: Path) -> AsyncIterator[Conv
     registry = build_registry(classroom.client, calendar, shown_answers)
     engine = Engine(place, registry, store, NOW.timestamp, notifier.session_changed)
     try:
-        yield Conversations(classroom, place, engine)
+        yield Conversations(classroom, place, engine, database)
     finally:
         await notifier.stop()
         store.close()

@@ -98,10 +98,12 @@ def _differences(reply: Reply, shown: Sequence[BotMessage]) -> Iterator[str]:
     if meant != read:
         yield f"Telegram shows other words: {read[:300]!r} for {meant[:300]!r}"
     for style, kind in _KINDS.items():
-        styled = _dense("".join(span.text for span in reply.text.spans if span.style is style))
+        styled = _dense(
+            "".join(without_control_characters(span.text) for span in reply.text.spans if span.style is style)
+        )
         entities = [entity for message in shown for entity in message.entities if entity.kind == kind]
         if _dense("".join(entity.text for entity in entities)) != styled:
-            yield f"other words are {kind} than were meant: {entities}"
+            yield f"other words are {kind} than were meant: {entities} for {styled!r}"
     data = [
         button.data if button.opens is None else f"https://t.me/homeroom_bot?start={start_code(button.data)}"
         for row in reply.buttons
