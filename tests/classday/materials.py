@@ -71,7 +71,7 @@ class Solution:
         self._id = id_in(reply, "M")
         model.notify(model.students, ("material", "Solutions"))
         answer = await ask_tutor(self._course.students[0], self.QUESTION)
-        self._question_id = id_in(answer, "Q")
+        self._question_id = _question_id(answer)
         self._course.expect(answer, SOLUTION)
 
     async def _withdraw(self) -> None:
@@ -124,7 +124,7 @@ class Syllabus:
         """Each question is asked by another student."""
         for student, (topic, question) in zip(self._course.students, _QUESTIONS.items(), strict=False):
             answer = await ask_tutor(student, question)
-            self._question_ids.append(id_in(answer, "Q"))
+            self._question_ids.append(_question_id(answer))
             self._course.expect(answer, valid[topic])
             if invalid[topic] in answer.text.plain:
                 self._course.wrong.append(f"the tutor quotes another syllabus: {answer.text.plain}")
@@ -136,3 +136,9 @@ async def ask_tutor(student: Person, question: str) -> Reply:
     if "From the tutor" not in reply.text.plain:
         raise Unexpected(f"{student.username} got no answer to {question!r}: {reply.text.plain}")
     return reply
+
+
+def _question_id(answer: Reply) -> str:
+    """The tutor's answer names it only in the data of its buttons."""
+    words = (word for row in answer.buttons for button in row for word in button.data.split(":"))
+    return next(word for word in words if word.startswith("Q"))
