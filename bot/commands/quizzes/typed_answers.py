@@ -51,6 +51,8 @@ def _no_number(words: str) -> BadValue:
 
 def _number_and_rest(words: str) -> tuple[str, str]:
     """The number in the notation of the nodes. Raises BadValue."""
+    if len(words) > QUIZ_TEXT_CHARACTERS_MAX:
+        raise _no_number(words)
     typed = _FRACTION_SIGN.sub(
         lambda sign: f"{sign[1]} {unicodedata.normalize('NFKC', sign[2])}".lstrip(), " ".join(words.split())
     )

@@ -17,6 +17,7 @@ from bot.core.i18n import _
 _CHOICE = re.compile(r"(?P<star>\*?) ?(?P<letter>[a-zA-Z])[.)](?:\s+|$)(?P<text>.*)")
 _NUMBERED = re.compile(r"(\d{1,4})[.)]\s+(.*)")
 _ANSWER = re.compile(r"(?:(?:correct )?answer|ans|antwort|lösung) ?:\s*(.*)", re.IGNORECASE)
+_EXPLANATION = re.compile(r"(?:explanation|feedback|rationale|erklärung):\s*(.*)", re.IGNORECASE)
 _SETTING = re.compile(r"(type|title|points):\s*(.*)", re.IGNORECASE)
 _LIST = re.compile(r"^answers:[ \t]*$", re.IGNORECASE | re.MULTILINE)
 _KINDS = {"e": "essay", "mt": "matching", "fmb": "cloze", "ord": "ordering", "jum": "jumbled sentence"}
@@ -33,6 +34,7 @@ class _Draft:
     answers: list[str] = field(default_factory=list)
     """What follows `ANSWER:`, or its number in the list at the end."""
     explanation: str = ""
+    is_explaining: bool = False
     is_closed: bool = False
 
     def key(self) -> QuizQuestion:
@@ -67,6 +69,8 @@ def is_lettered(text: str) -> bool:
 def read_lettered(text: str) -> Iterator[Found]:
     questions, *listed = _LIST.split(text, maxsplit=1)
     drafts = _drafts(questions)
+    if len(drafts) > 1 and drafts[1].number == "1" and not (drafts[0].choices or drafts[0].answers):
+        del drafts[0]  # The title of the document.
     by_number = {draft.number: draft for draft in drafts}
     for line in "".join(listed).splitlines():
         if (answer := _NUMBERED.match(line.strip())) and answer[1] in by_number:
@@ -108,6 +112,10 @@ def _continues(draft: _Draft, typed: str, *, gap: bool, has_settings: bool) -> b
     if answer := _ANSWER.match(line):
         draft.answers.append(answer[1])
         draft.is_closed = True
+    elif explanation := _EXPLANATION.match(line):
+        draft.explanation, draft.is_explaining = explanation[1], True
+    elif draft.is_explaining and not (gap or choice or numbered or has_settings):
+        draft.explanation += f" {line}"
     elif line.startswith(("~ ", "@ ")):
         if line[0] == "~" or (not draft.explanation and len(draft.choices) - 1 in {-1, *draft.starred}):
             draft.explanation = line[2:]

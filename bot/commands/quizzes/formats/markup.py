@@ -47,8 +47,8 @@ def html_text(html: str) -> str:
 
 def _inner(element: Element) -> str:
     parts = [_collapsed(element.text)]
-    for child in element:
-        parts += [_outer(child), _collapsed(child.tail)]
+    for place, child in enumerate(element, start=1):
+        parts += [_outer(child, place), _collapsed(child.tail)]
     return "".join(parts)
 
 
@@ -56,7 +56,7 @@ def _collapsed(text: str | None) -> str:
     return re.sub(r"[ \t\r\n]+", " ", text or "")
 
 
-def _outer(element: Element) -> str:  # noqa: PLR0911
+def _outer(element: Element, place: int) -> str:  # noqa: PLR0911
     tag = str(element.tag)
     if tag in {"script", "style"}:
         return ""
@@ -76,9 +76,8 @@ def _outer(element: Element) -> str:  # noqa: PLR0911
     if tag in {"td", "th"}:
         return text.strip(f"{_BREAK} ") + (" | " if element.getnext() is not None else "")
     if tag == "li":
-        is_numbered = next(element.iterancestors("ol", "ul"), element).tag == "ol"
-        place = element.xpath("count(preceding-sibling::li[position() < 100])")
-        text = (f"({place + 1:.0f}) " if is_numbered else "· ") + text.lstrip(f"{_BREAK} ")
+        is_numbered = element.getparent().tag == "ol"
+        text = (f"({place}) " if is_numbered else "· ") + text.lstrip(f"{_BREAK} ")
     return f"{_BREAK}{text}{_BREAK}" if tag in _BLOCKS or tag == "br" else text
 
 

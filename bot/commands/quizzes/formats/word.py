@@ -46,6 +46,9 @@ def _lines(document: Element, formats: dict[tuple[str, str], str]) -> Iterator[s
         star, rest = ("*", text[1:].lstrip()) if text.startswith("*") else ("", text)
         if not text.strip():
             yield ""
+        elif not form and style.startswith(("Heading", "Title")):
+            letter = 0
+            yield f"\n## {text}"
         elif form.endswith("Letter"):
             yield f"{star}{ascii_lowercase[letter % 26]}. {rest}"
             letter += 1

@@ -161,6 +161,13 @@ def test_each_format_is_read_and_names_what_is_left_out(name: str, content: byte
     assert parse_questions(source(read.questions)) == read.questions
 
 
+def test_a_title_and_an_explanation_are_part_of_no_question() -> None:
+    question = "Who leads?\nA. a client\nB. a server\nAnswer: B\nExplanation: Clients\nonly ask."
+    read = read_quiz_file("quiz.txt", f"Week 2\n\n1. {question}\n\n2. {question}".encode())
+    assert read.questions == (replace(ONE, explanation="Clients only ask."),) * 2
+    assert not read.remarks
+
+
 def test_a_word_document_has_the_letters_of_its_lists() -> None:
     def paragraph(level: int, text: str) -> str:
         listed = f"<numPr><ilvl w:val='{level}'/><numId w:val='1'/></numPr>"
@@ -206,6 +213,7 @@ def test_code_with_braces_is_not_taken_for_gift() -> None:
 def test_html_keeps_code_and_powers() -> None:
     html = "<p>Is x<sup>2</sup>\n&lt; <code>n</code>?</p><pre>if x:<br>    y()</pre><script>z</script>"
     assert html_text(html) == "Is x^2 < `n`?\n```\nif x:\n    y()\n```"
+    assert html_text("<ol> <li>a</li> <li><p>b</p></li></ol>") == "(1) a\n(2) b"
 
 
 def test_hostile_files_are_refused(tmp_path: Path) -> None:
@@ -217,6 +225,7 @@ def test_hostile_files_are_refused(tmp_path: Path) -> None:
         (b"<quiz>" + b"<a>" * 5000, "The XML has an error"),
         (zipped({"a.xml": " " * (XML_BYTES_MAX + 1)}), "too large"),
         (zipped({"../a.xml": QTI}), "outside of its folders"),
+        (b"How many? {#" + b"1" * 400_000 + b"}", "is not a number"),
         (b"%PDF-1.4", "Please send"),
     ):
         with pytest.raises(BadValue, match=why):
