@@ -82,6 +82,7 @@ def _filters(course: Course, kind: int) -> list[Filter]:
         "people": [["ann"], ["bob", "cid"]],
         "sections": [["Lab"]],
         "not_arrived": [True],
+        "own_share": [True],
         "below_percent": [50],
         "quiet_days": [1, 30],
     }

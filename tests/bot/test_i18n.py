@@ -263,6 +263,7 @@ def _unmarked(tree: ast.Module) -> Iterator[tuple[int, str]]:
             case ast.Call(
                 func=ast.Name(id="ValueError" | "RuntimeError" | "TypeError")
                 | ast.Attribute(value=ast.Name(id="re"), attr="compile")
+                | ast.Attribute(attr="xpath")
             ):
                 passed_over.update(part for arg in node.args for part in ast.walk(arg))
     for node in ast.walk(tree):

@@ -127,7 +127,7 @@ async def test_an_administrator_learns_too_that_the_outcome_of_a_transfer_is_unk
     node.script = (unconfirmed, impossible)
     client = LmsClient({"n1": node.address})
     with pytest.raises(LmsError) as failure:
-        await client.transfer_leadership("token", target)
+        await client.as_user("token").transfer_leadership(target)
     assert failure.value.reason == "OUTCOME_UNKNOWN"
     assert node.calls == (2 if target else 1)
     await client.close()

@@ -143,7 +143,7 @@ def test_a_damaged_state_is_described_as_far_as_it_can_be_read(state: Path) -> N
         assert report.rows.keys() == healthy.rows.keys()
         told += bool(report.problems)
     assert told > pages // 2
-    assert unreadable < 8, "the pages that list the tables"
+    assert unreadable < pages // 10, "the pages that list the tables"
 
 
 def test_inspection_counts_what_is_only_in_the_write_ahead_log_and_changes_no_file(

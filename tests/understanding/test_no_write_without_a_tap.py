@@ -117,13 +117,6 @@ async def test_the_intents_that_need_no_tap_only_read(course: Course) -> None:
     unconfirmed = {each.command for one in intents().values() if not one.saves for each in one.templates}
     asking = {name for name in unconfirmed if not course.registry.commands[name].aside}
     assert asking == {
-        "ask",
-        "cancel",
-        "download",
-        "draftquiz",
-        "login",
-        "outstanding",
-        "quiz",
-        "stats",
-        "weights",
+        *("ask", "cancel", "download", "draftquiz", "login", "outstanding", "quiz", "stats", "weights"),
+        *("latedays", "letters", "scheduled", "sync"),
     }

@@ -78,14 +78,19 @@ class Course:
         return asyncio.run(_corrected(texts, tutor))
 
 
+def course_files(folder: Path, only: str = "") -> dict[str, Path]:
+    """By their path in the folder. Raises CourseUnreadable if there are none."""
+    found = [folder / only] if only else sorted(each for each in folder.rglob("*.*") if format_of(each.name))
+    if not found:
+        raise CourseUnreadable(f"there are no files in {folder} that a course can have: {', '.join(Format)}")
+    return {path.relative_to(folder).as_posix(): path for path in found}
+
+
 @contextmanager
 def open_course(folder: Path, pipeline: Pipeline | None = None, only: str = "") -> Iterator[Course]:
     """Loads all files in `folder` and below that have the name of a supported format, or `only` the one with
     that path. Raises CourseUnreadable."""
-    found = [folder / only] if only else sorted(each for each in folder.rglob("*.*") if format_of(each.name))
-    pages = {path.relative_to(folder).as_posix(): path for path in found}
-    if not pages:
-        raise CourseUnreadable(f"there are no files in {folder} that a course can have: {', '.join(Format)}")
+    pages = course_files(folder, only)
     extracted = asyncio.run(_extracted(pages))
     with tempfile.TemporaryDirectory() as temporary:
         database = open_database(Path(temporary) / "classroom.db", read_only=False)

@@ -11,7 +11,7 @@ from typing import Any
 
 from tutor.backends.cross_encoder import UNTUNED, CrossEncoder, is_cross_encoder
 from tutor.backends.embedder import Embedder, embedder
-from tutor.evaluation.course import Course, open_course
+from tutor.evaluation.course import Course, course_files, open_course
 from tutor.evaluation.dataset import Gold, GoldIndex, LabelledQuestion, questions_about, read_questions
 from tutor.evaluation.messages import measure_messages
 from tutor.evaluation.replies import Reply, measure_replies
@@ -152,6 +152,7 @@ def evaluate(
     """
     name = folder.resolve().name
     questions = questions_about(read_questions(file), name)
+    course_files(folder)  # a wrong folder is reported before the models load
     tutor = load_tutor(model, weights)
 
     def systems_for(course: Course) -> list[System]:
