@@ -9,6 +9,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import NoReturn
 
+from bot.sync_directory import add_arguments as add_sync_arguments
 from demo import own_course
 from demo.classroom import (
     Account,
@@ -44,12 +45,16 @@ def main() -> None:
     command.set_defaults(run=lambda arguments: open_chat(arguments.user))
     command = group.add_parser("telegram", help="run the Telegram bot; its token is in TELEGRAM_BOT_TOKEN")
     command.set_defaults(run=run_telegram)
-    command = group.add_parser("sync", add_help=False, help="make the course match a folder, or export it")
+    command = group.add_parser("sync", help="make the course match a folder, or export it")
+    add_sync_arguments(command)
+    cluster = command.add_mutually_exclusive_group()
+    cluster.add_argument("--config", help="the cluster.toml of a cluster on other machines")
+    cluster.add_argument("--nodes", metavar="HOST:PORT,…", help="the addresses of its nodes, instead")
     command.set_defaults(run=run_sync)
     commands.add_commands(group)
     add_watch_command(group)
     arguments, more = parser.parse_known_args()
-    if more and arguments.command not in {"telegram", "sync"}:
+    if more and arguments.command != "telegram":
         parser.error(f"unrecognized arguments: {' '.join(more)}")
     arguments.more = more
     try:
@@ -161,7 +166,7 @@ def run_sync(arguments: argparse.Namespace) -> NoReturn:
     default = ["--config", str(config)] if config.exists() else []
     # cluster.sh has left the directory from which the user's paths count.
     os.chdir(os.environ.get("HOMEROOM_CALLED_FROM", "."))
-    os.execv(sys.executable, [sys.executable, "-P", "-m", "bot", "sync", *default, *arguments.more])  # noqa: S606
+    os.execv(sys.executable, [sys.executable, "-P", "-m", "bot", "sync", *default, *sys.argv[2:]])  # noqa: S606
 
 
 def _run_bot(folder: Path, adapter: str, environment: dict[str, str], *more: str) -> NoReturn:

@@ -44,8 +44,14 @@ TOO_MANY_QUESTIONS = "TOO_MANY_QUESTIONS"
 
 _DETAILS_KEY = "grpc-status-details-bin"
 _TRANSPORT_FAILURES = frozenset(
-    {grpc.StatusCode.UNAVAILABLE, grpc.StatusCode.DEADLINE_EXCEEDED, grpc.StatusCode.CANCELLED}
+    {
+        grpc.StatusCode.UNAVAILABLE,
+        grpc.StatusCode.DEADLINE_EXCEEDED,
+        grpc.StatusCode.CANCELLED,
+        grpc.StatusCode.INTERNAL,
+    }
 )
+"""Without a node's details. gRPC itself says INTERNAL if the node dies while a stream is sent to it."""
 Attempt = Callable[["LmsServiceAsyncStub", float], Awaitable[T]]
 """One attempt: takes a node's stub and a timeout in seconds."""
 RETRY_SECONDS = 10.0

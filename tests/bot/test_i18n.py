@@ -231,11 +231,20 @@ def test_a_lazy_text_shows_itself_in_english_to_programmers() -> None:
 
 NOT_SHOWN = {
     *("field limit", "end of data", "nobody is signed in", "words alone", "The course says otherwise:"),
-    "today evening ",
+    *("today evening ", "jumbled sentence", "img svg math video audio object embed iframe"),
+    "p div li tr ul ol table blockquote h1 h2 h3 h4 h5 h6",
+    "(correct|right|richtig|korrekt|lösung|solution|key$|answer key|answers?$|antwort$)",
 }
 """Compared with what libraries, servers and people say."""
 OF_CANVAS = {"SIS User ID", "SIS Login ID", "Points Possible", "Current Score", "Current Grade"}
-IN_FILES = {"(read only)"}
+IN_FILES = {
+    "(read only)",
+    "ID number",
+    "Email address",
+    "Full name",
+    "course.toml, late_days",
+    "course.toml, letters",
+}
 """The same in every language."""
 
 

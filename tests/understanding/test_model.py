@@ -9,6 +9,7 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
+from bot.core.messages import Role
 from bot.generate import full_registry
 from bot.understanding.intents import QUESTION, intents
 from bot.understanding.model import load_model
@@ -42,7 +43,7 @@ def test_every_intent_fits_its_command() -> None:
                 )
         if intent.templates:
             assert all(
-                any(role in commands[each.command].roles for each in intent.templates)
+                any({role, Role.ANYONE} & commands[each.command].roles for each in intent.templates)
                 for role in intent.roles
             )
         if intent.name != QUESTION:

@@ -9,7 +9,7 @@ import pytest
 from google.rpc.error_details_pb2 import ErrorInfo
 from google.rpc.status_pb2 import Status
 
-from bot.client.connection import lms_error
+from bot.client.connection import is_transient, lms_error
 from bot.core.errors import LmsError
 from bot.core.i18n import using_language
 from lms_cluster.api.errors import status_of
@@ -78,3 +78,10 @@ def test_an_unknown_error_or_one_without_values_is_shown_in_english(reason: str)
     status.details.add().Pack(ErrorInfo(reason=reason))
     with using_language("de"):
         assert str(received(status).message) == "There is already a user ada."
+
+
+@pytest.mark.parametrize("code", ["UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED", "INTERNAL"])
+def test_a_failure_that_no_node_has_reported_is_tried_again(code: str) -> None:
+    error = lms_error(grpc.aio.AioRpcError(grpc.StatusCode[code], grpc.aio.Metadata(), grpc.aio.Metadata()))
+    assert error.reason == "OUTCOME_UNKNOWN"
+    assert is_transient(error)

@@ -85,7 +85,7 @@ async def test_a_short_question_with_two_typos_is_not_taken_for_another_language
 ) -> None:
     course.material("Time", f"{CLOCKS} They say what came first.")
     tutor.likely = lambda text: 20.0 * (("what" in text) + ("Lamport" in text)) - 50.0
-    assert (await correct("wat is a lampotr clock")).text == "what is a Lamport clock"
+    assert (await correct("waht is a lampotr clock")).text == "what is a Lamport clock"
 
 
 async def test_a_name_is_written_as_the_course_does_and_another_name_is_left(
