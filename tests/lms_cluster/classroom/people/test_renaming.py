@@ -35,6 +35,7 @@ from protos.lms_pb2 import (
 )
 from storage.state.models import REPLICATED
 from storage.state.models.course import Audit
+from storage.state.models.invitations import JoinRequest
 from storage.state.models.log import Applied, Event, StoredOutcome
 from storage.state.models.people import FormerUsername, User
 from tests.lms_cluster.course import HASH, INSTRUCTOR, Course, at, token
@@ -97,7 +98,8 @@ def test_no_column_with_usernames_is_missed() -> None:
     names = {column.column_name for column in renamed if isinstance(column, ForeignKeyField)}
     columns = {column for model in REPLICATED for column in model._meta.sorted_fields}
     alike = {column for column in columns if column.column_name in names}
-    assert alike - renamed == {User.username}
+    # A request to join has a wish for a name, not that of an account.
+    assert alike - renamed == {User.username, JoinRequest.username}
 
 
 def test_sessions_retries_and_notifications_go_on(busy: Course) -> None:

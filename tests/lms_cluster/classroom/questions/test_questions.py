@@ -337,7 +337,7 @@ def test_an_administrator_learns_who_asked_and_the_record_says_why_and_not_who(c
 
 
 def test_who_has_asked_the_tutor_too_much_still_reaches_an_instructor(course: Course) -> None:
-    queries = [course.question("ann", TUTOR) for _ in range(20)]
+    queries = [course.question("ann", TUTOR) for _ in range(60)]
     again = NewQuery(text="And?", recipient=RECIPIENT_TUTOR)
     assert course.refused("ann", ask=again).reason == "TOO_MANY_QUESTIONS"
     course.accepted("ann", follow_up=NewFollowUp(query_id=queries[0]))
