@@ -100,8 +100,8 @@ async def run_adapter(
     active: set[str] = set()
 
     async def handle(incoming: Incoming) -> None:
-        if active_only and incoming.chat not in active:
-            await approvals.check(incoming.chat)
+        await approvals.check(incoming.chat)
+        if active_only:
             active.add(incoming.chat)
         notifier.ensure_stream(incoming.chat)
         await engine.handle(incoming)

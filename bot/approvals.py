@@ -54,7 +54,7 @@ class Approvals:
                     tasks.create_task(self._conclude(chat, token, status))
 
     async def check(self, chat: str) -> None:
-        """At once, for one chat."""
+        """At once, so that a message of somebody who was just approved is that of a student."""
         for decided in await self._decided({chat}):
             await self._conclude(*decided)
 
