@@ -66,6 +66,8 @@ class Approvals:
                 for chat, token, is_signed_in in self._store.join_tokens()
                 if chat not in self._concluding and (only is None or chat in only)
             ]
+            if not waiting:
+                return []
             statuses = await self._client.join_statuses([token for _chat, token, _signed_in in waiting])
         except (LmsError, StoreFailed) as error:
             log.warning("cannot check the requests to join: %s", error)
