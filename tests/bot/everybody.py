@@ -27,7 +27,7 @@ from tests.world import PEOPLE
 
 NOW = datetime(2026, 11, 3, 12, 0, tzinfo=UTC)
 _NUMBERS: dict[Path, Iterator[int]] = defaultdict(lambda: count(1))
-"""Of messages, by the bot's database: the same in two classrooms, and continued after a restart."""
+"""Of messages, by the folder of the bot: the same in two classrooms, and continued by another bot."""
 
 
 class Conversations:
@@ -37,7 +37,7 @@ class Conversations:
         self.classroom = classroom
         self.place = place
         self._engine = engine
-        self._numbers = _NUMBERS[database]
+        self._numbers = _NUMBERS[database.parent]
 
     async def say(self, speaker: str, line: str, to: str = "") -> None:
         """A line, or a reply to the newest message with `to` in it."""

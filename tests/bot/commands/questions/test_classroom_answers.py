@@ -18,6 +18,7 @@ from bot.core.messages import Reply
 from lms_cluster.classroom.assignments.due_dates import DueDates
 from lms_cluster.classroom.questions.logistics_answers import AssignmentFacts
 from lms_cluster.classroom.questions.logistics_questions import Fact
+from lms_cluster.classroom.syllabus import late_days
 from lms_cluster.tutor_client import dispatcher
 from lms_cluster.tutor_client.dispatcher import QUESTIONS_AT_ONCE
 from protos import lms_pb2
@@ -127,12 +128,17 @@ def every_fact() -> Iterator[Text]:
         )
         rubric = [RubricLine(criterion="Beweis", points=most)] if most else []
         dates = DueDates((3 + student) * day, cutoff_ms, extended=bool(student))
-        facts = AssignmentFacts(assignment, rubric, now_ms, dates, attempts_used=student or None)
+        days = late_days.LateDays(0, [])
+        days.budget.days, assignment.late_days_max = most, None if cutoff_ms else 0
+        facts = AssignmentFacts(
+            assignment, rubric, now_ms, dates, student or None, days, "ada" if student else None
+        )
         for fact in Fact:
             yield from facts.sentences([fact])
 
 
-def test_every_fact_about_an_assignment_is_translated() -> None:
+def test_every_fact_about_an_assignment_is_translated(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(late_days, "course_rules", lambda past_term: lms_pb2.CourseRules())
     sentences = {text.english: text for text in every_fact()}
     assert len(sentences) > 25
     for english, text in sentences.items():
