@@ -219,7 +219,7 @@ def checked_announcement(data: lms.NewAnnouncement, context: ApplyContext) -> lm
     """With the sections as they are stored. Raises LmsError INVALID_FIELD, NOT_OWN_SECTIONS."""
     fields = Fields()
     fields.text("text", data.text, TEXT_CHARACTERS_MAX)
-    sections = SectionNames().existing(fields, "sections", data.sections)
+    sections = SectionNames().existing(fields, "sections", data.sections) if data.sections else []
     fields.done()
     _require_own(sections, context.author)
     return lms.NewAnnouncement(text=data.text, sections=sections)
