@@ -175,6 +175,11 @@ class Conversation(Protocol[Client_co]):
         ...
 
     @property
+    def began_plainly(self) -> bool:
+        """Whether the user has not typed the running command: a plain message began it, or `instead`."""
+        ...
+
+    @property
     def incoming(self) -> Incoming: ...
 
     @property
@@ -239,6 +244,11 @@ class Conversation(Protocol[Client_co]):
     def begin(self, label: AnyText, command: str, text: str) -> Button:
         """A button that begins a command that `collects`, with more text than a button can carry. It works
         for the chat's latest commands only."""
+        ...
+
+    def instead(self, label: AnyText, command: str, words: Mapping[str, str]) -> Button:
+        """A button for a card or a question. It replaces the dialog by another command with these arguments,
+        which saves nothing without a card."""
         ...
 
     def sign_in_link(self, code: str) -> str:
@@ -353,6 +363,8 @@ class Arg:
     choose from: that ends the dialog."""
     count_choices: Count | None = None
     """Counts the choices, so that a long list is not read for buttons. Must not exceed their number."""
+    other_ways: Callable[[Conversation[Any], Values], Sequence[Button]] | None = None
+    """Buttons below the question, for a user who has no such value."""
     parts: Parts | None = None
     """The question for the next part of the value; None if it is complete, or not asked for in parts."""
     after_files: bool = False

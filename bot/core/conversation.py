@@ -8,7 +8,7 @@ import logging
 import secrets
 import time
 import unicodedata
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import replace
 from itertools import count
 from typing import Any, TypeVar
@@ -121,6 +121,10 @@ class ChatConversation:
         if self.dry_run:
             return secrets.token_hex(16)
         return self.running.request_id if self.running is not None else ""
+
+    @property
+    def began_plainly(self) -> bool:
+        return self.running is not None and bool(self.running.intent)
 
     @property
     def session(self) -> Session:
@@ -236,6 +240,13 @@ class ChatConversation:
         if self.running is None:
             raise ValueError("no command is running")
         return self.repeat_button(label, steps.draft_after(self.running, command, text))
+
+    def instead(self, label: AnyText, command: str, words: Mapping[str, str]) -> Button:
+        if self.running is None:
+            raise ValueError("no command is running")
+        other = steps.instead_of(self.running, command, words)
+        self.repeat_button(label, other)
+        return Button(str(label), f"{steps.INSTEAD}:{steps.tag(self.running)}:{other.request_id}")
 
     def repeat_button(self, label: AnyText, dialog: Dialog) -> Button:
         """A button that runs the dialog's command with the same request id."""

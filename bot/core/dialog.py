@@ -18,6 +18,8 @@ from bot.core.messages import FileRef, Incoming, file_too_large
 
 LIFETIME_SECONDS = 600.0
 INVALID_ANSWERS_MAX = 3
+INSTEAD = "instead"
+"""The kind of a button that replaces a dialog, and the intent of the new one."""
 
 _MARKERS = "*_|~`"
 _UNFORMATTED = " unformatted"
@@ -60,6 +62,20 @@ def draft_after(dialog: Dialog, command: str, text: str) -> Dialog:
         {"text": text},
         texts=(TextPart("", len(text)),),
         origin=request_id,
+    )
+
+
+def instead_of(dialog: Dialog, command: str, words: Mapping[str, str]) -> Dialog:
+    """Another command of the same user. It has an intent, so that it needs a card."""
+    request_id = _digest(f"{dialog.request_id} instead {command} {sorted(words)}")
+    return Dialog(
+        command,
+        request_id,
+        dialog.username,
+        dialog.expires_at,
+        dict(words),
+        message=dialog.message,
+        intent=INSTEAD,
     )
 
 

@@ -33,7 +33,7 @@ _TRANSLATED_COMMANDS = {
 """Users type these commands in their language, as in `/hilfe`."""
 ID_CHARACTERS_MAX = 16
 
-_DIALOG_BUTTONS = frozenset({"pick", "done", "remove", "confirm", "cancel"})
+_DIALOG_BUTTONS = frozenset({"pick", "done", "remove", "confirm", "cancel", steps.INSTEAD})
 
 _EDITED = N_(
     "You edited a message after I saved it. The saved text is still the old one: to change it, send the new "
@@ -198,6 +198,9 @@ class Dispatcher:
             await self._runner.cancel(dialog)
         elif dialog is state.waiting:
             await self._runner.refuse_press(SESSION_ENDED if self._now < dialog.expires_at else EXPIRED)
+        elif kind == steps.INSTEAD:
+            self._conversation.state = replace(state, dialog=None)
+            await self._starter.repeat(rest)
         else:
             await self._answers.press(dialog, kind, rest)
 

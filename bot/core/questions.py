@@ -60,6 +60,15 @@ class Questions:
         return None
 
     async def buttons(self, command: Command, dialog: Dialog, arg: Arg) -> tuple[tuple[Button, ...], ...]:
+        answers = await self._answer_buttons(command, dialog, arg)
+        if arg.other_ways is None:
+            return answers
+        others = arg.other_ways(self._conversation, steps.values(command, dialog, self._secrets))
+        return (*answers, *((button,) for button in others))
+
+    async def _answer_buttons(
+        self, command: Command, dialog: Dialog, arg: Arg
+    ) -> tuple[tuple[Button, ...], ...]:
         if arg.files:
             if command.collects:
                 return ()
