@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.client import LmsClient
+from bot.commands.chat.distress import reply_to_distress
 from bot.commands.chat.exposed_secrets import revoke_secret
 from bot.commands.chat.help import ESSENTIALS
 from bot.commands.chat.session import FIRST_STEPS
@@ -25,6 +26,7 @@ def build_registry(
         items={"A": "assignments", "M": "materials", "Q": "questions", "S": "submissions"},
         understanding=LazyReader(),
         revoke_secret=revoke_secret,
+        reply_to_distress=reply_to_distress,
         services=Services(client, calendar, shown_answers, course_title or "Homeroom"),
     )
     commands = [command for router in routers() for command in router.commands(calendar)]

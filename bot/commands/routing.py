@@ -72,6 +72,7 @@ class Options(TypedDict, total=False):
     confirm_label: LazyText
     for_sender: bool
     collects: bool
+    takes_any_text: bool
     aside: bool
     begun_by_question: bool
     lists: tuple[str, ...]

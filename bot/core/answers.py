@@ -20,6 +20,16 @@ UNREADABLE = N_("I can only read text, photos and files.")
 OLD_BUTTON = N_("This button no longer works. Use a newer message, or enter the command again.")
 
 
+def with_sent_files(conversation: ChatConversation, command: Command, dialog: Dialog) -> tuple[Dialog, str]:
+    """Adds the files of the message, if the command takes any. Returns also why some were left out."""
+    arg, incoming = steps.files_arg(command), conversation.incoming
+    if arg is None:
+        return dialog, ""
+    bytes_max = min(arg.file_bytes_max, conversation.adapter.capabilities.download_bytes_max)
+    sent = [replace(parser.safe_file(file), message=incoming.message) for file in incoming.files]
+    return steps.add_files(dialog, arg, sent, bytes_max)
+
+
 class AnswerHandler:
     """Handles answers to the open dialog."""
 
@@ -128,14 +138,8 @@ class AnswerHandler:
         A command without files continues if it has a required text, and `has_words`: the files are ignored
         then.
         """
-        arg = steps.files_arg(command)
-        if arg is not None:
-            bytes_max = min(arg.file_bytes_max, self._conversation.adapter.capabilities.download_bytes_max)
-            sent = [
-                replace(parser.safe_file(file), message=self._incoming.message)
-                for file in self._incoming.files
-            ]
-            return steps.add_files(dialog, arg, sent, bytes_max)
+        if steps.files_arg(command) is not None:
+            return with_sent_files(self._conversation, command, dialog)
         if not self._incoming.files:
             return dialog, ""
         error = _("/{command} takes no files, so I ignored yours.", command=command.name)

@@ -123,6 +123,11 @@ class Dialog:
     intent: str = ""
     """That of the plain message which began it. Such a command saves nothing without a card."""
 
+    @property
+    def is_offer(self) -> bool:
+        """Among the repeatable ones: whether it is another meaning of a message, which has never run."""
+        return bool(self.intent) and not self.first_sent
+
 
 @dataclass(frozen=True, slots=True)
 class Settings:
@@ -183,7 +188,7 @@ class ChatState:
     """What was collected and not confirmed yet (bot.core.drafts), the newest last."""
     repeatable: tuple[Dialog, ...] = ()
     """Commands that a button can run again, the newest last: after an unknown outcome, without a quorum, or
-    with another `basis`."""
+    with another `basis`. Also the other meanings of plain messages."""
     wrong_passwords: int = 0
     locked_until: float = 0.0
     """Nobody can sign in before this time, in seconds since the epoch."""

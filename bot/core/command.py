@@ -175,6 +175,11 @@ class Conversation(Protocol[Client_co]):
         ...
 
     @property
+    def expected(self) -> str:
+        """The latest Reply.next_message."""
+        ...
+
+    @property
     def began_plainly(self) -> bool:
         """Whether the user has not typed the running command: a plain message began it, or `instead`."""
         ...
@@ -318,6 +323,8 @@ Count = Callable[[Conversation[Any], Values], Awaitable[int]]
 Parts = Callable[[Conversation[Any], Values], Awaitable[Part | None]]
 RevokeSecret = Callable[[Conversation[Any], str], Awaitable[Reply]]
 """Gets the message. Returns the reply for the group."""
+ReplyToDistress = Callable[[Conversation[Any], bool], Awaitable[Reply]]
+"""Gets whether the message is held."""
 Check = Callable[[Conversation[Any], Any], Awaitable[object]]
 Confirm = Callable[[Conversation[Any], Values], Awaitable[Reply | Card | NoCard | None]]
 Run = Callable[[Conversation[Any], Values], Awaitable[Reply | StreamedReply]]
@@ -403,6 +410,9 @@ class Command:
     collects: bool = False
     """Files and texts are collected in the card until the user confirms it. The questions, the card and the
     result are one message, which is edited. What is not confirmed stays as a draft."""
+    takes_any_text: bool = False
+    """Its text is an answer in a quiz, or goes to a person by name. Like collected work, it is not held if it
+    shows distress."""
     aside: bool = False
     """Never asks for input, like a command that shows something: an open dialog continues after it."""
     begun_by_question: bool = False
@@ -450,6 +460,7 @@ class Registry:
     """None: only commands are understood."""
     revoke_secret: RevokeSecret | None = None
     """Called when a message with a password or a sign-in code stays readable in a group."""
+    reply_to_distress: ReplyToDistress | None = None
     essentials: Mapping[frozenset[Role], Sequence[str]] = field(default_factory=dict)
     """The most important commands of each role."""
     services: Services | None = None

@@ -8,7 +8,7 @@ import logging
 import secrets
 import time
 import unicodedata
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import replace
 from itertools import count
 from typing import Any, TypeVar
@@ -20,6 +20,7 @@ from bot.core.dates import Calendar
 from bot.core.errors import NotSignedIn
 from bot.core.i18n import AnyText, _
 from bot.core.known_passwords import KnownPasswords
+from bot.core.last_message import LastMessage
 from bot.core.messages import (
     NOTIFICATION_MARK,
     Adapter,
@@ -71,6 +72,14 @@ class ChatConversation:
         """In a group: the session in the private chat with the person who wrote this."""
         self.running: Dialog | None = None
         """The dialog of the current command."""
+        self.expected = ""
+        """The latest Reply.next_message."""
+        self.last: LastMessage | None = None
+        """What is remembered of the chat's previous message."""
+        self.remembered: LastMessage | None = None
+        """What to remember of this one."""
+        self.is_released = False
+        """The message was held, and the user wants it handled as usual."""
         self.dry_run = False
         self.on_reply: dict[str, str] = {}
         """Reply.on_reply by the id of the message that was sent, and Reply.next_message as NEXT_MESSAGE."""
@@ -244,20 +253,25 @@ class ChatConversation:
     def instead(self, label: AnyText, command: str, words: Mapping[str, str]) -> Button:
         if self.running is None:
             raise ValueError("no command is running")
-        other = steps.instead_of(self.running, command, words)
-        self.repeat_button(label, other)
-        return Button(str(label), f"{steps.INSTEAD}:{steps.tag(self.running)}:{other.request_id}")
+        return self.instead_button(label, self.running, steps.instead_of(self.running, command, words))
+
+    def instead_button(self, label: AnyText, replaced: Dialog, dialog: Dialog) -> Button:
+        """As `repeat_button`. It also ends the dialog `replaced`, if that is still open."""
+        self._keep_repeatable(dialog)
+        return Button(str(label), f"{steps.INSTEAD}:{steps.tag(replaced)}:{dialog.request_id}")
 
     def repeat_button(self, label: AnyText, dialog: Dialog) -> Button:
         """A button that runs the dialog's command with the same request id."""
-        others = [other for other in self.state.repeatable if other.request_id != dialog.request_id]
-        self.state = replace(self.state, repeatable=(*others, dialog)[-REPEATABLE_MAX:])
+        self._keep_repeatable(dialog)
         return Button(str(label), f"repeat:{dialog.request_id}")
+
+    def _keep_repeatable(self, dialog: Dialog) -> None:
+        others = [other for other in self.state.repeatable if other.request_id != dialog.request_id]
+        self.state = replace(self.state, repeatable=_with_repeatable(others, dialog))
 
     def save_repeatable(self, dialog: Dialog) -> None:
         """Store the dialog now, so that it is found if this message is delivered again."""
-        repeatable = (*self._before.repeatable, dialog)[-REPEATABLE_MAX:]
-        self._save(replace(self._before, repeatable=repeatable))
+        self._save(replace(self._before, repeatable=_with_repeatable(self._before.repeatable, dialog)))
 
     async def send(self, reply: Reply | StreamedReply) -> None:
         """Raises nothing if the chat service fails: the command itself was successful."""
@@ -395,6 +409,13 @@ async def send_with_retry(*ways: Callable[[], Awaitable[T]]) -> T | None:
         await asyncio.sleep(pause)
         pause = min(2 * pause, BACKOFF_SECONDS_MAX)
     return None
+
+
+def _with_repeatable(kept: Sequence[Dialog], new: Dialog) -> tuple[Dialog, ...]:
+    """Offers have a limit of their own. They come with every plain message, and would soon push out a request
+    whose outcome is unknown."""
+    alike = [each for each in kept if each.is_offer == new.is_offer]
+    return (*(each for each in kept if each not in alike[: 1 - REPEATABLE_MAX]), new)
 
 
 def with_term(reply: Reply | StreamedReply, state: ChatState) -> Reply | StreamedReply:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import logging
 import time
-from collections.abc import Iterable, Sequence
+from collections.abc import AsyncIterator, Iterable, Sequence
 from dataclasses import replace
 
 from bot.core import dialog as steps
@@ -31,10 +31,10 @@ from bot.core.drafts import DRAFTS_MAX, OUT_OF_SIGHT, Drafts, item_of, removal_b
 from bot.core.drafts import LIFETIME_SECONDS as DRAFT_SECONDS
 from bot.core.errors import LmsError, NotSignedIn
 from bot.core.i18n import N_, AnyText, LazyText, _, duration, ngettext
-from bot.core.messages import Button, FileUnavailable, Reply, Role
+from bot.core.messages import Button, FileUnavailable, Reply, Role, StreamedReply
 from bot.core.phrases import shorten
 from bot.core.questions import Questions, keep_part
-from bot.core.richtext import lines, plain
+from bot.core.richtext import Text, lines, plain
 from bot.core.suspended_dialog import SuspendedDialog
 
 log = logging.getLogger(__name__)
@@ -71,12 +71,14 @@ class DialogRunner:
         self.suspended = SuspendedDialog(registry, conversation, secrets)
         self.reports_bad_values = True
         """Otherwise a BadValue that ends the command is raised."""
+        self.offers: Sequence[Button] = ()
+        """The other meanings of a plain message. They are shown below whatever its command replies."""
 
     async def send(self, text: AnyText, *buttons: Button, refused: bool = False) -> None:
         rows = tuple((button,) for button in buttons)
         reply = Reply(plain(text), rows, refused=refused)
         if self._conversation.running is None:
-            await self._conversation.send(reply)
+            await self._conversation.send(self._with_offers(reply) if refused else reply)
         else:
             await self._show(self._conversation.running, reply)
 
@@ -325,6 +327,7 @@ class DialogRunner:
 
     async def _show(self, dialog: Dialog, reply: Reply) -> Dialog:
         """A draft has one message. Returns the dialog with the id of its card."""
+        reply = self._with_offers(reply)
         if dialog.origin:
             if oldest := self._drafts.replaced_by(dialog):
                 await self._report_deleted_draft(oldest)
@@ -334,6 +337,18 @@ class DialogRunner:
             dialog = replace(dialog, card=messages[-1] if messages and reply.buttons else "")
         since, self._waiting_since = self._waiting_since, time.monotonic()
         return replace(dialog, waited=dialog.waited + int(self._waiting_since - since))
+
+    def _with_offers(self, reply: Reply) -> Reply:
+        return replace(reply, buttons=(*reply.buttons, *((button,) for button in self.offers)))
+
+    def _stream_with_offers(self, reply: StreamedReply) -> StreamedReply:
+        async def pieces() -> AsyncIterator[Text]:
+            async for piece in reply.pieces:
+                yield piece
+            offering.final = self._with_offers(reply.final)
+
+        offering = StreamedReply(pieces())
+        return offering
 
     async def _report_deleted_draft(self, draft: Dialog) -> None:
         item = item_of(self._registry.commands[draft.command], draft)
@@ -371,7 +386,7 @@ class DialogRunner:
         if isinstance(reply, Reply):
             await self._show(dialog, reply)
         else:
-            await self._conversation.send(reply)
+            await self._conversation.send(self._stream_with_offers(reply) if self.offers else reply)
         if not was_signed_in:
             await self._continue_waiting()
 

@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from bot.core import command as commands
 from bot.core import dialog as steps
-from bot.core import parser
+from bot.core import distress, parser
 from bot.core.answers import OLD_BUTTON, AnswerHandler
 from bot.core.chat_state import Dialog
 from bot.core.command import BadValue, Registry
@@ -33,7 +33,7 @@ _TRANSLATED_COMMANDS = {
 """Users type these commands in their language, as in `/hilfe`."""
 ID_CHARACTERS_MAX = 16
 
-_DIALOG_BUTTONS = frozenset({"pick", "done", "remove", "confirm", "cancel", steps.INSTEAD})
+_DIALOG_BUTTONS = frozenset({"pick", "done", "remove", "confirm", "cancel"})
 
 _EDITED = N_(
     "You edited a message after I saved it. The saved text is still the old one: to change it, send the new "
@@ -49,8 +49,7 @@ class Dispatcher:
     """Handles one message. Afterwards `conversation.state` is the new state of the chat.
 
     `secrets` are the passwords of the open dialog, which are kept in memory only. `on_reply` is that of the
-    message that the user replied to, `expected` the latest Reply.next_message. All errors are reported in the
-    chat.
+    message that the user replied to. All errors are reported in the chat.
     """
 
     def __init__(
@@ -60,7 +59,6 @@ class Dispatcher:
         secrets: dict[str, str],
         now: float,
         on_reply: str = "",
-        expected: str = "",
     ) -> None:
         self._registry = registry
         self._commands = registry.commands
@@ -71,7 +69,6 @@ class Dispatcher:
         self._sent_at = min(now, self._incoming.sent_at or now)
         """A message that has waited for the bot answers what was open when it was sent."""
         self._on_reply = on_reply
-        self._expected = expected
         self._runner = DialogRunner(registry, conversation, secrets, now)
         self._answers = AnswerHandler(registry, conversation, self._runner, secrets)
         self._starter = CommandStarter(conversation, self._runner, self._answers, now)
@@ -117,15 +114,19 @@ class Dispatcher:
         call = parse_command(self._incoming.text.strip())
         known = call is not None and call.name in self._commands
         late = (asked_secret and expired is not None) or self._may_be_secret()
-        if (asked_secret or late) and not known and not (late and self._on_reply):
+        may_be_secret = (asked_secret or late) and not known and not (late and self._on_reply)
+        if may_be_secret and not self._conversation.is_released:
             await self._conversation.delete_incoming()
-            if late:  # It can still be a password, so no part of it may be repeated.
-                not_asked = _(
-                    "I was no longer waiting for a password, so I ignored that. "
-                    "Please enter the command again."
-                )
-                await self._runner.refuse(EXPIRED if expired else not_asked)
-                return
+        is_reply = bool(self._on_reply or self._conversation.expected)
+        if await distress.holds(self._conversation, call, is_answer=is_reply, may_be_secret=may_be_secret):
+            await self._starter.ask_secret_again()
+            return
+        if may_be_secret and late:  # It can still be a password, so no part of it may be repeated.
+            not_asked = _(
+                "I was no longer waiting for a password, so I ignored that. Please enter the command again."
+            )
+            await self._runner.refuse(EXPIRED if expired else not_asked)
+            return
         line = parser.clean_line(self._incoming.text)
         dialog = self._dialog
         cancellable = dialog or self._conversation.state.waiting
@@ -138,7 +139,7 @@ class Dispatcher:
                 self._runner.expect_secrets(0.0)
             await self._starter.start(call, expired)
         elif not is_answer and self._conversation.passwords.occurs_in(self._incoming.chat, line):
-            await self._plain.refuse_password()
+            await self._plain.guesses.refuse_password()
         elif not is_answer and (self._replies_to_unknown_notification() or (self._on_reply and line)):
             await self._reply(line, expired)
         elif dialog is not None and (not is_command or self._starter.asks_secret()):
@@ -150,7 +151,7 @@ class Dispatcher:
                 words = []
             await self._unknown_command(name[1:], words)
         else:
-            await self._plain.handle(line, expired, self._expected)
+            await self._plain.handle(line, expired)
 
     async def _reply(self, line: str, expired: Dialog | None) -> None:
         """To a message of the bot. It is never an answer to the open dialog."""
@@ -159,8 +160,8 @@ class Dispatcher:
             call = parser.parse_reply(self._on_reply, line, self._starter.arg_names(self._on_reply))
             await self._starter.start(call, expired)
             return
-        readings = await self._plain.read(line)
-        is_remark = bool(readings) and readings[0].sense in {Sense.REMARK, Sense.SECRET}
+        reading = await self._plain.read(line)
+        is_remark = reading is not None and reading.sense in {Sense.REMARK, Sense.SECRET}
         if self._on_reply == AMBIGUOUS and not is_remark:
             await self._runner.refuse(
                 _(
@@ -168,9 +169,9 @@ class Dispatcher:
                     "or a question with /questions, and reply to that."
                 )
             )
-        elif is_remark or command is not None or (readings and self._dialog is None):
+        elif is_remark or command is not None or (reading and self._dialog is None):
             # For example a question about an announcement.
-            await self._plain.follow(readings, expired)
+            await self._plain.guesses.follow(reading, expired)
         else:
             await self._runner.refuse(_("You cannot reply to this notification. Please use its buttons."))
 
@@ -186,6 +187,14 @@ class Dispatcher:
             return
         if kind == "repeat":
             await self._starter.repeat(tag)
+        elif kind == steps.INSTEAD:
+            await self._starter.repeat(rest, replaced=tag)
+        elif kind == distress.WRITE and state.session is None:
+            await self._start_linked(Call(distress.PERSONAL, ""), expired)
+        elif kind == distress.WRITE:
+            await self._starter.start_reading(
+                distress.personal_message(self._conversation.last, data), expired
+            )
         elif kind not in _DIALOG_BUTTONS:
             call = parser.parse_button(data, self._starter.arg_names(data))
             if call.name in self._commands:
@@ -198,9 +207,6 @@ class Dispatcher:
             await self._runner.cancel(dialog)
         elif dialog is state.waiting:
             await self._runner.refuse_press(SESSION_ENDED if self._now < dialog.expires_at else EXPIRED)
-        elif kind == steps.INSTEAD:
-            self._conversation.state = replace(state, dialog=None)
-            await self._starter.repeat(rest)
         else:
             await self._answers.press(dialog, kind, rest)
 

@@ -14,6 +14,7 @@ from contextlib import asynccontextmanager
 from dataclasses import dataclass, field, replace
 from functools import partial
 
+from bot.core import distress
 from bot.core.chat_state import NEXT_MESSAGE, Account, ChatStore, Session, using_locale, with_username
 from bot.core.command import PAST_TERM, SHARED_READS, Registry
 from bot.core.conversation import ChatConversation
@@ -22,6 +23,7 @@ from bot.core.drafts import draft_with
 from bot.core.group_dispatcher import GroupDispatcher
 from bot.core.i18n import _
 from bot.core.known_passwords import KnownPasswords
+from bot.core.last_message import LastMessages
 from bot.core.lost_presses import ask_again
 from bot.core.messages import Adapter, ChatGone, Incoming, Reply
 from bot.core.progress import show_progress, works_once
@@ -60,6 +62,7 @@ class Engine:
         self._on_session = on_session
         self._queues: dict[str, _Queue] = {}
         self._secrets: dict[str, dict[str, str]] = {}
+        self._last_messages = LastMessages()
         self.passwords = KnownPasswords()
 
     async def run(self) -> None:
@@ -90,12 +93,16 @@ class Engine:
         ):
             return
         before = replace(before, language=incoming.language or before.language)
+        last = self._last_messages.take(chat, self._clock())
+        released = distress.released(last, incoming)
+        incoming = released or incoming
         conversation = ChatConversation(
             self._registry, self._adapter, incoming, before, partial(self._chats.save, chat), self.passwords
         )
         secrets = self._secrets.setdefault(chat, {})
         on_reply = self._chats.on_reply(chat, incoming.reply_to) if incoming.reply_to else ""
         expected = "" if incoming.reply_to else self._chats.on_reply(chat, NEXT_MESSAGE)
+        conversation.expected, conversation.last, conversation.is_released = expected, last, bool(released)
         past_term, reads = PAST_TERM.set(before.past_term), SHARED_READS.set({})
         try:
             with using_locale(before):
@@ -104,7 +111,7 @@ class Engine:
                 elif incoming.private:
                     conversation.state = replace(before, active_at=self._clock())
                     await Dispatcher(
-                        self._registry, conversation, secrets, self._clock(), on_reply, expected
+                        self._registry, conversation, secrets, self._clock(), on_reply
                     ).dispatch()
                 else:
                     sender = self._chats.load(incoming.sender).session if incoming.sender else None
@@ -119,6 +126,8 @@ class Engine:
             if conversation.state.dialog is None:
                 self._secrets.pop(chat, None)
         after = conversation.state
+        if conversation.remembered is not None:
+            self._last_messages.keep(chat, conversation.remembered, self._clock())
         with self._chats.transaction():
             for message, command in conversation.on_reply.items():
                 self._chats.keep_on_reply(chat, message, command)

@@ -11,19 +11,19 @@ from itertools import takewhile
 
 from bot.core import command as commands
 from bot.core import dialog as steps
-from bot.core import parser
+from bot.core import distress, parser
 from bot.core.answers import OLD_BUTTON
 from bot.core.chat_state import Dialog
 from bot.core.command import BadValue, Command, Registry
 from bot.core.conversation import ChatConversation
 from bot.core.dialog_runner import DialogRunner
 from bot.core.dispatcher import parse_command, parse_linked_command
+from bot.core.guesses import NOT_UNDERSTOOD
 from bot.core.i18n import _
-from bot.core.messages import Button, Opens, Reply
+from bot.core.messages import Button, Opens, Reply, Role
 from bot.core.parser import BadLine, Call
-from bot.core.plain_messages import NOT_UNDERSTOOD
 from bot.core.richtext import plain
-from bot.core.understanding import Sense
+from bot.core.understanding import Reading, Sense
 
 _INTRODUCTIONS = frozenset({"help", "start"})
 
@@ -58,6 +58,9 @@ class GroupDispatcher:
         if call is not None and self._may_hold_secret(call, line):
             await self._remove_secret(line)
             return
+        is_for_bot = call.name in self._commands if call else bool(self._incoming.addressed or self._on_reply)
+        if is_for_bot and await distress.holds(self._conversation, call, is_answer=False):
+            return
         if call is not None:
             parser.clean_line(line)
             await self._start(call)
@@ -71,13 +74,39 @@ class GroupDispatcher:
     async def _plain(self, line: str) -> None:
         """A command that does not work in groups offers the private chat."""
         understanding = self._registry.understanding
-        readings = await understanding.read(self._conversation, line) if understanding and line else ()
-        if not readings:
+        reading = await understanding.read(self._conversation, line) if understanding and line else None
+        if reading is None:
             await self._runner.refuse(NOT_UNDERSTOOD)
-        elif readings[0].sense is Sense.SECRET:
+        elif reading.sense is Sense.SECRET:
             await self._remove_secret(line)
-        elif readings[0].command:
-            await self._start(parser.call_with(self._commands[readings[0].command], readings[0].words))
+        elif reading.command:
+            others = (*reading.others, *filter(None, [reading.rest]))
+            self._runner.offers = [self._offer(each) for each in others]
+            await self._start(parser.call_with(self._commands[reading.command], reading.words))
+
+    def _offer(self, reading: Reading) -> Button:
+        """A button for another meaning of the message."""
+        command = self._commands[reading.command]
+        if Role.GROUP not in command.roles:
+            private = self._continue_in_private(parser.call_with(command, reading.words))
+            return replace(private, label=reading.label)
+        dialog = self._new_dialog(command, f"/{reading.intent}")
+        return self._conversation.repeat_button(
+            reading.label, replace(dialog, words=dict(reading.words), intent=reading.intent)
+        )
+
+    def _new_dialog(self, command: Command, suffix: str = "") -> Dialog:
+        """Each further dialog of one message needs a `suffix`."""
+        return Dialog(
+            command=command.name,
+            request_id=steps.request_id_of(
+                replace(self._incoming, request_id=self._incoming.request_id + suffix)
+            ),
+            username="",
+            expires_at=self._now + steps.LIFETIME_SECONDS,
+            files_done=True,
+            confirmed=True,
+        )
 
     async def _press(self, data: str) -> None:
         """A button contains a command line, or the request id of a command to run again."""
@@ -108,14 +137,7 @@ class GroupDispatcher:
         if given.surplus:
             await self._runner.refuse(commands.too_many_words(given.surplus, command.example))
             return
-        dialog = Dialog(
-            command=command.name,
-            request_id=steps.request_id_of(self._incoming),
-            username="",
-            expires_at=self._now + steps.LIFETIME_SECONDS,
-            files_done=True,
-            confirmed=True,
-        )
+        dialog = self._new_dialog(command)
         try:
             for arg in command.args:
                 if arg.name in given.words:
@@ -186,7 +208,8 @@ class GroupDispatcher:
 
     def _button(self, button: Button) -> Button | None:
         """None for a button of a dialog."""
-        if any(_repeats(button.data, each) for each in self._conversation.state.repeatable):
+        is_repeat = any(_repeats(button.data, each) for each in self._conversation.state.repeatable)
+        if is_repeat or button.data.startswith(f"{distress.GO_ON}:"):
             return button
         command = self._commands.get(parser.parse_button(button.data).name)
         if command is None:

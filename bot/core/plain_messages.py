@@ -1,36 +1,27 @@
-"""Handles a message that is no command: does what it means, or passes it to the open dialog or quiz."""
+"""Handles a message that is no command: passes it to the open dialog or quiz, or has its meaning followed."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from contextlib import suppress
 from dataclasses import replace
 
 from bot.core import dialog as steps
 from bot.core import parser
 from bot.core.answers import UNREADABLE, AnswerHandler
 from bot.core.chat_state import Dialog
-from bot.core.command import Arg, BadValue, Command, MayBeAnswer
+from bot.core.command import Arg, Command, MayBeAnswer
 from bot.core.conversation import ChatConversation
 from bot.core.dialog_runner import DialogRunner, buttons_for
+from bot.core.drafts import item_of
+from bot.core.guesses import Guesses
 from bot.core.i18n import N_, _
-from bot.core.messages import PERMISSIONS, Button, Reply
 from bot.core.parser import Call
 from bot.core.starter import CommandStarter
 from bot.core.understanding import Reading, Sense
 from bot.core.vocabulary import is_button_word
+from protos.typed_text import has_code
 
 EXPIRED = N_("Your last command expired after ten minutes. Please start again.")
-NOT_UNDERSTOOD = N_("I did not understand that. Type /help for a list of commands.")
-LOOKS_LIKE_PASSWORD = N_(
-    "That looks like a password, so I did not keep it. If it was a question, send it again with a question "
-    "mark."
-)
 
-CLOSE = 0.8
-"""The user chooses between two readings if the second has this share of the first one's probability."""
-POSSIBLE = 0.1
-"""From this probability on, the reply to a command also offers to take the message as a question."""
 SURE = 0.7
 """A reading needs this probability to interrupt a dialog or a quiz."""
 VERY_SURE = 0.9
@@ -38,6 +29,7 @@ VERY_SURE = 0.9
 ASIDE_WORDS_MAX = 12
 LATE_ANSWER_SECONDS = 3600.0
 """For so long after a dialog expired, a text without a question mark may be meant for it."""
+_CORRECTIONS = frozenset({Sense.WRONG_ITEM, Sense.WRONG_COMMAND})
 
 
 class PlainMessages:
@@ -56,20 +48,21 @@ class PlainMessages:
         self._answers = answers
         self._starter = starter
         self._now = now
+        self.guesses = Guesses(conversation, runner, starter)
 
-    async def read(self, line: str, dialog: Dialog | None = None) -> Sequence[Reading]:
+    async def read(self, line: str, dialog: Dialog | None = None) -> Reading | None:
         understanding = self._registry.understanding
-        return await understanding.read(self._conversation, line, dialog) if understanding and line else ()
+        return await understanding.read(self._conversation, line, dialog) if understanding and line else None
 
-    async def handle(self, line: str, expired: Dialog | None = None, expected: str = "") -> None:
-        """No dialog waits for the message. `expected` is the latest Reply.next_message."""
+    async def handle(self, line: str, expired: Dialog | None = None) -> None:
+        """No dialog waits for the message."""
         if self._incoming.unreadable:
             await self._runner.refuse(UNREADABLE)
             return
         if self._incoming.files:
             await self._files(line, expired)
             return
-        refusal = ""
+        refusal, expected = "", self._conversation.expected
         if expired is not None:
             refusal = str(EXPIRED)
         elif expected and line:
@@ -79,62 +72,62 @@ class PlainMessages:
             if bad is None or isinstance(bad, MayBeAnswer):
                 return
             refusal = str(bad)
-        readings = await self.read(line)
+        reading = await self._read_after_last(line)
         takes_text = expired is not None and self._now < expired.expires_at + LATE_ANSWER_SECONDS
-        if refusal and not (readings and self._stands_alone(readings[0], line, takes_text)):
+        collector = next((each for each in self._file_takers() if each.collects), None)
+        if refusal and not (reading and self._stands_alone(reading, line, takes_text)):
             await self._runner.refuse(refusal)
+        elif collector and reading and reading.sense is Sense.QUESTION and has_code(line):
+            await self.guesses.ask_whether_work(collector, {}, line, reading)
         else:
-            await self.follow(readings, expired)
+            await self.guesses.follow(reading, expired)
+
+    async def _read_after_last(self, line: str) -> Reading | None:
+        """The line may correct the last message, whose command has shown something: "no, hw3"."""
+        last = self._conversation.last
+        if not isinstance(last, Reading):
+            return await self.read(line)
+        command = self._registry.commands[last.command]
+        shown = replace(self._starter.new_dialog(command, last.intent), words=dict(last.words))
+        reading = await self.read(line, shown)
+        if reading is None or reading.sense not in {Sense.ANSWER, *_CORRECTIONS}:
+            return reading
+        if reading.sense is Sense.WRONG_COMMAND:
+            return last.question
+        if reading.words:
+            return replace(last, words={**last.words, **reading.words})
+        kept = {name: word for name, word in last.words.items() if name != command.args[0].name}
+        return replace(last, words=kept) if kept != last.words else None
 
     async def _ask_whether_answer(self, doubt: MayBeAnswer, line: str) -> None:
         """With a second button if the line could be a request or a question."""
         call = parser.parse_reply(doubt.on_reply, line, self._starter.arg_names(doubt.on_reply))
         words = parser.parse_arguments(call.body, self._registry.commands[call.name].args).words
-        answer = Reading(Sense.COMMAND, 1, label=doubt.label, command=call.name, words=words)
-        best = (await self.read(line))[:1]
-        others = [each for each in best if each.command and self._stands_alone(each, line, takes_text=False)]
-        await self._runner.send(str(doubt), *map(self._button, [answer, *others]))
-
-    async def follow(self, readings: Sequence[Reading], expired: Dialog | None = None) -> None:
-        if not readings:
-            await self._runner.refuse(NOT_UNDERSTOOD, *self._first_steps())
-            return
-        best, *others = readings
-        other = next((each for each in others if each.command and each.sense is not Sense.CANCEL), None)
-        if best.sense is Sense.SECRET:
-            await self.refuse_password()
-        elif best.sense is Sense.REMARK:
-            await self._runner.send(best.label, *(self._first_steps() if best.intent == "greeting" else ()))
-        elif other is not None and other.probability >= CLOSE * best.probability:
-            await self._runner.send(_("What do you mean?"), self._button(best), self._button(other))
-        elif best.sense is Sense.QUESTION and (error := self._error_in(best)):
-            # Without a dialog, which would take the next message for the question.
-            await self._runner.refuse(error)
-        else:
-            is_shown = self._registry.commands[best.command].aside
-            if is_shown and other and other.sense is Sense.QUESTION and other.probability >= POSSIBLE:
-                self._add_to_reply(self._button(other))
-            await self._starter.start_reading(best, expired)
-
-    async def refuse_password(self) -> None:
-        await self._conversation.delete_incoming()
-        await self._runner.refuse(LOOKS_LIKE_PASSWORD)
+        readings = [Reading(Sense.COMMAND, 1, label=doubt.label, command=call.name, words=words)]
+        other = await self.read(line)
+        if other and other.command and self._stands_alone(other, line, takes_text=False):
+            readings.append(other)
+        await self._runner.send(str(doubt), *map(self.guesses.button, readings))
 
     async def during(self, dialog: Dialog, line: str) -> None:
         """The message answers the open dialog, unless it clearly means something else. The dialog stays open
         then, as it does after another command."""
         command = self._registry.commands[dialog.command]
         asked = next((arg for arg in command.args if arg.name == dialog.asking), None)
+        if self._incoming.files and command.collects and await self._asks_about_files(dialog, line):
+            return
         is_plain = not (self._incoming.files or dialog.doubtful or is_button_word(line))
-        readings = await self.read(line, dialog) if is_plain and not (asked and asked.secret) else ()
-        if not readings:
+        best = await self.read(line, dialog) if is_plain and not (asked and asked.secret) else None
+        if best is None:
             await self._answers.handle(dialog, line)
             return
-        best, is_taken = readings[0], asked is not None and await self._takes(dialog, asked, line)
+        is_taken = asked is not None and await self._takes(dialog, asked, line)
         # A dialog that a command began takes its answers literally.
         may_interpret = not is_taken or bool(dialog.intent)
         if best.sense is Sense.CANCEL and best.probability >= VERY_SURE and may_interpret:
             await self._runner.cancel(dialog)
+        elif best.sense in _CORRECTIONS and _is_short(line) and (command.collects or not is_taken):
+            await self._correct(dialog, best)
         elif command.collects and (asked is None or asked.files):
             await self._while_collecting(dialog, line, best)
         elif best.sense is Sense.ANSWER and asked is None:
@@ -144,9 +137,23 @@ class PlainMessages:
         elif is_taken or best.command == command.name or best.sense is Sense.REMARK:
             await self._answers.handle(dialog, line)
         elif self._stands_alone(best, line, steps.missing_text(command, dialog) is not None):
-            await self.follow([best])
+            await self.guesses.follow(best)
         else:
             await self._answers.handle(dialog, line)
+
+    async def _correct(self, dialog: Dialog, correction: Reading) -> None:
+        """The texts and files of the dialog are kept: for the right item, or as a draft."""
+        command = self._registry.commands[dialog.command]
+        if correction.sense is Sense.WRONG_ITEM:
+            named = [arg for arg in command.args if arg.required and not (arg.rest or arg.files)]
+            for arg in () if correction.words else named:
+                dialog = steps.without(dialog, arg)
+            await self._answers.fill(command, steps.without_basis(dialog), dict(correction.words))
+        elif correction.command:
+            self._conversation.state = replace(self._conversation.state, dialog=None)
+            await self._starter.start_reading(correction, None)
+        else:
+            await self._runner.cancel(dialog)
 
     async def _takes(self, dialog: Dialog, asked: Arg, line: str) -> bool:
         if asked.files:
@@ -155,78 +162,71 @@ class PlainMessages:
 
     async def _while_collecting(self, dialog: Dialog, line: str, reading: Reading) -> None:
         """Any text can be a part of the work, so only a short and clear message counts as something else."""
-        words = len(line.split())
-        is_short = words <= ASIDE_WORDS_MAX and "\n" not in line
         if self._is_question(line):
-            is_aside = reading.sense in {Sense.QUESTION, Sense.COMMAND}
+            is_aside = reading.sense in {Sense.QUESTION, Sense.COMMAND, Sense.UNCLEAR}
         elif reading.sense is Sense.COMMAND:
-            is_aside = reading.probability >= VERY_SURE and words > 1 and not line.endswith(".")
+            is_aside = reading.probability >= VERY_SURE and " " in line and not line.endswith(".")
         else:
             is_aside = reading.sense is Sense.REMARK and reading.probability >= VERY_SURE
-        if not (is_short and is_aside):
+        if not (_is_short(line) and is_aside):
             await self._answers.handle(dialog, line)
         elif reading.command == dialog.command and reading.words.items() <= dialog.words.items():
             # "Hand it in" shows the button for that.
             await self._runner.advance(dialog)
         else:
-            await self.follow([reading])
+            await self.guesses.follow(reading)
 
     def _stands_alone(self, reading: Reading, line: str, takes_text: bool) -> bool:
         """Whether the line is no faulty answer. `takes_text`: any sentence could be one."""
-        if reading.sense is Sense.QUESTION:
-            return self._is_question(line) or (len(line.split()) > 2 and not takes_text)
+        if reading.sense in {Sense.QUESTION, Sense.UNCLEAR}:
+            is_likely = reading.probability >= 0.5 and len(line.split()) > 2 and not takes_text
+            return self._is_question(line) or is_likely
         if reading.sense is Sense.COMMAND:
             return bool(reading.intent) and reading.probability >= SURE and (" " in line or line.isalpha())
-        return reading.sense is not Sense.ANSWER and reading.probability >= SURE
+        return reading.sense not in {Sense.ANSWER, *_CORRECTIONS} and reading.probability >= SURE
 
     def _is_question(self, line: str) -> bool:
         return (self._incoming.unformatted or line).endswith("?")
 
-    def _error_in(self, reading: Reading) -> str:
-        try:
-            for arg in self._registry.commands[reading.command].args:
-                if arg.name in reading.words:
-                    arg.parse(reading.words[arg.name])
-        except BadValue as bad:
-            return str(bad)
-        return ""
-
-    def _button(self, reading: Reading) -> Button:
-        """Starts the reading's command with the valid ones of its values."""
-        command = self._registry.commands[reading.command]
-        dialog = self._starter.new_dialog(command, reading.intent, suffix=f"/{reading.intent}")
-        for arg in command.args:
-            if arg.name in reading.words:
-                with suppress(BadValue):
-                    dialog = steps.fill(dialog, arg, reading.words[arg.name], {}, self._incoming.message)
-        return self._conversation.repeat_button(reading.label, dialog)
-
-    def _add_to_reply(self, button: Button) -> None:
-        def adapt(reply: Reply) -> Reply:
-            return replace(reply, buttons=(*reply.buttons, (button,)))
-
-        self._conversation.adapt = adapt
-
-    def _first_steps(self) -> list[Button]:
-        roles = self._conversation.roles
-        return buttons_for(self._registry, self._registry.first_steps.get(roles - PERMISSIONS, ()), roles)
+    def _file_takers(self) -> list[Command]:
+        usable = self._registry.for_roles(self._conversation.roles)
+        return [each for each in usable if any(arg.files and not arg.unasked for arg in each.args)]
 
     async def _files(self, caption: str, expired: Dialog | None) -> None:
         """They are for the command that the caption asks for, or else for the only one that takes files."""
-        roles = self._conversation.roles
-        usable = self._registry.for_roles(roles)
-        takers = [each for each in usable if any(arg.files and not arg.unasked for arg in each.args)]
-        best = next(iter(await self.read(caption)), None)
-        if best and best.probability >= SURE and any(each.name == best.command for each in takers):
-            await self._starter.start_reading(best, expired)
+        takers, reading = self._file_takers(), await self.read(caption)
+        if reading and any(each.name == reading.command for each in takers):
+            await self._starter.start_reading(reading, expired)
+        elif len(takers) == 1 and takers[0].collects and self._may_want_help(takers[0], caption, reading):
+            await self.guesses.ask_whether_work(takers[0], {}, caption, reading)
         elif len(takers) == 1:
             await self._starter.start(_call_with_caption(takers[0], caption), expired)
         elif expired:
             await self._runner.refuse(EXPIRED)
         else:
             hint = _("I do not know what this file is for. Please start with a command; /help lists them.")
-            buttons = buttons_for(self._registry, [each.name for each in takers], roles)
-            await self._runner.refuse(hint, *(buttons or self._first_steps()))
+            buttons = buttons_for(self._registry, [each.name for each in takers], self._conversation.roles)
+            await self._runner.refuse(hint, *(buttons or self.guesses.first_steps()))
+
+    def _may_want_help(self, collector: Command, caption: str, reading: Reading | None) -> bool:
+        """A voice note is more often a question than work."""
+        if not caption:
+            is_spoken = any(file.media_type.startswith("audio/") for file in self._incoming.files)
+            return is_spoken and self._registry.understanding is not None
+        return bool(reading and reading.question) and not collector.args[0].takes(caption)
+
+    async def _asks_about_files(self, dialog: Dialog, caption: str) -> bool:
+        """During a hand-in, only a caption with a question mark leads to the question."""
+        reading = await self.read(caption) if self._is_question(caption) else None
+        if reading is None or reading.sense is not Sense.QUESTION:
+            return False
+        command = self._registry.commands[dialog.command]
+        await self.guesses.ask_whether_work(command, item_of(command, dialog), caption, reading)
+        return True
+
+
+def _is_short(line: str) -> bool:
+    return len(line.split()) <= ASIDE_WORDS_MAX and "\n" not in line
 
 
 def _call_with_caption(command: Command, caption: str) -> Call:

@@ -35,9 +35,9 @@ class CommandStarter:
         command = self._commands[call.name]
         await self._start(command, parser.parse_arguments(call.body, command.args), expired)
 
-    async def start_reading(self, reading: Reading, expired: Dialog | None) -> None:
+    async def start_reading(self, reading: Reading, expired: Dialog | None, suffix: str = "") -> None:
         command = self._commands[reading.command]
-        await self._start(command, Arguments(dict(reading.words)), expired, reading.intent)
+        await self._start(command, Arguments(dict(reading.words)), expired, reading.intent, suffix)
 
     async def try_answer(self, expected: str, line: str) -> BadValue | None:
         """Run the command of a Reply.next_message. Returns why the line is no answer to it; None if it is
@@ -67,7 +67,7 @@ class CommandStarter:
         )
 
     async def _start(
-        self, command: Command, given: Arguments, expired: Dialog | None, intent: str = ""
+        self, command: Command, given: Arguments, expired: Dialog | None, intent: str = "", suffix: str = ""
     ) -> None:
         takes_secret = commands.asks_secret(command)
         code = any(arg.inline and arg.name in given.words for arg in command.args)
@@ -88,17 +88,18 @@ class CommandStarter:
         if given.surplus:
             await self._runner.send(_("I ignored the password in that line. I will ask for it."))
         message = "" if code or takes_secret else self._incoming.message
-        dialog = replace(self.new_dialog(command, intent), message=message)
+        dialog = replace(self.new_dialog(command, intent, suffix), message=message)
         if any(arg.replaces_message and arg.name in given.words for arg in command.args):
             self._conversation.replaces = self._incoming.pressed_on
         await self._answers.fill(command, dialog, given.words)
         await self.resume_dialog()
 
-    async def repeat(self, request_id: str) -> None:
+    async def repeat(self, request_id: str, replaced: str = "") -> None:
+        """`replaced` is the tag of a dialog that ends for it. Its files and texts stay as a draft."""
         state = self._conversation.state
         dialog = next((each for each in state.repeatable if each.request_id == request_id), None)
         if dialog is None or dialog.command not in self._commands:
-            await self._runner.refuse_press(_("This is already done."))
+            await self._runner.refuse_press(_("This is already done, or the button is too old."))
             return
         command = self._commands[dialog.command]
         error = commands.permission_error(command, state, self._incoming, self._now)
@@ -108,9 +109,14 @@ class CommandStarter:
             await self._runner.refuse(error)
             return
         others = tuple(other for other in state.repeatable if other is not dialog)
-        self._conversation.state = replace(state, repeatable=others)
+        is_replaced = state.dialog is not None and steps.tag(state.dialog) == replaced
+        self._conversation.state = replace(
+            state, repeatable=others, dialog=None if is_replaced else state.dialog
+        )
         await self._suspend_dialog(command, dialog.words)
-        await self._runner.advance(dialog)
+        # The values of an offer have not been checked yet.
+        given = [arg for arg in command.args if arg.name in dialog.words and dialog.is_offer]
+        await self._runner.advance(dialog, given=given)
         await self.resume_dialog()
 
     async def _suspend_dialog(

@@ -17,9 +17,15 @@ if TYPE_CHECKING:
 class Sense(Enum):
     COMMAND = auto()
     QUESTION = auto()
-    """On the course. It has a command too."""
+    """A question on the course, or anything else that asks for no command. Its command asks the tutor."""
+    UNCLEAR = auto()
+    """The user has to choose one of the other readings."""
     ANSWER = auto()
     """Values for the open dialog."""
+    WRONG_ITEM = auto()
+    """The dialog is about the wrong assignment or person: "no, the other one"."""
+    WRONG_COMMAND = auto()
+    """The user wanted an answer instead of the dialog: "no, I just want help with it"."""
     REMARK = auto()
     """A greeting, thanks."""
     CANCEL = auto()
@@ -35,19 +41,37 @@ class Reading:
     probability: float
     intent: str = ""
     label: str = ""
-    """Of the button that chooses it. For a remark: the reply."""
+    """Of the button that chooses it. For a remark: the reply. For an unclear message: the question."""
     command: str = ""
     words: Mapping[str, str] = field(default_factory=dict)
     """By argument."""
+    others: Sequence[Reading] = ()
+    """Other meanings of the same words, which the reply offers as buttons."""
+    rest: Reading | None = None
+    """The other half of a message that asks for two things."""
+    part: str = ""
+    """For such a half: its words."""
+
+    @property
+    def question(self) -> Reading | None:
+        """The reading that asks the tutor."""
+        return next((each for each in (self, *self.others) if each.sense is Sense.QUESTION), None)
 
 
 class Understanding(Protocol):
     async def read(
         self, conversation: Conversation[Any], line: str, dialog: Dialog | None = None
-    ) -> Sequence[Reading]:
-        """The likely meanings, the best first; none if it has none for this user. Saves nothing."""
+    ) -> Reading | None:
+        """None if the line has no meaning for this user. A weak guess is never a command. Saves nothing."""
         ...
 
     async def card(self, conversation: Conversation[Any], dialog: Dialog) -> Reply | None:
         """The card for a dialog with an intent, if its command shows none. None if it saves nothing."""
+        ...
+
+    async def distress_in(self, text: str, *, after_distress: bool) -> str | None:
+        """The language of the text if it shows distress. Needs neither the classroom nor the tutor.
+
+        `after_distress`: the user's previous message did, so that a weaker sign is enough.
+        """
         ...

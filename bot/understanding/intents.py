@@ -12,7 +12,9 @@ from bot.core.messages import Role
 
 FOLDER = Path(__file__).parents[1] / "commands"
 QUESTION = "tutor"
-"""The intent of everything that has no other."""
+"""Its command gets every message that is not surely something else."""
+NONE = "none"
+"""The intent of messages that are neither a request nor a question on the course."""
 
 _HEADING = re.compile(r"^\[([a-z_.]+)\]\n(?=[a-z]+: )", re.MULTILINE)
 _ROLES = {"students": Role.STUDENT, "instructors": Role.INSTRUCTOR, "administrators": Role.ADMINISTRATOR}
@@ -40,6 +42,16 @@ class Intent:
     """It needs a tap."""
     reply: str
     examples: tuple[str, ...]
+
+
+def value_names(word: str) -> list[str]:
+    """Of a word in a template."""
+    return word[1:-1].split("|") if word.startswith("{") else []
+
+
+def family(intent: str) -> str:
+    """That of the variant "gradebook.export" is "gradebook"."""
+    return intent.partition(".")[0]
 
 
 @cache

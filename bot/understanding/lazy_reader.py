@@ -1,29 +1,40 @@
-"""Loads NumPy and the model for the first plain message, so that the bot starts without them."""
+"""Loads NumPy and each model for the first message that needs it, so that the bot starts without them."""
 
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Sequence
 from functools import cache
+from typing import TYPE_CHECKING
 
 from bot.commands.routing import Chat
 from bot.core.chat_state import Dialog
 from bot.core.messages import Reply
-from bot.core.understanding import Reading, Understanding
+from bot.core.understanding import Reading
+
+if TYPE_CHECKING:
+    from bot.understanding.distress.model import DistressModel
+    from bot.understanding.reader import Reader
 
 
 class LazyReader:
     def __init__(self) -> None:
-        self._reader: Understanding | None = None
+        self._reader: Reader | None = None
+        self._distress: DistressModel | None = None
         self._loading = asyncio.Lock()
 
-    async def read(self, conversation: Chat, line: str, dialog: Dialog | None = None) -> Sequence[Reading]:
+    async def read(self, conversation: Chat, line: str, dialog: Dialog | None = None) -> Reading | None:
         return await (await self._loaded()).read(conversation, line, dialog)
 
     async def card(self, conversation: Chat, dialog: Dialog) -> Reply | None:
         return await (await self._loaded()).card(conversation, dialog)
 
-    async def _loaded(self) -> Understanding:
+    async def distress_in(self, text: str, *, after_distress: bool) -> str | None:
+        async with self._loading:
+            if self._distress is None:
+                self._distress = await asyncio.to_thread(_load_distress)
+        return self._distress.language_of_distress(text, after_distress=after_distress)
+
+    async def _loaded(self) -> Reader:
         """Once, also if the first messages come together."""
         async with self._loading:
             if self._reader is None:
@@ -32,7 +43,13 @@ class LazyReader:
 
 
 @cache
-def _load() -> Understanding:
+def _load() -> Reader:
     from bot.understanding.reader import Reader  # noqa: PLC0415
 
     return Reader()
+
+
+def _load_distress() -> DistressModel:
+    from bot.understanding.distress.model import load_distress_model  # noqa: PLC0415
+
+    return load_distress_model()

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
 from dataclasses import replace
+from itertools import islice
 
 from bot.commands.routing import Chat
 from bot.core.chat_state import Dialog
@@ -12,62 +12,47 @@ from bot.core.command import STUDENTS
 from bot.core.i18n import _
 from bot.core.messages import Reply, Role
 from bot.core.understanding import Reading, Sense
+from bot.understanding.address import end_of_address
 from bot.understanding.cards import plain_card
-from bot.understanding.course import read_course
-from bot.understanding.intents import QUESTION, Intent, Template, intents
+from bot.understanding.course import Course, read_course
+from bot.understanding.dialog_values import answered_values, new_values
+from bot.understanding.guess import FLOOR, Guess, guess
+from bot.understanding.intents import QUESTION, Intent, Template, family, intents, value_names
 from bot.understanding.model import Model, load_model
 from bot.understanding.passwords import has_form_of_password, may_be_passphrase
-from bot.understanding.sentence import Sentence, read_sentence
-from bot.understanding.values import find_values, value_names
-from bot.understanding.values.source import TEXTS, Source
-from bot.understanding.words import words_of
+from bot.understanding.sentence import read_sentence
+from bot.understanding.values import find_values
+from bot.understanding.values.source import Source
+from bot.understanding.values.texts import SENT_TEXTS, text_place
 
 SECRET = "secret"  # noqa: S105
-SECOND_MIN = 0.1
-"""A less likely second reading is left out."""
+CORRECTION = "correction"
+FOR_INSTRUCTORS = "ask_instructor"
+OFFERED_MIN = 0.1
+"""A less likely command is not offered."""
+OFFERS_MAX = 2
+PERSONAL_MIN = 0.25
+"""A message that is for the instructors with this probability may be personal. So the user is asked before it
+is stored as a question for the tutor."""
+CUTS_MAX = 4
+HALVED_WORDS_MAX = 40
 _LATE_ANSWER = re.compile(r"[-+\d.,/ ]+|[a-j]([ ,]+[a-j])*\)?", re.IGNORECASE)
 """To a question of a quiz or a dialog that is no longer open."""
-_SENSES = {QUESTION: Sense.QUESTION, "cancel": Sense.CANCEL}
-_IN_ANSWERS = words_of(
-    "the my one thing it its is for to until till by on at no not actually make i mean meant please pls more "
-    "extra later longer assignment homework quiz points der die das den fuer bis auf am um nein doch lieber "
-    "bitte mehr spaeter aufgabe punkte , . ! +"
+_CUT = re.compile(
+    r"(?:(?<=[.?!;,\n])\s*|\s)(?:(?:and|then|also|plus|oh|und|dann|außerdem|auch|&),?\s)+|(?<=[.?!;,])\s+|\n",
+    re.IGNORECASE,
 )
-"""The words around a value in an answer such as "no, until friday please"."""
+"""Between two requests."""
+_SENSES = {QUESTION: Sense.QUESTION, "cancel": Sense.CANCEL}
 
 
 class Reader:
     def __init__(self) -> None:
         self._model, self._intents = load_model(), intents()
 
-    async def read(self, conversation: Chat, line: str, dialog: Dialog | None = None) -> Sequence[Reading]:
-        model, declared = self._model, self._intents
+    async def read(self, conversation: Chat, line: str, dialog: Dialog | None = None) -> Reading | None:
         course = await read_course(conversation)
-        sentence = read_sentence(line, course.names(conversation), model.vocabulary)
-        if not sentence.tokens:
-            return ()
-        source = Source(conversation, course, sentence, model.vocabulary)
-        # Strangers and groups write what students write, assistants what instructors write.
-        is_stranger = conversation.role in {Role.ANYONE, Role.GROUP}
-        roles = STUDENTS if is_stranger else conversation.roles | {conversation.role}
-        allowed = {name for name, each in declared.items() if roles & each.roles}
-        ranked = model.ranked(sentence, allowed - {SECRET} if line.endswith("?") else allowed)
-        (best, probability), *others = _by_family(ranked)
-        if dialog and (answer := await _answer(source, dialog, best if probability > 0.5 else "")):
-            return (answer,)
-        if best == SECRET or await _is_password(source, best, probability):
-            return (Reading(Sense.SECRET, 1.0),)
-        if _LATE_ANSWER.fullmatch(line):
-            return ()
-        likely = [(best, probability), *(each for each in others[:1] if each[1] >= SECOND_MIN)]
-        readings = [await _reading(model, source, declared[name], share) for name, share in likely]
-        first, *second = readings
-        if first is None:
-            return ()
-        return [
-            first,
-            *(each for each in second if each and (each.command, each.words) != (first.command, first.words)),
-        ]
+        return await _Message(self._model, conversation, course, dialog).read(line) if line.strip() else None
 
     async def card(self, conversation: Chat, dialog: Dialog) -> Reply | None:
         intent = self._intents.get(dialog.intent)
@@ -80,79 +65,173 @@ class Reader:
         return await plain_card(conversation, dialog, intent)
 
 
-def _by_family(ranked: Sequence[tuple[str, float]]) -> list[tuple[str, float]]:
-    """The best of intents such as "gradebook" and "gradebook.export", with the probability of all of them."""
-    families: dict[str, tuple[str, float]] = {}
-    for name, probability in ranked:
-        family = name.partition(".")[0]
-        best, share = families.get(family, (name, 0.0))
-        families[family] = best, share + probability
-    return sorted(families.values(), key=lambda each: -each[1])
+class _Message:
+    """Reads one message. `dialog` is what it may answer or correct."""
 
+    def __init__(self, model: Model, chat: Chat, course: Course, dialog: Dialog | None) -> None:
+        self._model = model
+        self._chat = chat
+        self._course = course
+        self._names = course.names(chat)
+        self._dialog = dialog
+        # Strangers and groups write what students write, assistants what instructors write.
+        roles = STUDENTS if chat.role in {Role.ANYONE, Role.GROUP} else chat.roles | {chat.role}
+        self._has_tutor = Role.STUDENT in roles
+        self._allowed = {
+            name
+            for name, each in intents().items()
+            if roles & each.roles and (dialog is not None or family(name) != CORRECTION)
+        }
 
-async def _is_password(source: Source, intent: str, probability: float) -> bool:
-    chat = source.chat
-    if has_form_of_password(source.sentence):
-        return True
-    # The core recognises the passwords that it has seen.
-    is_unknown = chat.incoming.private and not chat.passwords.has_any(chat.incoming.chat)
-    is_doubtful = intent == QUESTION or probability < 0.5
-    return is_unknown and is_doubtful and await may_be_passphrase(chat, source.sentence, source.vocabulary)
-
-
-async def _reading(model: Model, source: Source, intent: Intent, probability: float) -> Reading | None:
-    chat = source.chat
-    if not intent.templates:
-        if chat.role is Role.ANYONE and intent.name == "greeting":
-            return Reading(Sense.COMMAND, probability, command="start")
-        return Reading(Sense.REMARK, probability, intent.name, _(intent.reply)) if intent.reply else None
-    usable = (each for each in intent.templates if chat.roles & chat.registry.commands[each.command].roles)
-    template = next(usable, intent.templates[0])
-    command = chat.registry.commands[template.command]
-    if not chat.signed_in and not chat.roles & command.roles:
-        return Reading(Sense.COMMAND, probability, command="start", label=_("Sign in"))
-    if chat.role is Role.GROUP and intent.saves and command.works_in_groups:
-        return None  # a group has no cards
-    text = model.text_place(source.sentence, intent.name) if _has_text(template) else range(0)
-    words = await find_values(template, replace(source, text=text, words={}))
-    is_search = template is not intent.templates[0]
-    if is_search and not words:
-        return None
-    label = _("Search the materials") if is_search else _(intent.label)
-    return Reading(
-        _SENSES.get(intent.name, Sense.COMMAND), probability, intent.name, label, command.name, words
-    )
-
-
-def _has_text(template: Template) -> bool:
-    names = {name for word in template.words.values() for name in value_names(word)}
-    return bool(names & TEXTS - {"message", "keywords", "search"})
-
-
-async def _answer(source: Source, dialog: Dialog, best: str) -> Reading | None:
-    """The values for the open dialog in a message that has nothing else, or the dialog's intent."""
-    for intent in sorted(intents().values(), key=lambda each: each.name != dialog.intent):
-        template = next(iter(intent.templates), None)
-        if template is None or template.command != dialog.command:
-            continue
-        fixed = {arg: word for arg, word in template.words.items() if not value_names(word)}
-        if not fixed.items() <= dialog.words.items():
-            continue
-        is_same = best == intent.name and not source.chat.registry.commands[dialog.command].collects
-        if not (_has_only_values(source.sentence) or (is_same and dialog.asking)):
+    async def read(self, line: str) -> Reading | None:
+        whole = self._guess(line)
+        if self._dialog is not None and (answer := await self._answer(whole, self._dialog)):
+            return answer
+        if await self._is_password(whole):
+            return Reading(Sense.SECRET, 1.0)
+        if _LATE_ANSWER.fullmatch(line):
             return None
-        # The command itself reads "8+1" and "17/20".
-        if dialog.asking and not any(character.isalpha() for character in source.sentence.text):
-            return None
-        found = await find_values(template, replace(source, words=dict(dialog.words)), with_texts=False)
-        words = {arg: word for arg, word in found.items() if dialog.words.get(arg) != word}
+        halves = self._halves(whole)
+        # Half a message starts a command only if the message is surely about commands.
+        if halves and (whole.is_request or all(each.is_request for each in halves)):
+            reading = await self._both(*halves)
+        elif whole.is_request:
+            reading = await self._reading(whole, whole.intent, whole.probability)
+        else:
+            return await self._unsure(whole, halves)
+        if reading is None or not reading.intent or reading.sense is Sense.REMARK:
+            return reading
+        offers_search = whole.probability_of(QUESTION) >= OFFERED_MIN
+        question = await self._question(whole) if self._has_tutor or offers_search else None
+        return replace(reading, others=(question,)) if question else reading
+
+    def _guess(self, text: str) -> Guess:
+        sentence = read_sentence(text, self._names, self._model.vocabulary)
+        return guess(self._model, sentence, self._allowed - {SECRET} if text.endswith("?") else self._allowed)
+
+    def _source(self, guessed: Guess) -> Source:
+        return Source(self._chat, self._course, guessed.sentence, self._model.vocabulary)
+
+    async def _answer(self, whole: Guess, dialog: Dialog) -> Reading | None:
+        source = self._source(whole)
+        if whole.intent == f"{CORRECTION}.command" and whole.is_request:
+            can_ask = self._chat.role is Role.STUDENT
+            return Reading(
+                Sense.WRONG_COMMAND,
+                whole.probability,
+                QUESTION,
+                "",
+                "ask" if can_ask else "",
+                {"to": "tutor"},
+            )
+        if whole.intent == CORRECTION and whole.is_request:
+            return Reading(Sense.WRONG_ITEM, whole.probability, words=await new_values(source, dialog))
+        words = await answered_values(source, dialog, whole.intent if whole.probability > 0.5 else "")
         return Reading(Sense.ANSWER, 1.0, words=words) if words else None
-    return None
+
+    async def _is_password(self, whole: Guess) -> bool:
+        chat = self._chat
+        if has_form_of_password(whole.sentence) or (whole.intent == SECRET and whole.probability >= 0.5):
+            return True
+        # The core recognises the passwords that it has seen.
+        is_unknown = chat.incoming.private and not chat.passwords.has_any(chat.incoming.chat)
+        is_doubtful = is_unknown and not whole.is_request
+        return is_doubtful and await may_be_passphrase(chat, whole.sentence, self._model.vocabulary)
+
+    def _halves(self, whole: Guess) -> tuple[Guess, ...]:
+        """Of a message with two requests, or with a request and a question. Empty for any other message, and if
+        a person gets all of its words."""
+        text = whole.sentence.text
+        if len(text.split()) > HALVED_WORDS_MAX or end_of_address(whole.sentence):
+            return ()
+        for cut in islice(_CUT.finditer(text), CUTS_MAX):
+            parts = text[: cut.start()].rstrip(",; "), text[cut.end() :]
+            if min(len(part.split()) for part in parts) < 2:
+                continue
+            first, second = map(self._guess, parts)
+            if _sends_text(whole) and (_sends_text(first) or not end_of_address(second.sentence)):
+                continue
+            is_different = family(first.intent) != family(second.intent) or (
+                first.is_request and first.sentence.mentions and second.sentence.mentions
+            )
+            if is_different and _asks_for_something(first) and _asks_for_something(second):
+                return first, second
+        return ()
+
+    async def _both(self, first: Guess, second: Guess) -> Reading | None:
+        """What only shows something comes first, because it leaves no dialog open."""
+        ordered = sorted(
+            (first, second), key=lambda each: (not each.is_request, intents()[each.intent].saves)
+        )
+        readings = [await self._half(each) for each in ordered]
+        reading, rest = (*filter(None, readings), None, None)[:2]
+        is_same = reading and rest and (reading.command, reading.words) == (rest.command, rest.words)
+        return replace(reading, rest=rest) if reading and rest and rest.intent and not is_same else reading
+
+    async def _half(self, half: Guess) -> Reading | None:
+        reading = await self._reading(half, half.intent if half.is_request else QUESTION, half.probability)
+        return reading and replace(reading, part=half.sentence.text)
+
+    async def _unsure(self, whole: Guess, halves: tuple[Guess, ...]) -> Reading | None:
+        """The tutor answers, and the likely commands are buttons."""
+        likely = [(each, each.intent, each.probability) for each in halves if each.is_request]
+        likely += [(whole, name, share) for name, share in whole.ranked if share >= OFFERED_MIN]
+        offers: dict[str, Reading] = {}
+        for guessed, name, share in likely:
+            if family(name) != QUESTION and intents()[name].templates and len(offers) < OFFERS_MAX:
+                reading = await self._reading(guessed, name, share)
+                if reading is not None and reading.intent and reading.sense is Sense.COMMAND:
+                    offers.setdefault(name, reading)
+        question = await self._question(whole)
+        choices = (*offers.values(), *([question] if question else []))
+        if self._chat.role is Role.STUDENT and whole.probability_of(FOR_INSTRUCTORS) >= PERSONAL_MIN:
+            likelihood = whole.probability_of(FOR_INSTRUCTORS) + whole.probability_of(QUESTION)
+            return Reading(Sense.UNCLEAR, likelihood, label=_("Who is this for?"), others=choices)
+        if offers and not (self._has_tutor or (question and family(whole.intent) == QUESTION)):
+            return Reading(Sense.UNCLEAR, whole.probability, label=_("What do you mean?"), others=choices)
+        return question and replace(question, others=tuple(offers.values()))
+
+    async def _question(self, whole: Guess) -> Reading | None:
+        return await self._reading(whole, QUESTION, whole.probability_of(QUESTION))
+
+    async def _reading(self, guessed: Guess, name: str, probability: float) -> Reading | None:
+        chat, intent = self._chat, intents()[name]
+        if not intent.templates:
+            if chat.role is Role.ANYONE and intent.name == "greeting":
+                return Reading(Sense.COMMAND, probability, command="start")
+            return Reading(Sense.REMARK, probability, intent.name, _(intent.reply)) if intent.reply else None
+        usable = (
+            each for each in intent.templates if chat.roles & chat.registry.commands[each.command].roles
+        )
+        template = next(usable, intent.templates[0])
+        command = chat.registry.commands[template.command]
+        if not chat.signed_in and not chat.roles & command.roles:
+            return Reading(Sense.COMMAND, probability, command="start", label=_("Sign in"))
+        if chat.role is Role.GROUP and intent.saves and command.works_in_groups:
+            return None  # a group has no cards
+        words = await self._values(guessed, intent, template)
+        is_search = template is not intent.templates[0]
+        if is_search and not words:
+            return None
+        label = _("Search the materials") if is_search else _(intent.label)
+        return Reading(
+            _SENSES.get(intent.name, Sense.COMMAND), probability, intent.name, label, command.name, words
+        )
+
+    async def _values(self, guessed: Guess, intent: Intent, template: Template) -> dict[str, str]:
+        place = text_place(self._model, guessed.sentence, intent.name, template)
+        return await find_values(template, replace(self._source(guessed), text=place))
 
 
-def _has_only_values(sentence: Sentence) -> bool:
-    named = {sentence.place(each).start for each in sentence.mentions}
-    return all(
-        token.text.startswith("<") or token.start in named or token.text in _IN_ANSWERS
-        for token in sentence.tokens
-    )
+def _sends_text(guessed: Guess) -> bool:
+    """Whether its command passes words of the message on."""
+    templates = intents()[guessed.intent].templates
+    names = {name for each in templates for word in each.words.values() for name in value_names(word)}
+    return not names.isdisjoint(SENT_TEXTS)
+
+
+def _asks_for_something(half: Guess) -> bool:
+    """A command, or a whole question for the tutor. Not a greeting or a remark."""
+    if half.is_request:
+        return bool(intents()[half.intent].templates) and half.intent != "cancel"
+    return half.probability_of(QUESTION) >= FLOOR and len(half.sentence.words) > 2

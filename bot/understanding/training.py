@@ -13,7 +13,7 @@ from numpy.typing import NDArray
 
 from bot.core.messages import Role
 from bot.understanding.features import ROWS, Floats, Rows, intent_features, text_features
-from bot.understanding.intents import QUESTION, Intent
+from bot.understanding.intents import NONE, QUESTION, Intent, family
 from bot.understanding.model import STEP, Model, softmax, span_scores
 from bot.understanding.names import Names
 from bot.understanding.sentence import read_sentence
@@ -21,7 +21,7 @@ from bot.understanding.variation import PLACEHOLDER, TEXT, Variation
 from bot.understanding.vocabulary import Vocabulary, synonyms
 from bot.understanding.words import split
 
-VERSION = 1
+VERSION = 2
 """Raise it after a change of the features or of the training, so that the stored model counts as stale."""
 COPIES = 2
 """Messages from each example, and one more for each alternative in it."""
@@ -70,6 +70,8 @@ def _vocabulary(intents: Mapping[str, Intent]) -> Vocabulary:
     counts: Counter[str] = Counter()
     asked: Counter[str] = Counter()
     for name, intent in intents.items():
+        if name != QUESTION and family(name) in {QUESTION, NONE}:
+            continue
         for example in intent.examples:
             words = split(PLACEHOLDER.sub(" ", TEXT.sub(" ", example)))
             # The alternatives of questions repeat the terms of one subject.

@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from random import Random
 
-from bot.understanding.intents import QUESTION, Intent
+from bot.understanding.intents import NONE, QUESTION, Intent, family
 from bot.understanding.vocabulary import Vocabulary
 from bot.understanding.words import folded
 
@@ -81,7 +81,7 @@ class Variation:
     def message(self, intent: Intent, example: str, *, noisy: bool) -> tuple[str, range]:
         """A message, and the place of its text."""
         example = self._chosen(example)
-        if intent.name == QUESTION:
+        if family(intent.name) in {QUESTION, NONE}:
             before, text, after = self._with_titles(example) if noisy else example, "", ""
         else:
             before, text, after = (*TEXT.split(example.replace("{text}", "[{text}]"), 1), "", "")[:3]
@@ -98,7 +98,7 @@ class Variation:
 
     def _other_text(self, intent: Intent) -> str:
         """Where the texts are sentences, any sentence can be one, also one that looks like a command."""
-        own = self.texts[intent.name.partition(".")[0]]
+        own = self.texts[family(intent.name)]
         text = self.random.choice(own)
         if len(text.split()) < SENTENCE_WORDS or self.random.random() < 0.4:
             return text

@@ -11,10 +11,9 @@ import pytest
 
 from bot.core.messages import Role
 from bot.generate import full_registry
-from bot.understanding.intents import QUESTION, intents
+from bot.understanding.intents import QUESTION, intents, value_names
 from bot.understanding.model import load_model
 from bot.understanding.training import digest, train
-from bot.understanding.values import value_names
 from bot.understanding.values.source import VALUES
 from bot.understanding.variation import FILLINGS, PLACEHOLDER
 from tests.understanding.__main__ import MESSAGES

@@ -274,7 +274,13 @@ async def whoami(chat: Chat, values: Values) -> Reply:
 
 @router.command("cancel", N_("cancel the current command"), "/cancel", EVERYONE)
 async def cancel(chat: Chat, values: Values) -> Reply:
-    """Runs only without an open dialog: the core cancels those."""
+    """Runs only without an open dialog: the core cancels those. Leaves a quiz, or grading in a row."""
+    if chat.expected:
+        command, item, *_rest = chat.expected.split(":")
+        left = card(
+            _("Stopped. Nothing that you have saved is lost."), buttons=[button(_("Continue"), command, item)]
+        )
+        return replace(left, next_message="")
     return card(_("There is nothing to cancel."), buttons=[menu_button("help")])
 
 

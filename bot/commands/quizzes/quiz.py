@@ -45,6 +45,8 @@ OPTION_UNITS_MAX = 100
 EXPLANATION_UNITS_MAX = 200
 """Of a poll. Longer questions are shown as text with buttons."""
 
+OFFERED_QUIZZES_MAX = 3
+
 _QUESTION = re.compile(r"([1-9]\d?)/([1-9]\d{0,3})(?:/(\d{1,6}))?", re.ASCII)
 _PRACTICE_WORDS = words_in_all_languages(N_("practice practise"))
 _ANSWERED = frozenset({"QUESTION_ANSWERED", "ATTEMPT_FINISHED", "QUESTION_CHANGED"})
@@ -114,6 +116,7 @@ async def _only_one(chat: Chat) -> str | None:
         required=False,
         rest=True,
     ),
+    takes_any_text=True,
     lists=("assignments",),
 )
 async def take_quiz(chat: Chat, values: Values) -> Reply:
@@ -138,15 +141,26 @@ async def take_quiz(chat: Chat, values: Values) -> Reply:
 
 # --- students ---
 async def _practise(chat: Chat, round_: Round | None, words: str) -> Reply:
-    """Without a topic, an unfinished quiz of the course comes first."""
+    """Without a topic, the unfinished quizzes of the course are offered too."""
     if round_ is not None:
         return await continue_practice(chat, round_, words)
+    graded = []
     for assignment in await find_quizzes(chat) if chat.role is Role.STUDENT and not words else ():
-        if not assignment_rules.refusal(assignment, chat.calendar):
-            quiz = await chat.lms.quiz(assignment.id)
-            if not quiz.finished:
-                return await _continue(chat, assignment, quiz)
-    return await begin_practice(chat, words)
+        is_open = not assignment_rules.refusal(assignment, chat.calendar)
+        if (
+            is_open
+            and len(graded) < OFFERED_QUIZZES_MAX
+            and not (await chat.lms.quiz(assignment.id)).finished
+        ):
+            label = _("Graded quiz: {quiz}", quiz=assignment.title)
+            graded.append(button(phrases.shorten(label), "quiz", assignment.id))
+    try:
+        reply = await begin_practice(chat, words)
+    except BadValue as nothing:
+        if not graded:
+            raise
+        return card(str(nothing), buttons=graded)
+    return replace(reply, buttons=(*reply.buttons, *((each,) for each in graded)))
 
 
 def _doubt(chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequence[int], words: str) -> BadValue:
@@ -225,16 +239,43 @@ async def _continue(
     if place is None or why_not:
         remarks = [*remarks, *([] if quiz.finished else [why_not])]
         return await _result(chat, assignment, quiz, remarks)
+    if chat.began_plainly:
+        return _offer(chat, assignment, quiz)
     if not quiz.answers:
         remarks = [*remarks, *_introduction(chat, assignment, quiz)]
     return _ask(assignment, quiz, place, remarks)
+
+
+def _offer(chat: Chat, assignment: Assignment, quiz: Quiz) -> Reply:
+    """A plain message never opens a quiz: the next message would count as an answer."""
+    count, attempts = len(quiz.questions), assignment.rules.attempts_max
+    return card(
+        _("Continue {quiz}?", quiz=assignment.title)
+        if quiz.answers
+        else _("Start {quiz}?", quiz=assignment.title),
+        ngettext(
+            "It is graded, and has {count} question.", "It is graded, and has {count} questions.", count
+        ),
+        *(
+            [_("This is attempt {attempt} of {count}.", attempt=quiz.attempt, count=attempts)]
+            if attempts
+            else []
+        ),
+        _("It closes {when}", when=chat.calendar.until(assignment.closes or assignment.due)),
+        buttons=[
+            button(_("Continue") if quiz.answers else _("Start the quiz"), "quiz", assignment.id),
+            button(_("Practise instead"), "quiz", PRACTICE),
+        ],
+    )
 
 
 def _introduction(chat: Chat, assignment: Assignment, quiz: Quiz) -> list[str]:
     closes = chat.calendar.until(assignment.closes or assignment.due)
     return [
         _("{quiz} closes {when}", quiz=phrases.item_label(assignment.id, assignment.title), when=closes),
-        _("Every answer counts as soon as you send it. You can stop, and continue later with /quiz."),
+        _(
+            "Every answer counts as soon as you send it. You can leave with /cancel, and continue later with /quiz."
+        ),
         *(
             [_("If you do not finish, your earlier grade stays unless this attempt is better.")]
             if quiz.attempt > 1

@@ -6,7 +6,7 @@ import logging
 from inspect import isawaitable
 
 from bot.client import LmsError
-from bot.understanding.intents import Template
+from bot.understanding.intents import Template, value_names
 from bot.understanding.values import numbers, settings, texts, things  # noqa: F401  (they declare the values)
 from bot.understanding.values.source import TEXTS, VALUES, Source
 
@@ -24,10 +24,6 @@ async def find_values(template: Template, source: Source, *, with_texts: bool = 
                 found[arg] = source.words[arg] = value
                 break
     return found
-
-
-def value_names(word: str) -> list[str]:
-    return word[1:-1].split("|") if word.startswith("{") else []
 
 
 async def _find(name: str, source: Source) -> str:

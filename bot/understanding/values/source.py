@@ -12,6 +12,7 @@ from bot.understanding.course import Course
 from bot.understanding.mentions import Kind, Mention
 from bot.understanding.sentence import Sentence
 from bot.understanding.vocabulary import Vocabulary
+from bot.understanding.words import words_of
 
 KEYWORDS_MAX = 8
 
@@ -62,7 +63,7 @@ Value = Callable[[Source], str | Awaitable[str]]
 """Returns an empty text if the sentence has no such value."""
 AnyValue = TypeVar("AnyValue", bound=Value)
 VALUES: dict[str, Value] = {}
-TEXTS = frozenset({"text", "message", "work", "subject", "partners", "username", "keywords", "search"})
+TEXTS = words_of("text letter comment message title work subject partners username keywords search")
 """The values that are words of the sentence."""
 
 

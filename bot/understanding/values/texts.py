@@ -5,11 +5,27 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 
+from bot.understanding.address import end_of_address, names_only_item
+from bot.understanding.intents import Template, value_names
 from bot.understanding.mentions import Kind
+from bot.understanding.model import Model
+from bot.understanding.sentence import Sentence
 from bot.understanding.values.source import Source, likeliest, value
 from bot.understanding.words import folded
 
+SENT_TEXTS = frozenset({"text", "letter", "comment", "work"})
+"""The values that go to a person."""
+_FOUND_BY_MODEL = frozenset({"text", "comment", "title", "work", "subject", "partners", "username"})
 _QUOTES = "\"“”„«»'"
+
+
+def text_place(model: Model, sentence: Sentence, intent: str, template: Template) -> range:
+    """For Source.text. The model only says whether there is a text, and where it is for the search for other
+    values: `address` decides what goes to a person."""
+    names = {name for word in template.words.values() for name in value_names(word)}
+    if "text" in names and (start := end_of_address(sentence)):
+        return range(start, len(sentence.text))
+    return range(0) if names.isdisjoint(_FOUND_BY_MODEL) else model.text_place(sentence, intent)
 
 
 @value
@@ -18,14 +34,44 @@ def find_message(source: Source) -> str:
 
 
 @value
+def find_letter(source: Source) -> str:
+    """The whole message, without an address at its beginning."""
+    return _from(source.sentence, end_of_address(source.sentence))
+
+
+@value
 def find_text(source: Source) -> str:
-    """As typed, without the quotation marks around it."""
+    """As a letter, if the message has a text at all."""
+    return find_letter(source) if source.text else ""
+
+
+@value
+def find_comment(source: Source) -> str:
+    """As a text. The words that say what it is about, and with how many points, count as its address."""
+    sentence, start = source.sentence, source.text.start
+    if sentence.text[:start].rstrip().endswith(tuple(_QUOTES[:-1])):
+        start = len(sentence.text[:start].rstrip()) - 1
+    return _from(sentence, start) if source.text and names_only_item(sentence, start) else find_text(source)
+
+
+def _from(sentence: Sentence, start: int) -> str:
+    """To the end of the message. After an address, without the quotation marks around it."""
+    text = sentence.text[start:].strip()
+    return _unquoted(text) if start else text
+
+
+def _unquoted(text: str) -> str:
+    is_quoted = len(text) > 1 and text[0] in _QUOTES and text[-1] in _QUOTES
+    return text[1:-1].strip() if is_quoted and not set(text[1:-1]) & set(_QUOTES[:-1]) else text
+
+
+@value
+def find_title(source: Source) -> str:
+    """The words that the model has found, which can be anywhere in the message."""
     whole, place = source.sentence.text, source.text
-    text = whole[place.start : place.stop].strip().lstrip(":,").strip()
-    if text and text[0] in _QUOTES and text[-1] in _QUOTES and not set(text[1:-1]) & set(_QUOTES[:-1]):
-        text = text[1:-1].strip()
-    # A mark at the end of the message belongs to the text.
-    return text + whole[place.stop :] if text and not whole[place.stop :].strip("?!. ") else text
+    title = _unquoted(whole[place.start : place.stop].strip().lstrip(":,").strip())
+    # A mark at the end of the message belongs to it.
+    return title + whole[place.stop :] if title and not whole[place.stop :].strip("?!. ") else title
 
 
 @value
@@ -41,7 +87,7 @@ def find_subject(source: Source) -> str:
         replace(source, text=range(0)).mentions(Kind.MATERIAL)
     ):
         return next((each.title for each in source.course.materials if each.id == found), "")
-    return find_text(source).rstrip("?!. ")
+    return find_title(source).rstrip("?!. ")
 
 
 @value

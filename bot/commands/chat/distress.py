@@ -1,0 +1,30 @@
+"""The reply to a message of distress. `bot.core.distress` decides who gets it, and adds the buttons."""
+
+from __future__ import annotations
+
+from bot.commands.routing import Chat
+from bot.core.i18n import _
+from bot.core.messages import Reply
+from bot.core.richtext import lines
+
+
+async def reply_to_distress(chat: Chat, is_held: bool) -> Reply:
+    """A message that is not held is work, so its words may be about somebody else."""
+    if is_held:
+        opening = lines(
+            _("I am sorry, that sounds very hard. You do not have to face it alone."),
+            _("I am only a program, and I have not passed your message on. Please talk to a person:"),
+        )
+    else:
+        opening = lines(
+            _("If these words are about you: I am sorry, and you do not have to face it alone."),
+            _("I am only a program, and I alert nobody. Please talk to a person:"),
+        )
+    contact = await chat.client.support_contact()
+    return Reply(
+        lines(
+            opening,
+            contact or _("findahelpline.com lists free and confidential helplines in your country."),
+            _("If anybody is in danger now, call your local emergency number."),
+        )
+    )

@@ -1,0 +1,132 @@
+"""Does what a plain message probably means, and offers its other meanings as buttons."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from contextlib import suppress
+from dataclasses import replace
+
+from bot.core import dialog as steps
+from bot.core.answers import with_sent_files
+from bot.core.chat_state import Dialog
+from bot.core.command import BadValue, Command
+from bot.core.conversation import ChatConversation
+from bot.core.dialog_runner import DialogRunner, buttons_for
+from bot.core.i18n import N_, _
+from bot.core.messages import PERMISSIONS, Button
+from bot.core.phrases import shorten
+from bot.core.starter import CommandStarter
+from bot.core.understanding import Reading, Sense
+
+NOT_UNDERSTOOD = N_("I did not understand that. Type /help for a list of commands.")
+LOOKS_LIKE_PASSWORD = N_(
+    "That looks like a password, so I did not keep it. If it was a question, send it again with a question "
+    "mark."
+)
+_ASK_TUTOR = Reading(Sense.QUESTION, 1.0, "tutor", command="ask", words={"to": "tutor"})
+
+
+class Guesses:
+    def __init__(self, conversation: ChatConversation, runner: DialogRunner, starter: CommandStarter) -> None:
+        self._registry = conversation.registry
+        self._conversation = conversation
+        self._runner = runner
+        self._starter = starter
+
+    async def follow(self, reading: Reading | None, expired: Dialog | None = None) -> None:
+        if reading is None:
+            await self._runner.refuse(NOT_UNDERSTOOD, *self.first_steps())
+        elif reading.sense is Sense.SECRET:
+            await self.refuse_password()
+        elif reading.sense is Sense.REMARK:
+            await self._runner.send(
+                reading.label, *(self.first_steps() if reading.intent == "greeting" else ())
+            )
+        elif reading.sense is Sense.UNCLEAR:
+            await self._runner.send(reading.label, *map(self.button, reading.others))
+        elif reading.sense is Sense.QUESTION and (error := self._error_in(reading)):
+            # Without a dialog, which would take the next message for the question.
+            await self._runner.refuse(error)
+        else:
+            has_dialog = await self._start(reading, expired)
+            if reading.rest is not None:
+                await self._continue_with(reading.rest, can_start=not has_dialog)
+
+    async def _start(self, reading: Reading, expired: Dialog | None, suffix: str = "") -> bool:
+        """Returns whether the command waits for the user."""
+        conversation, before = self._conversation, self._conversation.state.dialog
+        guessed = self._starter.new_dialog(self._registry.commands[reading.command], suffix=suffix)
+        self._runner.offers = [
+            conversation.instead_button(each.label, guessed, self._dialog(each, suffix))
+            for each in reading.others
+        ]
+        await self._starter.start_reading(reading, expired, suffix)
+        self._runner.offers = []
+        after = conversation.state.dialog
+        if after is None and reading.sense is Sense.COMMAND and reading.intent:
+            conversation.remembered = replace(reading, rest=None)
+        return after is not None and (before is None or after.request_id != before.request_id)
+
+    async def _continue_with(self, rest: Reading, *, can_start: bool) -> None:
+        """The second half of a message."""
+        self._conversation.running = None
+        if can_start and rest.sense is Sense.COMMAND:
+            await self._start(rest, None, "/rest")
+        else:
+            text = _("You also wrote “{words}”. For that, tap the button.", words=shorten(rest.part))
+            await self._runner.send(
+                text, self._conversation.repeat_button(rest.label, self._dialog(rest, "/rest"))
+            )
+
+    async def ask_whether_work(
+        self, collector: Command, item: Mapping[str, str], text: str, reading: Reading | None
+    ) -> None:
+        """For code, or files with a caption. `collector` takes work for the `item`; `reading` is that of the
+        text."""
+        incoming, text_arg = self._conversation.incoming, steps.text_arg(collector)
+        words = {**item, text_arg.name: text} if text and text_arg else item
+        work = self._dialog(Reading(Sense.COMMAND, 1.0, collector.name, command=collector.name, words=words))
+        work, left_out = with_sent_files(self._conversation, collector, work)
+        question = (reading and reading.question) or _ASK_TUTOR
+        buttons = [
+            self._conversation.repeat_button(_("Hand in"), steps.with_time(work, incoming)),
+            self.button(replace(question, label=_("Get help"))),
+        ]
+        if reading is not None and reading.sense is not Sense.QUESTION:
+            meant = [reading] if reading.command else reading.others
+            buttons += [self.button(each) for each in meant if each.sense is Sense.COMMAND]
+        only_text = _("For help I can pass on only what you type, not files.") if incoming.files else ""
+        lines = (left_out, _("Hand in, or get help?"), only_text)
+        await self._runner.send("\n".join(filter(None, lines)), *buttons)
+
+    async def refuse_password(self) -> None:
+        await self._conversation.delete_incoming()
+        await self._runner.refuse(LOOKS_LIKE_PASSWORD)
+
+    def button(self, reading: Reading) -> Button:
+        return self._conversation.repeat_button(reading.label, self._dialog(reading))
+
+    def first_steps(self) -> list[Button]:
+        roles = self._conversation.roles
+        return buttons_for(self._registry, self._registry.first_steps.get(roles - PERMISSIONS, ()), roles)
+
+    def _dialog(self, reading: Reading, suffix: str = "") -> Dialog:
+        """The reading's command with the valid ones of its values."""
+        command = self._registry.commands[reading.command]
+        dialog = self._starter.new_dialog(command, reading.intent, f"{suffix}/{reading.intent}")
+        for arg in command.args:
+            if arg.name in reading.words:
+                with suppress(BadValue):
+                    dialog = steps.fill(
+                        dialog, arg, reading.words[arg.name], {}, self._conversation.incoming.message
+                    )
+        return dialog
+
+    def _error_in(self, reading: Reading) -> str:
+        try:
+            for arg in self._registry.commands[reading.command].args:
+                if arg.name in reading.words:
+                    arg.parse(reading.words[arg.name])
+        except BadValue as bad:
+            return str(bad)
+        return ""

@@ -1,0 +1,43 @@
+"""What the bot remembers of a chat's last message, so that the next one can refer to it. It is kept in memory
+only."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from bot.core.messages import Incoming
+from bot.core.understanding import Reading
+
+KEPT_SECONDS = 3600.0
+CHATS_MAX = 2_000
+
+
+@dataclass(frozen=True, slots=True)
+class HeldMessage:
+    """It showed distress, so the bot has done nothing with it."""
+
+    incoming: Incoming
+    text: str
+    """For the instructors, with the held messages directly before it. Empty if it may be a password."""
+
+
+LastMessage = HeldMessage | Reading
+"""A reading is that of a plain message whose command has shown something."""
+
+
+class LastMessages:
+    def __init__(self) -> None:
+        self._kept: dict[str, tuple[float, LastMessage]] = {}
+        """By chat, with its time, the oldest first."""
+
+    def keep(self, chat: str, message: LastMessage, now: float) -> None:
+        self._kept[chat] = now, message
+
+    def take(self, chat: str, now: float) -> LastMessage | None:
+        """Forgets it, and the old ones of all chats."""
+        while self._kept:
+            oldest, (kept_at, _message) = next(iter(self._kept.items()))
+            if now < kept_at + KEPT_SECONDS and len(self._kept) < CHATS_MAX:
+                break
+            del self._kept[oldest]
+        return self._kept.pop(chat, (now, None))[1]

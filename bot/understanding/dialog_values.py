@@ -1,0 +1,72 @@
+"""Reads the values that a message gives to the open dialog: "two more days", "no, for the logs one"."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from bot.core.chat_state import Dialog
+from bot.understanding.intents import Intent, intents, value_names
+from bot.understanding.sentence import Sentence
+from bot.understanding.values import find_values
+from bot.understanding.values.source import Source
+from bot.understanding.words import words_of
+
+_AROUND_VALUES = words_of(
+    "the my one thing it its is for to until till by on at no not actually make i mean meant please pls more "
+    "extra later longer assignment homework quiz points der die das den fuer bis auf am um nein doch lieber "
+    "bitte mehr spaeter aufgabe punkte , . ! +"
+)
+"""The words of an answer such as "no, until friday please"."""
+_NOT = words_of("not nicht statt instead")
+
+
+async def answered_values(source: Source, dialog: Dialog, likely_intent: str) -> dict[str, str]:
+    """The new values in a message that has nothing else, or that has the dialog's own intent."""
+    intent = _intent_of(dialog)
+    if intent is None:
+        return {}
+    is_same = likely_intent == intent.name and not source.chat.registry.commands[dialog.command].collects
+    if not (_has_only_values(source.sentence) or (is_same and dialog.asking)):
+        return {}
+    # The command itself reads "8+1" and "17/20".
+    if dialog.asking and not any(character.isalpha() for character in source.sentence.text):
+        return {}
+    return await new_values(source, dialog)
+
+
+async def new_values(source: Source, dialog: Dialog) -> dict[str, str]:
+    """Those that differ from the dialog's. In "not hw2, hw3" the first name is no value."""
+    intent = _intent_of(dialog)
+    if intent is None:
+        return {}
+    sentence = source.sentence
+    meant = [each for each in sentence.mentions if not _is_denied(source, each.start)]
+    source = replace(source, sentence=replace(sentence, mentions=meant), words=dict(dialog.words))
+    found = await find_values(intent.templates[0], source, with_texts=False)
+    return {arg: word for arg, word in found.items() if dialog.words.get(arg) != word}
+
+
+def _is_denied(source: Source, at: int) -> bool:
+    before = at - 1
+    while source.word(before) in {"the", "for", "of", "der", "die", "das", "den", "fuer"}:
+        before -= 1
+    return source.word(before) in _NOT
+
+
+def _intent_of(dialog: Dialog) -> Intent | None:
+    """Its own, or one that would begin the same dialog."""
+    for intent in sorted(intents().values(), key=lambda each: each.name != dialog.intent):
+        template = next(iter(intent.templates), None)
+        if template is not None and template.command == dialog.command:
+            fixed = {arg: word for arg, word in template.words.items() if not value_names(word)}
+            if fixed.items() <= dialog.words.items():
+                return intent
+    return None
+
+
+def _has_only_values(sentence: Sentence) -> bool:
+    named = {sentence.place(each).start for each in sentence.mentions}
+    return all(
+        token.text.startswith("<") or token.start in named or token.text in _AROUND_VALUES
+        for token in sentence.tokens
+    )

@@ -1,0 +1,1 @@
+"""Recognises messages of distress. MODEL_CARD.md describes the model."""

@@ -1,0 +1,45 @@
+"""What the model makes of a text, and whether that is sure enough to start a command."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+
+from bot.understanding.intents import NONE, QUESTION, family
+from bot.understanding.model import Model
+from bot.understanding.sentence import Sentence
+
+FLOOR = 0.83
+"""A less likely command is only offered. `python -m tests.understanding.floor` calibrates it."""
+
+
+@dataclass(frozen=True, slots=True)
+class Guess:
+    sentence: Sentence
+    ranked: Sequence[tuple[str, float]]
+    """The best intent of each family, such as "gradebook.export", with the probability of the whole family.
+    The most likely first."""
+
+    @property
+    def intent(self) -> str:
+        return self.ranked[0][0]
+
+    @property
+    def probability(self) -> float:
+        return self.ranked[0][1]
+
+    @property
+    def is_request(self) -> bool:
+        """Whether it is surely something else than a question for the tutor."""
+        return family(self.intent) not in {QUESTION, NONE} and self.probability >= FLOOR
+
+    def probability_of(self, name: str) -> float:
+        return next((share for each, share in self.ranked if family(each) == name), 0.0)
+
+
+def guess(model: Model, sentence: Sentence, allowed: Collection[str]) -> Guess:
+    families: dict[str, tuple[str, float]] = {}
+    for name, probability in model.ranked(sentence, allowed):
+        best, share = families.get(family(name), (name, 0.0))
+        families[family(name)] = best, share + probability
+    return Guess(sentence, sorted(families.values(), key=lambda each: -each[1]))
