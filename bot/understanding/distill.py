@@ -15,7 +15,7 @@ from numpy.typing import NDArray
 from transformers import AutoModel, AutoTokenizer
 
 from bot.understanding.word_vectors import FILE
-from bot.understanding.words import folded
+from protos.words import folded
 
 ENCODER = "sentence-transformers/paraphrase-multilingual-MiniLM-L12-v2"
 WORD_LISTS = ("google-bert/bert-base-uncased", "google-bert/bert-base-german-cased")

@@ -13,7 +13,7 @@ from functools import lru_cache
 from bot.understanding.mentions import Kind, Mention
 from bot.understanding.vocabulary import Vocabulary
 from bot.understanding.word_vectors import word_vectors
-from bot.understanding.words import Word, folded, is_typo, number, ordinal, split, words_of
+from protos.words import Word, folded, is_typo, number, ordinal, split, words_of
 
 TRANSLATION_MIN = 0.8
 """The similarity of a word of a title and its translation."""

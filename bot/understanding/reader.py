@@ -20,7 +20,7 @@ from bot.understanding.passwords import has_form_of_password, may_be_passphrase
 from bot.understanding.sentence import Sentence, read_sentence
 from bot.understanding.values import find_values, value_names
 from bot.understanding.values.source import TEXTS, Source
-from bot.understanding.words import words_of
+from protos.words import words_of
 
 SECRET = "secret"  # noqa: S105
 SECOND_MIN = 0.1

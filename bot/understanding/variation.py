@@ -9,7 +9,7 @@ from random import Random
 
 from bot.understanding.intents import QUESTION, Intent
 from bot.understanding.vocabulary import Vocabulary
-from bot.understanding.words import folded
+from protos.words import folded
 
 SENTENCE_WORDS = 5
 """Shorter texts may be titles or names."""

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from bot.understanding.mentions import Kind
 from bot.understanding.values.source import Source, likeliest, value
-from bot.understanding.words import folded
+from protos.words import folded
 
 _QUOTES = "\"“”„«»'"
 

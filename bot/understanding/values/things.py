@@ -11,7 +11,7 @@ from bot.core.messages import Role
 from bot.understanding.mentions import Kind, Mention
 from bot.understanding.names import QUIZZES, WORK
 from bot.understanding.values.source import Source, likeliest, value
-from bot.understanding.words import split, words_of
+from protos.words import split, words_of
 
 ITEMS_READ = 50
 _AFTER_SECTION = re.compile(r"\b(?:section|(?:übungs)?gruppe)((?: [\w.-]*\w){1,3})", re.IGNORECASE)
