@@ -113,6 +113,7 @@ TEXTS: Mapping[str, str] = {
     "RELEASED": "{count} released",
     # No assignment answers the question
     "NO_SUCH_ASSIGNMENT": "There is no assignment {assignment}.",
+    "NO_ASSIGNMENT_FITS": "I found no such assignment or quiz.",
     "NOTHING_DUE": "No assignment is due at the moment.",
 }
 

@@ -30,7 +30,14 @@ class Course:
         now = chat.calendar.now()
         return Names(
             [
-                Item(each.id, each.title, bool(each.questions), (each.due - now).total_seconds())
+                Item(
+                    each.id,
+                    each.title,
+                    bool(each.questions),
+                    (each.due - now).total_seconds(),
+                    each.rules.on_paper,
+                    each.instructions,
+                )
                 for each in self.assignments
             ],
             [Item(each.id, each.title) for each in self.materials],

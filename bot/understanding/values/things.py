@@ -5,12 +5,13 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 
-from bot.client import Assignment, Part
+from bot.client import Part
 from bot.commands.common.sections import all_sections, sections_called
 from bot.core.messages import Role
 from bot.understanding.mentions import Kind, Mention
-from bot.understanding.names import QUIZZES, WORK
+from bot.understanding.names import spelling_of
 from bot.understanding.values.source import Source, likeliest, value
+from protos.names import name_assignments
 from protos.words import split, words_of
 
 ITEMS_READ = 50
@@ -18,40 +19,28 @@ _AFTER_SECTION = re.compile(r"\b(?:section|(?:übungs)?gruppe)((?: [\w.-]*\w){1,
 _SHORT_WORDS = words_of("is in on of to by at as so it im am an zu")
 
 
-def _one_of(source: Source, candidates: list[Assignment]) -> str:
-    """An id counts even if it is no candidate: the command then says what is wrong with it."""
-    ids = {each.id for each in candidates}
-    named = source.mentions(Kind.ASSIGNMENT, Kind.QUIZ)
-    if named:
-        return likeliest(named)
-    titled = [each for each in source.mentions(Kind.TITLE) if each.value in ids]
-    return likeliest(titled or _by_instructions(source, candidates))
+def _assignment(source: Source, implied: str = "") -> str:
+    """Empty unless the sentence names exactly one. An id counts even if there is no such assignment: the
+    command then says so."""
 
+    def places(*kinds: Kind) -> set[int]:
+        return {at for each in source.mentions(*kinds) for at in range(each.start, each.end)}
 
-def _by_instructions(source: Source, candidates: list[Assignment]) -> list[Mention]:
-    """ "The Lamport homework" is the one whose instructions have this term."""
-    words = source.sentence.words
-    terms = {
-        word.text
-        for at, word in enumerate(words)
-        if word.text.isalpha() and word.text not in source.vocabulary and word.start not in source.text
-        if source.word(at + 1 + (source.word(at + 1) == "-")) in WORK
-    }
-    found = (
-        each for each in candidates if terms and terms & {word.text for word in split(each.instructions)}
-    )
-    return [Mention(Kind.TITLE, 0, 0, each.id) for each in found]
+    taken = places(Kind.PERSON, Kind.DATE, Kind.PERIOD) - places(Kind.ASSIGNMENT, Kind.QUIZ, Kind.TITLE)
+    words = [
+        replace(word, text="|") if at in taken or word.start in source.text else word
+        for at, word in enumerate(source.sentence.words)
+    ]
+    items = source.course.names(source.chat).assignments
+    named = name_assignments(source.sentence.text, words, items, spelling_of(source.vocabulary), implied)
+    ids = {each.ids for each in named}
+    return named[0].ids[0] if len(ids) == 1 and len(named[0].ids) == 1 else ""
 
 
 @value
 def find_assignment(source: Source) -> str:
     """Also a quiz."""
-    if source.says(QUIZZES):
-        quizzes = [each for each in source.course.assignments if each.questions]
-        return find_quiz(source) or (quizzes[0].id if len(quizzes) == 1 else "")
-    if source.says(WORK):
-        return find_homework(source)
-    return _one_of(source, list(source.course.assignments))
+    return _assignment(source)
 
 
 @value
@@ -62,12 +51,12 @@ def find_any_assignment(source: Source) -> str:
 
 @value
 def find_homework(source: Source) -> str:
-    return _one_of(source, [each for each in source.course.assignments if not each.questions])
+    return _assignment(source, "homework")
 
 
 @value
 def find_quiz(source: Source) -> str:
-    return _one_of(source, [each for each in source.course.assignments if each.questions])
+    return _assignment(source, "quiz")
 
 
 @value

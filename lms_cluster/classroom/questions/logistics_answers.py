@@ -21,8 +21,8 @@ from lms_cluster.classroom.permissions import Principal
 from lms_cluster.classroom.points import points_text
 from lms_cluster.classroom.questions.logistics_questions import (
     AssignmentQuestion,
-    Candidate,
     Fact,
+    named_in,
     parse_question,
 )
 from lms_cluster.classroom.questions.tutoring import LOGISTICS_MODEL, logistics_faq, tutor_policy
@@ -31,15 +31,18 @@ from lms_cluster.classroom.times import utc, written
 from lms_cluster.errors import translatable
 from protos import lms_pb2 as lms
 from protos.limits import LATE_DAYS_MAX
+from protos.names import Form, Item
+from protos.names_nouns import NOUNS
 from storage.state.models.assignments import Assignment
 from storage.state.models.course import Announcement
 from storage.state.models.questions import KnownAnswer, Query
+from storage.state.models.quizzes import Quiz
 from storage.state.models.sections import is_for_class
 from storage.state.models.submissions import Submission
 from storage.state.search import keywords, materials_containing, stem, stems
 
 NEXT_MAX = 5
-"""Assignments in the answer if the question names none."""
+"""Assignments in the answer if the question names none, or only their kind."""
 STATEMENTS_MAX = 100
 """The newest announcements and FAQ answers that are searched."""
 CHANGES_MAX = 2
@@ -119,19 +122,28 @@ class LogisticsAnswers:
         """None if the question is about something else or has no answer here. The FAQ entry of the question
         itself, `query_id`, is not used."""
         asked = parse_question(question, self._candidates, _in_materials) or self._exam_date(question)
+        if asked is not None and asked.form is Form.NEAREST and asked.only_next and Fact.OPEN in asked.facts:
+            unopened = [
+                item for item, each in zip(self._candidates, self._facts, strict=True) if not each.has_opened
+            ]
+            to_open = parse_question(question, unopened, _in_materials)
+            asked = to_open if to_open is not None and to_open.assignments else asked
         statements = [each for each in self._statements if each.id != query_id]
-        if asked is None:
-            return _answer([_cited(quote) for quote in find_announced(question, statements)])
-        found = self._meant(asked)
-        if not found:
+        found = [] if asked is None else self._meant(asked)
+        if asked is None or not found:
+            told = _answer([_cited(quote) for quote in find_announced(question, statements)])
+            if told is not None or asked is None:
+                return told
             # The syllabus may have work that is not handed in here.
             return None if any(_in_materials([name]) for name in asked.names) else self._nothing_found(asked)
-        is_known = asked.by_id or any(each.is_set(fact) for each, fact in product(found, asked.facts))
+        is_known = asked.form is Form.ID or any(
+            each.is_set(fact) for each, fact in product(found, asked.facts)
+        )
         if not is_known and any(map(_in_materials, product(asked.names, asked.fact_words))):
             return None
         given = [
             lms.Citation(
-                material_id=ids.ASSIGNMENT.id(each.assignment.number),
+                material_id=each.id,
                 material_title=each.assignment.title,
                 heading=each.assignment.title,
                 quote=each.text(asked.facts),
@@ -139,7 +151,7 @@ class LogisticsAnswers:
             )
             for each in found
         ]
-        asked = replace(asked, assignments=tuple(each.assignment.number for each in found))
+        asked = replace(asked, assignments=tuple(each.id for each in found))
         changes = (_cited(quote) for each in statements for quote in self._changes(asked, each))
         is_exam = any(each.assignment.on_paper for each in found)
         announced = map(_cited, find_announced(question, statements) if is_exam else ())
@@ -165,29 +177,43 @@ class LogisticsAnswers:
         asked = question.lower()
         if not _ASKS_WHEN.search(asked) or _ASKS_WHERE.search(asked):
             return None
-        subject = {stem(word) for word in keywords(asked) if word not in _SMALL_TALK}
-        named = subject - stems("exam examination test prüfung klausur") or subject
-        exams = (each.assignment for each in self._facts if each.assignment.on_paper)
-        numbers = tuple(row.number for row in exams if named and named <= stems(row.title))
-        return AssignmentQuestion((Fact.DUE,), numbers) if numbers else None
+        names, others = named_in(
+            question,
+            self._candidates,
+            lambda word: word in _SMALL_TALK or word in NOUNS,
+        )
+        named = tuple(id_ for each in names for id_ in each.ids)
+        exams = tuple(each.id for each in self._candidates if each.on_paper and each.id in named)
+        if not exams or others:
+            return None
+        return AssignmentQuestion((Fact.DUE,), named, form=names[0].form)
 
     def _meant(self, asked: AssignmentQuestion) -> list[AssignmentFacts]:
         """The named assignments, or those that are due next, or those that will open."""
-        if asked.assignments:
-            return [each for each in self._facts if each.assignment.number in asked.assignments]
-        ahead = [each for each in self._facts if each.dates.due_ms >= self._now_ms]
+        named = [each for each in self._facts if each.id in (asked.assignments or ())]
+        if (
+            asked.assignments is not None
+            and asked.form is not Form.ID
+            and len(named) < len(set(asked.assignments))
+        ):
+            return []  # the name may mean a withdrawn one
+        if asked.assignments is not None and (asked.form is not Form.KIND or len(named) <= NEXT_MAX):
+            return named
+        ahead = [each for each in named or self._facts if each.dates.due_ms >= self._now_ms] or named[
+            -NEXT_MAX:
+        ]
         to_open = asked.only_next and Fact.OPEN in asked.facts
         found = [each for each in ahead if each.has_opened != to_open] or ahead
         return sorted(found, key=lambda each: each.dates.due_ms)[: 1 if asked.only_next else NEXT_MAX]
 
     def _nothing_found(self, asked: AssignmentQuestion) -> lms.Answer | None:
         """None without any assignment: the materials may have the dates."""
-        if asked.assignments:
-            text = translatable("NO_SUCH_ASSIGNMENT", assignment=ids.ASSIGNMENT.id(asked.assignments[0]))
-        elif self._facts:
-            text = translatable("NOTHING_DUE")
-        else:
+        if asked.assignments and asked.form is Form.ID:
+            text = translatable("NO_SUCH_ASSIGNMENT", assignment=asked.assignments[0])
+        elif not self._facts or asked.assignments:
             return None
+        else:
+            text = translatable("NOTHING_DUE" if asked.assignments is None else "NO_ASSIGNMENT_FITS")
         return lms.Answer(
             text=text.english, by_tutor=True, model=LOGISTICS_MODEL, abstained=True, no_assignment=text
         )
@@ -204,7 +230,10 @@ class LogisticsAnswers:
 
     def _is_about(self, asked: AssignmentQuestion, text: str) -> bool:
         stated = parse_question(text, self._candidates, lambda words: False)
-        if stated is None or set(stated.assignments).isdisjoint(asked.assignments):
+        # "The next quiz" was another one when the statement was made.
+        if stated is None or stated.form is Form.NEAREST:
+            return False
+        if set(stated.assignments or ()).isdisjoint(asked.assignments or ()):
             return False
         return not set(stated.facts).isdisjoint(asked.facts)
 
@@ -239,11 +268,15 @@ class LogisticsAnswers:
         ]
 
     @cached_property
-    def _candidates(self) -> list[Candidate]:
+    def _candidates(self) -> list[Item]:
+        quizzes = {row.assignment_id for row in Quiz.select(Quiz.assignment)}
         return [
-            Candidate(
-                each.assignment.number,
+            Item(
+                each.id,
                 each.assignment.title,
+                each.assignment.number in quizzes,
+                (each.dates.due_ms - self._now_ms) / 1000,
+                each.assignment.on_paper,
                 each.assignment.instructions if each.has_opened else "",
             )
             for each in self._facts
@@ -334,6 +367,10 @@ class AssignmentFacts:
     """By the reading student; None for everybody."""
     late_days: LateDays
     student: str | None
+
+    @property
+    def id(self) -> str:
+        return ids.ASSIGNMENT.id(self.assignment.number)
 
     @property
     def has_opened(self) -> bool:

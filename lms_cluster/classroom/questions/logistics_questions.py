@@ -8,12 +8,14 @@ word that the course's materials use: "What deadline does an RPC need in A2?" is
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from enum import Enum
-from functools import cached_property
-from itertools import pairwise
+from itertools import pairwise, product
 
+from protos.names import Form, Item, Name, Spelling, name_assignments
+from protos.names_nouns import KINDS, NOUNS
+from protos.words import folded, number, ordinal, split, words_of
 from storage.state.search import keywords, stem, stems
 
 _OTHER_QUESTION = re.compile(
@@ -26,24 +28,8 @@ _OTHER_QUESTION = re.compile(
     r"|warum|wieso|erkläre?|bedeutet|lösung(?:en)?|verlängerung|mehr zeit|meine (?:note|punkte))\b"
 )
 """Questions that no fact answers: reasons, solutions, more time, own grades."""
-_ORDINALS = {
-    word: str(number)
-    for number, words in enumerate(
-        (
-            "first 1st one erste ersten eins",
-            "second 2nd two zweite zweiten zwei",
-            "third 3rd three dritte dritten drei",
-            "fourth 4th four vierte vierten vier",
-            "fifth 5th five fünfte fünften fünf",
-        ),
-        start=1,
-    )
-    for word in words.split()
-}
-_WORD = re.compile(r"a\d+\b|\d+(?:st|nd|rd|th)?|[^\W\d]+")
-_SPACED_ID = re.compile(r"\b(?:A |[Aa]-)(?=\d)")
-_IGNORED = re.compile(r"\bdue to\b|\b(?:no|nr|number|nummer)\b\.?(?= ?\d)")
-_ID = re.compile(r"a0*([1-9]\d{0,14})")
+_WORD = re.compile(r"\d+(?:st|nd|rd|th)?|[^\W\d]+")
+_IGNORED = re.compile(r"\bdue to\b")
 _PART = re.compile(r"[^.?!;,\n]+\??")
 _QUESTION = re.compile(r"[^.?!\n]+\?")
 _ASKS = re.compile(
@@ -66,36 +52,15 @@ class Fact(Enum):
     ATTEMPTS = "attempts"
 
 
-@dataclass(frozen=True)
-class Candidate:
-    """An assignment that a question may refer to."""
-
-    number: int
-    title: str
-    instructions: str
-    """Empty before the assignment opens."""
-
-    @cached_property
-    def title_stems(self) -> frozenset[str]:
-        return stems(self.title)
-
-    @cached_property
-    def instruction_stems(self) -> frozenset[str]:
-        return stems(self.instructions)
-
-    def is_of_kind(self, noun: str) -> bool:
-        """Whether the title or the instructions call it so."""
-        return stem(noun.replace("quizzes", "quiz")) in self.title_stems | self.instruction_stems
-
-
 @dataclass(frozen=True, slots=True)
 class AssignmentQuestion:
     facts: tuple[Fact, ...]
-    assignments: tuple[int, ...] = ()
-    """Numbers, also of unknown assignments. Empty if the question names none, as in "the homework"."""
+    assignments: tuple[str, ...] | None = None
+    """The ids of all that fit; a typed id may not exist. None if the question names none: "the homework"."""
     only_next: bool = False
-    """The question names none and asks for the next one."""
-    by_id: bool = field(default=False, compare=False)
+    """The question asks for the next one."""
+    form: Form | None = field(default=None, compare=False)
+    """How it names the assignments."""
     names: tuple[str, ...] = field(default=(), compare=False)
     """What the question calls the assignments: "homework", "a2"."""
     fact_words: tuple[str, ...] = field(default=(), compare=False)
@@ -103,18 +68,9 @@ class AssignmentQuestion:
 
 
 def _words(text: str) -> frozenset[str]:
-    return frozenset(text.split())
+    return words_of(folded(text))
 
 
-_KINDS = _words("""
-    essay essays project projects report reports paper papers lab labs quiz quizzes hausarbeit projekt aufsatz
-""")
-"""Not every assignment is of these kinds."""
-_NOUNS = _KINDS | _words("""
-    assignment assignments homework homeworks hw exercise exercises task tasks sheet sheets worksheet
-    worksheets pset psets coursework aufgabe aufgaben hausaufgabe hausaufgaben übung übungen übungsblatt
-    übungsblätter blatt
-""")
 _HANDING_IN = _words("""
     hand handed handing turn turned turning submit submitted submitting submission submissions upload uploaded
     send deliver delivered abgeben abzugeben abgegeben einreichen einzureichen eingereicht hochladen
@@ -166,7 +122,11 @@ _FACT_WORD_PAIRS = (
     ),
     (Fact.POINTS, _words("what much was viel"), _words("get earn count counts bekomme bekommt kriege")),
     (Fact.POINTS, _words("maximum max full"), _words("score grade")),
-    (Fact.DUE, _words("next upcoming nächste"), _NOUNS),
+    (
+        Fact.DUE,
+        _words("next upcoming nächste nächsten"),
+        frozenset(noun for noun in NOUNS if KINDS[noun] not in {"exam", "midterm", "test"}),
+    ),
     (Fact.RUBRIC, _words("how"), _words("grade mark")),
     (
         Fact.ATTEMPTS,
@@ -186,16 +146,20 @@ _SMALL_TALK = _words("""
     midnight dates hour minute minutes monday tuesday wednesday thursday friday saturday sunday next upcoming
     coming last start starts end ends policy rule rules limit change changed move moved total overall
     altogether grades final course class number no nr list show info information details everyone students
-    anyone someone really correct right per each every towards one two three four five first second third
-    fourth fifth happens work lose lost use used version yet already holidays break thing stuff anything
+    anyone someone really correct right per each every towards
+    happens work lose lost use used version yet already holidays break thing stuff anything
     something passed period ich du wir man sie es der die das den dem des ein eine einer eines einen ist sind
     war wird werden wie was wann wo für von zu zum zur mit auf bei am im in und oder muss müssen kann können
     darf dürfen soll sollen gibt gilt haben hat mir uns mehr bitte danke hallo weiß jemand eigentlich genau
-    heute morgen woche viele viel termin datum wenn kommt nächste nächsten letzte erste ersten zweite zweiten
-    dritte dritten vierte vierten fünfte fünften
+    heute morgen woche viele viel termin datum wenn kommt nächste nächsten letzte mein meine meinen
+    meinem unser unsere unseren diese dieser dieses diesen
 """)
 _NO_SUBJECT = frozenset[str]().union(
-    _SMALL_TALK, _HANDING_IN, *_FACT_WORDS.values(), *(one | other for _, one, other in _FACT_WORD_PAIRS)
+    _SMALL_TALK,
+    NOUNS,
+    _HANDING_IN,
+    *_FACT_WORDS.values(),
+    *(one | other for _, one, other in _FACT_WORD_PAIRS),
 )
 """Words that do not name a subject."""
 
@@ -209,7 +173,7 @@ _SOON = _words("next upcoming coming soon week today tomorrow nächste nächsten
 
 
 def parse_question(
-    question: str, candidates: Sequence[Candidate], in_materials: InMaterials
+    question: str, candidates: Sequence[Item], in_materials: InMaterials
 ) -> AssignmentQuestion | None:
     """None if the message is about something else, or asks about something else as well."""
     questions = _QUESTION.findall(question)
@@ -229,49 +193,64 @@ def parse_question(
 def _has_another_subject(question: str) -> bool:
     """True for "Is there parking?", false for "How many points is it worth?" and "Or on Friday?"."""
     words = _WORD.findall(question.lower())
-    significant = {word for word in keywords(" ".join(words)) if word.isalpha()}
-    return not _facts(frozenset(words)) and bool(significant - _NO_SUBJECT - _NOUNS)
+    used = frozenset(map(folded, words))
+    return not _facts(used) and any(word.isalpha() and not _is_common(word) for word in used)
+
+
+def _is_common(word: str) -> bool:
+    return word in _NO_SUBJECT or not any(keywords(word)) or bool(number(word) or ordinal([word]))
+
+
+def named_in(
+    text: str, items: Sequence[Item], is_common: Callable[[str], bool]
+) -> tuple[list[Name], list[str]]:
+    """The names of assignments in the text, and its words that are neither common nor explained by the names
+    or by the titles of these assignments."""
+    words = split(text)
+    typed = {word.text: list(keywords(text[word.start : word.end])) for word in words}
+    spelling = Spelling(
+        lambda word: is_common(word) or typed.get(word) == [], lambda one, other: stem(one) == stem(other)
+    )
+    names = name_assignments(text, words, items, spelling)
+    explained = {stem(words[at].text) for each in names for at in each.places}
+    for name, item in product(names, items):
+        if item.id in name.ids:
+            explained |= stems(folded(f"{item.title} {item.instructions if name.form is Form.TERM else ''}"))
+    others = (word for word in typed if word.isalpha() and stem(word) not in explained)
+    return names, [typed[word][0] for word in others if not spelling.is_common(word)]
 
 
 def _parse_part(
-    text: str, candidates: Sequence[Candidate], in_materials: InMaterials
+    text: str, candidates: Sequence[Item], in_materials: InMaterials
 ) -> AssignmentQuestion | None:
-    words = _WORD.findall(_IGNORED.sub(" ", _SPACED_ID.sub("a", text).lower()))
-    used = frozenset(words)
+    words = _WORD.findall(_IGNORED.sub(" ", text.lower()))
+    used = frozenset(map(folded, words))
     facts = _facts(used)
     if not facts or _OTHER_QUESTION.search(" ".join(words)):
         return None
-    has_noun = not used.isdisjoint(_NOUNS)
-    significant = [word for word in keywords(" ".join(words)) if not _ID.fullmatch(word)]
-    subject = {
-        stem(word): word for word in significant if word.isalpha() and word not in _NO_SUBJECT | _NOUNS
-    }
-    numbers = _numbered(words, candidates)
-    if not numbers and (has_noun or not _FACTS_BY_TITLE.isdisjoint(facts)):
-        others = [stem(word) for word in significant if word not in _ALL_FACT_WORDS]
-        numbers = _titled(subject.keys(), others, candidates)
+    names, others = named_in(text, candidates, _is_common)
     # A word that neither a title nor the instructions explain may be about the materials.
-    named = [each for each in candidates if each.number in numbers]
-    unexplained = subject.keys() - frozenset[str]().union(*(each.title_stems for each in named))
-    if not numbers and has_noun and unexplained:
-        numbers = tuple(each.number for each in candidates if unexplained <= each.instruction_stems)
-        unexplained = set() if numbers else unexplained
-    written_ids = [word for word in words if _ID.fullmatch(word)]
-    foreign = [subject[stemmed] for stemmed in unexplained]
-    if not written_ids:
-        meant = [each for each in candidates if not numbers or each.number in numbers]
-        foreign += [kind for kind in used & _KINDS if not any(each.is_of_kind(kind) for each in meant)]
-    if any(in_materials([word]) for word in foreign):
+    if any(in_materials([word]) for word in others):
         return None
-    if not numbers and not (_asks_for_next(used, has_noun) and _FACTS_OF_NEXT.issuperset(facts)):
+    has_noun, form = not used.isdisjoint(NOUNS), names[0].form if names else None
+    if form is None and not (_asks_for_next(used, has_noun) and _FACTS_OF_NEXT.issuperset(facts)):
         return None
+    if form is Form.TITLE and not has_noun and _FACTS_BY_TITLE.isdisjoint(facts):
+        return None
+    if form is Form.KIND and any(
+        folded(one) in _INDEFINITE and folded(other) in NOUNS for one, other in pairwise(words)
+    ):
+        return None
+    ids = tuple(dict.fromkeys(id_ for each in names for id_ in each.ids))
     return AssignmentQuestion(
         facts,
-        numbers,
+        ids if names else None,
         only_next="next" in used and "week" not in used,
-        by_id=bool(written_ids),
-        names=tuple(written_ids or sorted(used & _NOUNS)),
-        fact_words=tuple(sorted(used & _ALL_FACT_WORDS)),
+        form=form,
+        names=tuple(
+            map(str.lower, ids) if form is Form.ID else (word for word in words if folded(word) in NOUNS)
+        ),
+        fact_words=tuple(sorted({word for word in words if folded(word) in _ALL_FACT_WORDS})),
     )
 
 
@@ -279,38 +258,6 @@ def _facts(used: frozenset[str]) -> tuple[Fact, ...]:
     asked = {fact for fact, any_of in _FACT_WORDS.items() if used & any_of}
     asked |= {fact for fact, one, other in _FACT_WORD_PAIRS if used & one and used & other}
     return tuple(fact for fact in Fact if fact in asked)
-
-
-def _numbered(words: Sequence[str], candidates: Sequence[Candidate]) -> tuple[int, ...]:
-    """Assignments named by id, as "A2", or by position, as "homework 2" or "the second assignment"."""
-    numbers = [int(found[1]) for word in words if (found := _ID.fullmatch(word))]
-    for one, other in pairwise(words):
-        counted = other if one in _NOUNS else one
-        number = _ORDINALS.get(counted, counted if counted == other else "")
-        if not _NOUNS.isdisjoint((one, other)) and number.isdecimal():
-            titled = [each.number for each in candidates if _has_number(number, each.title)]
-            numbers += titled or [int(number)]
-    return tuple(dict.fromkeys(numbers))
-
-
-def _has_number(number: str, title: str) -> bool:
-    """Whether the title has the number, as in "Homework 2"."""
-    words = re.findall(r"\w+", title.lower())
-    return any(noun in _NOUNS and after == number for noun, after in pairwise(words))
-
-
-def _titled(
-    subject: Collection[str], others: Collection[str], candidates: Sequence[Candidate]
-) -> tuple[int, ...]:
-    """Assignments whose title has most words of the subject. Titles such as "Essay" and "Week 3" are matched
-    by the `others`, if only one fits."""
-    shared = {
-        each.number: (len(each.title_stems.intersection(subject)), len(each.title_stems.intersection(others)))
-        for each in candidates
-    }
-    best = max(shared.values(), default=(0, 0))
-    found = tuple(number for number, counts in shared.items() if counts == best)
-    return found if best[0] or (best[1] and len(found) == 1) else ()
 
 
 def _asks_for_next(used: frozenset[str], has_noun: bool) -> bool:

@@ -20,6 +20,7 @@ from protos.lms_pb2 import (
     NewExtension,
     NewTutoring,
 )
+from tests.lms_cluster.classroom.course.test_terms import next_term
 from tests.lms_cluster.course import START_MS, TUTOR, Course, at
 
 DAY_MS = 86_400_000
@@ -203,10 +204,27 @@ def test_what_the_assignments_do_not_answer_is_left_to_the_materials(course: Cou
 
 @pytest.mark.parametrize(
     "question",
-    ["When is the homework due?", "When is the essay due?", "Can A1 be late?", "When is A1 due? On Friday?"],
+    ["When is the homework due?", "When is homework 1 due?", "Can A1 be late?", "When is A1 due? On Friday?"],
 )
 def test_a_syllabus_does_not_hide_the_assignments(course: Course, question: str) -> None:
     course.material("Syllabus", "The final project is due in May. Late homework loses half of its points.")
     given = answer(course, question)
     assert given is not None
     assert given.citations[0].material_id == "A1"
+
+
+def test_names_count_the_assignments_of_the_current_term(course: Course) -> None:
+    course.accepted("grace", start_term=next_term(course, "A1", "A2"))
+    first, third = (answer(course, f"When is hw{number} due?") for number in (1, 3))
+    assert first is not None
+    assert [cited.material_id for cited in first.citations] == ["A3"]
+    assert third is not None
+    assert (third.text, third.abstained) == ("I found no such assignment or quiz.", True)
+
+
+def test_an_announcement_about_the_next_homework_is_not_quoted_for_a_later_one(course: Course) -> None:
+    course.announcement("The deadline of the next homework moves to Friday.")
+    course.now_ms += 8 * DAY_MS
+    given = answer(course, "When is A2 due?")
+    assert given is not None
+    assert [cited.material_id for cited in given.citations] == ["A2"]
