@@ -10,7 +10,7 @@ import re
 from collections.abc import Sequence
 
 from bot.understanding.sentence import Sentence
-from bot.understanding.words import words_of
+from protos.words import words_of
 
 
 def _any(listed: str) -> str:
