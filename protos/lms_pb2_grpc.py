@@ -84,6 +84,11 @@ class LmsServiceStub:
                 request_serializer=protos_dot_lms__pb2.CheckJoinRequestsRequest.SerializeToString,
                 response_deserializer=protos_dot_lms__pb2.CheckJoinRequestsResponse.FromString,
                 _registered_method=True)
+        self.GetSupportContact = channel.unary_unary(
+                '/lms.v1.LmsService/GetSupportContact',
+                request_serializer=protos_dot_lms__pb2.GetSupportContactRequest.SerializeToString,
+                response_deserializer=protos_dot_lms__pb2.GetSupportContactResponse.FromString,
+                _registered_method=True)
 
 
 class LmsServiceServicer:
@@ -155,6 +160,13 @@ class LmsServiceServicer:
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def GetSupportContact(self, request, context):
+        """Whom students in distress can contact. Public, and answered without a quorum too.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
 
 def add_LmsServiceServicer_to_server(servicer, server):
     rpc_method_handlers = {
@@ -207,6 +219,11 @@ def add_LmsServiceServicer_to_server(servicer, server):
                     servicer.CheckJoinRequests,
                     request_deserializer=protos_dot_lms__pb2.CheckJoinRequestsRequest.FromString,
                     response_serializer=protos_dot_lms__pb2.CheckJoinRequestsResponse.SerializeToString,
+            ),
+            'GetSupportContact': grpc.unary_unary_rpc_method_handler(
+                    servicer.GetSupportContact,
+                    request_deserializer=protos_dot_lms__pb2.GetSupportContactRequest.FromString,
+                    response_serializer=protos_dot_lms__pb2.GetSupportContactResponse.SerializeToString,
             ),
     }
     generic_handler = grpc.method_handlers_generic_handler(
@@ -479,6 +496,33 @@ class LmsService:
             '/lms.v1.LmsService/CheckJoinRequests',
             protos_dot_lms__pb2.CheckJoinRequestsRequest.SerializeToString,
             protos_dot_lms__pb2.CheckJoinRequestsResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def GetSupportContact(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/lms.v1.LmsService/GetSupportContact',
+            protos_dot_lms__pb2.GetSupportContactRequest.SerializeToString,
+            protos_dot_lms__pb2.GetSupportContactResponse.FromString,
             options,
             channel_credentials,
             insecure,

@@ -57,6 +57,7 @@ from bot.client.invitations import (
     JoinStatus,
 )
 from bot.client.personal_data import Erasure, OwnData, PersonalDataCalls
+from bot.client.personal_messages import PersonalMessageCalls, TimeDecision
 from bot.client.questions import (
     Answer,
     Citation,
@@ -70,6 +71,8 @@ from bot.client.questions import (
     Rating,
     Recipient,
     Spelling,
+    TimeRequest,
+    TimeRequestState,
     Tutoring,
     TutorPolicy,
 )
@@ -123,6 +126,7 @@ class LmsClient(
     CourseTotalCalls,
     SyllabusCalls,
     QuestionCalls,
+    PersonalMessageCalls,
     TermCalls,
     SectionCalls,
     EventCalls,
@@ -234,6 +238,9 @@ __all__ = [
     "Term",
     "TermEffects",
     "TextEdit",
+    "TimeDecision",
+    "TimeRequest",
+    "TimeRequestState",
     "TutorPolicy",
     "TutorWriter",
     "Tutoring",

@@ -264,6 +264,8 @@ class Extension:
     due: datetime
     author: str
     granted_at: datetime
+    assignment_title: str = ""
+    """Empty in the response to a write, and from nodes of 0.3.0."""
 
 
 @event_item

@@ -132,15 +132,50 @@ class Turn:
     answer: Answer
 
 
+class TimeRequestState(Enum):
+    WAITING = "waiting"
+    GRANTED = "granted"
+    DECLINED = "declined"
+    WITHDRAWN = "withdrawn"
+    REPLACED = "replaced"
+    LAPSED = "lapsed"
+    """The assignment was withdrawn, or its term has ended."""
+
+
+@dataclass(frozen=True, slots=True)
+class TimeRequest:
+    """A student's request for a later due date."""
+
+    assignment_id: str
+    assignment_title: str
+    text: str
+    """What the student wrote; may be empty."""
+    requested_due: datetime
+    current_due: datetime
+    """The student's due date now."""
+    state: TimeRequestState
+    decided_by: str = ""
+    granted_due: datetime | None = None
+    in_team: bool = False
+    replaces: str = ""
+    """The id of the student's earlier request for the assignment."""
+
+    @property
+    def waits(self) -> bool:
+        return self.state is TimeRequestState.WAITING
+
+
 @event_item
 @dataclass(frozen=True, slots=True)
 class Query:
     id: str
     text: str
+    """As typed. That of a request for more time begins with an English description: see `time_request`."""
     recipient: Recipient
     """The first one."""
     state: QueryState
     pseudonym: str
+    """For a personal message, the student's name."""
     answers: tuple[Answer, ...]
     asked_at: datetime
     follow_ups: tuple[FollowUp, ...] = ()
@@ -161,6 +196,15 @@ class Query:
     """A later turn of a conversation. Instructors see it only if the asker has passed it to them."""
     earlier: tuple[Turn, ...] = ()
     """The turns before it, oldest first. Not in lists."""
+    student: str = ""
+    """The username, if it is a personal message. Empty for an anonymous question."""
+    time_request: TimeRequest | None = None
+    spelling_corrected: bool = False
+    """The tutor has got the question with corrected spelling."""
+
+    @property
+    def is_personal(self) -> bool:
+        return bool(self.student)
 
     @property
     def public_text(self) -> str:
@@ -248,7 +292,8 @@ class QuestionCalls(Calls):
         return await self._window(Query, lms_pb2.KIND_QUERY, lms_pb2.Filter(), part)
 
     async def waiting_queries(self, part: Part) -> Window[Query]:
-        """The questions that wait for an instructor, the longest waiting first."""
+        """The questions, personal messages and requests for more time that wait for the caller, the
+        longest waiting first."""
         part = replace(part, longest_waiting_first=True)
         return await self._window(Query, lms_pb2.KIND_QUERY, lms_pb2.Filter(pending=True), part)
 
@@ -317,11 +362,13 @@ class QuestionCalls(Calls):
         return from_message(Spelling, response)
 
     async def ask(
-        self, request_id: str, text: str, recipient: Recipient, private: bool = False
+        self, request_id: str, text: str, recipient: Recipient, private: bool = False, corrected: str = ""
     ) -> Receipt[Query]:
+        """`text` is as typed. `corrected` is what the tutor gets instead, unless a node is too old for it."""
         to = lms_pb2.Recipient.Value(f"RECIPIENT_{recipient.name}")
-        new = lms_pb2.NewQuery(text=text, recipient=to, private=private)
-        return await self._write(Query, PostRequest(request_id=request_id, query=new))
+        new = lms_pb2.NewQuery(text=text, recipient=to, private=private, corrected=corrected)
+        response = await self._post_with_optional(PostRequest(request_id=request_id, query=new), "corrected")
+        return Receipt(item_of(Query, response.item), response.index, response.term)
 
     async def follow_up(self, request_id: str, query_id: str, text: str) -> Receipt[Query]:
         """An empty `text` forwards a question from the tutor to the instructors."""

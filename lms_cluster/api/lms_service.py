@@ -19,6 +19,7 @@ from lms_cluster.api.spelling import Spelling
 from lms_cluster.api.writes import Writes
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import Search
+from lms_cluster.classroom.course.support_contact import support_contact
 from lms_cluster.classroom.meaning import WORDS_ALONE, Meaning
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.queries import checked_search, get
@@ -109,6 +110,13 @@ class LmsService(LmsServiceServicer):
             return await self._joining.check(request, _call_deadline(context, READ_SECONDS))
 
     @unary
+    async def GetSupportContact(  # noqa: N802
+        self, request: lms.GetSupportContactRequest, context: Context
+    ) -> lms.GetSupportContactResponse:
+        with self._admission.admitted(), self._shown.responding():
+            return await self._reads.support_contact(_call_deadline(context, READ_SECONDS))
+
+    @unary
     async def Post(self, request: lms.PostRequest, context: Context) -> lms.PostResponse:  # noqa: N802
         deadline = _call_deadline(context, POST_SECONDS)
         with self._admission.admitted(), self._shown.responding():
@@ -191,6 +199,11 @@ class Reads:
         response.stale = stale
         return response
 
+    async def support_contact(self, deadline: Deadline) -> lms.GetSupportContactResponse:
+        """Needs neither a session nor a quorum."""
+        stale = await self._lacks_quorum(deadline)
+        return lms.GetSupportContactResponse(text=self._reader.read_now(support_contact), stale=stale)
+
     async def _meaning(self, request: lms.GetRequest, token_sha256: bytes, deadline: Deadline) -> Meaning:
         """Asks the tutor, if the request is a search that the caller may make. Raises LmsError."""
         searches = request.kind in SEARCHED_BY_MEANING and request.filter.words.strip() and not request.id
@@ -232,6 +245,10 @@ class Reads:
             return False
         if request.consistency != lms.CONSISTENCY_STALE:
             raise invalid_field("consistency", "UNKNOWN_CONSISTENCY")
+        return await self._lacks_quorum(deadline)
+
+    async def _lacks_quorum(self, deadline: Deadline) -> bool:
+        """Waits briefly for a read index."""
         try:
             await self._reader.barrier(Deadline.after(min(STALE_AFTER_SECONDS, deadline.remaining())))
         except LmsError:

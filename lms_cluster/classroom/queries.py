@@ -30,8 +30,13 @@ PAGE_BYTES_MAX = 2 * 1024 * 1024
 """Ends a page early, so that it fits into one message."""
 AUDIENCES: Mapping[lms.Role.ValueType, tuple[Audience, ...]] = {
     lms.ROLE_STUDENT: (Audience.STUDENTS, Audience.COURSE),
-    lms.ROLE_INSTRUCTOR: (Audience.INSTRUCTORS, Audience.COURSE),
-    lms.ROLE_ASSISTANT: (Audience.INSTRUCTORS, Audience.COURSE),
+    lms.ROLE_INSTRUCTOR: (
+        Audience.INSTRUCTORS,
+        Audience.INSTRUCTORS_ONLY,
+        Audience.MAY_EXTEND,
+        Audience.COURSE,
+    ),
+    lms.ROLE_ASSISTANT: (Audience.INSTRUCTORS, Audience.MAY_EXTEND, Audience.COURSE),
     lms.ROLE_GROUP: (Audience.STUDENTS, Audience.COURSE),
 }
 _ABOUT_WORK = (lms.EVENT_KIND_SUBMISSION_RECEIVED, lms.EVENT_KIND_REGRADE_REQUESTED)
@@ -204,6 +209,8 @@ def _parsed_cursor(cursor: str) -> Cursor:
 def _audience_filter(principal: Principal) -> Expression:
     personal = (Event.audience == int(Audience.PERSON)) & (Event.username == principal.username)
     audiences = [int(audience) for audience in AUDIENCES.get(principal.role, ())]
+    if not principal.may(lms.PERMISSION_EXTENSIONS):
+        audiences = [each for each in audiences if each != Audience.MAY_EXTEND]
     # Administrators who begin to teach are not notified of what happened before.
     shared = Event.audience.in_(audiences) & (Event.log_index > principal.teaching_since)
     if principal.left_term:

@@ -80,11 +80,27 @@ ERRORS = {
         "{question} was asked privately, so its words cannot go into the FAQ. Write the question in your own "
         "words.",
     ),
+    # Personal messages and requests for more time
+    "PERSONAL_MESSAGE": (
+        Code.FAILED_PRECONDITION,
+        "This is a personal message. It stays between the student and the instructors.",
+    ),
+    "NO_TIME_REQUEST": (Code.FAILED_PRECONDITION, "This is not a request for more time."),
+    "TIME_REQUEST_WAITS": (Code.FAILED_PRECONDITION, "Grant or decline this request for more time first."),
+    "TIME_REQUEST_GRANTED": (Code.FAILED_PRECONDITION, "{instructor} has already granted this request."),
+    "TIME_REQUEST_DECLINED": (Code.FAILED_PRECONDITION, "{instructor} has already declined this request."),
+    "TIME_REQUEST_WITHDRAWN": (Code.FAILED_PRECONDITION, "The student has withdrawn this request."),
+    "TIME_REQUEST_REPLACED": (
+        Code.FAILED_PRECONDITION,
+        "The student has replaced this request with a newer one.",
+    ),
 }
 
 FIELD_ERRORS = {
     "UNKNOWN_RECIPIENT": "must be tutor or instructor",
     "UNKNOWN_RATING": "must be helpful or wrong",
     "NOT_WITH_DISMISSED": "must be left out when questions are dismissed",
+    "NOT_AFTER_OWN_DUE": "must be after the student's due date ({due}), you sent {sent}",
+    "NOT_WITH_DECLINED": "must be left out when a request is declined",
     "UNKNOWN_TUTOR_POLICY": "must be quote, hint or off",
 }

@@ -17,8 +17,13 @@ class Audience(IntEnum):
     PERSON = 1
     STUDENTS = 2
     INSTRUCTORS = 3
+    """And their assistants."""
     COURSE = 4
     """Students and instructors."""
+    INSTRUCTORS_ONLY = 5
+    """Without assistants."""
+    MAY_EXTEND = 6
+    """Instructors, and assistants who may grant extensions."""
 
 
 class Cursor(NamedTuple):

@@ -28,6 +28,7 @@ from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import ItemFiles, collection, command
 from lms_cluster.classroom.people.accounts import class_list, is_enrolled
 from lms_cluster.classroom.permissions import INSTRUCTOR, READERS, STAFF, STUDENT, Principal
+from lms_cluster.classroom.questions.time_requests import grant_fulfilled_request
 from lms_cluster.classroom.quizzes.quiz_questions import check_quiz, put_quiz, quizzes_of
 from lms_cluster.classroom.syllabus.late_days import LateDays
 from lms_cluster.classroom.times import instant_ms, timestamp, utc
@@ -92,7 +93,7 @@ def existing_student(username: str, past_term: int = 0) -> User:
 def extend_due_date(
     assignment: Assignment, student: User, due: Timestamp, context: ApplyContext
 ) -> Extension:
-    """Raises LmsError INVALID_FIELD."""
+    """Also closes the student's request for so much time. Raises LmsError INVALID_FIELD."""
     fields = Fields()
     due_ms = fields.moment("due", due)
     if due_ms is not None and due_ms < assignment.due_ms:
@@ -105,6 +106,7 @@ def extend_due_date(
         author=context.author.username,
         granted_ms=context.now_ms,
     )
+    grant_fulfilled_request(extension)
     return extension
 
 
@@ -133,8 +135,13 @@ def find_extensions(search: Search) -> list[lms.Item]:
         query = query.where(Extension.assignment == ids.ASSIGNMENT.number(search.filter.assignment_id))
     if search.since_ms:
         query = query.where(Extension.granted_ms >= search.since_ms)
-    page = search.page(search.in_sections(query, Extension.student), Extension.number)
-    return [extension_item(row, shown_name(row.student), shown_name(row.author)) for row in page]
+    rows = list(search.page(search.in_sections(query, Extension.student), Extension.number))
+    extended = Assignment.number.in_({row.assignment_id for row in rows})
+    titles = dict(Assignment.select(Assignment.number, Assignment.title).where(extended).tuples().iterator())
+    items = [extension_item(row, shown_name(row.student), shown_name(row.author)) for row in rows]
+    for row, item in zip(rows, items, strict=True):
+        item.extension.assignment_title = titles[row.assignment_id]
+    return items
 
 
 @command(

@@ -21,7 +21,7 @@ from storage.state.models.files import StoredFile
 from storage.state.models.grading import FeedbackFile, GradeVersion, Regrade, RubricScore
 from storage.state.models.materials import Material
 from storage.state.models.people import User
-from storage.state.models.questions import AnswerRating, Query
+from storage.state.models.questions import AnswerRating, Query, TimeRequest
 from storage.state.models.submissions import Submission
 from storage.state.models.teams import Team
 from storage.state.personal import Content, content_of
@@ -40,6 +40,7 @@ _ENUMS: Final[Mapping[Field, Any]] = {
     User.role: lms.Role,
     Query.recipient: lms.Recipient,
     AnswerRating.rating: lms.Rating,
+    TimeRequest.state: lms.TimeRequestState,
 }
 
 
@@ -107,7 +108,9 @@ def _items(column: Field, value: Any, names: Mapping[str, str]) -> Iterator[tupl
         yield name, _IDS[target].id(value)
     elif name == "number" and column.model in _IDS:
         yield "id", _IDS[column.model].id(value)
+    elif column is TimeRequest.replaces:
+        yield name, ids.QUERY.id(value) if value else None
     elif column in _ENUMS:
-        yield name, _ENUMS[column].Name(value).partition("_")[2].lower()
+        yield name, _ENUMS[column].Name(value).rpartition("_")[2].lower()
     else:
         yield name, value.hex() if isinstance(value, bytes) else value

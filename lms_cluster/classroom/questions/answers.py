@@ -23,15 +23,15 @@ from lms_cluster.classroom.questions.outdated_answers import (
 )
 from lms_cluster.classroom.questions.questions import (
     Thread,
-    existing_question,
     faq_item,
     question_item,
-    shared_question,
+    refresh_logistics,
     thread_of,
     threads_of,
 )
 from lms_cluster.classroom.questions.short_answers import add_slots
 from lms_cluster.classroom.questions.tutoring import faq_meant, newest_faq, tutor_policy
+from lms_cluster.classroom.questions.visibility import existing_question, readable_question, shared_question
 from lms_cluster.classroom.text_versions import ITEM, replace_text
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
@@ -76,7 +76,8 @@ FOUND_MAX = 100
 )
 def answer(data: lms.NewAnswer, context: ApplyContext) -> lms.PostResponse:
     """An instructor's answer. Without a text, publishes the newest answer of an instructor."""
-    query = shared_question(data.query_id)
+    stays_in_thread = not (data.publish or data.same_query_ids or data.wording)
+    query = (readable_question if stays_in_thread else shared_question)(data.query_id, context.author)
     if data.same_query_ids or data.wording:
         return _answer_gap(query, data, context)
     if data.publish and query.private:
@@ -147,8 +148,9 @@ def _require_public(wording: str, queries: Sequence[Query]) -> None:
 
 
 def _wordings(query: Query) -> list[str]:
-    """The message, and each question in it."""
-    return [query.text, *(part.question for part in AnswerPart.select().where(AnswerPart.query == query))]
+    """The message as typed and as corrected, and each question in it."""
+    parts = AnswerPart.select().where(AnswerPart.query == query)
+    return [query.text, query.text_for_tutor, *(part.question for part in parts)]
 
 
 @command(
@@ -160,7 +162,7 @@ def _wordings(query: Query) -> list[str]:
 )
 def withdraw(data: lms.NewWithdrawal, context: ApplyContext) -> lms.PostResponse:
     """Removes the answer from the FAQ. The tutor no longer gets it."""
-    query = shared_question(data.query_id)
+    query = shared_question(data.query_id, context.author)
     if not delete_known_answer(query.number):
         raise lms_error("NOT_PUBLISHED", question=ids.QUERY.id(query.number))
     return context.accepted(question_item(query, thread_of(query)))
@@ -176,7 +178,7 @@ def withdraw(data: lms.NewWithdrawal, context: ApplyContext) -> lms.PostResponse
 )
 def edit_answer(data: lms.NewAnswerEdit, context: ApplyContext) -> lms.PostResponse:
     """An answer that quotes an outdated source counts as current again when the quote is gone."""
-    query = shared_question(data.query_id)
+    query = readable_question(data.query_id, context.author)
     id_ = ids.QUERY.id(query.number)
     this = (Answer.query == query) & (Answer.place == data.answer)
     given = Answer.get_or_none(this & Answer.author.is_null(False))
@@ -209,7 +211,7 @@ def edit_answer(data: lms.NewAnswerEdit, context: ApplyContext) -> lms.PostRespo
 )
 def reword_question(data: lms.NewWording, context: ApplyContext) -> lms.PostResponse:
     """The thread keeps the original question."""
-    query = shared_question(data.query_id)
+    query = shared_question(data.query_id, context.author)
     id_ = ids.QUERY.id(query.number)
     # A private question has a wording only if an instructor wrote one for the FAQ.
     if query.private and (data.publish or not query.wording):
@@ -242,7 +244,7 @@ def reword_question(data: lms.NewWording, context: ApplyContext) -> lms.PostResp
 def endorse(data: lms.NewEndorsement, context: ApplyContext) -> lms.PostResponse:
     """Also answers a question that was handed over without a message. Follow-ups with a text still need an
     answer."""
-    query = shared_question(data.query_id)
+    query = shared_question(data.query_id, context.author)
     endorsed = _tutor_answer(query)
     id_ = ids.QUERY.id(query.number)
     if endorsed is None or endorsed.abstained or endorsed.hint:
@@ -277,7 +279,7 @@ def endorse(data: lms.NewEndorsement, context: ApplyContext) -> lms.PostResponse
 )
 def correct(data: lms.NewCorrection, context: ApplyContext) -> lms.PostResponse:
     """Replaces an endorsement. The newest correction is the known answer."""
-    query = shared_question(data.query_id)
+    query = shared_question(data.query_id, context.author)
     if _tutor_answer(query) is None:
         raise lms_error("NOTHING_TO_CORRECT", question=ids.QUERY.id(query.number))
     correction = _new_answer(query, data.text, context, correction=True)
@@ -472,8 +474,10 @@ def find_faq(search: Search) -> list[lms.Item]:
     threads = threads_of([row.query_id for row in rows])
     items = [faq_item(row, threads[row.query_id].answers[row.answer_place]) for row in rows]
     from_classroom = LogisticsAnswers(search.now_ms, search.principal)
-    for item in items:
-        from_classroom.refresh(item)
+    as_asked = among(Query.number, [row.query_id for row in rows]) & (Query.wording == "")
+    corrected = dict(tuples(Query.select(Query.number, Query.corrected).where(as_asked)))
+    for row, item in zip(rows, items, strict=True):
+        refresh_logistics(item, corrected.get(row.query_id, ""), from_classroom)
     return items
 
 

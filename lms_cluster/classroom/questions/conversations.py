@@ -75,7 +75,7 @@ def conversation_for(query_id: str, now_ms: int, sent: list[tutor.Passage]) -> t
         if (material := ids.MATERIAL.number(place.material_id)) is not None
         for passage in passages_around(material, place.start, PASSAGES_BEFORE, PASSAGES_AFTER, unquotable)
     ]
-    words = " ".join((turns[0].query, query.text))
+    words = " ".join((turns[0].query, query.text_for_tutor))
     found += search_passages(words, CONVERSATION_PASSAGES_MAX // 2, unquotable)
     known = {(each.material_id, each.offset) for each in sent}
     passages = {(each.material_id, each.offset): each for each in map(material_passage, found)}
@@ -86,7 +86,7 @@ def conversation_for(query_id: str, now_ms: int, sent: list[tutor.Passage]) -> t
 def _turn(query: Query) -> tutor.Turn:
     answer = _tutor_answer(query)
     if answer is None or answer.outdated:
-        return tutor.Turn(query=query.text)
+        return tutor.Turn(query=query.text_for_tutor)
     cited = AnswerCitation.select().where(
         (AnswerCitation.query == query) & (AnswerCitation.answer_place == answer.place)
     )
@@ -94,7 +94,7 @@ def _turn(query: Query) -> tutor.Turn:
         tutor.Place(material_id=each.material_id, start=each.quote_start, end=each.quote_end)
         for each in cited.order_by(AnswerCitation.place)
     ]
-    return tutor.Turn(query=query.text, quoted=quoted, sure=not answer.abstained)
+    return tutor.Turn(query=query.text_for_tutor, quoted=quoted, sure=not answer.abstained)
 
 
 def _tutor_answer(query: Query) -> Answer | None:

@@ -14,6 +14,7 @@ from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.operations import collection
 from lms_cluster.classroom.permissions import STAFF
 from lms_cluster.classroom.questions.tutoring import LOGISTICS_MODEL
+from lms_cluster.classroom.questions.visibility import is_shared, no_such_question
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.limits import QUESTION_CHARACTERS_MAX
@@ -47,7 +48,7 @@ def open_questions(search: Search) -> list[OpenQuestion]:
     partly = AnswerPart.select(AnswerPart.query).where(AnswerPart.abstained)
     rows = list(
         Query.select(Query.number, Query.text, Query.private, wrong)
-        .where((Query.past_term == past_term) & ~Query.resolved & ~Query.dismissed & ~Query.asker_only)
+        .where((Query.past_term == past_term) & ~Query.resolved & ~Query.dismissed & is_shared())
         .where(wrong | Query.number.in_(unsure) | Query.number.in_(partly))
         .where(Query.number.not_in(Answer.select(Answer.query).where(Answer.author.is_null(False))))
         .where(Query.number.not_in(Endorsement.select(Endorsement.query)))
@@ -64,7 +65,9 @@ def open_questions(search: Search) -> list[OpenQuestion]:
 
 
 def _unanswered_parts(queries: Sequence[int]) -> Mapping[int, str]:
-    parts = AnswerPart.select().where(AnswerPart.query.in_(queries) & AnswerPart.abstained)
+    """By question number. None of a corrected message, because its parts are not the typed words."""
+    parts = AnswerPart.select().join(Query).where(Query.corrected == "")
+    parts = parts.where(AnswerPart.query.in_(queries) & AnswerPart.abstained)
     found: dict[int, list[str]] = defaultdict(list)
     for part in parts.order_by(AnswerPart.query, AnswerPart.place):
         found[part.query_id].append(part.question)
@@ -145,10 +148,10 @@ def named_questions(field: str, query_ids: Sequence[str]) -> list[Query]:
     if len(query_ids) > QUESTIONS_MAX:
         raise invalid_field(field, "TOO_MANY", max=QUESTIONS_MAX, sent=len(query_ids))
     numbers = [ids.QUERY.number(each) for each in query_ids]
-    readable = (Query.past_term != NO_TERM) & ~Query.asker_only
+    readable = (Query.past_term != NO_TERM) & is_shared()
     rows = list(Query.select().where(Query.number.in_(numbers) & readable).order_by(Query.number))
     known = {row.number for row in rows}
     for id_, number in zip(query_ids, numbers, strict=True):
         if number not in known:
-            raise lms_error("NO_SUCH_ITEM", kind=ids.QUERY.noun, id=id_)
+            raise no_such_question(id_)
     return rows

@@ -1,4 +1,5 @@
-"""Questions: threads of a question, its answers and follow-ups. Nothing here reveals who asked."""
+"""Questions: threads of a question, its answers and follow-ups. Nothing here reveals who asked an
+anonymous one."""
 
 from __future__ import annotations
 
@@ -19,7 +20,23 @@ from lms_cluster.classroom.permissions import ADMINISTRATOR, GROUP, STAFF, STUDE
 from lms_cluster.classroom.questions.conversations import turns_before
 from lms_cluster.classroom.questions.gaps import dismiss
 from lms_cluster.classroom.questions.logistics_answers import LogisticsAnswers
+from lms_cluster.classroom.questions.time_requests import (
+    WAITING,
+    as_text,
+    close_request,
+    time_requests_of,
+    waiting_requests,
+)
 from lms_cluster.classroom.questions.tutoring import ahead_of, handed_over, tutor_policy
+from lms_cluster.classroom.questions.visibility import (
+    existing_question,
+    is_anonymous,
+    is_readable_by,
+    no_such_question,
+    readable_question,
+    require_anonymous,
+    staff_audience,
+)
 from lms_cluster.classroom.text_versions import describe_edits, edits_of
 from lms_cluster.classroom.times import HOUR_MS, timestamp
 from lms_cluster.classroom.validation import Fields
@@ -27,10 +44,8 @@ from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import QUESTION_CHARACTERS_MAX, REVEAL_REASON_CHARACTERS_MAX
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
-from storage.state.events import Audience
 from storage.state.models.people import User
 from storage.state.models.questions import (
-    NO_TERM,
     Answer,
     AnswerCitation,
     AnswerPart,
@@ -40,6 +55,7 @@ from storage.state.models.questions import (
     KnownAnswer,
     Query,
     ShortAnswerSlot,
+    TimeRequest,
 )
 from storage.state.search import is_narrower, is_similar
 
@@ -93,6 +109,7 @@ class Thread:
     follow_ups: list[lms.FollowUp] = field(default_factory=list)
     rating: lms.Rating.ValueType = lms.RATING_UNSPECIFIED
     published: bool = False
+    time_request: lms.TimeRequest | None = None
 
 
 # By question numbers.
@@ -128,7 +145,16 @@ _answers = CompiledSelect(
 
 
 def thread_of(query: Query) -> Thread:
-    return threads_of([query.number])[query.number]
+    return _whole_threads([query])[query.number]
+
+
+def _whole_threads(queries: Sequence[Query]) -> Mapping[int, Thread]:
+    """By question number, with their requests for more time."""
+    threads = threads_of([query.number for query in queries])
+    if personal := [query.number for query in queries if query.named]:
+        for number, request in time_requests_of(personal).items():
+            threads[number].time_request = request
+    return threads
 
 
 def threads_of(queries: Sequence[int]) -> Mapping[int, Thread]:
@@ -150,11 +176,15 @@ def threads_of(queries: Sequence[int]) -> Mapping[int, Thread]:
 
 def question_item(row: Query, thread: Thread, own: bool = False) -> lms.Item:
     """`own`: the reader has asked it."""
+    request = thread.time_request
     data = lms.Query(
-        text=row.text,
+        text=row.text if request is None else as_text(request),
         recipient=lms.Recipient.ValueType(row.recipient),
-        state=_state(row),
-        pseudonym=pseudonym(row.number),
+        state=lms.QUERY_STATE_PENDING if request is not None and request.state == WAITING else _state(row),
+        pseudonym=shown_name(row.asker) if row.named else pseudonym(row.number),
+        student=row.asker_id if row.named else "",
+        time_request=request,
+        spelling_corrected=bool(row.corrected),
         answers=thread.answers,
         asked_at=timestamp(row.asked_ms),
         follow_ups=thread.follow_ups,
@@ -250,20 +280,24 @@ def _answer_item(
     action="ask questions",
     label="somebody asks a question",
     audit=AuditPolicy.NAMELESS,
+    new_fields={"NewQuery.corrected": 10},
+    optional="corrected",
 )
 def ask(data: lms.NewQuery, context: ApplyContext) -> lms.PostResponse:
     fields = Fields()
     fields.text("text", data.text, QUESTION_CHARACTERS_MAX)
+    fields.text("corrected", data.corrected, QUESTION_CHARACTERS_MAX, optional=not data.corrected)
     fields.one_of(
         "recipient", data.recipient, (lms.RECIPIENT_TUTOR, lms.RECIPIENT_INSTRUCTOR), "UNKNOWN_RECIPIENT"
     )
     fields.done()
     if data.recipient == lms.RECIPIENT_TUTOR and tutor_policy() == lms.TUTOR_POLICY_OFF:
         raise lms_error("TUTOR_OFF")
-    _require_below_limit(data.recipient, context)
+    require_below_limit(data.recipient, context)
     query = Query.create(
         asker=context.author.username,
         text=data.text,
+        corrected=data.corrected if data.recipient == lms.RECIPIENT_TUTOR else "",
         recipient=data.recipient,
         answered=False,
         delay_reported=False,
@@ -272,7 +306,7 @@ def ask(data: lms.NewQuery, context: ApplyContext) -> lms.PostResponse:
         after_term=last_ended_term(context),
     )
     if data.recipient == lms.RECIPIENT_INSTRUCTOR:
-        _notify_instructors(lms.EVENT_KIND_QUERY_ASKED, query, context)
+        notify_instructors(lms.EVENT_KIND_QUERY_ASKED, query, context)
     return context.accepted(question_item(query, Thread(), own=True))
 
 
@@ -298,7 +332,7 @@ def follow_up(data: lms.NewFollowUp, context: ApplyContext) -> lms.PostResponse:
     if place >= FOLLOW_UPS_MAX:
         raise lms_error("TOO_MANY_FOLLOW_UPS", question=id_, max=FOLLOW_UPS_MAX)
     if data.text.strip():
-        _require_below_limit(lms.RECIPIENT_INSTRUCTOR, context)
+        require_below_limit(lms.RECIPIENT_INSTRUCTOR, context, named=query.named)
     FollowUp.create(
         query=query,
         place=place,
@@ -308,7 +342,7 @@ def follow_up(data: lms.NewFollowUp, context: ApplyContext) -> lms.PostResponse:
     )
     query.answered = query.resolved = query.asker_only = False
     query.save()
-    _notify_instructors(lms.EVENT_KIND_QUERY_FOLLOWED_UP, query, context)
+    notify_instructors(lms.EVENT_KIND_QUERY_FOLLOWED_UP, query, context)
     return context.accepted(question_item(query, thread_of(query), own=True))
 
 
@@ -322,16 +356,25 @@ def follow_up(data: lms.NewFollowUp, context: ApplyContext) -> lms.PostResponse:
     new_fields={"NewResolution.dismissed_ids": 9},
 )
 def resolve(data: lms.NewResolution, context: ApplyContext) -> lms.PostResponse:
-    """The asker can always resolve a question, an instructor only after it has an answer."""
+    """The asker can always resolve a question, an instructor only after it has an answer. Resolving
+    withdraws a request for more time."""
     if data.dismissed_ids:
         return dismiss(data, context)
     by_instructor = context.author.is_staff
-    query = shared_question(data.query_id) if by_instructor else _own_question(data.query_id, context)
+    if by_instructor:
+        query = readable_question(data.query_id, context.author)
+    else:
+        query = _own_question(data.query_id, context)
     id_ = ids.QUERY.id(query.number)
     if query.resolved:
         raise lms_error("ALREADY_RESOLVED", item=id_)
-    if by_instructor and not _is_answered(query):
+    request = thread_of(query).time_request if query.named else None
+    if by_instructor and request is not None and request.state == WAITING:
+        raise lms_error("TIME_REQUEST_WAITS")
+    if by_instructor and request is None and not _is_answered(query):
         raise lms_error("NOT_ANSWERED", question=id_)
+    if request is not None:
+        close_request(query.number, lms.TIME_REQUEST_STATE_WITHDRAWN)
     query.resolved = True
     query.save()
     return context.accepted(question_item(query, thread_of(query), own=not by_instructor))
@@ -367,7 +410,7 @@ def rate(data: lms.NewRating, context: ApplyContext) -> lms.PostResponse:
             query.resolved = query.dismissed = query.asker_only = False
             query.save()
         if wrong and not notified:
-            _notify_instructors(lms.EVENT_KIND_ANSWER_DOUBTED, query, context)
+            notify_instructors(lms.EVENT_KIND_ANSWER_DOUBTED, query, context)
     return context.accepted(question_item(query, thread_of(query), own=True))
 
 
@@ -393,32 +436,16 @@ def reveal(data: lms.NewReveal, context: ApplyContext) -> lms.PostResponse:
     fields.text("reason", data.reason, REVEAL_REASON_CHARACTERS_MAX)
     fields.done()
     query = existing_question(data.query_id)
+    require_anonymous(query)
     context.object, context.detail = ids.QUERY.id(query.number), data.reason
     return context.accepted(user_item(query.asker))
-
-
-def existing_question(query_id: str) -> Query:
-    """Raises LmsError NO_SUCH_ITEM."""
-    number = ids.QUERY.number(query_id)
-    query = None if number is None else Query.get_or_none(Query.number == number)
-    if query is None or query.past_term == NO_TERM:
-        raise lms_error("NO_SUCH_ITEM", kind=ids.QUERY.noun, id=query_id)
-    return query
-
-
-def shared_question(query_id: str) -> Query:
-    """For instructors. Raises LmsError NO_SUCH_ITEM, also for a turn that only its asker sees."""
-    query = existing_question(query_id)
-    if query.asker_only:
-        raise lms_error("NO_SUCH_ITEM", kind=ids.QUERY.noun, id=query_id)
-    return query
 
 
 def _own_question(query_id: str, context: ApplyContext) -> Query:
     """Raises LmsError PAST_TERM, and NO_SUCH_ITEM also for questions of others."""
     query = existing_question(query_id)
     if query.asker_id != context.author.username:
-        raise lms_error("NO_SUCH_ITEM", kind=ids.QUERY.noun, id=query_id)
+        raise no_such_question(query_id)
     if query.past_term:
         raise lms_error("PAST_TERM", item=query_id)
     return query
@@ -445,14 +472,17 @@ def _settled_since(query: Query, since_ms: int) -> bool:
     )
 
 
-def _notify_instructors(kind: lms.EventKind.ValueType, query: Query, context: ApplyContext) -> None:
-    context.notify(kind, ids.QUERY.id(query.number), Audience.INSTRUCTORS, context.author.username)
+def notify_instructors(kind: lms.EventKind.ValueType, query: Query, context: ApplyContext) -> None:
+    context.notify(kind, ids.QUERY.id(query.number), staff_audience(query), context.author.username)
 
 
-def _require_below_limit(recipient: lms.Recipient.ValueType, context: ApplyContext) -> None:
-    """Raises LmsError TOO_MANY_QUESTIONS."""
+def require_below_limit(
+    recipient: lms.Recipient.ValueType, context: ApplyContext, *, named: bool = False
+) -> None:
+    """Raises LmsError TOO_MANY_QUESTIONS. Personal messages are counted apart: otherwise their number could
+    show who has asked many anonymous questions."""
     since_ms = context.now_ms - HOUR_MS
-    by_asker = Query.asker == context.author.username
+    by_asker = (Query.asker == context.author.username) & (Query.named == named)
     asked = Query.select(Query.asked_ms).where(
         by_asker & (Query.asked_ms > since_ms) & (Query.recipient == recipient)
     )
@@ -490,6 +520,7 @@ def _require_below_limit(recipient: lms.Recipient.ValueType, context: ApplyConte
         lms.EVENT_KIND_ANSWER_DOUBTED,
         lms.EVENT_KIND_ANSWER_EDITED,
         lms.EVENT_KIND_ANSWER_COMPLETED,
+        lms.EVENT_KIND_TIME_REQUEST_DECIDED,
     ],
 )
 def find_questions(search: Search) -> list[lms.Item]:
@@ -501,7 +532,7 @@ def find_questions(search: Search) -> list[lms.Item]:
     if search.since_ms:
         query = query.where(Query.asked_ms >= search.since_ms)
     if search.filter.pending:
-        unanswered = (Query.answered == 0) & (Query.resolved == 0)
+        unanswered = ((Query.answered == 0) & (Query.resolved == 0)) | Query.number.in_(waiting_requests())
         query = query.where(unanswered if search.own else awaits_instructors())
     if search.filter.words:
         query = query.where(Query.number.in_(_similar(search)))
@@ -509,7 +540,7 @@ def find_questions(search: Search) -> list[lms.Item]:
     if for_instructors and search.window is not None and search.window.longest_waiting_first:
         page = page.order_by(SQL("waiting_ms"), Query.number)
     rows = list(page)
-    threads = threads_of([row.number for row in rows])
+    threads = _whole_threads(rows)
     items = [question_item(row, threads[row.number], own=search.own) for row in rows]
     if for_instructors:
         for row, item in zip(rows, items, strict=True):
@@ -519,15 +550,24 @@ def find_questions(search: Search) -> list[lms.Item]:
         for past_term in {row.past_term for row in rows}
     }
     for row, item in zip(rows, items, strict=True):
-        from_classroom[row.past_term].refresh(item)
+        refresh_logistics(item, row.corrected, from_classroom[row.past_term])
     if search.keys is not None:
         for row, item in zip(rows, items, strict=True):
             _add_details(item, row, search)
     return items
 
 
+def refresh_logistics(item: lms.Item, corrected: str, answers: LogisticsAnswers) -> None:
+    """Recomputes an answer about dates from the words that the tutor read: `corrected`, if there are any."""
+    typed = item.query.text
+    item.query.text = corrected or typed
+    answers.refresh(item)
+    item.query.text = typed
+
+
 def _readable(search: Search) -> Expression:
-    readable: Expression = Query.asker == search.principal.username if search.own else Query.asker_only == 0
+    reader = search.principal
+    readable: Expression = Query.asker == reader.username if search.own else is_readable_by(reader)
     return readable
 
 
@@ -547,8 +587,8 @@ def _add_details(item: lms.Item, row: Query, search: Search) -> None:
 
 
 def awaits_instructors() -> Expression:
-    """A condition on Query: it waits for instructors, or the tutor's answer was rated wrong since an
-    instructor's last response."""
+    """A condition on Query: it waits for an answer or a decision of instructors, or the tutor's answer was
+    rated wrong since an instructor's last response."""
     with_them = (Query.recipient == lms.RECIPIENT_INSTRUCTOR) | handed_over()
     doubted = (
         AnswerRating.select(AnswerRating.query)
@@ -572,7 +612,7 @@ def awaits_instructors() -> Expression:
         )
     )
     waits = (Query.answered == 0) & with_them
-    return (Query.resolved == 0) & (waits | Query.number.in_(doubted))
+    return (Query.resolved == 0) & (waits | Query.number.in_(doubted) | Query.number.in_(waiting_requests()))
 
 
 def _waiting_since() -> Any:
@@ -589,14 +629,15 @@ def _waiting_since() -> Any:
         .limit(1)
     )
     rated = AnswerRating.select(AnswerRating.rated_ms).where(AnswerRating.query == Query.number)
-    asked = (Query.recipient == lms.RECIPIENT_INSTRUCTOR) & (answered == 0)
+    decided = TimeRequest.select(TimeRequest.query).where(TimeRequest.state != WAITING)
+    asked = (Query.recipient == lms.RECIPIENT_INSTRUCTOR) & (answered == 0) & Query.number.not_in(decided)
     return Case(None, [(asked, Query.asked_ms)], fn.COALESCE(followed_up, rated, Query.asked_ms))
 
 
 def searched_questions(search: Search) -> list[Query]:
     """The numbers and texts of the questions that a search compares."""
     query = Query.select(Query.number, Query.text).where(Query.past_term == search.past_term)
-    query = query.where(_readable(search))
+    query = query.where(_readable(search) & is_anonymous())
     return list(query.order_by(Query.number.desc()).limit(WORDS_SEARCHED_MAX))
 
 

@@ -125,6 +125,7 @@ def find_tutoring(search: Search) -> list[lms.Item]:
 class PendingQuery:
     query_id: str
     text: str
+    """With corrected spelling."""
     asked_ms: int
     delay_reported: bool
     """Also true if no report is due."""
@@ -145,7 +146,8 @@ def pending_tutor_queries() -> list[PendingQuery]:
 @cache
 def _pending_queries() -> CompiledSelect[Query]:
     no_report = Query.delay_reported | handed_over()
-    pending = Query.select(Query.number, Query.text, Query.asked_ms, no_report, Query.asker)
+    text = fn.COALESCE(fn.NULLIF(Query.corrected, ""), Query.text)
+    pending = Query.select(Query.number, text, Query.asked_ms, no_report, Query.asker)
     return CompiledSelect(pending.where(_pending()).order_by(Query.number))
 
 

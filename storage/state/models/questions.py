@@ -1,4 +1,5 @@
-"""Questions, answers and the FAQ. Only `Query.asker` contains who asked; no view shows it."""
+"""Questions, answers and the FAQ. Only `Query.asker` contains who asked; no view shows it unless the
+question is `named`."""
 
 from __future__ import annotations
 
@@ -17,6 +18,7 @@ from playhouse.sqlite_ext import FTS5Model, RowIDField, SearchField
 from protos import tutor_pb2
 from storage.state.columns import PastTimeField, since
 from storage.state.connection import BaseModel, current_database
+from storage.state.models.assignments import Assignment
 from storage.state.models.people import User
 from storage.state.personal import SHARED, Fate, Owned, impersonal, written
 
@@ -43,6 +45,7 @@ class Query(BaseModel):
     asker = ForeignKeyField(User, column_name="asker")
     asker_id: str
     text = written(TextField())
+    """As typed."""
     recipient = IntegerField()
     """lms.v1.Recipient."""
     answered = BooleanField()
@@ -65,9 +68,39 @@ class Query(BaseModel):
     """For a later turn of a conversation with the tutor, the number of its first question. Otherwise 0."""
     asker_only = since(8, BooleanField(default=False))
     """A later turn that the asker has not passed to the instructors."""
+    named = since(9, BooleanField(default=False))
+    """A personal message, which shows its asker to those who may read it."""
+    corrected = since(9, written(TextField(default="")))
+    """The text with corrected spelling, for the tutor. Empty if nothing was corrected."""
 
     class Meta:
         personal = Owned("asker", Fate.EMPTIED)
+
+    @property
+    def text_for_tutor(self) -> str:
+        return str(self.corrected or self.text)
+
+
+class TimeRequest(BaseModel):
+    """The part of a personal message that asks for a later due date."""
+
+    query = ForeignKeyField(Query, column_name="query", primary_key=True)
+    query_id: int
+    assignment = ForeignKeyField(Assignment, column_name="assignment")
+    assignment_id: int
+    requested_due_ms = BigIntegerField()
+    state = IntegerField()
+    """lms.v1.TimeRequestState. A request that has lapsed is stored as waiting."""
+    replaces = IntegerField(default=0)
+    """The number of the question with the request that this one has replaced; 0 for none."""
+    decided_by = ForeignKeyField(User, column_name="decided_by", null=True)
+    decided_by_id: str | None
+    granted_due_ms = BigIntegerField(null=True)
+
+    class Meta:
+        since = 9
+        table_name = "time_request"
+        personal = Owned("query", Fate.DELETED)
 
 
 class FollowUp(BaseModel):

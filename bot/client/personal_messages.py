@@ -1,0 +1,100 @@
+"""Personal messages, requests for more time, and the contact for students in distress."""
+
+from __future__ import annotations
+
+import asyncio
+from contextlib import suppress
+from dataclasses import dataclass
+from datetime import datetime
+
+import grpc
+
+from bot.client.connection import Calls, Unreachable, exhausted, item_of
+from bot.client.coursework import Extension
+from bot.client.questions import Query
+from bot.client.types import Receipt, to_timestamp
+from bot.core.errors import UNKNOWN_FIELD, LmsError
+from protos import lms_pb2
+from protos.lms_pb2 import PostRequest
+
+CONTACT_SECONDS = 2.0
+"""For all nodes together: the reply to a student in distress waits for it."""
+
+
+@dataclass(frozen=True, slots=True)
+class TimeDecision:
+    query: Query
+    extension: Extension | None
+    """None if the request was declined, or the student already had the time."""
+
+
+class PersonalMessageCalls(Calls):
+    async def send_personal_message(self, request_id: str, text: str) -> Receipt[Query]:
+        """To the instructors, under the student's name."""
+        new = lms_pb2.NewPersonalMessage(text=text)
+        return await self._write(Query, PostRequest(request_id=request_id, personal_message=new))
+
+    async def request_time(
+        self, request_id: str, assignment_id: str, due: datetime, text: str = ""
+    ) -> Receipt[Query]:
+        """A personal message that asks for a later due date. It replaces a request that still waits."""
+        new = lms_pb2.NewPersonalMessage(text=text, assignment_id=assignment_id, due=to_timestamp(due))
+        return await self._write(Query, PostRequest(request_id=request_id, personal_message=new))
+
+    async def decide_time_request(
+        self, request_id: str, query_id: str, *, grant: bool, due: datetime | None = None
+    ) -> Receipt[TimeDecision]:
+        """`due` is granted instead of the requested date."""
+        new = lms_pb2.NewTimeDecision(query_id=query_id, grant=grant, due=to_timestamp(due))
+        response = await self._post(PostRequest(request_id=request_id, time_decision=new))
+        extension = item_of(Extension, response.items[0]) if response.items else None
+        return Receipt(TimeDecision(item_of(Query, response.item), extension), response.index, response.term)
+
+    async def set_support_contact(self, request_id: str, text: str) -> Receipt[None]:
+        """An empty text removes the contact."""
+        new = lms_pb2.NewSupportContact(text=text)
+        response = await self._post(PostRequest(request_id=request_id, support_contact=new))
+        return Receipt(None, response.index, response.term)
+
+    async def support_contact(self) -> str:
+        """Whom students in distress can contact; empty if nothing is set, or it cannot be read within
+        CONTACT_SECONDS. Needs no session and no quorum, and raises nothing."""
+        try:
+            return await self.read_support_contact()
+        except LmsError:
+            return ""
+
+    async def read_support_contact(self) -> str:
+        """As `support_contact`, but raises LmsError if no node answers. All nodes are asked at once, so that
+        one that hangs delays nothing. A node without a quorum counts only if none has one."""
+        calls = [asyncio.create_task(self._contact_at(node_id)) for node_id in self._nodes.addresses]
+        stale: list[str] = []
+        errors: list[LmsError] = []
+        try:
+            with suppress(TimeoutError):
+                for call in asyncio.as_completed(calls, timeout=CONTACT_SECONDS):
+                    answer = await call
+                    if isinstance(answer, LmsError):
+                        errors.append(answer)
+                    elif answer.stale:
+                        stale.append(answer.text)
+                    else:
+                        return answer.text
+        finally:
+            for each in calls:
+                each.cancel()
+        if not stale:
+            raise next((each for each in errors if each.needs_upgrade), exhausted(maybe_saved=False))
+        # A node that has lost its data knows no contact.
+        return max(stale, key=bool)
+
+    async def _contact_at(self, node_id: str) -> lms_pb2.GetSupportContactResponse | LmsError:
+        try:
+            stub = await self._nodes.connected(node_id)
+            return await stub.GetSupportContact(lms_pb2.GetSupportContactRequest(), timeout=CONTACT_SECONDS)
+        except Unreachable:
+            pass
+        except grpc.aio.AioRpcError as failure:
+            if failure.code() is grpc.StatusCode.UNIMPLEMENTED:
+                return LmsError("UNIMPLEMENTED", UNKNOWN_FIELD, "The node is of an earlier release.")
+        return exhausted(maybe_saved=False)

@@ -1,0 +1,35 @@
+"""Whom students in distress can contact. It is public, because they may need it before they sign in."""
+
+from __future__ import annotations
+
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.operations import command
+from lms_cluster.classroom.permissions import ADMINISTRATOR, INSTRUCTOR
+from lms_cluster.classroom.validation import Fields
+from protos import lms_pb2 as lms
+from protos.limits import SUPPORT_CONTACT_CHARACTERS_MAX
+from storage.state.models.support import SupportContact
+
+
+@command(
+    "set_support_contact",
+    posted="support_contact",
+    roles=INSTRUCTOR | ADMINISTRATOR,
+    action="set the contact for students in distress",
+    label="the course's contact is changed",
+    since=10,
+)
+def set_support_contact(data: lms.NewSupportContact, context: ApplyContext) -> lms.PostResponse:
+    """An empty text removes the contact."""
+    fields = Fields()
+    fields.text("text", data.text, SUPPORT_CONTACT_CHARACTERS_MAX, optional=True)
+    fields.done()
+    SupportContact.delete().execute()
+    if data.text.strip():
+        SupportContact.create(id=1, text=data.text)
+    return context.accepted()
+
+
+def support_contact() -> str:
+    """Empty if the course has set none."""
+    return str(SupportContact.select(SupportContact.text).scalar() or "")

@@ -1,0 +1,155 @@
+"""Personal messages to the instructors, and their decisions on requests for more time."""
+
+from __future__ import annotations
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.assignments.assignments import existing_assignment, require_changeable
+from lms_cluster.classroom.assignments.due_dates import due_ms_for
+from lms_cluster.classroom.assignments.extensions import grant_extension
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.course.past_terms import last_ended_term
+from lms_cluster.classroom.names import shown_name
+from lms_cluster.classroom.operations import AuditPolicy, command
+from lms_cluster.classroom.permissions import INSTRUCTOR, STUDENT
+from lms_cluster.classroom.questions.questions import (
+    notify_instructors,
+    question_item,
+    require_below_limit,
+    thread_of,
+)
+from lms_cluster.classroom.questions.time_requests import WAITING, close_request, waiting_request
+from lms_cluster.classroom.questions.visibility import readable_question
+from lms_cluster.classroom.times import timestamp, utc
+from lms_cluster.classroom.validation import Fields
+from lms_cluster.errors import invalid_field, lms_error
+from protos import lms_pb2 as lms
+from protos.limits import QUESTION_CHARACTERS_MAX
+from storage.state.events import Audience
+from storage.state.models.questions import Query, TimeRequest
+
+GRANTED, DECLINED = lms.TIME_REQUEST_STATE_GRANTED, lms.TIME_REQUEST_STATE_DECLINED
+
+
+@command(
+    "send_personal_message",
+    posted="personal_message",
+    roles=STUDENT,
+    action="send personal messages",
+    label="somebody asks a question",
+    audit=AuditPolicy.NAMELESS,
+    since=10,
+)
+def send_personal_message(data: lms.NewPersonalMessage, context: ApplyContext) -> lms.PostResponse:
+    """With an assignment and a date, it is a request for more time."""
+    asks_for_time = bool(data.assignment_id) or data.HasField("due")
+    fields = Fields()
+    fields.text("text", data.text, QUESTION_CHARACTERS_MAX, optional=asks_for_time)
+    fields.done()
+    require_below_limit(lms.RECIPIENT_INSTRUCTOR, context, named=True)
+    query = Query.create(
+        asker=context.author.username,
+        text=data.text,
+        recipient=lms.RECIPIENT_INSTRUCTOR,
+        answered=False,
+        delay_reported=False,
+        asked_ms=context.now_ms,
+        private=True,
+        named=True,
+        after_term=last_ended_term(context),
+    )
+    if asks_for_time:
+        _add_request(query, data, context)
+    notify_instructors(lms.EVENT_KIND_QUERY_ASKED, query, context)
+    return context.accepted(question_item(query, thread_of(query), own=True))
+
+
+def _add_request(query: Query, data: lms.NewPersonalMessage, context: ApplyContext) -> None:
+    """A request never changes, so that staff decide on the date that they have read. A new one replaces the
+    one that waits."""
+    assignment = existing_assignment(data.assignment_id)
+    require_changeable(assignment)
+    fields = Fields()
+    due_ms = fields.future("due", data.due, context.now_ms)
+    fields.done()
+    _require_later(due_ms or 0, due_ms_for(assignment, query.asker_id))
+    earlier = waiting_request(assignment.number, query.asker_id)
+    if earlier is not None:
+        close_request(earlier.query_id, lms.TIME_REQUEST_STATE_REPLACED)
+    TimeRequest.create(
+        query=query,
+        assignment=assignment,
+        requested_due_ms=due_ms,
+        state=WAITING,
+        replaces=0 if earlier is None else earlier.query_id,
+    )
+
+
+@command(
+    "decide_time_request",
+    posted="time_decision",
+    roles=INSTRUCTOR,
+    assistants=lms.PERMISSION_EXTENSIONS,
+    action="decide requests for more time",
+    label="a request for more time is decided",
+    moves_late_days=True,
+    since=10,
+)
+def decide_time_request(data: lms.NewTimeDecision, context: ApplyContext) -> lms.PostResponse:
+    """Granting makes an ordinary extension, and never takes time away: a student who has got the requested
+    date or a later one in the meantime keeps it."""
+    query = readable_question(data.query_id, context.author)
+    request = _undecided_request(query)
+    require_changeable(request.assignment)
+    own_ms = due_ms_for(request.assignment, query.asker_id)
+    due_ms = _other_date(data, own_ms) if data.HasField("due") else request.requested_due_ms
+    if data.grant:
+        close_request(query.number, GRANTED, context.author.username, max(due_ms, own_ms))
+    else:
+        close_request(query.number, DECLINED, context.author.username)
+    response = context.accepted()
+    if data.grant and due_ms > own_ms:
+        assignment_id = ids.ASSIGNMENT.id(request.assignment_id)
+        new = lms.NewExtension(assignment_id=assignment_id, student=query.asker_id, due=timestamp(due_ms))
+        response.items.append(grant_extension(new, context).item)
+    else:
+        id_ = ids.QUERY.id(query.number)
+        context.notify(lms.EVENT_KIND_TIME_REQUEST_DECIDED, id_, Audience.PERSON, query.asker_id)
+    # Administrators read the audit log, and must not learn from it what was decided.
+    context.detail = ""
+    query = Query.get_by_id(query.number)
+    response.item.CopyFrom(question_item(query, thread_of(query)))
+    return response
+
+
+def _undecided_request(query: Query) -> TimeRequest:
+    """Raises LmsError NO_TIME_REQUEST, or what has closed the request."""
+    request: TimeRequest | None = TimeRequest.get_or_none(TimeRequest.query == query)
+    if request is None:
+        raise lms_error("NO_TIME_REQUEST")
+    match request.state:
+        case lms.TIME_REQUEST_STATE_GRANTED:
+            raise lms_error("TIME_REQUEST_GRANTED", instructor=shown_name(request.decided_by))
+        case lms.TIME_REQUEST_STATE_DECLINED:
+            raise lms_error("TIME_REQUEST_DECLINED", instructor=shown_name(request.decided_by))
+        case lms.TIME_REQUEST_STATE_WITHDRAWN:
+            raise lms_error("TIME_REQUEST_WITHDRAWN")
+        case lms.TIME_REQUEST_STATE_REPLACED:
+            raise lms_error("TIME_REQUEST_REPLACED")
+    return request
+
+
+def _other_date(data: lms.NewTimeDecision, own_ms: int) -> int:
+    """The date that is granted instead of the requested one. Raises LmsError INVALID_FIELD."""
+    fields = Fields()
+    due_ms = fields.moment("due", data.due) or 0
+    if not data.grant:
+        fields.wrong("due", "NOT_WITH_DECLINED")
+    fields.done()
+    _require_later(due_ms, own_ms)
+    return due_ms
+
+
+def _require_later(due_ms: int, own_ms: int) -> None:
+    """Raises LmsError INVALID_FIELD unless the date is after the student's own due date."""
+    if due_ms <= own_ms:
+        raise invalid_field("due", "NOT_AFTER_OWN_DUE", due=utc(own_ms), sent=utc(due_ms))

@@ -1,0 +1,79 @@
+"""Who reads a question, and which questions may be used outside their thread.
+
+A personal message has its student's name, and may be about health. Only instructors read it, and a request
+for more time also the assistants who may grant it. It never leaves its thread: the FAQ, the gaps, searches
+and the tutor get their questions through `shared_question` and `is_shared`, which leave it out.
+"""
+
+from __future__ import annotations
+
+from peewee import Expression
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.permissions import INSTRUCTOR, Principal
+from lms_cluster.errors import LmsError, lms_error
+from protos import lms_pb2 as lms
+from storage.state.events import Audience
+from storage.state.models.questions import NO_TERM, Query, TimeRequest
+
+
+def is_anonymous() -> Expression:
+    """A condition on Query: it is no personal message."""
+    anonymous: Expression = Query.named == 0
+    return anonymous
+
+
+def is_shared() -> Expression:
+    """A condition on Query: all staff read it, and may use it outside its thread."""
+    return is_anonymous() & (Query.asker_only == 0)
+
+
+def is_readable_by(staff: Principal) -> Expression:
+    """A condition on Query."""
+    if staff.role in INSTRUCTOR:
+        return is_shared() | Query.named
+    if staff.may(lms.PERMISSION_EXTENSIONS):
+        return is_shared() | Query.number.in_(TimeRequest.select(TimeRequest.query))
+    return is_shared()
+
+
+def staff_audience(query: Query) -> Audience:
+    """Those who are notified of the question: the same as in `is_readable_by`."""
+    if not query.named:
+        return Audience.INSTRUCTORS
+    asks_for_time = TimeRequest.select().where(TimeRequest.query == query).exists()
+    return Audience.MAY_EXTEND if asks_for_time else Audience.INSTRUCTORS_ONLY
+
+
+def existing_question(query_id: str) -> Query:
+    """Raises LmsError NO_SUCH_ITEM."""
+    number = ids.QUERY.number(query_id)
+    query = None if number is None else Query.get_or_none(Query.number == number)
+    if query is None or query.past_term == NO_TERM:
+        raise no_such_question(query_id)
+    return query
+
+
+def readable_question(query_id: str, staff: Principal) -> Query:
+    """For what stays within the thread, such as an answer. Raises LmsError NO_SUCH_ITEM."""
+    query = existing_question(query_id)
+    if not Query.select().where((Query.number == query.number) & is_readable_by(staff)).exists():
+        raise no_such_question(query_id)
+    return query
+
+
+def shared_question(query_id: str, staff: Principal) -> Query:
+    """For anything else that staff do with a question. Raises LmsError NO_SUCH_ITEM, PERSONAL_MESSAGE."""
+    query = readable_question(query_id, staff)
+    require_anonymous(query)
+    return query
+
+
+def require_anonymous(query: Query) -> None:
+    """Raises LmsError PERSONAL_MESSAGE."""
+    if query.named:
+        raise lms_error("PERSONAL_MESSAGE")
+
+
+def no_such_question(query_id: str) -> LmsError:
+    return lms_error("NO_SUCH_ITEM", kind=ids.QUERY.noun, id=query_id)
