@@ -31,7 +31,7 @@ from storage.state.blobs import CHUNK_BYTES_MAX
 
 def send_everyday(course: LocalCourse, size: Size) -> None:
     """After `history.begin`."""
-    for part in (_files, _accounts, _joining, _assignments, _grading, _questions, _publications):
+    for part in (_files, _accounts, _joining, _assignments, _grading, _questions, _personal, _publications):
         part(course, size)
 
 
@@ -141,6 +141,13 @@ def _questions(course: LocalCourse, size: Size) -> None:
     course.send(INSTRUCTOR, withdraw=lms.NewWithdrawal(query_id=id_))
     course.send(student, resolve=lms.NewResolution(query_id=id_))
     course.send(ADMINISTRATOR, reveal=lms.NewReveal(query_id=id_, reason="The dean asked."))
+
+
+def _personal(course: LocalCourse, size: Size) -> None:
+    request = lms.NewPersonalMessage(text="I am ill.", assignment_id=RELEASED, due=on_day(8))
+    id_ = course.send(size.usernames[3], send_personal_message=request).item.id
+    course.send(INSTRUCTOR, decide_time_request=lms.NewTimeDecision(query_id=id_, grant=True))
+    course.send(INSTRUCTOR, set_support_contact=lms.NewSupportContact(text="Counselling, 0123 456789"))
 
 
 def _publications(course: LocalCourse, size: Size) -> None:

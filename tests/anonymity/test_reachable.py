@@ -37,7 +37,7 @@ from protos.lms_pb2 import (
     NewTeaching,
 )
 from tests.anonymity.reachable import reached_by, tried_by
-from tests.lms_cluster.course import INSTRUCTOR, TUTOR, Course
+from tests.lms_cluster.course import INSTRUCTOR, TUTOR, Course, at
 
 ASKERS = ("ann", "bob")
 OBSERVERS = ("grace", "alan", "cid", "root", "dean", "tess")
@@ -99,6 +99,13 @@ def staff(course: Course) -> None:
     course.outcome("root", reveal=NewReveal(query_id="Q1", reason="A test."))
 
 
+def write_by_name(course: Course) -> None:
+    """The same personal messages in both classrooms, by students who have asked different questions."""
+    course.accepted("ann", send_personal_message={"text": "I am in hospital."})
+    request = {"text": "I have the flu.", "assignment_id": "A1", "due": at(course.now_ms + 86_400_000)}
+    course.accepted("bob", send_personal_message=request)
+
+
 @contextmanager
 def opened(folder: Path, name: str) -> Iterator[Course]:
     course = Course(folder / f"{name}.db")
@@ -143,6 +150,7 @@ def whole(folder: Path, askers: Sequence[str]) -> dict[str, dict[str, str]]:
         play(course, ASKED, askers)
         course.question("cid", INSTRUCTOR, "Who else asks?")
         staff(course)
+        write_by_name(course)
         play(course, SAID_LATER, askers)
         course.now_ms += 1_000
         reached = {name: reached_by(course, name) for name in OBSERVERS}
@@ -194,6 +202,12 @@ def test_what_was_asked_privately_reaches_no_classmate_in_any_way(first: dict[st
     of_classmate = "\n".join(first["cid"].values())
     for words in ("May I be late?", "Is lunch free?"):
         assert words not in of_classmate
+
+
+def test_a_personal_message_reaches_only_instructors(first: dict[str, dict[str, str]]) -> None:
+    for words in ("I am in hospital.", "I have the flu."):
+        readers = {name for name in OBSERVERS if words in "\n".join(first[name].values())}
+        assert readers == {"grace", "alan", "tess"}
 
 
 def test_gaps_and_their_answers_show_neither_who_asked_nor_a_private_question(tmp_path: Path) -> None:

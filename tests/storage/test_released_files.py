@@ -19,7 +19,8 @@ from storage.state.classroom import Classroom
 from storage.state.models.course import OPERATOR, Audit
 from storage.state.models.materials import Material
 from storage.state.models.people import User
-from storage.state.models.questions import Query
+from storage.state.models.questions import Query, TimeRequest
+from storage.state.models.support import SupportContact
 from storage.state.released_deeds import RELEASED_DEEDS
 from storage.state.search import search_passages
 
@@ -30,6 +31,8 @@ STATE_HASH = "389abfa879cff2157a477c954a1ef5f2f99de54049b8fc8d16690078c77d3a2e"
 """Of the classroom.db of 0.1.0, as 0.1.0 computes it."""
 SECOND_STATE_HASH = "704f09795bf5cce35e28e4ca651ca66d21994312ba031424ad7b6bb9e9014446"
 """The same for the second release."""
+THIRD_STATE_HASH = "0ac68328e9d67005f475cc558f201ea3a4327417d527a0cfad85360e95a5f198"
+"""The same for the third release."""
 
 
 def _unpack(release: str, folder: Path) -> None:
@@ -102,6 +105,22 @@ def test_the_second_release_has_the_same_state_as_its_migrated_files_and_its_rep
         with classroom.reading():
             assert {material.extraction for material in Material.select()} == {1}
             assert {query.dismissed for query in Query.select()} == {False}
+
+
+def test_the_third_release_has_the_same_state_as_its_migrated_files_and_its_replayed_log(
+    tmp_path: Path,
+) -> None:
+    _unpack("rules_9", tmp_path)
+    with (
+        closing(SqliteLogStore(tmp_path / "raft.db")) as log,
+        closing(Classroom(tmp_path / "classroom.db", apply_command)) as classroom,
+        closing(Classroom(tmp_path / "replayed.db", apply_command)) as replayed,
+    ):
+        replayed.apply(log.entries(1, log.last_index() + 1, 1 << 30))
+        assert classroom.state_hash() == replayed.state_hash() == THIRD_STATE_HASH
+        with classroom.reading():
+            assert {(query.named, query.corrected) for query in Query.select()} == {(False, "")}
+            assert (TimeRequest.select().count(), SupportContact.select().count()) == (0, 0)
 
 
 @pytest.mark.parametrize("release", ["rules_5", "rules_8"])

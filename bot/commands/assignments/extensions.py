@@ -30,7 +30,7 @@ from bot.core.command import MAY_EXTEND, Arg, BadValue, Choice, Part, Values
 from bot.core.dates import continues_date
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _, ngettext
-from bot.core.messages import Reply, Role
+from bot.core.messages import Button, Reply, Role
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,8 +47,12 @@ class _Standing:
     def is_closed(self, now: datetime) -> bool:
         return self.closes is not None and self.closes < now
 
+    @property
+    def has_attempts_left(self) -> bool:
+        return not self.attempts_max or self.used < self.attempts_max
+
     def can_submit(self, now: datetime) -> bool:
-        return not self.is_closed(now) and not (self.attempts_max and self.used >= self.attempts_max)
+        return not self.is_closed(now) and self.has_attempts_left
 
 
 async def _require_assignment(chat: Chat, assignment_id: str) -> None:
@@ -167,9 +171,7 @@ async def extend(chat: Chat, values: Values) -> Reply:
         return await extend_for(chat, values["assignment"], section, values["due"])
     receipt = await chat.lms.extend(chat.request_id, values["assignment"], values["student"], values["due"])
     extension = receipt.item
-    assignment = await _read_assignment(chat, extension.assignment_id)
-    reduced = await _reduced_grade(chat, extension)
-    partners = await _partners_with(chat, assignment, extension) if assignment else []
+    details, buttons = await extension_effects(chat, extension)
     return saved_card(
         receipt,
         _(
@@ -179,29 +181,32 @@ async def extend(chat: Chat, values: Values) -> Reply:
             when=chat.calendar.absolute(extension.due),
             assignment=extension.assignment_id,
         ),
+        *details,
+        buttons=buttons,
+    )
+
+
+async def extension_effects(chat: Chat, extension: Extension) -> tuple[list[str], list[Button]]:
+    """The lines and buttons after an extension: who is notified, and a late penalty that stays."""
+    assignment = await _read_assignment(chat, extension.assignment_id)
+    reduced = await _reduced_grade(chat, extension)
+    partners = await _partners_with(chat, assignment, extension) if assignment else []
+    details = [
         _("So do the others in the team: {names}. The team is notified.", names=names_together(partners))
         if partners
-        else _("{student} is notified.", student=extension.student_name),
-        *(
-            [
-                _(
-                    "The late penalty on {submission} stays until you grade it again: {points}",
-                    submission=reduced.id,
-                    points=grade_points(reduced),
-                )
-            ]
-            if reduced
-            else []
-        ),
-        buttons=[
-            *(
-                [button(_("Grade {submission}", submission=reduced.id), "grade", reduced.id)]
-                if reduced
-                else []
-            ),
-            *([open_button(assignment)] if assignment else []),
-        ],
-    )
+        else _("{student} is notified.", student=extension.student_name)
+    ]
+    buttons = []
+    if reduced:
+        details.append(
+            _(
+                "The late penalty on {submission} stays until you grade it again: {points}",
+                submission=reduced.id,
+                points=grade_points(reduced),
+            )
+        )
+        buttons.append(button(_("Grade {submission}", submission=reduced.id), "grade", reduced.id))
+    return details, [*buttons, *([open_button(assignment)] if assignment else [])]
 
 
 async def preview_attempt(chat: Chat, values: Values) -> Reply:
@@ -328,6 +333,10 @@ async def _partners_with(chat: Chat, assignment: Assignment, extension: Extensio
         return []
     due = {username: active[username].due for username in active}
     return [name for who, name in team.items() if due.get(who, assignment.everybodys_due) == extension.due]
+
+
+async def has_attempts_left(chat: Chat, assignment: Assignment, student: str) -> bool:
+    return not assignment.rules.attempts_max or (await _standing(chat, assignment, student)).has_attempts_left
 
 
 async def _standing(chat: Chat, assignment: Assignment, student: str) -> _Standing:

@@ -30,7 +30,7 @@ from bot.core.command import (
 )
 from bot.core.i18n import N_, AnyText, _, ngettext, words_in_all_languages
 from bot.core.messages import Button, Reply, Role, StreamedReply, Topic
-from bot.core.richtext import Text, italic, lines
+from bot.core.richtext import Text, bold, italic, lines, quote
 from protos.limits import QUESTION_CHARACTERS_MAX
 from protos.typed_text import has_code
 
@@ -106,15 +106,10 @@ def tutor_reply(
             )
         else:
             outcome = (
-                _(
-                    "The tutor is offline. Your question {query} is saved and will be answered when it "
-                    "is back.",
-                    query=query_id,
-                )
+                _("The tutor is offline. Your question is saved and will be answered when it is back.")
                 if away
                 else _(
-                    "The tutor is still working on {query}. You will be notified when it is answered.",
-                    query=query_id,
+                    "The tutor is still working on your question. You will be notified when it is answered."
                 )
             )
         shown_reply = partial(Reply, on_reply=ASKS_ON, unfinished=unfinished_answer(query, chat.calendar))
@@ -234,27 +229,27 @@ async def _is_off(chat: Chat) -> bool:
         return False
 
 
-async def show_similar(chat: Chat, values: Values) -> Card | NoCard:
-    """A card with similar questions that have answers. No card if there are none, if the search fails, or
-    for the tutor, which quotes the FAQ itself. The basis is the corrected question."""
+async def preview_question(chat: Chat, values: Values) -> Card | NoCard:
+    """For the instructors: a card if the student has not typed the command, or if similar questions have
+    answers. None for the tutor, which quotes the FAQ itself. The basis is the corrected question."""
     read = await spelling.corrected(chat.lms, values["question"])
     basis = spelling.as_basis(read)
     if values["to"] is Recipient.TUTOR:
         return NoCard(basis)
-    try:
-        found = await _find(chat, read.text)
-    except LmsError as error:
-        if error.code == "UNAUTHENTICATED":
-            raise
-        log.info("cannot look for similar questions: %s %s", error.code, error.reason)
+    found = await _find(chat, read.text)
+    if not (found or chat.began_plainly):
         return NoCard(basis)
-    if not found:
-        return NoCard(basis)
+    similar = [f"{phrases.shorten(each.question)}\n    {each.answer}" for each in found]
+    buttons = [button(phrases.shorten(each.question), each.opened_by, each.query_id) for each in found]
+    if chat.role is Role.STUDENT:
+        buttons.append(chat.instead(_("Send under my name"), "personal", {"text": values["question"]}))
     shown = card(
-        _("Similar questions have been answered:"),
-        *((f"{phrases.item_label(each.query_id, each.question)}\n    {each.answer}") for each in found),
-        *spelling.read_as(read),
-        buttons=[button(phrases.open_item(each.query_id), each.opened_by, each.query_id) for each in found],
+        _("Send this to the instructors without your name?"),
+        quote(values["question"]),
+        _("Nobody sees who asked."),
+        PRIVATE if values["anon"] else _("An instructor may add it to the FAQ, which the whole class reads."),
+        *(["", bold(_("Similar questions have been answered:")), *similar] if similar else []),
+        buttons=buttons,
     )
     return Card(shown, basis)
 
@@ -293,11 +288,11 @@ def _anon(word: str) -> bool:
         required=False,
     ),
     Arg("question", N_("What is your question?"), parse=_QUESTION, rest=True),
-    confirm=show_similar,
+    confirm=preview_question,
     confirms=N_(
         "Asks for confirmation before an instructor is asked, if similar questions have been answered."
     ),
-    confirm_label=N_("Send anyway"),
+    confirm_label=N_("Send"),
     begun_by_question=True,
     label=N_("Ask a question"),
 )
@@ -306,28 +301,29 @@ async def ask(chat: Chat, values: Values) -> Reply | StreamedReply:
     private = bool(values["anon"])
     if chat.role is Role.GROUP and (private or recipient is Recipient.INSTRUCTOR):
         raise BadValue(_("In a group only the tutor answers. Ask an instructor in the private chat with me."))
-    basis = values.get(BASIS)
-    read = Spelling(values["question"]) if basis is None else spelling.from_basis(basis)
-    receipt = await chat.lms.ask(chat.request_id, read.text, recipient, private)
-    read_as, as_typed = spelling.read_as(read), []
-    if read.words:
-        typed = spelling.as_basis(Spelling(values["question"]))
-        as_typed.append(chat.again(_("Ask as typed"), typed))
-    if recipient is Recipient.TUTOR:
-        is_student = chat.role is Role.STUDENT
-        readers = [READERS] if is_student and not private and await _is_first(chat, receipt.item) else []
-        has_work = is_student and has_code(values["question"])
-        hand_in = [chat.begin(_("Hand in this code"), "submit", values["question"])] if has_work else []
-        return tutor_reply(chat, receipt, [*read_as, *readers], [*hand_in, *as_typed])
-    asked = saved_card(
-        receipt,
-        _("Asked the instructors: {query}", query=receipt.item.id),
-        *read_as,
-        ANONYMOUS,
-        *((PRIVATE,) if private else ()),
-        buttons=[*as_typed, menu_button("questions")],
-    )
-    return replace(asked, on_reply=f"followup:{receipt.item.id}")
+    typed = values["question"]
+    if recipient is Recipient.INSTRUCTOR:
+        receipt = await chat.lms.ask(chat.request_id, typed, recipient, private)
+        asked = saved_card(
+            receipt,
+            _("Asked the instructors"),
+            quote(typed),
+            ANONYMOUS,
+            *((PRIVATE,) if private else ()),
+            buttons=[menu_button("questions")],
+        )
+        return replace(asked, on_reply=f"followup:{receipt.item.id}")
+    read = spelling.from_basis(values[BASIS]) if BASIS in values else Spelling(typed)
+    receipt = await chat.lms.ask(chat.request_id, typed, recipient, private, read.text if read.words else "")
+    read_as, as_typed = [], []
+    if receipt.item.spelling_corrected:
+        read_as = spelling.read_as(read)
+        as_typed = [chat.again(_("Ask as typed"), spelling.as_basis(Spelling(typed)))]
+    is_student = chat.role is Role.STUDENT
+    readers = [READERS] if is_student and not private and await _is_first(chat, receipt.item) else []
+    has_work = is_student and has_code(typed)
+    hand_in = [chat.begin(_("Hand in this code"), "submit", typed)] if has_work else []
+    return tutor_reply(chat, receipt, [*read_as, *readers], [*hand_in, *as_typed])
 
 
 async def _is_first(chat: Chat, query: Query) -> bool:
@@ -341,8 +337,14 @@ async def _is_first(chat: Chat, query: Query) -> bool:
 
 
 async def _find(chat: Chat, question: str) -> list[Similar]:
-    """Similar questions from the FAQ, then the student's own, without duplicates."""
-    known, own = await asyncio.gather(chat.lms.faq(question), chat.lms.queries(words=question))
+    """Similar questions of the FAQ, then the student's, without duplicates. Empty after an error."""
+    try:
+        known, own = await asyncio.gather(chat.lms.faq(question), chat.lms.queries(words=question))
+    except LmsError as error:
+        if error.code == "UNAUTHENTICATED":
+            raise
+        log.info("cannot look for similar questions: %s %s", error.code, error.reason)
+        return []
     found = [
         Similar(each.id, each.question, _excerpt(each.answer.text), "faq")
         for each in known.items[:SIMILAR_MAX]

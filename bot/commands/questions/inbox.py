@@ -11,7 +11,7 @@ from bot.commands.announcements.corrections import names_card, names_warning, re
 from bot.commands.common import arguments
 from bot.commands.common.replies import PAGE, all_pages, button, card, menu_button, read_page, saved_card
 from bot.commands.materials.gaps import GAPS_HINT
-from bot.commands.questions import router
+from bot.commands.questions import personal_threads, router
 from bot.commands.questions.answers import answer_text, tutor_draft
 from bot.commands.questions.questions import (
     DRAFT,
@@ -62,7 +62,7 @@ async def inbox(chat: Chat, values: Values) -> Reply:
         nothing = _("No questions are waiting for an answer.")
         return card(nothing, GAPS_HINT, buttons=[menu_button("questions")])
     for query in page.items:
-        await chat.send(_inbox_card(chat, query))
+        await chat.send((_personal_card if query.is_personal else _inbox_card)(chat, query))
     return card(
         ngettext("{count} unanswered question", "{count} unanswered questions", page.total),
         *page.place,
@@ -82,7 +82,7 @@ async def _waiting_choices(chat: Chat, values: Values) -> list[Choice]:
     waiting = await _waiting(chat)
     if not waiting:
         raise BadValue(_("No questions are waiting for an answer."))
-    return [Choice(query.id, phrases.item_label(query.id, query.text)) for query in waiting]
+    return [Choice(query.id, personal_threads.list_label(query)) for query in waiting]
 
 
 async def _count_waiting(chat: Chat, values: Values) -> int:
@@ -116,6 +116,16 @@ async def send_answer(chat: Chat, values: Values) -> Reply:
         words = await _draft(chat, query_id)
     receipt = await chat.lms.answer(chat.request_id, query_id, words, bool(values["faq"]))
     query = receipt.item
+    if query.is_personal:
+        decisions = personal_threads.decision_buttons(query)
+        return saved_card(
+            receipt,
+            _("Answered {student}", student=query.pseudonym),
+            quote(words),
+            _("The student is notified."),
+            *([_("The request for more time still waits for your decision.")] if decisions else []),
+            buttons=[*decisions, menu_button("inbox")],
+        )
     return saved_card(
         receipt,
         _("Answered {query}", query=query.id),
@@ -266,6 +276,16 @@ def _inbox_card(chat: Chat, query: Query) -> Reply:
             ),
             button(phrases.open_item(query.id), "questions", query.id),
         ],
+    )
+    return replace(item, on_reply=f"answer:{query.id}")
+
+
+def _personal_card(chat: Chat, query: Query) -> Reply:
+    item = card(
+        f"{personal_threads.headline(query)}, {chat.calendar.relative(_waiting_since(query))}",
+        *personal_threads.message_lines(query, chat.calendar),
+        *_reasons(query),
+        buttons=[*personal_threads.staff_buttons(query), personal_threads.thread_button(query)],
     )
     return replace(item, on_reply=f"answer:{query.id}")
 

@@ -7,19 +7,23 @@ from bot.client import (
     Query,
 )
 from bot.commands.common.notices import edit_of_event, excerpt_of, new_sentences, of_event, open_item_button
-from bot.commands.questions import router
+from bot.commands.questions import personal_threads, router
 from bot.commands.questions.answers import answer_text, earlier_turns, unfinished_answer
 from bot.commands.questions.ask import ASKS_ON, answer_buttons, handover_button, instructors_offer
 from bot.commands.routing import Notice
 from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.messages import Button
-from bot.core.richtext import lines
+from bot.core.richtext import Text, lines, quote
 from protos import lms_pb2 as lms
 
 
 @router.notification(Query, lms.EVENT_KIND_QUERY_ASKED, muted_with="questions")
 def asked(event: Event, query: Query, calendar: Calendar) -> Notice:
+    if query.is_personal:
+        details = lines(*personal_threads.message_lines(query, calendar))
+        buttons = tuple((each,) for each in personal_threads.staff_buttons(query))
+        return Notice(personal_threads.headline(query), details, buttons, f"answer:{query.id}")
     button = Button(_("Answer"), f"answer:{query.id}")
     return Notice(
         _("{pseudonym} asks {query}", pseudonym=query.pseudonym, query=query.id),
@@ -33,6 +37,9 @@ def asked(event: Event, query: Query, calendar: Calendar) -> Notice:
 def followed_up(event: Event, query: Query, calendar: Calendar) -> Notice:
     follow_ups = of_event(event, query.follow_ups, lambda each: each.asked_at)
     words = follow_ups.text if follow_ups else ""
+    if query.is_personal:
+        headline = _("{name} adds to a personal message", name=query.pseudonym)
+        return Notice(headline, quote(words), personal_threads.thread_button(query), f"answer:{query.id}")
     if words:
         headline = _("{pseudonym} has a follow-up to {query}", pseudonym=query.pseudonym, query=query.id)
     else:
@@ -62,6 +69,10 @@ def _doubted(query: Query) -> str:
 @router.notification(Query, lms.EVENT_KIND_QUERY_ANSWERED, muted_with="answers")
 def answered(event: Event, query: Query, calendar: Calendar) -> Notice:
     answer = of_event(event, query.answers, lambda each: each.answered_at)
+    if query.is_personal and answer is not None:
+        return _to_student(
+            _("{name} has answered your personal message", name=answer.author), quote(answer.text), query
+        )
     headline = _("Your question {query} was answered", query=query.id)
     if answer is None or not answer.by_tutor:
         excerpt = excerpt_of(answer.text if answer else "")
@@ -74,11 +85,28 @@ def answered(event: Event, query: Query, calendar: Calendar) -> Notice:
     return Notice(headline, details, answer_buttons(query), ASKS_ON, unfinished_answer(query, calendar))
 
 
+@router.notification(Query, lms.EVENT_KIND_TIME_REQUEST_DECIDED, muted_with="answers")
+def decided(event: Event, query: Query, calendar: Calendar) -> Notice | None:
+    if (request := query.time_request) is None:
+        return None
+    due = _("Due {when}", when=calendar.due(request.current_due))
+    return _to_student(
+        personal_threads.headline(query), lines(personal_threads.outcome(request, calendar), due), query
+    )
+
+
+def _to_student(headline: str, details: Text | str, query: Query) -> Notice:
+    """About a personal message. A reply is a follow-up."""
+    return Notice(headline, details, personal_threads.thread_button(query), f"followup:{query.id}")
+
+
 @router.notification(Query, lms.EVENT_KIND_ANSWER_EDITED, muted_with="answers")
 def edited(event: Event, query: Query, calendar: Calendar) -> Notice:
     headline = _("An answer to your question {query} was corrected", query=query.id)
     edited = next((each for each in query.answers if edit_of_event(event, each.edits)), None)
     words = new_sentences(event, edited.edits, edited.text) if edited else ""
+    if query.is_personal:
+        return _to_student(_("An answer to your personal message was corrected"), words, query)
     return Notice(headline, words, open_item_button("questions", query.id), f"followup:{query.id}")
 
 

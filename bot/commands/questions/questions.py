@@ -19,7 +19,7 @@ from bot.commands.common.replies import (
     saved_card,
 )
 from bot.commands.grading.grades import reply_to_regrade
-from bot.commands.questions import router
+from bot.commands.questions import personal_threads, router
 from bot.commands.questions.answers import (
     answer_text,
     earlier_turns,
@@ -88,6 +88,8 @@ DRAFT = "draft"
 async def list_questions(chat: Chat, values: Values) -> Reply:
     if values["question"]:
         query = await chat.lms.query(values["question"])
+        if query.is_personal:
+            return _personal_thread(chat, query)
         withdrawn = await withdrawn_sources(chat.lms, query.answers)
         return _thread(chat, query, withdrawn)
     page = await read_page(
@@ -102,14 +104,19 @@ async def list_questions(chat: Chat, values: Values) -> Reply:
         ngettext("{count} question", "{count} questions", page.total),
         *(_line(chat, query) for query in page.items),
         *page.place,
-        buttons=[button(phrases.open_item(query.id), "questions", query.id) for query in page.items],
+        buttons=[_open_button(query) for query in page.items],
         pager=page.pager,
     )
 
 
 def _line(chat: Chat, query: Query) -> str:
     asked = chat.calendar.relative(query.asked_at)
-    return f"{phrases.item_label(query.id, query.text)} ({asked}, {_state(query)})"
+    return f"{personal_threads.list_label(query)} ({asked}, {_state(query)})"
+
+
+def _open_button(query: Query) -> Button:
+    label = personal_threads.list_label(query) if query.is_personal else phrases.open_item(query.id)
+    return button(label, "questions", query.id)
 
 
 async def _own_choices(chat: Chat, values: Values) -> list[Choice]:
@@ -138,14 +145,22 @@ async def send_follow_up(chat: Chat, values: Values) -> Reply:
         receipt = await chat.lms.follow_up(chat.request_id, values["question"], values["text"])
     except LmsError as error:
         raise await _explain_not_own(chat, values["question"], error) from error
-    sent = saved_card(
-        receipt,
-        _("Sent to the instructors: {query}", query=receipt.item.id),
-        *((quote(values["text"]),) if values["text"] else ()),
-        *((WITH_EARLIER,) if receipt.item.continues else ()),
-        ANONYMOUS,
-        buttons=[button(phrases.open_item(receipt.item.id), "questions", receipt.item.id)],
-    )
+    if receipt.item.is_personal:
+        sent = saved_card(
+            receipt,
+            _("Sent to the instructors under your name"),
+            quote(values["text"]),
+            buttons=[personal_threads.thread_button(receipt.item)],
+        )
+    else:
+        sent = saved_card(
+            receipt,
+            _("Sent to the instructors: {query}", query=receipt.item.id),
+            *((quote(values["text"]),) if values["text"] else ()),
+            *((WITH_EARLIER,) if receipt.item.continues else ()),
+            ANONYMOUS,
+            buttons=[button(phrases.open_item(receipt.item.id), "questions", receipt.item.id)],
+        )
     return replace(sent, on_reply=f"followup:{receipt.item.id}")
 
 
@@ -227,6 +242,31 @@ def _thread(chat: Chat, query: Query, withdrawn: set[str]) -> Reply:
     return replace(shown, buttons=buttons, on_reply=f"{begun}:{query.id}")
 
 
+def _personal_thread(chat: Chat, query: Query) -> Reply:
+    request, is_open = query.time_request, query.state is not QueryState.RESOLVED
+    waits = request is not None and request.waits
+    if query.own:
+        buttons = [button(_("Follow up"), "followup", query.id)]
+        if is_open:
+            buttons.append(button(_("Withdraw the request") if waits else _("Resolved"), "resolve", query.id))
+    else:
+        buttons = personal_threads.staff_buttons(query)
+        if query.answers:
+            buttons.append(button(_("Edit the answer"), "edit", query.id))
+        if is_open and not waits and (query.answers or request):
+            buttons.append(button(_("Resolve"), "resolve", query.id))
+    shown = card(
+        f"{personal_threads.headline(query)}, {chat.calendar.absolute(query.asked_at)}",
+        *personal_threads.message_lines(query, chat.calendar),
+        *_messages(chat, query),
+        *([_("Not decided yet.")] if waits else [] if query.answers or request else [_("Not answered yet.")]),
+        italic(personal_threads.readers(asks_for_time=request is not None)),
+        *([] if is_open or request else [italic(_("Resolved"))]),
+        buttons=[*buttons, menu_button("questions" if query.own else "inbox")],
+    )
+    return replace(shown, on_reply=f"{'followup' if query.own else 'answer'}:{query.id}")
+
+
 def _messages(chat: Chat, query: Query) -> list[Text]:
     """Answers and follow-ups in their order."""
     found: list[Text] = []
@@ -263,6 +303,8 @@ async def _explain_not_own(chat: Chat, query_id: str, error: LmsError) -> LmsErr
 
 
 def _state(query: Query) -> AnyText:
+    if query.time_request is not None:
+        return personal_threads.STATES[query.time_request.state]
     if query.state is QueryState.ANSWERED and all(answer.is_unsure for answer in query.answers):
         return _STATES["unsure" if any(answer.citations for answer in query.answers) else "unfound"]
     return _STATES[query.state.value]
@@ -325,7 +367,7 @@ def withdraw_button(query_id: str) -> Button:
 
 
 def _choices(queries: list[Query]) -> list[Choice]:
-    return [Choice(query.id, phrases.item_label(query.id, query.text)) for query in queries]
+    return [Choice(query.id, personal_threads.list_label(query)) for query in queries]
 
 
 def _empty_list_button(role: Role) -> Button:
@@ -387,6 +429,12 @@ async def resolve(chat: Chat, values: Values) -> Reply:
     except LmsError as error:
         raise await _explain_not_own(chat, values["item"], error) from error
     where = "inbox" if instructor else "questions"
+    if receipt.item.is_personal:
+        request = receipt.item.time_request
+        closed = _("Resolved") if request is None else personal_threads.outcome(request, chat.calendar)
+        return saved_card(
+            receipt, personal_threads.headline(receipt.item), closed, buttons=[menu_button(where)]
+        )
     return saved_card(
         receipt,
         _("Resolved {query}", query=receipt.item.id),

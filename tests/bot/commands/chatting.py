@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import secrets
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import replace
 from typing import Any
 
@@ -35,6 +35,7 @@ class Chat:
         self._username = ""
         self.join_token = ""
         self.dry_run = False
+        self.began_plainly = False
         self.client = registry.services.client
         self.course_title = registry.services.course_title
         self.calendar = registry.services.calendar
@@ -70,6 +71,9 @@ class Chat:
 
     def begin(self, label: AnyText, command: str, text: str) -> Button:
         return Button(str(label), "repeat:")
+
+    def instead(self, label: AnyText, command: str, words: Mapping[str, str]) -> Button:
+        return Button(str(label), "instead:")
 
     def sign_in_link(self, code: str) -> str:
         return f"/start {code}"

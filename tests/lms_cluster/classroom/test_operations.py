@@ -17,7 +17,12 @@ from google.protobuf.descriptor import Descriptor, FieldDescriptor
 from lms_cluster.api.entry_labels import label_of
 from lms_cluster.classroom.operations import COLLECTIONS, COMMANDS, EVENTS, POSTS
 from lms_cluster.classroom.permissions import EVERYONE, principal_of
-from lms_cluster.classroom.rules_versions import FIRST_RULES_VERSION, RULES_VERSION, SECOND_RULES_VERSION
+from lms_cluster.classroom.rules_versions import (
+    FIRST_RULES_VERSION,
+    RULES_VERSION,
+    SECOND_RULES_VERSION,
+    THIRD_RULES_VERSION,
+)
 from lms_cluster.errors import LmsError
 from lms_cluster.generate import ROOT, generated_files
 from lms_cluster.node.replication import Proposer
@@ -128,20 +133,24 @@ def fields_in(
                 yield from fields_in(field.message_type, without | {name})
 
 
-def test_every_field_of_a_command_is_known_to_the_last_release_or_declared_as_new() -> None:
+@pytest.mark.parametrize(
+    ("version", "known"),
+    [(SECOND_RULES_VERSION, (313, "42c7280824e8c81d")), (THIRD_RULES_VERSION, (458, "64127194ec7d3e60"))],
+)
+def test_every_field_of_a_command_is_known_to_a_release_or_declared_as_new(
+    version: int, known: tuple[int, str]
+) -> None:
     """If this fails, give a new command `since`, and a new field to the `new_fields` of its commands."""
     commands = frozenset(f"Command.{name}" for name in COMMANDS)
     # The next test shows that it is left out while a node does not know it.
     released = {field.full_name for _, field in fields_in(Command.DESCRIPTOR, commands | {"Command.made_ms"})}
     for name, declared in COMMANDS.items():
-        if declared.since <= SECOND_RULES_VERSION:
-            new = frozenset(
-                each for each, added in declared.new_fields.items() if added > SECOND_RULES_VERSION
-            )
+        if declared.since <= version:
+            new = frozenset(each for each, added in declared.new_fields.items() if added > version)
             released.add(COMMAND_FIELDS[name].full_name)
             released |= {field.full_name for _, field in fields_in(COMMAND_FIELDS[name].message_type, new)}
     digest = hashlib.sha256(" ".join(sorted(released)).encode()).hexdigest()
-    assert (len(released), digest[:16]) == (313, "42c7280824e8c81d")
+    assert (len(released), digest[:16]) == known
 
 
 @pytest.mark.parametrize(("rules_version", "made_ms"), [(8, 0), (9, 1_000)])
@@ -174,6 +183,9 @@ def test_declared_versions_and_fields_exist() -> None:
         ({"grade_import": {"grades": [{"points": 1}, {"excused": True}]}}, 8),
         ({"assignment_change": {"assignment_id": "A1"}}, 8),
         ({"assignment_change": {"assignment": {"quiz": {"questions": [{"hundredths": 50}]}}}}, 9),
+        ({"query": {"text": "Why?"}}, FIRST_RULES_VERSION),
+        ({"query": {"text": "Wyh?", "corrected": "Why?"}}, 10),
+        ({"personal_message": {"text": "I am ill."}}, 10),
     ],
 )
 def test_a_request_needs_the_rules_of_its_newest_part(request_: dict[str, Any], needed: int) -> None:

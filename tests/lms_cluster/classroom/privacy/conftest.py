@@ -25,7 +25,8 @@ def preview(course: Course, username: str = "", past_term: int = 0, by: str = "r
 
 @pytest.fixture
 def marked(course: Course) -> Course:
-    """S1 is her essay, S2 and S3 are the work of her team, Q2 and Q3 are in the FAQ, and Q5 is Ann's."""
+    """S1 is her essay, S2 and S3 are the work of her team, Q2 and Q3 are in the FAQ, Q5 is Ann's, and Q6
+    asks for more time."""
     _enroll(course)
     _work(course)
     _ask(course)
@@ -106,7 +107,8 @@ def _ask(course: Course) -> None:
     cited = {"material_id": "M1", "quote": "A majority elects."}
     answer = {"text": "A majority elects.", "citations": [cited], "parts": [{"question": "zqxpart"}]}
     slots = [{"basis": {"question": "zqxslot"}}]
-    tutored = course.question(HER, TUTOR, "zqxtutor")
+    asked = {"text": "zqxtutor", "corrected": "zqxcorrected", "recipient": TUTOR}
+    tutored = course.accepted(HER, ask=asked).item.id
     course.accepted("", record_tutor_answer={"query_id": tutored, "answer": answer, "slots": slots})
     course.accepted(HER, rate={"query_id": tutored, "rating": lms.RATING_HELPFUL})
     course.accepted("grace", endorse={"query_id": tutored})
@@ -114,3 +116,6 @@ def _ask(course: Course) -> None:
     answer = {"text": "For safety.", "citations": [from_faq]}
     course.accepted("", record_tutor_answer={"query_id": course.question("ann", TUTOR), "answer": answer})
     course.accepted("ann", rate={"query_id": "Q5", "rating": lms.RATING_HELPFUL})
+    request = {"text": "zqxill", "assignment_id": "A1", "due": at(course.now_ms + 9 * HOUR_MS)}
+    course.accepted(HER, send_personal_message=request)
+    course.accepted("grace", decide_time_request={"query_id": "Q6"})

@@ -1,0 +1,57 @@
+"""/contact: whom students in distress can contact."""
+
+from __future__ import annotations
+
+from bot.commands.common import arguments
+from bot.commands.common.replies import button, card, saved_card
+from bot.commands.course import router
+from bot.commands.routing import Chat
+from bot.core.command import ADMINISTRATORS, INSTRUCTORS, Arg, Values
+from bot.core.i18n import N_, _
+from bot.core.messages import Reply
+from bot.core.richtext import quote
+from protos.limits import SUPPORT_CONTACT_CHARACTERS_MAX
+
+_PUBLIC = N_("Anybody who writes to the bot can read it, also without signing in.")
+_WITHOUT = N_("Students in distress are referred to the local emergency number and findahelpline.com.")
+
+
+async def preview_contact(chat: Chat, values: Values) -> Reply | None:
+    if values["text"] is None:
+        return None
+    if values["text"] == arguments.NONE:
+        return card(_("Remove the contact for students in distress?"), _WITHOUT)
+    return card(_("Give this contact to students in distress?"), quote(values["text"]), _PUBLIC)
+
+
+@router.command(
+    "contact",
+    N_("show or set whom students in distress can contact"),
+    "/contact Student counselling, 0123 456789, day and night",
+    INSTRUCTORS | ADMINISTRATORS,
+    Arg(
+        "text",
+        N_("Whom can students in distress contact? A hyphen (-) removes the contact."),
+        parse=arguments.bounded(SUPPORT_CONTACT_CHARACTERS_MAX),
+        required=False,
+        rest=True,
+    ),
+    confirm=preview_contact,
+    confirms=N_("Asks for confirmation before it changes the contact."),
+)
+async def contact(chat: Chat, values: Values) -> Reply:
+    if values["text"] is None:
+        return _current(await chat.client.read_support_contact())
+    if values["text"] == arguments.NONE:
+        receipt = await chat.lms.set_support_contact(chat.request_id, "")
+        return saved_card(receipt, _("Removed the contact"), _WITHOUT)
+    receipt = await chat.lms.set_support_contact(chat.request_id, values["text"])
+    return saved_card(receipt, _("Students in distress get this contact"), quote(values["text"]), _PUBLIC)
+
+
+def _current(text: str) -> Reply:
+    if not text:
+        how = _("To set one, type /contact and the text, such as a name, a phone number and the hours.")
+        return card(_("The course has no contact for students in distress"), _WITHOUT, how)
+    remove = button(_("Remove the contact"), "contact", arguments.NONE)
+    return card(_("Students in distress get this contact"), quote(text), _PUBLIC, buttons=[remove])

@@ -1,0 +1,64 @@
+"""/personal: a personal matter for the instructors, under the student's name."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from bot.client import Query, Receipt, Recipient
+from bot.commands.common import arguments
+from bot.commands.common.replies import card, saved_card
+from bot.commands.questions import router
+from bot.commands.questions.personal_threads import message_lines, readers, thread_button
+from bot.commands.routing import Chat
+from bot.core.command import STUDENTS, Arg, Values
+from bot.core.i18n import N_, _
+from bot.core.messages import Reply
+from bot.core.richtext import quote
+from protos.limits import QUESTION_CHARACTERS_MAX
+
+TEXT = Arg(
+    "text",
+    N_("What do you want to tell the instructors? It goes under your name."),
+    parse=arguments.bounded(QUESTION_CHARACTERS_MAX),
+    rest=True,
+)
+
+
+async def preview_personal(chat: Chat, values: Values) -> Reply:
+    # Without the name, a personal matter still stays out of the FAQ.
+    anonymous = {"to": Recipient.INSTRUCTOR.value, "anon": "anon", "question": values["text"]}
+    return card(
+        _("Send this to the instructors under your name?"),
+        quote(values["text"]),
+        readers(asks_for_time=False),
+        buttons=[chat.instead(_("Send without my name"), "ask", anonymous)],
+    )
+
+
+@router.command(
+    "personal",
+    N_("write to the instructors under your name"),
+    "/personal I am in hospital and will miss this week.",
+    STUDENTS,
+    TEXT,
+    confirm=preview_personal,
+    confirm_label=N_("Send"),
+    label=N_("Write to an instructor"),
+)
+async def send_personal(chat: Chat, values: Values) -> Reply:
+    return sent_card(chat, await chat.lms.send_personal_message(chat.request_id, values["text"]))
+
+
+def sent_card(chat: Chat, receipt: Receipt[Query]) -> Reply:
+    """A reply to it is a follow-up."""
+    query = receipt.item
+    sent = saved_card(
+        receipt,
+        _("Sent to the instructors under your name"),
+        *message_lines(query, chat.calendar),
+        _("Your due date stays the same until the request is granted. You will be notified of the decision.")
+        if query.time_request
+        else _("You will be notified when it is answered."),
+        buttons=[thread_button(query)],
+    )
+    return replace(sent, on_reply=f"followup:{query.id}")

@@ -1,0 +1,119 @@
+"""How personal messages and requests for more time are shown in lists, threads and notifications."""
+
+from __future__ import annotations
+
+from bot.client import Query, TimeRequest, TimeRequestState
+from bot.commands.common.replies import button
+from bot.core import phrases
+from bot.core.dates import Calendar
+from bot.core.i18n import N_, AnyText, _
+from bot.core.messages import Button
+from bot.core.richtext import Text, quote
+
+GRANT, DECLINE = "grant", "decline"
+"""The values of /decide, besides a date."""
+
+STATES = {
+    TimeRequestState.WAITING: N_("waiting"),
+    TimeRequestState.GRANTED: N_("granted"),
+    TimeRequestState.DECLINED: N_("declined"),
+    TimeRequestState.WITHDRAWN: N_("withdrawn"),
+    TimeRequestState.REPLACED: N_("replaced"),
+    TimeRequestState.LAPSED: N_("no longer open"),
+}
+
+
+def readers(*, asks_for_time: bool) -> str:
+    if asks_for_time:
+        return _(
+            "Only the instructors can read it, and assistants who may grant extensions. Classmates never "
+            "see it."
+        )
+    return _("Only the instructors can read it. Assistants and classmates never see it.")
+
+
+def headline(query: Query) -> str:
+    """Who has written, and what kind of message it is."""
+    if (request := query.time_request) is None:
+        return (
+            _("Your personal message")
+            if query.own
+            else _("Personal message from {name}", name=query.pseudonym)
+        )
+    title = phrases.quoted(request.assignment_title)
+    if query.own:
+        return _("Your request for more time for {assignment}", assignment=title)
+    return _("{name} asks for more time for {assignment}", name=query.pseudonym, assignment=title)
+
+
+def list_label(query: Query) -> str:
+    """One short line for any question. A personal message has the student's name instead of an id."""
+    if not query.is_personal:
+        return phrases.item_label(query.id, query.text)
+    subject = query.text
+    if query.time_request is not None:
+        subject = _(
+            "More time for {assignment}", assignment=phrases.quoted(query.time_request.assignment_title)
+        )
+    return phrases.shorten(subject if query.own else f"{query.pseudonym}: {subject}")
+
+
+def message_lines(query: Query, calendar: Calendar) -> list[Text | AnyText]:
+    """The student's whole text, and the dates and the state of a request."""
+    if (request := query.time_request) is None:
+        return [quote(query.text)]
+    requested = _("Requested: {when}", when=calendar.absolute(request.requested_due))
+    words = [quote(request.text)] if request.text else []
+    if not request.waits:
+        return [requested, *words, outcome(request, calendar)]
+    return [
+        _("Due now: {when}", when=calendar.absolute(request.current_due)),
+        requested,
+        *words,
+        *([_("An extension applies to the whole team.")] if request.in_team else []),
+        *([_("It replaces an earlier request.")] if request.replaces else []),
+    ]
+
+
+def outcome(request: TimeRequest, calendar: Calendar) -> str:
+    """What has become of a request that no longer waits."""
+    match request.state:
+        case TimeRequestState.GRANTED:
+            when = calendar.absolute(request.granted_due or request.requested_due)
+            return _("{instructor} has granted time until {when}.", instructor=request.decided_by, when=when)
+        case TimeRequestState.DECLINED:
+            return _("{instructor} has declined the request.", instructor=request.decided_by)
+        case TimeRequestState.WITHDRAWN:
+            return _("The request was withdrawn.")
+        case TimeRequestState.REPLACED:
+            return _("A newer request has replaced this one.")
+    return _("The request is no longer open: the assignment was withdrawn, or its term has ended.")
+
+
+def decision_buttons(query: Query) -> list[Button]:
+    """For staff; none unless a request waits."""
+    if query.time_request is None or not query.time_request.waits:
+        return []
+    return [
+        button(_("Grant"), "decide", query.id, GRANT),
+        another_date_button(query),
+        button(_("Decline"), "decide", query.id, DECLINE),
+    ]
+
+
+def another_date_button(query: Query) -> Button:
+    return button(_("Another date"), "decide", query.id)
+
+
+def staff_buttons(query: Query) -> list[Button]:
+    """The decisions on a request, and the button for an answer in words."""
+    replaced = query.time_request.replaces if query.time_request else ""
+    return [
+        *decision_buttons(query),
+        button(_("Answer"), "answer", query.id),
+        *([button(_("The earlier request"), "questions", replaced)] if replaced else []),
+    ]
+
+
+def thread_button(query: Query) -> Button:
+    return button(_("Open the conversation"), "questions", query.id)

@@ -1,0 +1,156 @@
+"""/decide: staff grant a request for more time, with its date or another one, or decline it."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import datetime
+from functools import partial
+
+from bot.client import Query, TimeRequest
+from bot.commands.assignments.extensions import extension_effects, has_attempts_left, preview_extension
+from bot.commands.common.replies import all_pages, card, menu_button, saved_card
+from bot.commands.questions import router
+from bot.commands.questions.more_time import later_dates
+from bot.commands.questions.personal_threads import (
+    DECLINE,
+    GRANT,
+    another_date_button,
+    headline,
+    list_label,
+    message_lines,
+    outcome,
+)
+from bot.commands.questions.questions import QUESTION_ID
+from bot.commands.routing import Chat
+from bot.core import phrases
+from bot.core.command import MAY_EXTEND, Arg, BadValue, Choice, NoCard, Values
+from bot.core.dates import Calendar, continues_date
+from bot.core.errors import BadArgument
+from bot.core.i18n import N_, _, words_in_all_languages
+from bot.core.messages import Reply
+from bot.core.richtext import bold, lines
+
+_WORDS = {GRANT: words_in_all_languages(N_("Grant")), DECLINE: words_in_all_languages(N_("Decline"))}
+
+
+def _decision(calendar: Calendar, words: str) -> datetime | str:
+    """GRANT, DECLINE, or the date to grant instead."""
+    typed = words.strip().lower()
+    return next((value for value, names in _WORDS.items() if typed in names), "") or calendar.parse_any(words)
+
+
+async def _waiting(chat: Chat, query_id: str) -> tuple[Query, TimeRequest]:
+    """Raises BadValue unless the question has a request that waits."""
+    query = await chat.lms.query(query_id)
+    if query.time_request is None:
+        raise BadValue(_("This is not a request for more time."))
+    if not query.time_request.waits:
+        raise BadValue(outcome(query.time_request, chat.calendar))
+    return query, query.time_request
+
+
+async def _request_choices(chat: Chat, values: Values) -> list[Choice]:
+    waiting = await all_pages(lambda page: chat.lms.queries(pending=True, page=page))
+    choices = [
+        Choice(each.id, list_label(each)) for each in waiting if each.time_request and each.time_request.waits
+    ]
+    if not choices:
+        raise BadValue(_("No requests for more time are waiting."))
+    return choices
+
+
+async def _decision_choices(chat: Chat, values: Values) -> list[Choice]:
+    _query, request = await _waiting(chat, values["request"])
+    return [
+        *later_dates(chat.calendar, request.current_due),
+        Choice(GRANT, _("As requested: {when}", when=chat.calendar.absolute(request.requested_due))),
+        Choice(DECLINE, _("Decline")),
+    ]
+
+
+async def _warnings(chat: Chat, query: Query, request: TimeRequest, due: datetime) -> list[str]:
+    """Why an extension until `due` may not do what staff expect."""
+    assignment, now = await chat.lms.assignment(request.assignment_id), chat.calendar.now()
+    found = []
+    if due <= now:
+        found.append(_("That date has passed, so it only excuses work that was handed in until then."))
+    elif not await has_attempts_left(chat, assignment, query.student):
+        found.append(
+            _("{student} has no attempts left. /allowattempt gives another one.", student=query.pseudonym)
+        )
+    if assignment.questions and assignment.closes is not None and assignment.closes < now:
+        found.append(_("The quiz has closed, so the class may have seen the right answers."))
+    return found
+
+
+async def preview_decision(chat: Chat, values: Values) -> Reply | NoCard:
+    """The buttons below a request need no card, unless there is a warning."""
+    query, request = await _waiting(chat, values["request"])
+    decision = values["decision"]
+    is_other_date = isinstance(decision, datetime)
+    due = decision if is_other_date else request.requested_due
+    if is_other_date and due <= request.current_due:
+        when = chat.calendar.absolute(request.current_due)
+        raise BadArgument(
+            "decision", _("{student} already has until {when}.", student=query.pseudonym, when=when)
+        )
+    extends = decision != DECLINE and due > request.current_due
+    warnings = await _warnings(chat, query, request, due) if extends else []
+    if not (warnings or is_other_date or chat.began_plainly):
+        return NoCard("")
+    if not extends:
+        question = _("Decline this request?") if decision == DECLINE else _("Grant this request?")
+        return card(question, headline(query), *message_lines(query, chat.calendar))
+    shown = await preview_extension(
+        chat, {"assignment": request.assignment_id, "student": query.student, "due": due}
+    )
+    return replace(
+        shown, text=lines(shown.text, *map(bold, warnings)), buttons=((another_date_button(query),),)
+    )
+
+
+@router.command(
+    "decide",
+    N_("grant or decline a request for more time"),
+    "/decide Q1 grant",
+    MAY_EXTEND,
+    Arg("request", N_("Which request?"), parse=QUESTION_ID, choices=_request_choices),
+    lambda calendar: Arg(
+        "decision",
+        N_("Until when? Choose or type a date, or type grant or decline."),
+        parse=partial(_decision, calendar),
+        canonical=lambda value: calendar.canonical(value) if isinstance(value, datetime) else value,
+        goes_on=continues_date,
+        choices=_decision_choices,
+    ),
+    confirm=preview_decision,
+    confirms=N_("Asks for confirmation of another date, and if the extension may not help as expected."),
+    lists=("inbox",),
+)
+async def decide(chat: Chat, values: Values) -> Reply:
+    decision = values["decision"]
+    receipt = await chat.lms.decide_time_request(
+        chat.request_id,
+        values["request"],
+        grant=decision != DECLINE,
+        due=decision if isinstance(decision, datetime) else None,
+    )
+    query, extension = receipt.item.query, receipt.item.extension
+    request = query.time_request
+    assert request is not None  # noqa: S101 -- the nodes decide nothing else
+    named = {
+        "student": query.pseudonym,
+        "assignment": phrases.quoted(request.assignment_title),
+        "when": chat.calendar.absolute(request.current_due),
+    }
+    details, buttons = [_("{student} is notified.", student=query.pseudonym)], []
+    if decision == DECLINE:
+        result = _("Declined: {assignment} stays due {when} for {student}", **named)
+        details.append(_("To give a reason, reply to this message."))
+    elif extension is None:
+        result = _("{student} already has until {when} for {assignment}", **named)
+    else:
+        result = _("Granted: {student} has until {when} for {assignment}", **named)
+        details, buttons = await extension_effects(chat, extension)
+    saved = saved_card(receipt, result, *details, buttons=[*buttons, menu_button("inbox")])
+    return replace(saved, on_reply=f"answer:{query.id}")
