@@ -25,6 +25,8 @@ declarations in `lms_cluster/classroom/`.
   Without `announcements`, they write only to their own sections, and correct only their own announcements.
   Without `release`, their grades are drafts.
 - Students read the announcements for the whole class and for their own sections, groups only the former.
+- Only instructors read personal messages, and requests for more time also assistants with `extensions`.
+- Anybody can read the contact for students in distress, also without a session.
 - An administrator who also teaches has both roles.
 - Students of past terms can read, and can run only the commands that every person may run.
 

@@ -143,7 +143,7 @@ async def preview_request(chat: Chat, values: Values) -> Reply:
     earlier = await _waiting_request(chat, assignment.id)
     return card(
         _("Ask for more time for {assignment}, under your name?", assignment=title),
-        _("Due now: {when}", when=shown(assignment.due)),
+        _("Current due date: {when}", when=shown(assignment.due)),
         _("Requested: {when}", when=shown(due)),
         *([quote(values["text"])] if values["text"] else []),
         *([_("It replaces your request for {when}.", when=shown(earlier.requested_due))] if earlier else []),

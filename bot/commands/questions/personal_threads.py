@@ -67,7 +67,7 @@ def message_lines(query: Query, calendar: Calendar) -> list[Text | AnyText]:
     if not request.waits:
         return [requested, *words, outcome(request, calendar)]
     return [
-        _("Due now: {when}", when=calendar.absolute(request.current_due)),
+        _("Current due date: {when}", when=calendar.absolute(request.current_due)),
         requested,
         *words,
         *([_("An extension applies to the whole team.")] if request.in_team else []),

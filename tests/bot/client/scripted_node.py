@@ -33,6 +33,8 @@ class ScriptedNode(LmsServiceServicer):
         self.watched: list[str] = []
         self.watches: list[list[lms_pb2.WatchResponse]] = []
         self.download: list[lms_pb2.DownloadResponse] = []
+        self.contact: lms_pb2.GetSupportContactResponse | None = None
+        """None for a node of 0.3.0, which does not know the call."""
         self.port = 0
         self._server: grpc.aio.Server | None = None
 
@@ -94,6 +96,15 @@ class ScriptedNode(LmsServiceServicer):
             await context.abort(grpc.StatusCode.UNIMPLEMENTED, "Method not found!")
         await self._play(request, context)
         return lms_pb2.CorrectSpellingResponse(text=request.text)
+
+    async def GetSupportContact(  # noqa: N802
+        self, request: lms_pb2.GetSupportContactRequest, context: Context
+    ) -> lms_pb2.GetSupportContactResponse:
+        if self.contact is None:
+            await context.abort(grpc.StatusCode.UNIMPLEMENTED, "Method not found!")
+        for answer in self.script:
+            await answer(context)
+        return self.contact
 
     async def _play(self, request: Request, context: Context) -> None:
         self.requests.append(request)

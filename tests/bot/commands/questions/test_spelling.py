@@ -12,12 +12,14 @@ import pytest_asyncio
 
 from bot.client import LmsClient, Recipient, Spelling
 from bot.commands.common import spelling
+from bot.commands.questions import ask
 from bot.core.chat_state import ChatState
 from bot.core.command import Registry
 from bot.core.engine import Engine
 from bot.core.messages import Incoming, Reply
 from bot.core.richtext import Style
 from bot.store import BotStore
+from lms_cluster.classroom.questions.tutoring import pending_tutor_queries
 from tests.bot.client.scripted_node import Answer, ScriptedNode, broken_off, refused, silent
 from tests.bot.place import Place
 from tests.solo.classroom import SoloClassroom
@@ -52,6 +54,10 @@ class Talk:
         (data,) = (button.data for row in reply.buttons for button in row if button.label == label)
         return await self.hear(Incoming("place", "c1", secrets.token_hex(8), press=data))
 
+    def for_tutor(self) -> list[str]:
+        with self._classroom.reading():
+            return [query.text for query in pending_tutor_queries()]
+
     async def questions(self) -> list[str]:
         ada = await sign_in(self._classroom.client, "ada")
         return [query.text for query in (await self._classroom.client.as_user(ada).queries()).items]
@@ -59,9 +65,14 @@ class Talk:
 
 @pytest_asyncio.fixture
 async def ada(
-    classroom: SoloClassroom, registry: Registry, tmp_path: Path, time_to_correct: None
+    classroom: SoloClassroom,
+    registry: Registry,
+    tmp_path: Path,
+    time_to_correct: None,
+    monkeypatch: pytest.MonkeyPatch,
 ) -> AsyncIterator[Talk]:
-    """Signed in, in a course that knows Lamport clocks."""
+    """Signed in, in a course that knows Lamport clocks. Nobody waits for the tutor, which is away."""
+    monkeypatch.setattr(ask, "ANSWER_SECONDS", 0.0)
     grace = await sign_in(classroom.client, "grace")
     file = await classroom.client.as_user(grace).upload(
         "clocks.md", "text/markdown", b"A Lamport clock counts events."
@@ -78,20 +89,29 @@ def bold(reply: Reply) -> list[str]:
     return [span.text for span in reply.text.spans if span.style is Style.BOLD]
 
 
-async def test_a_question_is_asked_as_it_was_read_and_a_tap_asks_it_as_typed(ada: Talk) -> None:
-    asked = await ada.say(f"/ask instructor {QUESTION}")
+async def test_the_instructors_get_the_typed_words(ada: Talk) -> None:
+    for line in (f"/ask instructor {QUESTION}", f"/followup Q1 {QUESTION}"):
+        assert "Lamport" not in (await ada.say(line)).text.plain
+    await ada.press(await ada.say(f"/personal {QUESTION}"), "Send")
+    assert await ada.questions() == [QUESTION, QUESTION]
+    assert (await ada.say("/questions Q1")).text.plain.count(QUESTION) == 2
+
+
+async def test_the_tutor_gets_the_question_as_it_was_read_and_a_tap_asks_it_as_typed(ada: Talk) -> None:
+    asked = await ada.say(f"/ask tutor {QUESTION}")
     assert f"Corrected spelling: {READ}" in asked.text.plain
     assert "Lamport" in bold(asked)
     as_typed = await ada.press(asked, "Ask as typed")
-    assert "Read as" not in as_typed.text.plain
-    assert await ada.questions() == [READ, QUESTION]
+    assert "Corrected spelling" not in as_typed.text.plain
+    assert await ada.questions() == [QUESTION, QUESTION]
+    assert ada.for_tutor() == [READ, QUESTION]
     assert (await ada.press(asked, "Ask as typed")).refused
     assert len(await ada.questions()) == 2
 
 
 async def test_a_question_without_a_slip_is_asked_without_a_word_about_it(ada: Talk) -> None:
-    asked = await ada.say(f"/ask instructor {READ}")
-    assert "Read as" not in asked.text.plain
+    asked = await ada.say(f"/ask tutor {READ}")
+    assert "Corrected spelling" not in asked.text.plain
     assert "Ask as typed" not in [button.label for row in asked.buttons for button in row]
 
 
@@ -104,15 +124,14 @@ async def test_similar_questions_are_found_for_what_was_meant(ada: Talk, classro
     await classroom.client.as_user(grace).answer("answer-1", known.item.id, "A counter.", publish=True)
     card = await ada.say("/ask instructor What is a lampotr clock?")
     assert "What is a Lamport clock?" in card.text.plain
-    assert "Corrected spelling: What is a Lamport clock?" in card.text.plain
-    await ada.press(card, "Send anyway")
-    assert await ada.questions() == ["What is a Lamport clock?"]
+    await ada.press(card, "Send")
+    assert await ada.questions() == ["What is a lampotr clock?"]
 
 
 async def test_a_question_that_is_delivered_again_is_the_same_whatever_is_read_now(
     ada: Talk, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    save, question = ada.store.save, Incoming("place", "c1", "1", f"/ask instructor {QUESTION}")
+    save, question = ada.store.save, Incoming("place", "c1", "1", f"/ask tutor {QUESTION}")
 
     def die(chat: str, state: ChatState) -> None:
         if question.request_id in state.handled:
@@ -126,7 +145,7 @@ async def test_a_question_that_is_delivered_again_is_the_same_whatever_is_read_n
     monkeypatch.setattr(spelling, "SECONDS_MAX", 0.0)
     ada.restart()
     assert f"Corrected spelling: {READ}" in (await ada.hear(question)).text.plain
-    assert await ada.questions() == [READ]
+    assert ada.for_tutor() == [READ]
 
 
 @pytest.mark.parametrize("command", ["materials", "faq"])

@@ -23,7 +23,9 @@ def exported(course: Course, username: str) -> bytes:
 def test_it_has_her_data_without_drafts_of_grades_and_secrets(marked: Course) -> None:
     data = exported(marked, HER)
     names = "user former first last number filename"
-    texts = "essay feedback regrade reply private answer followup common reworded earlier tutor part"
+    texts = (
+        "corrected essay feedback regrade reply private answer followup common reworded earlier tutor part"
+    )
     assert markers_in(data) == {f"zqx{each}" for each in f"{names} {texts}".split()}
     assert token(HER).hex().encode() not in data
     assert HASH.encode() not in exported(marked, "ann")

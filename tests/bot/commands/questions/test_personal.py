@@ -1,0 +1,96 @@
+"""Cards before a message goes to the instructors, warnings before more time is granted, and upgrades."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable
+from datetime import UTC, datetime, timedelta
+
+import pytest
+
+from bot.client import AssignmentRules, LmsError, Recipient
+from bot.commands.questions.more_time import later_dates
+from bot.core.command import NoCard
+from bot.core.dates import Calendar
+from bot.core.parser import parse_arguments
+from lms_cluster.classroom.rules_versions import THIRD_RULES_VERSION
+from lms_cluster.node.replication import Proposer
+from tests.bot.commands.chatting import Chat, labels
+from tests.bot.commands.conftest import Clock
+
+ChatOf = Callable[[str], Awaitable[Chat]]
+DAY = timedelta(days=1)
+
+
+async def request(chat: ChatOf, clock: Clock, rules: AssignmentRules) -> tuple[Chat, Chat]:
+    """Grace and Ada. A1 is due tomorrow, and Ada asks for the day after in Q1."""
+    grace, ada = await chat("grace"), await chat("ada")
+    await grace.lms.add_assignment("assignment-1", "Clocks", "Why?", 10, clock.time + DAY, rules)
+    await ada.run("moretime", assignment="A1", due=clock.time + 2 * DAY)
+    return grace, ada
+
+
+async def test_a_question_that_began_as_a_plain_message_says_that_it_has_no_name(chat: ChatOf) -> None:
+    ada = await chat("ada")
+    ada.began_plainly = True
+    card = await ada.card("ask", to=Recipient.INSTRUCTOR, question="Is the lab not on Friday?")
+    assert card.text.plain.splitlines()[1:] == [
+        "Is the lab not on Friday?",
+        "Nobody sees who asked.",
+        "An instructor may add it to the FAQ, which the whole class reads.",
+    ]
+    assert labels(card) == ["Send under my name"]
+
+
+@pytest.mark.parametrize(
+    ("line", "words"),
+    [
+        ("A1 fri 18:00 I am ill", {"assignment": "A1", "due": "fri 18:00", "text": "I am ill"}),
+        ("A1 nov 30", {"assignment": "A1", "due": "nov 30"}),
+        ("A1 30 nov", {"assignment": "A1", "due": "30 nov"}),
+        ("A1 May I have a week?", {"assignment": "A1", "text": "May I have a week?"}),
+        ("A1 not well at all", {"assignment": "A1", "text": "not well at all"}),
+        ("I am ill", {"text": "I am ill"}),
+    ],
+)
+async def test_a_text_without_a_date_keeps_its_first_word(
+    chat: ChatOf, line: str, words: dict[str, str]
+) -> None:
+    assert parse_arguments(line, (await chat("ada")).command("moretime").args).words == words
+
+
+def test_offered_dates_are_in_the_future_and_keep_the_time_of_day(calendar: Calendar) -> None:
+    in_summer_time = datetime(2026, 10, 23, 16, 0, tzinfo=UTC)
+    offered = [choice.value for choice in later_dates(calendar, in_summer_time)]
+    assert offered == ["2026-11-03 18:00", "2026-11-05 18:00", "2026-11-09 18:00"]
+
+
+async def test_granting_needs_a_second_tap_only_if_it_may_not_help(chat: ChatOf, clock: Clock) -> None:
+    grace, ada = await request(chat, clock, AssignmentRules(attempts_max=1))
+    grant = {"request": "Q1", "decision": "grant"}
+    assert isinstance(await grace.preview("decide")(grant), NoCard)
+    await ada.lms.submit("submission-1", "A1", "Because.", ())
+    assert "Ada has no attempts left." in (await grace.card("decide", **grant)).text.plain
+    clock.pass_by(3 * DAY)
+    card = await grace.card("decide", **grant)
+    assert "That date has passed" in card.text.plain
+    assert labels(card) == ["Another date"]
+
+
+async def test_a_typed_sentence_decides_nothing_without_a_card(chat: ChatOf, clock: Clock) -> None:
+    grace, _ada = await request(chat, clock, AssignmentRules())
+    grace.began_plainly = True
+    card = await grace.card("decide", request="Q1", decision="decline")
+    assert card.text.plain.startswith("Decline this request?\nAda asks for more time for “Clocks”")
+
+
+async def test_during_an_upgrade_nothing_personal_is_sent_and_questions_stay_as_typed(
+    chat: ChatOf, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    ada = await chat("ada")
+    monkeypatch.setattr(Proposer, "_nodes_below", lambda _, version: ["n2"] * (version > THIRD_RULES_VERSION))
+    with pytest.raises(LmsError) as refusal:
+        await ada.run("personal", text="I am ill.")
+    assert refusal.value.needs_upgrade
+    await ada.lms.ask("question-1", "Wyh?", Recipient.TUTOR, corrected="Why?")
+    stored = (await ada.lms.queries()).items
+    assert [(each.text, each.spelling_corrected) for each in stored] == [("Wyh?", False)]
