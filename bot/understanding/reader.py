@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from dataclasses import replace
-from itertools import islice
+from itertools import islice, takewhile
 
 from bot.commands.routing import Chat
 from bot.core.chat_state import Dialog
@@ -28,7 +29,7 @@ from bot.understanding.values.texts import SENT_TEXTS, text_place
 SECRET = "secret"  # noqa: S105
 CORRECTION = "correction"
 FOR_INSTRUCTORS = "ask_instructor"
-OFFERED_MIN = 0.1
+OFFERED_MIN = 0.05
 """A less likely command is not offered."""
 OFFERS_MAX = 2
 PERSONAL_MIN = 0.25
@@ -101,9 +102,10 @@ class _Message:
             return await self._unsure(whole, halves)
         if reading is None or not reading.intent or reading.sense is Sense.REMARK:
             return reading
+        offers = [] if halves else await self._offers([whole], besides=reading.intent)
         offers_search = whole.probability_of(QUESTION) >= OFFERED_MIN
         question = await self._question(whole) if self._has_tutor or offers_search else None
-        return replace(reading, others=(question,)) if question else reading
+        return replace(reading, others=(*offers, *([question] if question else [])))
 
     def _guess(self, text: str) -> Guess:
         sentence = read_sentence(text, self._names, self._model.vocabulary)
@@ -174,22 +176,27 @@ class _Message:
 
     async def _unsure(self, whole: Guess, halves: tuple[Guess, ...]) -> Reading | None:
         """The tutor answers, and the likely commands are buttons."""
-        likely = [(each, each.intent, each.probability) for each in halves if each.is_request]
-        likely += [(whole, name, share) for name, share in whole.ranked if share >= OFFERED_MIN]
-        offers: dict[str, Reading] = {}
-        for guessed, name, share in likely:
-            if family(name) != QUESTION and intents()[name].templates and len(offers) < OFFERS_MAX:
-                reading = await self._reading(guessed, name, share)
-                if reading is not None and reading.intent and reading.sense is Sense.COMMAND:
-                    offers.setdefault(name, reading)
+        offers = await self._offers([*(each for each in halves if each.is_request), whole])
         question = await self._question(whole)
-        choices = (*offers.values(), *([question] if question else []))
+        choices = (*offers, *([question] if question else []))
         if self._chat.role is Role.STUDENT and whole.probability_of(FOR_INSTRUCTORS) >= PERSONAL_MIN:
             likelihood = whole.probability_of(FOR_INSTRUCTORS) + whole.probability_of(QUESTION)
             return Reading(Sense.UNCLEAR, likelihood, label=_("Who is this for?"), others=choices)
         if offers and not (self._has_tutor or (question and family(whole.intent) == QUESTION)):
             return Reading(Sense.UNCLEAR, whole.probability, label=_("What do you mean?"), others=choices)
-        return question and replace(question, others=tuple(offers.values()))
+        return question and replace(question, others=offers)
+
+    async def _offers(self, guesses: Sequence[Guess], besides: str = "") -> list[Reading]:
+        """The likely commands, each once."""
+        offers: dict[str, Reading] = {}
+        for guessed in guesses:
+            for name, share in takewhile(lambda each: each[1] >= OFFERED_MIN, guessed.ranked):
+                is_new = name != besides and name not in offers and len(offers) < OFFERS_MAX
+                if is_new and family(name) != QUESTION and intents()[name].templates:
+                    reading = await self._reading(guessed, name, share)
+                    if reading is not None and reading.intent and reading.sense is Sense.COMMAND:
+                        offers[name] = reading
+        return list(offers.values())
 
     async def _question(self, whole: Guess) -> Reading | None:
         return await self._reading(whole, QUESTION, whole.probability_of(QUESTION))

@@ -10,7 +10,7 @@ from enum import Enum
 from pathlib import Path
 
 from bot.core.chat_state import NEXT_MESSAGE, Dialog
-from bot.understanding.intents import QUESTION, intents
+from bot.understanding.intents import QUESTION, family, intents
 from tests.understanding.course import Course, Person
 
 TEXT_SURPLUS_MAX = 12
@@ -21,7 +21,9 @@ _TEXTS = ("text", "reason", "feedback", "title", "question")
 
 class Outcome(Enum):
     RIGHT = "right"
-    OFFERED = "one of two buttons"
+    OFFERED = "one tap away"
+    NOT_OFFERED = "no command, and no button for it"
+    WRONG_BUT_OFFERED = "wrong command, the right one a tap away"
     WRONG_VALUES = "wrong values"
     WRONG = "wrong command"
     SAVED = "saved without a tap"
@@ -66,6 +68,7 @@ async def play(course: Course, cases: Iterable[Case]) -> list[Result]:
         if case.user not in people:
             people[case.user] = await course.sign_in(case.user)
         person = people[case.user]
+        await person.say("/cancel")  # so that the message is no correction of the one before
         course.store.save(person.chat, replace(person.state, dialog=None, drafts=(), repeatable=()))
         course.store.keep_on_reply(person.chat, NEXT_MESSAGE, "")
         results.append(await _play(person, case))
@@ -82,25 +85,22 @@ async def _play(person: Person, case: Case) -> Result:
     dialog = after.dialog or next(iter(course.begun), None)
     if course.saved or after.settings != before.settings:
         return Result(case, Outcome.SAVED, dialog.intent if dialog else "", {})
+    offered = [family(each.intent) for each in after.repeatable if each.is_offer]
+    is_offered = not wanted.isdisjoint(offered)
     if dialog is None:
-        offered = [_family(each.intent) for each in after.repeatable]
         remarks = [
-            _family(name) for name, each in intents().items() if each.reply and shown.startswith(each.reply)
+            family(name) for name, each in intents().items() if each.reply and shown.startswith(each.reply)
         ]
-        outcome = Outcome.OFFERED if offered else Outcome.RIGHT
-        names = offered or remarks
-        return Result(
-            case, outcome if wanted & set(names) else Outcome.WRONG, " or ".join(names) or shown[:60], {}
-        )
-    intent, values = _family(dialog.intent), await _values(person, dialog)
+        outcome = Outcome.OFFERED if is_offered else Outcome.NOT_OFFERED
+        names = " or ".join(offered or remarks) or shown[:60]
+        return Result(case, Outcome.RIGHT if wanted & set(remarks) else outcome, names, {})
+    intent, values = family(dialog.intent), await _values(person, dialog)
+    if intent not in wanted and intent == QUESTION:
+        return Result(case, Outcome.OFFERED if is_offered else Outcome.NOT_OFFERED, intent, {})
     if intent not in wanted:
-        return Result(case, Outcome.WRONG, intent, values)
+        return Result(case, Outcome.WRONG_BUT_OFFERED if is_offered else Outcome.WRONG, intent, values)
     is_right = _agree(case, intent, values, dialog)
     return Result(case, Outcome.RIGHT if is_right else Outcome.WRONG_VALUES, intent, values)
-
-
-def _family(intent: str) -> str:
-    return intent.partition(".")[0]
 
 
 async def _values(person: Person, dialog: Dialog) -> dict[str, str]:

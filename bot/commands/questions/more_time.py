@@ -185,6 +185,7 @@ async def preview_request(chat: Chat, values: Values) -> Reply:
     ),
     confirm=preview_request,
     confirm_label=N_("Send"),
+    takes_any_text=True,
     label=N_("Ask for more time"),
 )
 async def request_time(chat: Chat, values: Values) -> Reply:

@@ -43,6 +43,7 @@ async def preview_personal(chat: Chat, values: Values) -> Reply:
     TEXT,
     confirm=preview_personal,
     confirm_label=N_("Send"),
+    takes_any_text=True,
     label=N_("Write to an instructor"),
 )
 async def send_personal(chat: Chat, values: Values) -> Reply:
