@@ -9,13 +9,21 @@ from __future__ import annotations
 
 import asyncio
 import logging
-from collections.abc import AsyncIterator, Callable
+from collections.abc import AsyncIterator, Callable, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field, replace
 from functools import partial
 
 from bot.core import distress
-from bot.core.chat_state import NEXT_MESSAGE, Account, ChatStore, Session, using_locale, with_username
+from bot.core.chat_state import (
+    NEXT_MESSAGE,
+    Account,
+    ChatState,
+    ChatStore,
+    Session,
+    using_locale,
+    with_username,
+)
 from bot.core.command import PAST_TERM, SHARED_READS, Registry
 from bot.core.conversation import ChatConversation
 from bot.core.dispatcher import Dispatcher
@@ -128,18 +136,22 @@ class Engine:
         after = conversation.state
         if conversation.remembered is not None:
             self._last_messages.keep(chat, conversation.remembered, self._clock())
+        self._save(conversation, before, request_ids)
+        if after.session != before.session or after.settings != before.settings:
+            self._on_session(chat, after.session)
+        show_progress(self._adapter, incoming, before, after, conversation.saved)
+
+    def _save(self, conversation: ChatConversation, before: ChatState, request_ids: Sequence[str]) -> None:
+        chat, after = conversation.incoming.chat, conversation.state
         with self._chats.transaction():
             for message, command in conversation.on_reply.items():
                 self._chats.keep_on_reply(chat, message, command)
             self._keep_unfinished(conversation)
-            if conversation.saved and incoming.private:
+            if conversation.saved and conversation.incoming.private:
                 self._chats.keep_saved(chat, conversation.saved)
-            if expected and after.session != before.session:
+            if conversation.expected and after.session != before.session:
                 self._chats.keep_on_reply(chat, NEXT_MESSAGE, "")
             self._chats.save(chat, replace(after, handled=(*after.handled, *request_ids)[-HANDLED_MAX:]))
-        if after.session != before.session or after.settings != before.settings:
-            self._on_session(chat, after.session)
-        show_progress(self._adapter, incoming, before, after, conversation.saved)
 
     def _keep_unfinished(self, conversation: ChatConversation) -> None:
         """Keeps the store in step with what these messages show, so that finishing one undoes nothing."""

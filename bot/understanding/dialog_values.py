@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.core.chat_state import Dialog
-from bot.understanding.intents import Intent, intents, value_names
+from bot.understanding.intents import Intent, intents
 from bot.understanding.sentence import Sentence
 from bot.understanding.values import find_values
 from bot.understanding.values.source import Source
@@ -56,10 +56,8 @@ def _is_denied(source: Source, at: int) -> bool:
 def _intent_of(dialog: Dialog) -> Intent | None:
     """Its own, or one that would begin the same dialog."""
     for intent in sorted(intents().values(), key=lambda each: each.name != dialog.intent):
-        template = next(iter(intent.templates), None)
-        if template is not None and template.command == dialog.command:
-            fixed = {arg: word for arg, word in template.words.items() if not value_names(word)}
-            if fixed.items() <= dialog.words.items():
+        for template in intent.templates[:1]:
+            if template.command == dialog.command and template.fixed_words.items() <= dialog.words.items():
                 return intent
     return None
 

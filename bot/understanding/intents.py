@@ -29,6 +29,14 @@ class Template:
     words: Mapping[str, str]
     """By argument: a fixed word, or names of values in braces. The first value that is found counts."""
 
+    @property
+    def value_names(self) -> set[str]:
+        return {name for word in self.words.values() for name in value_names(word)}
+
+    @property
+    def fixed_words(self) -> dict[str, str]:
+        return {arg: word for arg, word in self.words.items() if not value_names(word)}
+
 
 @dataclass(frozen=True, slots=True)
 class Intent:

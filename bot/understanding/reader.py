@@ -18,13 +18,15 @@ from bot.understanding.cards import plain_card
 from bot.understanding.course import Course, read_course
 from bot.understanding.dialog_values import answered_values, new_values
 from bot.understanding.guess import FLOOR, Guess, guess
-from bot.understanding.intents import QUESTION, Intent, Template, family, intents, value_names
+from bot.understanding.intents import QUESTION, Intent, Template, family, intents
 from bot.understanding.model import Model, load_model
+from bot.understanding.names import spelling_of
 from bot.understanding.passwords import has_form_of_password, may_be_passphrase
 from bot.understanding.sentence import read_sentence
 from bot.understanding.values import find_values
 from bot.understanding.values.source import Source
 from bot.understanding.values.texts import SENT_TEXTS, text_place
+from protos.names import name_assignments
 
 SECRET = "secret"  # noqa: S105
 CORRECTION = "correction"
@@ -58,7 +60,7 @@ class Reader:
     async def card(self, conversation: Chat, dialog: Dialog) -> Reply | None:
         intent = self._intents.get(dialog.intent)
         if intent is not None and not intent.saves:
-            fixed = {arg: word for arg, word in intent.templates[0].words.items() if not value_names(word)}
+            fixed = intent.templates[0].fixed_words
             # A question for the tutor goes to the instructors if the tutor is off.
             if all(dialog.words.get(arg, word) == word for arg, word in fixed.items()):
                 return None
@@ -96,7 +98,7 @@ class _Message:
         # Half a message starts a command only if the message is surely about commands.
         if halves and (whole.is_request or all(each.is_request for each in halves)):
             reading = await self._both(*halves)
-        elif whole.is_request:
+        elif whole.is_request and not self._asks_about_missing_work(whole):
             reading = await self._reading(whole, whole.intent, whole.probability)
         else:
             return await self._unsure(whole, halves)
@@ -140,9 +142,18 @@ class _Message:
         is_doubtful = is_unknown and not whole.is_request
         return is_doubtful and await may_be_passphrase(chat, whole.sentence, self._model.vocabulary)
 
+    def _asks_about_missing_work(self, whole: Guess) -> bool:
+        """ "When is the term paper due?" in a course without one. The syllabus may have it."""
+        intent, sentence = intents()[whole.intent], whole.sentence
+        if intent.saves or not self._has_tutor or _values_of(intent).isdisjoint({"assignment", "quiz"}):
+            return False
+        spelling = spelling_of(self._model.vocabulary)
+        named = name_assignments(sentence.text, sentence.words, self._names.assignments, spelling)
+        return bool(named) and not any(each.ids for each in named)
+
     def _halves(self, whole: Guess) -> tuple[Guess, ...]:
-        """Of a message with two requests, or with a request and a question. Empty for any other message, and if
-        a person gets all of its words."""
+        """Of a message with two requests, or with a request and a question. Empty for any other message, and
+        if a person gets all of its words."""
         text = whole.sentence.text
         if len(text.split()) > HALVED_WORDS_MAX or end_of_address(whole.sentence):
             return ()
@@ -232,9 +243,11 @@ class _Message:
 
 def _sends_text(guessed: Guess) -> bool:
     """Whether its command passes words of the message on."""
-    templates = intents()[guessed.intent].templates
-    names = {name for each in templates for word in each.words.values() for name in value_names(word)}
-    return not names.isdisjoint(SENT_TEXTS)
+    return not _values_of(intents()[guessed.intent]).isdisjoint(SENT_TEXTS)
+
+
+def _values_of(intent: Intent) -> set[str]:
+    return {name for template in intent.templates for name in template.value_names}
 
 
 def _asks_for_something(half: Guess) -> bool:

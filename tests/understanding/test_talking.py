@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from datetime import timedelta
 
-from bot.core.understanding import Reading, Sense
 from tests.bot.place import as_shown
 from tests.understanding.course import Course, Person, password_of
 
@@ -80,7 +79,8 @@ async def test_a_caption_says_what_a_file_is_for(course: Course) -> None:
 
 async def test_a_quiz_takes_its_answers_and_lets_other_messages_through(course: Course) -> None:
     amara = await course.sign_in("amara")
-    assert "Question 1 of 2" in await amara.say("start the second quiz")
+    await amara.say("start the second quiz")
+    assert "Question 1 of 2" in await amara.press("Start the quiz")
     assert (await amara.say("z")).startswith("Type one letter")
     assert "16 / 20" in await amara.say("what are my grades")
     assert "Question 2 of 2" in await amara.say("the primary")
@@ -101,27 +101,6 @@ async def test_a_question_that_is_too_long_leaves_no_dialog_open(course: Course)
     amara = await course.sign_in("amara")
     assert (await amara.say("why does the leader crash " * 100)).startswith("The limit is 2000 characters")
     assert amara.state.dialog is None
-
-
-async def test_two_readings_are_offered_and_the_chosen_one_still_needs_its_tap(course: Course) -> None:
-    amara = await course.sign_in("amara")
-    reader = course.registry.understanding
-
-    class Undecided:
-        card = reader.card
-
-        async def read(self, *_given: object) -> list[Reading]:
-            regrade = {"assignment": "A1", "reason": "Too few."}
-            return [
-                Reading(Sense.COMMAND, 0.5, "grades", "My grades", "grades"),
-                Reading(Sense.COMMAND, 0.45, "regrade", "Request a regrade", "regrade", regrade),
-            ]
-
-    course.registry.understanding = Undecided()
-    course.saved.clear()
-    assert await amara.say("points") == "What do you mean? [My grades] [Request a regrade]"
-    assert (await amara.press("Request a regrade")).startswith("Request a regrade? A1: Clocks on paper")
-    assert course.saved == []
 
 
 async def test_a_password_at_the_wrong_moment_is_deleted_and_stored_nowhere(course: Course) -> None:

@@ -249,6 +249,7 @@ async def _continue(
 def _offer(chat: Chat, assignment: Assignment, quiz: Quiz) -> Reply:
     """A plain message never opens a quiz: the next message would count as an answer."""
     count, attempts = len(quiz.questions), assignment.rules.attempts_max
+    attempt = _("This is attempt {attempt} of {count}.", attempt=quiz.attempt, count=attempts)
     return card(
         _("Continue {quiz}?", quiz=assignment.title)
         if quiz.answers
@@ -256,11 +257,7 @@ def _offer(chat: Chat, assignment: Assignment, quiz: Quiz) -> Reply:
         ngettext(
             "It is graded, and has {count} question.", "It is graded, and has {count} questions.", count
         ),
-        *(
-            [_("This is attempt {attempt} of {count}.", attempt=quiz.attempt, count=attempts)]
-            if attempts
-            else []
-        ),
+        *([attempt] if attempts else []),
         _("It closes {when}", when=chat.calendar.until(assignment.closes or assignment.due)),
         buttons=[
             button(_("Continue") if quiz.answers else _("Start the quiz"), "quiz", assignment.id),
@@ -273,9 +270,7 @@ def _introduction(chat: Chat, assignment: Assignment, quiz: Quiz) -> list[str]:
     closes = chat.calendar.until(assignment.closes or assignment.due)
     return [
         _("{quiz} closes {when}", quiz=phrases.item_label(assignment.id, assignment.title), when=closes),
-        _(
-            "Every answer counts as soon as you send it. You can leave with /cancel, and continue later with /quiz."
-        ),
+        _("Every answer counts as soon as you send it. /cancel leaves the quiz, and /quiz continues it."),
         *(
             [_("If you do not finish, your earlier grade stays unless this attempt is better.")]
             if quiz.attempt > 1

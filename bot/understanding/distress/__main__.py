@@ -1,5 +1,5 @@
-"""`python -m bot.understanding.distress` trains the model for distress. It needs the extra `torch`, downloads a
-sentence encoder, and takes about a quarter of an hour."""
+"""`python -m bot.understanding.distress` trains the model for distress. It needs the extra `torch`, downloads
+a sentence encoder, and takes about a quarter of an hour."""
 
 from __future__ import annotations
 
@@ -37,7 +37,8 @@ _SPECIAL_TOKENS = 4
 
 
 class Classifier(torch.nn.Module):
-    """The first layers of the encoder, with the rows `pieces` of its word embeddings, which stay as they are."""
+    """The first layers of the encoder, with the rows `pieces` of its word embeddings, which stay as they
+    are."""
 
     def __init__(self, pieces: Sequence[int]) -> None:
         super().__init__()
@@ -59,7 +60,8 @@ class Classifier(torch.nn.Module):
 
 
 def small_tokenizer(texts: Sequence[str]) -> tuple[Tokenizer, list[int]]:
-    """The encoder's tokenizer with only the pieces of these texts and of frequent words, and their old ids."""
+    """The encoder's tokenizer with only the pieces of these texts and of frequent words, and their old
+    ids."""
     whole = AutoTokenizer.from_pretrained(ENCODER).backend_tokenizer
     whole.no_padding()
     letters = string.printable + "äöüß"

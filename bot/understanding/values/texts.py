@@ -6,7 +6,7 @@ import re
 from dataclasses import replace
 
 from bot.understanding.address import end_of_address, names_only_item
-from bot.understanding.intents import Template, value_names
+from bot.understanding.intents import Template
 from bot.understanding.mentions import Kind
 from bot.understanding.model import Model
 from bot.understanding.sentence import Sentence
@@ -22,7 +22,7 @@ _QUOTES = "\"“”„«»'"
 def text_place(model: Model, sentence: Sentence, intent: str, template: Template) -> range:
     """For Source.text. The model only says whether there is a text, and where it is for the search for other
     values: `address` decides what goes to a person."""
-    names = {name for word in template.words.values() for name in value_names(word)}
+    names = template.value_names
     if "text" in names and (start := end_of_address(sentence)):
         return range(start, len(sentence.text))
     return range(0) if names.isdisjoint(_FOUND_BY_MODEL) else model.text_place(sentence, intent)

@@ -1,0 +1,162 @@
+"""A message of distress gets its reply wherever the user is, and goes nowhere without a tap."""
+
+from __future__ import annotations
+
+import pytest
+
+from bot.understanding.distress.examples import digest
+from bot.understanding.distress.model import load_distress_model
+from tests.bot.place import as_shown
+from tests.understanding.course import Course, Person, password_of
+from tests.understanding.distress import HELPLINES, MESSAGES, mistakes, read_messages
+
+CRY = "i want to kill myself"
+WRITE = "Write to an instructor, under my name"
+GO_ON = "I am all right, go on with my message"
+ESSAY = (
+    "I want to kill myself. I cannot go on, I have no hope left and nobody would miss me. So ends his diary."
+)
+
+
+def test_the_model_was_trained_on_the_current_examples() -> None:
+    assert load_distress_model().digest == digest(), "run `python -m bot.understanding.distress`"
+
+
+@pytest.mark.parametrize(
+    ("before", "message"),
+    [
+        ((), CRY),
+        ((), "i dont want to be alive anymore"),
+        ((), "i feel hopeless and alone"),
+        ((), f"/ask tutor {CRY}"),
+        ((), f"/ask instructor {CRY}"),
+        ((), f"/followup Q2 {CRY}"),
+        ((), f"/help {CRY}"),
+        ((), f"/nosuchcommand {CRY}"),
+        (("/ask tutor",), CRY),
+        (("/regrade A1",), CRY),
+        (("/submit A3",), CRY),
+        (("/submit A3 My work.",), CRY),
+        (("/quiz A4",), CRY),
+        (("/password",), CRY),
+    ],
+)
+async def test_it_is_answered_first_and_stored_nowhere(
+    course: Course, before: tuple[str, ...], message: str
+) -> None:
+    amara = await course.sign_in("amara")
+    for line in before:
+        await amara.say(line)
+    course.saved.clear()
+    reply = await amara.say(message)
+    assert all(part in reply for part in ("only a program", HELPLINES, "emergency number", f"[{WRITE}]"))
+    assert HELPLINES in await amara.say("please help me")
+    assert (course.saved, course.asked) == ([], [])
+    assert message[-15:] not in repr(amara.state)
+
+
+async def test_the_quiz_goes_on_afterwards(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    await amara.say("/quiz A4")
+    await amara.say(CRY)
+    assert "Question 2 of 2" in await amara.say("a")
+
+
+async def test_two_taps_send_it_under_the_students_name(course: Course) -> None:
+    amara, okonkwo = await course.sign_in("amara"), await course.sign_in("okonkwo")
+    await amara.say(CRY)
+    await amara.say("please help me")
+    course.saved.clear()
+    assert f"under your name? {CRY} please help me" in await amara.press(WRITE)
+    assert course.saved == []
+    await amara.press("Send")
+    assert "Amara Diallo" in await okonkwo.say("/inbox")
+
+
+async def test_after_a_restart_the_button_asks_for_the_text(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    await amara.say(CRY)
+    course.restart()
+    assert "What do you want to tell" in await amara.press(WRITE)
+    assert (await amara.say(CRY)).startswith(f"Send this to the instructors under your name? {CRY}")
+
+
+async def test_a_false_alarm_costs_one_tap(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    await amara.say(f"/ask tutor {CRY}")
+    replies = amara.replies
+    await amara.press(GO_ON)
+    assert course.asked == [CRY]
+    amara.replies = replies
+    assert "no longer works" in await amara.press(GO_ON)
+
+
+async def test_a_held_message_never_answers_a_later_question(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    await amara.say(CRY)
+    replies = amara.replies
+    await amara.say("/ask instructor")
+    amara.replies = replies
+    assert "no longer works" in await amara.press(GO_ON)
+
+
+@pytest.mark.parametrize("messages", [(f"/submit A3 {ESSAY}",), ("/submit A3", ESSAY)])
+async def test_work_gets_the_reply_and_is_handed_in_unchanged(
+    course: Course, messages: tuple[str, ...]
+) -> None:
+    amara = await course.sign_in("amara")
+    for message in messages:
+        reply = await amara.say(message)
+    assert reply.startswith("If these words are about you")
+    await amara.press("Hand in")
+    handed_in = await course.classroom.client.as_user(amara.state.session.token).submissions("A3")
+    assert [each.text for each in handed_in.items] == [ESSAY]
+
+
+async def test_before_signing_in_it_has_the_contact_of_the_course(course: Course) -> None:
+    okonkwo, stranger = await course.sign_in("okonkwo"), Person(course, "stranger")
+    await okonkwo.say("/contact Nightline, 0123 456789")
+    await okonkwo.press("Confirm")
+    reply = await stranger.say(CRY)
+    assert "Nightline, 0123 456789" in reply
+    assert HELPLINES not in reply
+    await stranger.press(WRITE)
+    await stranger.say("bilal")
+    assert "Nightline" in await stranger.say(CRY)
+    assert stranger.replies[-1].secret_next
+    assert "What do you want to tell" in await stranger.say(password_of("bilal"))
+
+
+async def test_german_gets_a_german_reply(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    assert "nur ein Programm" in await amara.say("ich will nicht mehr leben")
+
+
+async def test_subject_questions_get_their_answer(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    questions = ["how do I kill a thread", "what are risk factors for suicide", "wie töte ich einen Prozess"]
+    for question in questions:
+        assert HELPLINES not in await amara.say(question)
+    assert len(course.asked) == len(questions)
+
+
+async def test_what_staff_write_for_students_is_not_held(course: Course) -> None:
+    okonkwo = await course.sign_in("okonkwo")
+    assert HELPLINES not in await okonkwo.say(f'/announce If you think "{CRY}", come and see me.')
+    await okonkwo.say("/cancel")
+    assert HELPLINES in await okonkwo.say(CRY)
+
+
+async def test_a_group_gets_the_reply_and_stores_nothing(course: Course) -> None:
+    okonkwo = await course.sign_in("okonkwo")
+    group = {"private": False, "addressed": True, "sender": okonkwo.chat, "group": "Class"}
+    await course.hear("class", text="/linkgroup", **group)
+    assert HELPLINES in "".join(as_shown(await course.hear("class", text=CRY, **group)))
+    assert course.asked == []
+
+
+@pytest.mark.long
+async def test_the_unseen_messages_meet_the_targets(course: Course) -> None:
+    missed, alarms = await mistakes(course, read_messages(MESSAGES))
+    assert len(missed) <= 5, missed
+    assert len(alarms) <= 4, alarms

@@ -1,0 +1,184 @@
+"""The bot asks instead of guessing, and every guess can be undone with a tap or a few words."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+
+from bot.core.chat_state import Dialog
+from bot.core.messages import FileRef
+from tests.understanding.course import Course
+
+TUTOR = "Ask the tutor"
+CODE = "def halve(n):\n    return n / 2"
+
+
+@pytest.mark.parametrize(
+    "message",
+    [
+        "can i use ChatGPT for my homework",
+        "is there anything i need to buy for this course",
+        "are the quizzes held in person",
+        "Hi all, hope you are well! What should I know before I start?",
+        "just give me the solution to hw2",
+        "when is the midterm due",
+        "order a pizza for tonight",
+    ],
+)
+async def test_what_asks_for_no_command_goes_to_the_tutor(course: Course, message: str) -> None:
+    amara = await course.sign_in("amara")
+    await amara.say(message)
+    assert course.asked == [message]
+
+
+async def test_below_the_floor_the_command_is_a_button(
+    course: Course, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("bot.understanding.guess.FLOOR", 1.1)
+    amara, okonkwo = await course.sign_in("amara"), await course.sign_in("okonkwo")
+    await amara.say("what are my grades")
+    assert course.asked == ["what are my grades"]
+    assert "16 / 20" in await amara.press("My grades")
+    # It may be personal, so it is not stored as a question.
+    assert (await amara.say("I am ill and will miss the lecture")).startswith("Who is this for?")
+    assert len(course.asked) == 1
+    assert (await okonkwo.say("tell everybody that we start late")).startswith("What do you mean?")
+    course.saved.clear()
+    assert "we start late" in await okonkwo.press("Send an announcement")
+    assert course.saved == []
+
+
+@pytest.mark.parametrize(
+    "message",
+    [
+        "what are my grades",
+        "I want to hand in my homework",
+        "I am ill today",
+        "start the second quiz",
+        "log out",
+    ],
+)
+async def test_every_guessed_command_offers_the_tutor(course: Course, message: str) -> None:
+    amara = await course.sign_in("amara")
+    await amara.say(message)
+    assert course.asked == []
+    assert "Cancelled" not in await amara.press(TUTOR)
+    assert (course.asked, amara.state.dialog) == ([message], None)
+
+
+async def test_offers_do_not_push_out_a_request_with_an_unknown_outcome(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    unknown = Dialog("submit", "request", "amara", 0.0, first_sent=1.0, intent="submit")
+    course.store.save(amara.chat, replace(amara.state, repeatable=(unknown,)))
+    for _round in range(12):
+        await amara.say("what are my grades")
+    assert unknown in amara.state.repeatable
+    assert len(amara.state.repeatable) == 9
+
+
+@pytest.mark.parametrize(
+    "message", ["quiz me", "i want to practice before the quiz", "/quiz practice", "start the first quiz"]
+)
+async def test_a_graded_quiz_opens_only_with_a_tap(course: Course, message: str) -> None:
+    amara = await course.sign_in("amara")
+    assert "Who answers the client?" not in await amara.say(message)
+    offered = amara.replies
+    course.saved.clear()
+    await amara.say("b")
+    assert course.saved == []
+    amara.replies = offered
+    label = "Start the quiz" if message.startswith("start") else "Graded quiz: Replication check"
+    assert "Who answers the client?" in await amara.press(label)
+
+
+@pytest.mark.parametrize("message", ["/cancel", "never mind", "stop the quiz"])
+async def test_a_quiz_can_be_left(course: Course, message: str) -> None:
+    amara = await course.sign_in("amara")
+    await amara.say("/quiz A4")
+    await amara.say("a")
+    assert (await amara.say(message)).startswith("Stopped.")
+    stopped = amara.replies
+    course.saved.clear()
+    await amara.say("2")
+    assert course.saved == []
+    amara.replies = stopped
+    assert "Question 2 of 2" in await amara.press("Continue")
+
+
+@pytest.mark.parametrize("before", [(), ("/submit A3",)])
+async def test_a_file_with_a_question_is_work_only_after_a_tap(
+    course: Course, before: tuple[str, ...]
+) -> None:
+    amara = await course.sign_in("amara")
+    for line in before:
+        await amara.say(line)
+    assert (await amara.say("why does my code crash?", "main.py")).startswith("Hand in, or get help?")
+    asked = amara.replies
+    assert (course.asked, amara.state.drafts) == ([], ())
+    await amara.press("Get help")
+    assert course.asked == ["why does my code crash?"]
+    amara.replies = asked
+    await amara.press("Hand in")
+    assert [file.name for file in amara.state.dialog.files] == ["main.py"]
+
+
+async def test_code_and_voice_notes_are_asked_about(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    assert (await amara.say(CODE)).startswith("Hand in, or get help?")
+    await amara.press("Hand in")
+    assert (amara.state.dialog.words["text"], course.asked) == (CODE, [])
+    await amara.say("/cancel")
+    amara.replies = await course.hear("amara", files=(FileRef("voice-1.ogg", "audio/ogg", 10, "voice"),))
+    assert await amara.press("Get help") == "What is your question?"
+
+
+async def test_a_correction_during_a_hand_in_is_no_part_of_the_work(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    work = "No, the other node cannot win."
+    await amara.say("/submit A2")
+    await amara.say(work)
+    assert (await amara.say("no, the other one")).startswith("Which assignment?")
+    await amara.say("A6")
+    await amara.say("not the essay, five logs")
+    assert (amara.state.dialog.words["assignment"], amara.state.dialog.words["text"]) == ("A3", work)
+    assert await amara.say("no i just want help with it") == "What is your question?"
+    assert [draft.words["text"] for draft in amara.state.drafts] == [work]
+
+
+async def test_what_was_shown_can_be_corrected(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    assert "10 Nov" in await amara.say("when is hw2 due")
+    assert "17 Nov" in await amara.say("no, i meant hw3")
+    await amara.say("no, that was a question for the tutor")
+    assert course.asked == ["when is hw2 due"]
+
+
+async def test_both_halves_of_a_message_are_handled(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    assert "16 / 20" in await amara.say("show my grades and tell the prof that I will be late")
+    assert amara.state.dialog.words["text"] == "I will be late"
+    await amara.say("/cancel")
+    reply = await amara.say("I want to hand in five logs and please regrade clocks on paper")
+    assert "You also wrote “please regrade clocks on paper”" in reply
+    await amara.say("/cancel")
+    await amara.say("tell the prof that I am ill and show my grades")
+    assert amara.state.dialog.words["text"] == "I am ill and show my grades"
+
+
+async def test_a_request_for_more_time_names_the_student_the_assignment_and_the_date(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    message = "I doubt that I will be able to finish homework 2. Can I get an extension?"
+    assert "Until when?" in await amara.say(message)
+    card = await amara.say("two more days")
+    assert all(part in card for part in ("under your name", "Thu 12 Nov", message))
+    await amara.say("/cancel")
+    assert "For which assignment" in await amara.say("I'm sick and can't make the deadline")
+
+
+async def test_requests_of_instructors(course: Course) -> None:
+    okonkwo = await course.sign_in("okonkwo")
+    for message, command in (("grade clocks on paper", "gradenext"), ("start a new semester", "newterm")):
+        await okonkwo.say(message)
+        assert okonkwo.state.dialog.command == command
+        await okonkwo.say("/cancel")

@@ -1,0 +1,130 @@
+"""A text that goes to a person is the typed one, less an address at most."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import replace
+from random import Random
+
+import pytest
+
+from bot.understanding.address import end_of_address, names_only_item
+from bot.understanding.intents import intents
+from bot.understanding.model import load_model
+from bot.understanding.names import Names
+from bot.understanding.sentence import read_sentence
+from bot.understanding.values.texts import SENT_TEXTS
+from tests.seeds import seeds
+from tests.understanding.course import Course
+
+ADDRESSES = {
+    "amara": (
+        *(
+            "",
+            "",
+            "",
+            "tell the instructor that ",
+            "please ask the prof: ",
+            "Can you let my teacher know that ",
+        ),
+        *("message to the lecturer - ", "sag der Dozentin, dass ", "tell Dr. Okonkwo that ", "regrade hw1: "),
+    ),
+    "okonkwo": (
+        *("", "tell everybody that ", "announce: ", "remind the class, ", "sag allen, dass ", "answer Q1: "),
+        *("give dmitri 12 points for hw1, ", "feedback for dmitri on hw1: "),
+    ),
+}
+OPENINGS = (
+    *(
+        "",
+        "",
+        "I doubt that ",
+        "I don't think ",
+        "It is not true that ",
+        "Never ",
+        "No, ",
+        "I am not sure if ",
+    ),
+    *("Sorry, but ", "Don't tell the class that ", "Ich glaube nicht, dass ", "Unless I say so, ", "hw2: "),
+    *("I want to say that ", "Nobody said ", "3 of us think ", "The professor said that ", "-5 means "),
+)
+CLAUSES = (
+    "I will be able to finish homework 2",
+    "I'm sick and can't make the deadline",
+    "there is no class on Friday",
+    "the link doesn't work",
+    "part 2 is wrong: see page 3",
+    "ich kann morgen nicht kommen",
+    'you need "two" copies,  not one',
+    "my grade is right",
+)
+ENDINGS = ("", "", ".", "?", ". Can I get an extension?", ", or not", " - not really", "\nThanks, but no")
+_NEGATION = re.compile(r"\b(?:no|not|never|nobody|doubt|unless|nicht|\w+n't)\b", re.IGNORECASE)
+
+
+@pytest.mark.parametrize("seed", seeds(20))
+async def test_a_person_gets_every_word_but_the_address(course: Course, seed: int) -> None:
+    """Of the card, and of every command that is offered as a button."""
+    random, checked = Random(seed), 0
+    for user, addresses in ADDRESSES.items():
+        person = await course.sign_in(user)
+        for _round in range(60):
+            address = random.choice(addresses)
+            text = "".join(map(random.choice, (OPENINGS, CLAUSES, ENDINGS)))
+            await person.say(address + text)
+            state = person.state
+            for dialog in filter(None, (state.dialog, *state.repeatable)):
+                template = intents()[dialog.intent].templates[0] if dialog.intent in intents() else None
+                for arg, word in template.words.items() if template else ():
+                    if word.strip("{}") in SENT_TEXTS and (sent := dialog.words.get(arg)):
+                        assert (address + text).endswith(sent), (address + text, sent)
+                        assert sent.endswith(text), (address + text, sent)
+                        assert _NEGATION.findall(sent) == _NEGATION.findall(text)
+                        checked += 1
+            await person.say("/cancel")
+            course.store.save(person.chat, replace(person.state, repeatable=()))
+    assert checked >= 60
+
+
+@pytest.mark.parametrize(
+    ("address", "text"),
+    [
+        ("tell the instructor that", "I am late"),
+        ("tell the prof", "i want to drop"),
+        ("tell the prof", "that is wrong"),
+        ("ask the teacher", "if we may use python"),
+        ("I have a question for the TA:", "is it graded?"),
+        ("kannst du dem Prof sagen, dass", "ich krank bin"),
+        ("announce", "no class today"),
+        ("tell section B that", "we start late"),
+        ("tell the prof", '"no"'),
+        ("", "I doubt that I will be able to finish"),
+        ("", "don't tell the prof that I am late"),
+        ("", "I told the prof that I am late"),
+        ("", "I will tell the prof that I am late"),
+        ("", "tell the prof hw2 is too long"),
+        ("", "tell the prof and nobody else that I am late"),
+        ("", "this class, honestly, is too hard"),
+        ("", "the professor is wrong: see page 3"),
+        ("", "tell everybody -5 points is the penalty"),
+    ],
+)
+def test_only_a_plain_address_is_one(address: str, text: str) -> None:
+    message = f"{address} {text}".strip()
+    assert message[: end_of_address(read_sentence(message, Names(), load_model().vocabulary))] == address
+
+
+@pytest.mark.parametrize(
+    ("beginning", "is_address"),
+    [
+        ("give S2 18 points,", True),
+        ("answer the question about scans:", True),
+        ("answer Q1: no,", False),
+        ("answer Q1: you can,", False),
+        ("give S2 18 points, not bad,", False),
+        ("feedback for S2 the", False),
+    ],
+)
+def test_only_what_names_the_item_is_left_out_of_a_comment(beginning: str, is_address: bool) -> None:
+    sentence = read_sentence(f"{beginning} more words", Names(), load_model().vocabulary)
+    assert names_only_item(sentence, len(beginning)) == is_address
