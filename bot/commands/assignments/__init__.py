@@ -5,7 +5,7 @@ from bot.core.i18n import N_
 
 _COMMANDS = (
     *("assignments", "newassignment", "copyassignment", "changeassignment", "withdrawassignment"),
-    *("extend", "allowattempt", "quiz", "newquiz", "changequiz", "draftquiz", "groupquiz"),
+    *("extend", "decide", "allowattempt", "quiz", "newquiz", "changequiz", "draftquiz", "groupquiz"),
 )
 TOPIC = Topic(2, "assignments", N_("Assignments"), _COMMANDS)
 router = Router(TOPIC)

@@ -248,7 +248,7 @@ async def preview_question(chat: Chat, values: Values) -> Card | NoCard:
         quote(values["question"]),
         _("Nobody sees who asked."),
         PRIVATE if values["anon"] else _("An instructor may add it to the FAQ, which the whole class reads."),
-        *(["", bold(_("Similar questions have been answered:")), *similar] if similar else []),
+        *([lines("", bold(_("Similar questions have been answered:")), *similar)] if similar else []),
         buttons=buttons,
     )
     return Card(shown, basis)

@@ -27,7 +27,7 @@ from bot.core.command import MAY_EXTEND, Arg, BadValue, Choice, NoCard, Values
 from bot.core.dates import Calendar, continues_date
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _, words_in_all_languages
-from bot.core.messages import Reply
+from bot.core.messages import Button, Reply
 from bot.core.richtext import bold, lines
 
 _WORDS = {GRANT: words_in_all_languages(N_("Grant")), DECLINE: words_in_all_languages(N_("Decline"))}
@@ -143,7 +143,8 @@ async def decide(chat: Chat, values: Values) -> Reply:
         "assignment": phrases.quoted(request.assignment_title),
         "when": chat.calendar.absolute(request.current_due),
     }
-    details, buttons = [_("{student} is notified.", student=query.pseudonym)], []
+    details = [_("{student} is notified.", student=query.pseudonym)]
+    buttons: list[Button] = []
     if decision == DECLINE:
         result = _("Declined: {assignment} stays due {when} for {student}", **named)
         details.append(_("To give a reason, reply to this message."))

@@ -126,11 +126,12 @@ def _undecided_request(query: Query) -> TimeRequest:
     request: TimeRequest | None = TimeRequest.get_or_none(TimeRequest.query == query)
     if request is None:
         raise lms_error("NO_TIME_REQUEST")
+    decided_by = "" if request.decided_by is None else shown_name(request.decided_by)
     match request.state:
         case lms.TIME_REQUEST_STATE_GRANTED:
-            raise lms_error("TIME_REQUEST_GRANTED", instructor=shown_name(request.decided_by))
+            raise lms_error("TIME_REQUEST_GRANTED", instructor=decided_by)
         case lms.TIME_REQUEST_STATE_DECLINED:
-            raise lms_error("TIME_REQUEST_DECLINED", instructor=shown_name(request.decided_by))
+            raise lms_error("TIME_REQUEST_DECLINED", instructor=decided_by)
         case lms.TIME_REQUEST_STATE_WITHDRAWN:
             raise lms_error("TIME_REQUEST_WITHDRAWN")
         case lms.TIME_REQUEST_STATE_REPLACED:

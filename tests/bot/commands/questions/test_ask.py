@@ -135,7 +135,7 @@ async def test_with_the_tutor_away_the_question_is_kept(
 ) -> None:
     monkeypatch.setattr(ask, "AWAY_SECONDS", 0.0)
     reply = await _ask(await chat("ada"))
-    assert "The tutor is offline. Your question Q1 is saved" in reply.text.plain
+    assert "The tutor is offline. Your question is saved" in reply.text.plain
     assert not await shown_answers.is_shown("chat", "Q1", clock())
 
 

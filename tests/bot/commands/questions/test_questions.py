@@ -100,8 +100,8 @@ async def test_at_most_three_similar_questions_are_shown_each_once(chat: Chats, 
         await grace.run("answer", question=f"Q{number + 1}", text="By heat.", faq=True)
     card = await similar(ada, "Why do clocks drift in this room?")
     assert card is not None
-    assert len(labels(card)) == 3
-    assert len({button.data for row in card.buttons for button in row}) == 3
+    assert labels(card)[3:] == ["Send under my name"]
+    assert len({button.data for row in card.buttons for button in row}) == 4
     assert card.text.plain.count("By heat.") == 3
 
 
@@ -112,7 +112,7 @@ async def test_ones_own_answered_question_is_similar_too_and_a_waiting_one_is_no
     await grace.run("answer", question="Q1", text="By heat.")
     card = await similar(ada, "Do clocks drift?")
     assert card is not None
-    assert data(card, "Open Q1") == "questions:Q1"
+    assert data(card, "Why do clocks drift?") == "questions:Q1"
     assert await similar(linus, "Do clocks drift?") is None
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.commands.common import arguments
 from bot.commands.common.replies import button, card, saved_card
-from bot.commands.course import router
+from bot.commands.questions import router
 from bot.commands.routing import Chat
 from bot.core.command import ADMINISTRATORS, INSTRUCTORS, Arg, Values
 from bot.core.i18n import N_, _
