@@ -9,7 +9,7 @@ from datetime import datetime, time, timedelta
 from zoneinfo import ZoneInfo
 
 from bot.client import Assignment, LmsClient, LmsError
-from bot.commands.assignments.assignments import open_button
+from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.common.replies import all_pages, menu_button
 from bot.core.chat_state import Session, Settings, using_locale
 from bot.core.dates import Calendar

@@ -40,6 +40,10 @@ def open_item(item_id: str) -> str:
     return _("Open {item}", item=item_id)
 
 
+def yes_or_no(is_yes: bool, sentence: str) -> str:
+    return _("Yes. {sentence}", sentence=sentence) if is_yes else _("No. {sentence}", sentence=sentence)
+
+
 def role_name(role: str) -> str:
     return str(ROLES.get(role, role))
 

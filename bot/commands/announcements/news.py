@@ -5,15 +5,16 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime, timedelta
 
-from bot.client import Part
+from bot.client import Assignment, Part
 from bot.commands.announcements import router
+from bot.commands.assignments.staff_tasks import staff_tasks
 from bot.commands.common.replies import all_pages, button, card, menu_button
 from bot.commands.grading.grades import grade_points
 from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import STAFF, STUDENTS, Arg, Values
 from bot.core.dates import Calendar, continues_date
-from bot.core.i18n import N_, _, ngettext
+from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, bold, quote
 
@@ -47,22 +48,29 @@ def _since(calendar: Calendar) -> Arg:
 )
 async def show_news(chat: Chat, values: Values) -> Reply:
     since = values["since"] or chat.calendar.now() - LATELY
+    assignments = await all_pages(lambda page: chat.lms.assignments(page=page))
     sections = {
         _("Announcements"): await _announcements(chat, since),
-        **await _assignments(chat, since),
+        **_assignments(chat, assignments, since),
         _("New materials"): await _materials(chat, since),
-        **await (_for_student(chat, since) if chat.role is Role.STUDENT else _for_instructor(chat)),
+        **(await _for_student(chat, since) if chat.role is Role.STUDENT else {}),
     }
     details: list[Text | str] = []
     for heading, entries in sections.items():
         if entries:
             shown = (text for text, _button in entries[:ITEMS_MAX])
             details += ["", bold(heading), *shown, *phrases.and_more(len(entries) - ITEMS_MAX)]
+    tasks = await staff_tasks(chat, assignments) if chat.role is Role.INSTRUCTOR else []
+    details += ["", bold(_("Waiting for you")), *(task.line for task in tasks)] if tasks else []
     when = chat.calendar.absolute(since)
     return card(
         _("New since {when}", when=when) if details else _("Nothing is new since {when}", when=when),
         *details,
-        buttons=[*_first_buttons(list(sections.values())), menu_button("announcements")],
+        buttons=[
+            *_first_buttons(list(sections.values())),
+            *(task.button for task in tasks),
+            menu_button("announcements"),
+        ],
     )
 
 
@@ -87,9 +95,9 @@ async def _materials(chat: Chat, since: datetime) -> list[_Entry]:
     return [_entry("materials", each.id, each.title) for each in new]
 
 
-async def _assignments(chat: Chat, since: datetime) -> dict[str, list[_Entry]]:
+def _assignments(chat: Chat, found: Sequence[Assignment], since: datetime) -> dict[str, list[_Entry]]:
     """Missed ones count whenever they were due."""
-    found, now = await all_pages(lambda page: chat.lms.assignments(page=page)), chat.calendar.now()
+    now = chat.calendar.now()
     missed: list[_Entry] = []
     soon: list[_Entry] = []
     new: list[_Entry] = []
@@ -117,15 +125,4 @@ async def _for_student(chat: Chat, since: datetime) -> dict[str, list[_Entry]]:
             for each in questions.items
             if any(not one.by_tutor and one.answered_at and one.answered_at >= since for one in each.answers)
         ],
-    }
-
-
-async def _for_instructor(chat: Chat) -> dict[str, list[_Entry]]:
-    ungraded = (await chat.lms.submissions_part(Part(0, 1, one_per_team=True), pending=True)).total
-    waiting = (await chat.lms.waiting_queries(Part(0, 1))).total
-    work = ngettext("{count} submission to grade", "{count} submissions to grade", ungraded)
-    questions = ngettext("{count} question", "{count} questions", waiting)
-    return {
-        _("To grade"): [(work, menu_button("pending"))] if ungraded else [],
-        _("Inbox"): [(questions, menu_button("inbox"))] if waiting else [],
     }

@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from collections.abc import Sequence
+from dataclasses import replace
 from datetime import datetime
+from functools import partial
 
-from bot.client import Assignment, AssignmentChange, Extension, Grade, LmsError, Submission
-from bot.commands.assignments import assignment_rules, router
+from bot.client import Assignment, AssignmentChange, Extension, LmsError
+from bot.commands.assignments import agenda, assignment_rules, first_lines, router
+from bot.commands.assignments.assignment_lines import assignment_line, open_button, own_work, state_words
 from bot.commands.assignments.differences import describe_change
 from bot.commands.assignments.due_date_calendar import calendar_file, google_link, outlook_link
 from bot.commands.common import arguments
+from bot.commands.common.days import Days, read_days
 from bot.commands.common.earlier_files import EARLIER, EarlierFiles
 from bot.commands.common.replies import (
     PAGE,
@@ -24,12 +27,11 @@ from bot.commands.common.replies import (
     menu_button,
     paginate,
 )
-from bot.commands.grading.grades import grade_points
 from bot.commands.routing import Chat
-from bot.commands.submissions.submission_drafts import assignment_of
 from bot.commands.syllabus.late_day_lines import usable
 from bot.core import phrases
 from bot.core.command import GROUP, SIGNED_IN, Arg, BadValue, Choice, Values
+from bot.core.dates import Calendar
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, quote
@@ -40,17 +42,28 @@ CHANGES_SHOWN = 5
 ASSIGNMENT = Arg("assignment", N_("Which assignment?"), parse=arguments.item_id("A"))
 
 
-@dataclass(frozen=True, slots=True)
-class _Own:
-    """A student's own grades and submissions, by assignment id."""
-
-    grades: Mapping[str, Grade] = field(default_factory=dict)
-    newest: Mapping[str, Submission] = field(default_factory=dict)
-    drafts: frozenset[str] = frozenset()
-    """The assignments for which something was collected and not handed in yet."""
-
-
 _EARLIER = EarlierFiles("assignments")
+_LEFT, _OVERDUE = "left", "overdue"
+_ABOUT = Arg(
+    "about",
+    N_("What do you want to know? due, left or overdue; of one assignment also open, attempts or points."),
+    parse=arguments.one_of(
+        first_lines.DUE, _LEFT, _OVERDUE, first_lines.OPEN, first_lines.ATTEMPTS, first_lines.POINTS
+    ),
+    required=False,
+    named=True,
+)
+
+
+def _when(calendar: Calendar) -> Arg:
+    return Arg(
+        "when",
+        N_("Due when? For example today, “this week”, “next week” or “by fri”."),
+        parse=partial(read_days, calendar),
+        canonical=lambda days: days.words,
+        required=False,
+        named=True,
+    )
 
 
 @router.command(
@@ -67,6 +80,8 @@ _EARLIER = EarlierFiles("assignments")
         required=False,
         named=True,
     ),
+    _ABOUT,
+    _when,
     replace(ASSIGNMENT, required=False),
     Arg(
         "file",
@@ -88,7 +103,8 @@ async def list_assignments(chat: Chat, values: Values) -> Reply:
     if values["assignment"]:
         return await _open(chat, values)
     found = await all_pages(lambda page: chat.lms.assignments(page=page))
-    if not found:
+    about, days = values["about"], values["when"]
+    if not found and not (about == _LEFT and chat.role is Role.INSTRUCTOR):
         command = "newassignment" if chat.role is Role.INSTRUCTOR else "materials"
         return card(_("There are no assignments yet."), buttons=[menu_button(command)])
     words = values["title"]
@@ -102,15 +118,30 @@ async def list_assignments(chat: Chat, values: Values) -> Reply:
         if len(found) == 1:
             # Lists have no history.
             whole = await chat.lms.assignment(found[0].id)
-            return await _assignment_card(chat, whole)
+            return await _assignment_card(chat, whole, about)
+    if about in {_LEFT, _OVERDUE, first_lines.DUE} or days:
+        return await _agenda(chat, found, about, days)
+    return await _list(chat, found, values)
+
+
+async def _agenda(chat: Chat, found: Sequence[Assignment], about: str | None, days: Days | None) -> Reply:
+    if about == _OVERDUE and chat.role is Role.STUDENT:
+        return await agenda.what_is_overdue(chat, found)
+    if about in {_LEFT, _OVERDUE}:
+        return await agenda.what_is_left(chat, found, days)
+    return await agenda.what_is_due(chat, found, days)
+
+
+async def _list(chat: Chat, found: Sequence[Assignment], values: Values) -> Reply:
+    words = values["title"]
     soonest_first = _by_urgency(found, chat.calendar.now())
     if values["calendar"]:
         return _all_for_calendar(chat, soonest_first)
-    own = await _own(chat)
+    own = await own_work(chat)
     shown = paginate(soonest_first, values["page"], "assignments", *([words] if words else []))
     return card(
         ngettext("{count} assignment", "{count} assignments", len(found)),
-        *(_line(chat, each, own) for each in shown.items),
+        *(assignment_line(chat, each, own) for each in shown.items),
         *shown.place,
         buttons=[
             *(open_button(assignment) for assignment in shown.items),
@@ -167,103 +198,12 @@ async def _open(chat: Chat, values: Values) -> Reply:
     if values["earlier"] is not None:
         files = assignment.earlier_files
         return await _EARLIER.show(chat, assignment.id, files, values["earlier"])
-    return await _assignment_card(chat, assignment)
+    about = first_lines.OPEN if values["about"] == _OVERDUE else values["about"]
+    return await _assignment_card(chat, assignment, about)
 
 
-async def _own(chat: Chat, assignment_id: str = "") -> _Own:
-    """A student's released grades and newest attempts."""
-    if chat.role is not Role.STUDENT:
-        return _Own()
-    grades = await all_pages(lambda page: chat.lms.grades(assignment_id, page=page))
-    attempts = await all_pages(lambda page: chat.lms.submissions(assignment_id, page=page))
-    return _Own(
-        # Lists are sorted by id: the newest attempt is last.
-        {grade.assignment_id: grade for grade in grades if not grade.outdone},
-        {attempt.assignment_id: attempt for attempt in attempts},
-        frozenset(map(assignment_of, chat.drafts)),
-    )
-
-
-def _line(chat: Chat, assignment: Assignment, own: _Own) -> str:
-    if assignment.withdrawn:
-        return _("{assignment}: {title}, withdrawn", assignment=assignment.id, title=assignment.title)
-    opens = assignment_rules.opens_later(assignment.rules, chat.calendar.now())
-    if opens is not None:
-        return _(
-            "{assignment}: {title}, opens {opens}",
-            assignment=assignment.id,
-            title=assignment.title,
-            opens=chat.calendar.due(opens),
-        )
-    due = chat.calendar.due(assignment.due)
-    if assignment.rules.on_paper:
-        line = _(
-            "{assignment}: {title}, on paper, {when}",
-            assignment=assignment.id,
-            title=assignment.title,
-            when=due,
-        )
-        return "; ".join([line, *_state(chat, assignment, own)])
-    return _(
-        "{assignment}: {title}, due {due}; {state}",
-        assignment=assignment.id,
-        title=assignment.title,
-        due=due,
-        state=", ".join(_state(chat, assignment, own)),
-    )
-
-
-def _state(chat: Chat, assignment: Assignment, own: _Own) -> list[str]:
-    if assignment.rules.on_paper:
-        return _state_on_paper(chat, assignment, own)
-    if chat.role is Role.GROUP:
-        is_open = assignment_rules.is_open(assignment, chat.calendar.now())
-        return [_("open") if is_open else _("closed")]
-    if chat.role is not Role.STUDENT:
-        return [
-            ngettext("handed in by {count} student", "handed in by {count} students", assignment.submissions)
-        ]
-    grade, newest = own.grades.get(assignment.id), own.newest.get(assignment.id)
-    open_ = assignment_rules.is_open(assignment, chat.calendar.now())
-    state = []
-    if grade is not None and newest is not None and newest.graded and assignment.rules.best_attempt:
-        state.append(_("best attempt {points}", points=grade_points(grade)))
-    elif grade is not None and newest is not None and grade.id == newest.id:
-        state.append(_("graded {points}", points=grade_points(grade)))
-    elif not assignment.submissions and not open_:
-        state.append(_("closed, not handed in"))
-    else:
-        state.append(_own_attempts(assignment.submissions, newest is not None and newest.late))
-        if grade is not None:
-            state.append(_("an earlier attempt graded {points}", points=grade_points(grade)))
-    if assignment.id in own.drafts:
-        state.append(_("draft"))
-    if open_ and assignment.rules.attempts_max:
-        state.append(
-            ngettext(
-                "{count} attempt left",
-                "{count} attempts left",
-                max(0, assignment.rules.attempts_max - assignment.submissions),
-            )
-        )
-    if assignment.extended_due is not None:
-        section = assignment.due_section
-        state.append(_("date of {section}", section=section) if section else _("extended for you"))
-    if assignment.extra_credit:
-        state.append(_("extra credit"))
-    return state
-
-
-def _state_on_paper(chat: Chat, assignment: Assignment, own: _Own) -> list[str]:
-    if grade := own.grades.get(assignment.id):
-        return [_("graded {points}", points=grade_points(grade))]
-    if chat.role is Role.INSTRUCTOR:
-        return [_("{count} graded", count=assignment.graded)]
-    return []
-
-
-async def _assignment_card(chat: Chat, assignment: Assignment) -> Reply:
-    own = await _own(chat, assignment.id)
+async def _assignment_card(chat: Chat, assignment: Assignment, about: str | None) -> Reply:
+    own = await own_work(chat, assignment.id)
     student = chat.role in {Role.STUDENT, Role.GROUP}
     opens = assignment_rules.opens_later(assignment.rules, chat.calendar.now()) if student else None
     files = assignment.rules.files
@@ -281,7 +221,7 @@ async def _assignment_card(chat: Chat, assignment: Assignment) -> Reply:
         details.append(
             _("You can read the instructions when it opens: {when}", when=chat.calendar.due(opens))
         )
-    elif state := _state(chat, assignment, own):
+    elif state := state_words(chat, assignment, own):
         details.append(phrases.capitalize(", ".join(state)))
     if chat.role is Role.INSTRUCTOR:
         details += await _extensions(chat, assignment)
@@ -292,7 +232,7 @@ async def _assignment_card(chat: Chat, assignment: Assignment) -> Reply:
     elif opens is None and not files and not assignment.questions and not assignment.rules.on_paper:
         details.append(_("No instructions."))
     return card(
-        phrases.item_label(assignment.id, assignment.title),
+        first_lines.first_line(chat, assignment, about),
         *details,
         buttons=[
             *file_buttons("assignments", assignment.id, files),
@@ -458,10 +398,6 @@ async def assignment_choices(chat: Chat, values: Values) -> list[Choice]:
     return [Choice(each.id, phrases.item_label(each.id, each.title)) for each in assignments]
 
 
-def open_button(assignment: Assignment) -> Button:
-    return button(phrases.item_label(assignment.id, assignment.title), "assignments", assignment.id)
-
-
 def _title_contains(assignment: Assignment, words: str) -> bool:
     """Whether the title contains all the words, in any order."""
     title = assignment.title.casefold()
@@ -478,14 +414,6 @@ def _by_urgency(assignments: Sequence[Assignment], now: datetime) -> list[Assign
         return (0, due.timestamp()) if due > now else (2, -due.timestamp())
 
     return sorted(assignments, key=urgency)
-
-
-def _own_attempts(attempts: int, late: bool) -> str:
-    if not attempts:
-        return _("not handed in yet")
-    if late:
-        return _("handed in LATE, attempt {attempt}", attempt=attempts)
-    return _("handed in, attempt {attempt}", attempt=attempts)
 
 
 def _no_such_assignment(assignment_id: str, open_ones: Sequence[str]) -> str:

@@ -136,6 +136,15 @@ def or_no(parse: Callable[[str], Any]) -> Callable[[str], Any]:
     return lambda word: "" if word.strip().lower() in _NO_WORDS else parse(word)
 
 
+def one_of(*words: str) -> Callable[[str], str]:
+    def parse(word: str) -> str:
+        if word.strip().lower() not in words:
+            raise BadValue(phrases.not_a_choice(word))
+        return word.strip().lower()
+
+    return parse
+
+
 def bounded(characters_max: int) -> Callable[[str], str]:
     """A text of 1 to `characters_max` characters."""
 

@@ -80,6 +80,18 @@ def total_lines(total: CourseTotal) -> list[str]:
     ]
 
 
+def points_so_far(score: int, maximum: int) -> str:
+    """For a course without a total. Both are in hundredths of a point."""
+    if not maximum:
+        return _("Nothing is graded yet.")
+    return _(
+        "{points} of {points_max} points so far ({percent})",
+        points=phrases.format_points(score),
+        points_max=phrases.format_points(maximum),
+        percent=exact_percent(10 * (1000 * score // maximum)),
+    )
+
+
 def total_percent(total: CourseTotal) -> str:
     """ "83.5%", or a dash."""
     if total.percent_hundredths is None:

@@ -19,10 +19,11 @@ from bot.commands.common.people import (
 from bot.commands.common.replies import PAGE, button, card, menu_button, read_page
 from bot.commands.common.sections import SECTION, by_section
 from bot.commands.gradebook import router
-from bot.commands.gradebook.course_total import total_and_letter, total_lines
+from bot.commands.gradebook.course_total import points_so_far, total_and_letter, total_lines
+from bot.commands.grading.grades import grade_points
 from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import STAFF, STUDENTS, Values
+from bot.core.command import STAFF, STUDENTS, Arg, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply, Role
 from bot.core.richtext import code
@@ -43,7 +44,7 @@ CHART_NAME = "progress.png"
 async def show_statistics(chat: Chat, values: Values) -> Reply:
     assignment = await find_assignment(chat, values["assignment"])
     found = await chat.lms.statistics(assignment.id)
-    headline = _("Statistics of {assignment}", assignment=phrases.item_label(assignment.id, assignment.title))
+    title = phrases.item_label(assignment.id, assignment.title)
     details = [
         _(
             "Handed in {submitted} of {students}: {late} late, {overdue} overdue",
@@ -63,18 +64,18 @@ async def show_statistics(chat: Chat, values: Values) -> Reply:
     ]
     scores = found.scores_hundredths
     if not scores:
-        return card(headline, *details, _("Nothing is graded yet."), buttons=buttons)
+        return card(f"{title}: {details[0]}", *details[1:], _("Nothing is graded yet."), buttons=buttons)
     # A bonus can exceed the maximum.
     counted = ranges(scores, -(-max(found.maximum, scores[-1]) // 100))
     return card(
-        headline,
-        *details,
         _(
-            "Mean {mean}, median {median}, of {points_max}",
+            "{assignment}: mean {mean}, median {median}, of {points_max}",
+            assignment=title,
             mean=phrases.format_points(found.mean_hundredths),
             median=phrases.format_points(found.median_hundredths),
             points_max=phrases.format_points(found.maximum),
         ),
+        *details,
         _(
             "Quartiles {lower} and {upper}, lowest {least}, highest {most}",
             lower=phrases.format_points(found.lower_quartile_hundredths),
@@ -85,7 +86,11 @@ async def show_statistics(chat: Chat, values: Values) -> Reply:
         *(code(line) for line in as_lines(counted)),
         buttons=buttons,
         files=await histogram(
-            f"{assignment.id}-scores.png", headline, counted, _("Score after late penalty"), _("Students")
+            f"{assignment.id}-scores.png",
+            _("Statistics of {assignment}", assignment=assignment.title),
+            counted,
+            _("Score after late penalty"),
+            _("Students"),
         ),
     )
 
@@ -96,6 +101,13 @@ async def show_statistics(chat: Chat, values: Values) -> Reply:
     EXAMPLE,
     STUDENTS | STAFF,
     PAGE,
+    Arg(
+        "grade",
+        N_("With a student: the assignment whose grade comes first."),
+        parse=ASSIGNMENT.parse,
+        required=False,
+        named=True,
+    ),
     STUDENT,
     SECTION,
     aside=True,
@@ -105,12 +117,11 @@ async def show_statistics(chat: Chat, values: Values) -> Reply:
 async def show_progress(chat: Chat, values: Values) -> Reply:
     if values["student"]:
         require_instructor(chat, values["student"], EXAMPLE)
-        return await _student_card(await _progress_of(chat, values["student"]))
+        return await _student_card(chat, await _progress_of(chat, values["student"]), values["grade"])
     shown = await read_page(chat.lms.progress_part, values["page"], "progress")
     if chat.role is Role.STUDENT and shown.total:
         (own,) = shown.items
         return card(
-            _("Your progress"),
             *_lines(own),
             buttons=[menu_button("grades")],
             files=await _student_chart(_("Your progress"), own),
@@ -136,18 +147,34 @@ async def _progress_of(chat: Chat, words: str) -> Progress:
     raise unknown_student({}, words)  # disabled just now
 
 
-async def _student_card(progress: Progress) -> Reply:
+async def _student_card(chat: Chat, progress: Progress, assignment_id: str | None) -> Reply:
+    grade = [await _grade_line(chat, progress.student, assignment_id)] if assignment_id else []
+    standing, *details = *grade, *_lines(progress)
     return card(
-        phrases.name_and_username(progress.student_name, progress.student),
-        *_lines(progress),
+        f"{progress.student_name}: {standing}",
+        *details,
         buttons=[menu_button("submissions", f"student={progress.student}")],
         files=await _student_chart(progress.student_name, progress),
     )
 
 
+async def _grade_line(chat: Chat, student: str, assignment_id: str) -> str:
+    title = phrases.item_label(assignment_id, (await find_assignment(chat, assignment_id)).title)
+    grades = [each for each in await chat.lms.grades_of(assignment_id, [student]) if not each.outdone]
+    if not grades:
+        return _("{assignment} has no grade yet.", assignment=title)
+    return ", ".join([title, grade_points(grades[-1]), *([] if grades[-1].released else [_("draft")])])
+
+
 def _lines(progress: Progress) -> list[str]:
-    score = phrases.format_points(progress.score_hundredths)
+    """The first one says how the student is doing."""
+    total = progress.total
     return [
+        *(
+            [points_so_far(progress.score_hundredths, progress.maximum)]
+            if total is None
+            else total_lines(total)
+        ),
         ngettext(
             "Read {read} of {count} material",
             "Read {read} of {count} materials",
@@ -160,16 +187,7 @@ def _lines(progress: Progress) -> list[str]:
             progress.assignments,
             done=progress.assignments_submitted,
         ),
-        ngettext(
-            "Graded {graded}: {points} of {count} point",
-            "Graded {graded}: {points} of {count} points",
-            progress.maximum / 100,
-            graded=progress.assignments_graded,
-            points=score,
-        )
-        if progress.assignments_graded
-        else _("Nothing is graded yet."),
-        *([] if progress.total is None else total_lines(progress.total)),
+        *([_("{count} graded", count=progress.assignments_graded)] if progress.assignments_graded else []),
     ]
 
 

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 
-from bot.client import Grade, Regrade, RubricLine
+from bot.client import Grade, Regrade, RubricLine, Submission
 from bot.commands.common import arguments
 from bot.commands.common.arguments import EXCUSED
 from bot.commands.common.replies import (
@@ -23,7 +23,7 @@ from bot.commands.common.replies import (
     saved_card,
 )
 from bot.commands.common.sections import SECTION, by_section
-from bot.commands.gradebook.course_total import total_lines
+from bot.commands.gradebook.course_total import points_so_far, total_lines
 from bot.commands.grading import router
 from bot.commands.routing import Chat
 from bot.commands.syllabus.late_day_lines import taken
@@ -40,6 +40,8 @@ _FEEDBACK = N_("Feedback:")
 
 FEEDBACK_SHOWN = 300
 """Characters, in a list."""
+
+LATEST_SHOWN = 3
 
 REGRADE_ID = arguments.item_id("R")
 
@@ -62,6 +64,13 @@ REGRADE_ID = arguments.item_id("R")
         required=False,
     ),
     PAGE,
+    Arg(
+        "about",
+        N_("What do you want to know? graded: whether your work has its grade."),
+        parse=arguments.one_of("graded"),
+        required=False,
+        named=True,
+    ),
     aside=True,
     lists=("assignments",),
     label=N_("My grades"),
@@ -71,6 +80,8 @@ async def list_grades(chat: Chat, values: Values) -> Reply:
     # Sorted by attempt: the newest graded one overwrites the others, unless a better one counts.
     newest = {grade.assignment_id: grade for grade in grades if not grade.outdone}
     wanted = values["assignment"]
+    if values["about"]:
+        return await _is_graded(chat, wanted or "", newest)
     if wanted:
         if wanted not in newest:
             # Raises if there is no such assignment.
@@ -92,6 +103,48 @@ async def list_grades(chat: Chat, values: Values) -> Reply:
         *shown.place,
         buttons=[*(_open_grade(grade) for grade in shown.items), menu_button("progress")],
         pager=shown.pager,
+    )
+
+
+async def _is_graded(chat: Chat, assignment_id: str, grades: Mapping[str, Grade]) -> Reply:
+    """`grades` are those that count, by assignment. Without an assignment the answer covers all work."""
+    attempts = await all_pages(lambda page: chat.lms.submissions(assignment_id, page=page))
+    newest = {each.assignment_id: each for each in attempts}
+    if not assignment_id:
+        return await _what_is_graded(chat, newest, grades)
+    title = phrases.item_label(assignment_id, (await chat.lms.assignment(assignment_id)).title)
+    grade, attempt = grades.get(assignment_id), newest.get(assignment_id)
+    if grade is not None and (attempt is None or attempt.graded):
+        graded = _("{assignment} is graded: {points}", assignment=title, points=grade_points(grade))
+        return card(phrases.yes_or_no(True, graded), *grade_details(grade), buttons=[_open_grade(grade)])
+    details = [] if attempt else [_("You have not handed it in yet.")]
+    if grade is not None:
+        details.append(
+            phrases.capitalize(_("an earlier attempt graded {points}", points=grade_points(grade)))
+        )
+    return card(
+        phrases.yes_or_no(False, _("{assignment} has no grade yet.", assignment=title)),
+        *details,
+        buttons=[menu_button("grades")],
+    )
+
+
+async def _what_is_graded(chat: Chat, newest: Mapping[str, Submission], grades: Mapping[str, Grade]) -> Reply:
+    assignments = await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
+    waiting = [
+        phrases.item_label(each.id, each.title)
+        for each in assignments
+        if each.id in newest and not (newest[each.id].graded or each.withdrawn)
+    ]
+    latest = sorted(grades.values(), key=lambda grade: grade.graded_at, reverse=True)[:LATEST_SHOWN]
+    if waiting:
+        headline = _("Not graded yet: {assignments}", assignments=", ".join(waiting))
+    else:
+        headline = _("All your work is graded.") if latest else _("You have no grades yet.")
+    return card(
+        headline,
+        *(line for grade in latest for line in _grade_lines(grade)),
+        buttons=[*map(_open_grade, latest), menu_button("grades")],
     )
 
 
@@ -120,11 +173,7 @@ async def _one_grade(chat: Chat, grade: Grade) -> Reply:
 def _points_so_far(grades: Iterable[Grade]) -> list[str]:
     counted = [grade for grade in grades if not grade.withdrawn]
     return [
-        _(
-            "{points} of {points_max} points so far",
-            points=phrases.format_points(sum(grade.score_hundredths for grade in counted)),
-            points_max=phrases.format_points(sum(grade.maximum for grade in counted)),
-        )
+        points_so_far(sum(each.score_hundredths for each in counted), sum(each.maximum for each in counted))
     ]
 
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import UTC, datetime
 
-from bot.client import Assignment, LmsError, Part, Submission
+from bot.client import Assignment, LmsError, Part, Submission, Window
 from bot.commands.assignments import assignment_rules
 from bot.commands.common.replies import button
 from bot.commands.routing import Chat
@@ -101,14 +101,21 @@ def list_button() -> Button:
 
 async def waiting(chat: Chat, assignment_id: str = "") -> tuple[list[str], list[Button]]:
     """A line and a button for other lists, which do not contain work that arrived after the cut-off."""
-    part = Part(0, 1, one_per_team=chat.role is Role.INSTRUCTOR)
+    found = await read_waiting(chat, assignment_id)
+    return ([headline(found.total)], [list_button()]) if found.total else ([], [])
+
+
+async def read_waiting(
+    chat: Chat, assignment_id: str, student: str = "", count: int = 1
+) -> Window[Submission]:
+    """The first `count`. Nodes of an earlier release have none."""
+    part = Part(0, count, one_per_team=chat.role is Role.INSTRUCTOR and not student)
     try:
-        found = await chat.lms.submissions_part(part, assignment_id, sent_earlier=True)
+        return await chat.lms.submissions_part(part, assignment_id, student, sent_earlier=True)
     except LmsError as error:
         if not error.needs_upgrade:
             raise
-        return [], []
-    return ([headline(found.total)], [list_button()]) if found.total else ([], [])
+        return Window((), 0)
 
 
 def headline(count: int) -> str:

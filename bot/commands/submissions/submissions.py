@@ -24,7 +24,7 @@ from bot.commands.common.replies import (
 from bot.commands.common.sections import SECTION, by_section
 from bot.commands.grading.grades import grade_details, grade_points
 from bot.commands.routing import Chat
-from bot.commands.submissions import router, sent_earlier
+from bot.commands.submissions import arrival, router, sent_earlier
 from bot.commands.submissions.previews import Preview, preview_of
 from bot.commands.submissions.submission_drafts import describe_drafts
 from bot.commands.syllabus.late_day_lines import taken
@@ -86,6 +86,20 @@ def _submission_id(word: str) -> str:
         required=False,
         named=True,
     ),
+    Arg(
+        "about",
+        N_("What do you want to know? arrived, or time."),
+        parse=arguments.one_of(arrival.ARRIVED, arrival.TIME),
+        required=False,
+        named=True,
+    ),
+    Arg(
+        "latest",
+        N_("With about= and no assignment: your latest work of which kind? homework, quiz or any."),
+        parse=arguments.one_of(arrival.HOMEWORK, arrival.QUIZ, arrival.ANY),
+        required=False,
+        named=True,
+    ),
     STUDENT,
     SECTION,
     aside=True,
@@ -103,14 +117,24 @@ async def list_submissions(chat: Chat, values: Values) -> Reply:
         return await _one_file(chat, values["submission"], values["file"])
     if values["submission"]:
         return await _open(chat, values["submission"])
-    named = [phrases.item_label(wanted, (await find_assignment(chat, wanted)).title)] if wanted else []
+    if values["about"] and chat.role is Role.STUDENT and not student:
+        return await arrival.own_arrival(chat, values["about"], wanted, values["latest"])
+    return await _list(chat, values, await find_assignment(chat, wanted) if wanted else None)
+
+
+async def _list(chat: Chat, values: Values, assignment: Assignment | None) -> Reply:
+    wanted, student = values["assignment"] or "", values["student"] or ""
+    named = [phrases.item_label(wanted, assignment.title)] if assignment else []
     if values["waiting"]:
         if student:
             raise BadValue(too_many_words(student, "/submissions waiting=yes"))
         return await _waiting(chat, values["page"], wanted)
     if student:
         require_instructor(chat, student, EXAMPLE)
-        student = find_student(await student_names(chat.lms, [student]), student)
+        names = await student_names(chat.lms, [student])
+        student = find_student(names, student)
+        if values["about"] and assignment:
+            return await arrival.arrival_of(chat, values["about"], assignment, student, names[student])
     instructor = chat.role is Role.INSTRUCTOR
     of = [
         *([f"assignment={wanted}"] if wanted else []),

@@ -1,0 +1,135 @@
+"""Answers to "what is due this week" and "what is left to do"."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from bot.client import Assignment
+from bot.commands.assignments import assignment_rules
+from bot.commands.assignments.assignment_lines import OwnWork, assignment_line, open_button, own_work
+from bot.commands.assignments.first_lines import due_line
+from bot.commands.assignments.staff_tasks import staff_tasks
+from bot.commands.common.days import Days
+from bot.commands.common.replies import PAGE_ITEMS, card, menu_button
+from bot.commands.routing import Chat
+from bot.core import phrases
+from bot.core.i18n import _, ngettext
+from bot.core.messages import Button, Reply, Role
+from bot.core.richtext import Text, bold
+
+
+@dataclass(frozen=True, slots=True)
+class _Agenda:
+    """Each list is sorted by due date."""
+
+    own: OwnWork
+    within: Sequence[Assignment]
+    """Due on the days that were asked for, or else from now on."""
+    overdue: Sequence[Assignment]
+    """What the student has not handed in and still can."""
+    following: Sequence[Assignment]
+    """The next one, if none is within the days."""
+
+
+async def what_is_due(chat: Chat, assignments: Sequence[Assignment], days: Days | None) -> Reply:
+    agenda = await _agenda(chat, assignments, days, with_done=True)
+    count = len(agenda.within)
+    if days is None and count:
+        headline = due_line(agenda.within[0], chat.calendar)
+    elif days is None:
+        headline = _("Nothing is due.")
+    elif count:
+        headline = ngettext(
+            "{count} assignment is due {when}", "{count} assignments are due {when}", count, when=days.name
+        )
+    else:
+        headline = _("Nothing is due {when}.", when=days.name)
+    return _agenda_card(chat, headline, agenda)
+
+
+async def what_is_overdue(chat: Chat, assignments: Sequence[Assignment]) -> Reply:
+    """For a student. Also names what can no longer be handed in."""
+    agenda = await _agenda(chat, assignments, None, with_done=False)
+    missed = [
+        each
+        for each in assignments
+        if each.due <= chat.calendar.now() and not agenda.own.is_done(each)
+        if not (each.withdrawn or each.rules.on_paper or each.extra_credit)
+    ]
+    count = ngettext("{count} assignment is overdue", "{count} assignments are overdue", len(missed))
+    shown = _Agenda(agenda.own, missed, (), () if missed else agenda.within[:1])
+    return _agenda_card(chat, count if missed else _("Nothing is overdue."), shown)
+
+
+async def what_is_left(chat: Chat, assignments: Sequence[Assignment], days: Days | None) -> Reply:
+    if chat.role is Role.INSTRUCTOR:
+        return await _what_waits(chat, assignments, days)
+    if chat.role is not Role.STUDENT:
+        return await what_is_due(chat, assignments, days)
+    agenda = await _agenda(chat, assignments, days, with_done=False)
+    count = len(agenda.within)
+    if days is None:
+        count += len(agenda.overdue)
+        left = ngettext("{count} assignment is left to do", "{count} assignments are left to do", count)
+        headline = left if count else _("Nothing is left to do.")
+    elif count:
+        headline = ngettext(
+            "{count} assignment is left to do {when}",
+            "{count} assignments are left to do {when}",
+            count,
+            when=days.name,
+        )
+    elif agenda.overdue:
+        headline = _("Only overdue work is left to do {when}.", when=days.name)
+    else:
+        headline = _("Nothing is left to do {when}.", when=days.name)
+    return _agenda_card(chat, headline, agenda)
+
+
+async def _what_waits(chat: Chat, assignments: Sequence[Assignment], days: Days | None) -> Reply:
+    tasks = await staff_tasks(chat, assignments)
+    count = sum(task.count for task in tasks)
+    waiting = ngettext("{count} thing waits for you", "{count} things wait for you", count)
+    agenda = await _agenda(chat, assignments, days, with_done=True)
+    due = agenda.within[:PAGE_ITEMS] if days else ()
+    return card(
+        waiting if tasks else _("Nothing waits for you."),
+        *(task.line for task in tasks),
+        *(due_line(each, chat.calendar) for each in due),
+        buttons=[*(task.button for task in tasks), menu_button("assignments")],
+    )
+
+
+async def _agenda(
+    chat: Chat, assignments: Sequence[Assignment], days: Days | None, *, with_done: bool
+) -> _Agenda:
+    own, calendar, now = await own_work(chat), chat.calendar, chat.calendar.now()
+    listed = sorted(
+        (each for each in assignments if not each.withdrawn and (with_done or not own.is_done(each))),
+        key=lambda each: each.due,
+    )
+    upcoming = [each for each in listed if each.due > now]
+    within = [each for each in upcoming if days is None or days.include(each.due, calendar)]
+    overdue = [
+        each
+        for each in listed
+        if chat.role is Role.STUDENT and each.due <= now and not own.is_done(each)
+        if assignment_rules.is_open(each, now)
+    ]
+    return _Agenda(own, within, overdue, () if within else upcoming[:1])
+
+
+def _agenda_card(chat: Chat, headline: str, agenda: _Agenda) -> Reply:
+    details: list[Text | str] = []
+    buttons: list[Button] = []
+    for heading, listed in (
+        ("", agenda.within),
+        (_("Overdue, but still accepted"), agenda.overdue),
+        (_("Due next"), agenda.following),
+    ):
+        details += [bold(heading)] if heading and listed else []
+        details += [assignment_line(chat, each, agenda.own) for each in listed[:PAGE_ITEMS]]
+        details += phrases.and_more(len(listed) - PAGE_ITEMS)
+        buttons += map(open_button, listed[:PAGE_ITEMS])
+    return card(headline, *details, buttons=[*buttons, menu_button("assignments")])

@@ -1,0 +1,137 @@
+"""An assignment in a list: its date, and the state of the student's own work."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+
+from bot.client import Assignment, Grade, Submission
+from bot.commands.assignments import assignment_rules
+from bot.commands.common.replies import (
+    all_pages,
+    button,
+)
+from bot.commands.grading.grades import grade_points
+from bot.commands.routing import Chat
+from bot.commands.submissions.submission_drafts import assignment_of
+from bot.core import phrases
+from bot.core.i18n import _, ngettext
+from bot.core.messages import Button, Role
+
+
+@dataclass(frozen=True, slots=True)
+class OwnWork:
+    """A student's own grades and submissions, by assignment id."""
+
+    grades: Mapping[str, Grade] = field(default_factory=dict)
+    newest: Mapping[str, Submission] = field(default_factory=dict)
+    drafts: frozenset[str] = frozenset()
+    """The assignments for which something was collected and not handed in yet."""
+
+    def is_done(self, assignment: Assignment) -> bool:
+        """Handed in, or graded or excused without that."""
+        return assignment.id in self.newest or assignment.id in self.grades
+
+
+async def own_work(chat: Chat, assignment_id: str = "") -> OwnWork:
+    """A student's released grades and newest attempts."""
+    if chat.role is not Role.STUDENT:
+        return OwnWork()
+    grades = await all_pages(lambda page: chat.lms.grades(assignment_id, page=page))
+    attempts = await all_pages(lambda page: chat.lms.submissions(assignment_id, page=page))
+    return OwnWork(
+        # Lists are sorted by id: the newest attempt is last.
+        {grade.assignment_id: grade for grade in grades if not grade.outdone},
+        {attempt.assignment_id: attempt for attempt in attempts},
+        frozenset(map(assignment_of, chat.drafts)),
+    )
+
+
+def assignment_line(chat: Chat, assignment: Assignment, own: OwnWork) -> str:
+    if assignment.withdrawn:
+        return _("{assignment}: {title}, withdrawn", assignment=assignment.id, title=assignment.title)
+    opens = assignment_rules.opens_later(assignment.rules, chat.calendar.now())
+    if opens is not None:
+        return _(
+            "{assignment}: {title}, opens {opens}",
+            assignment=assignment.id,
+            title=assignment.title,
+            opens=chat.calendar.due(opens),
+        )
+    due = chat.calendar.due(assignment.due)
+    if assignment.rules.on_paper:
+        line = _(
+            "{assignment}: {title}, on paper, {when}",
+            assignment=assignment.id,
+            title=assignment.title,
+            when=due,
+        )
+        return "; ".join([line, *state_words(chat, assignment, own)])
+    return _(
+        "{assignment}: {title}, due {due}; {state}",
+        assignment=assignment.id,
+        title=assignment.title,
+        due=due,
+        state=", ".join(state_words(chat, assignment, own)),
+    )
+
+
+def state_words(chat: Chat, assignment: Assignment, own: OwnWork) -> list[str]:
+    if assignment.rules.on_paper:
+        return _state_on_paper(chat, assignment, own)
+    if chat.role is Role.GROUP:
+        is_open = assignment_rules.is_open(assignment, chat.calendar.now())
+        return [_("open") if is_open else _("closed")]
+    if chat.role is not Role.STUDENT:
+        return [
+            ngettext("handed in by {count} student", "handed in by {count} students", assignment.submissions)
+        ]
+    grade, newest = own.grades.get(assignment.id), own.newest.get(assignment.id)
+    open_ = assignment_rules.is_open(assignment, chat.calendar.now())
+    state = []
+    if grade is not None and newest is not None and newest.graded and assignment.rules.best_attempt:
+        state.append(_("best attempt {points}", points=grade_points(grade)))
+    elif grade is not None and newest is not None and grade.id == newest.id:
+        state.append(_("graded {points}", points=grade_points(grade)))
+    elif not assignment.submissions and not open_:
+        state.append(_("closed, not handed in"))
+    else:
+        state.append(_own_attempts(assignment.submissions, newest is not None and newest.late))
+        if grade is not None:
+            state.append(_("an earlier attempt graded {points}", points=grade_points(grade)))
+    if assignment.id in own.drafts:
+        state.append(_("draft"))
+    if open_ and assignment.rules.attempts_max:
+        state.append(
+            ngettext(
+                "{count} attempt left",
+                "{count} attempts left",
+                max(0, assignment.rules.attempts_max - assignment.submissions),
+            )
+        )
+    if assignment.extended_due is not None:
+        section = assignment.due_section
+        state.append(_("date of {section}", section=section) if section else _("extended for you"))
+    if assignment.extra_credit:
+        state.append(_("extra credit"))
+    return state
+
+
+def _state_on_paper(chat: Chat, assignment: Assignment, own: OwnWork) -> list[str]:
+    if grade := own.grades.get(assignment.id):
+        return [_("graded {points}", points=grade_points(grade))]
+    if chat.role is Role.INSTRUCTOR:
+        return [_("{count} graded", count=assignment.graded)]
+    return []
+
+
+def _own_attempts(attempts: int, late: bool) -> str:
+    if not attempts:
+        return _("not handed in yet")
+    if late:
+        return _("handed in LATE, attempt {attempt}", attempt=attempts)
+    return _("handed in, attempt {attempt}", attempt=attempts)
+
+
+def open_button(assignment: Assignment) -> Button:
+    return button(phrases.item_label(assignment.id, assignment.title), "assignments", assignment.id)

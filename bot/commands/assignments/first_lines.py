@@ -1,0 +1,79 @@
+"""Sentences that answer a question about one assignment, for the first line of its card."""
+
+from __future__ import annotations
+
+from bot.client import Assignment
+from bot.commands.assignments import assignment_rules
+from bot.commands.common.days import on_day
+from bot.commands.routing import Chat
+from bot.core import phrases
+from bot.core.dates import Calendar
+from bot.core.i18n import _, ngettext
+from bot.core.messages import Role
+
+DUE, OPEN, ATTEMPTS, POINTS = "due", "open", "attempts", "points"
+
+
+def first_line(chat: Chat, assignment: Assignment, about: str | None) -> str:
+    """The title alone, unless `about` is one of the words above."""
+    title = phrases.item_label(assignment.id, assignment.title)
+    if about == DUE:
+        return due_line(assignment, chat.calendar)
+    if about == OPEN:
+        return _is_open(chat, assignment, title)
+    if about == ATTEMPTS:
+        return _attempts(chat, assignment, title)
+    if about == POINTS:
+        return ngettext(
+            "{assignment} is worth {count} point.",
+            "{assignment} is worth {count} points.",
+            assignment.maximum / 100,
+            assignment=title,
+        )
+    return title
+
+
+def due_line(assignment: Assignment, calendar: Calendar) -> str:
+    title, when = phrases.item_label(assignment.id, assignment.title), on_day(assignment.due, calendar)
+    if assignment.withdrawn:
+        return _("{assignment} was withdrawn.", assignment=title)
+    if assignment.due <= calendar.now():
+        return _("{assignment} was due {when}.", assignment=title, when=when)
+    if assignment.rules.on_paper:
+        return _("{assignment} takes place {when}.", assignment=title, when=when)
+    return _("{assignment} is due {when}.", assignment=title, when=when)
+
+
+def _is_open(chat: Chat, assignment: Assignment, title: str) -> str:
+    """Without "Yes" or "No": "is it still open" and "is it too late" get the same sentence."""
+    calendar = chat.calendar
+    # For staff, the number of submissions is not that of their attempts.
+    if chat.role is Role.STUDENT or not assignment_rules.is_open(assignment, calendar.now()):
+        refusal = assignment_rules.refusal(assignment, calendar)
+        if refusal:
+            return refusal
+    when = on_day(assignment.due, calendar)
+    if assignment.due > calendar.now():
+        return _("{assignment} is open, and due {when}.", assignment=title, when=when)
+    return _("{assignment} still accepts late work. It was due {when}.", assignment=title, when=when)
+
+
+def _attempts(chat: Chat, assignment: Assignment, title: str) -> str:
+    most = assignment.rules.attempts_max
+    if chat.role is Role.STUDENT and (refusal := assignment_rules.refusal(assignment, chat.calendar)):
+        return refusal
+    if not most:
+        return _("{assignment} allows any number of attempts.", assignment=title)
+    if chat.role is not Role.STUDENT:
+        return ngettext(
+            "{assignment} allows {count} attempt.",
+            "{assignment} allows {count} attempts.",
+            most,
+            assignment=title,
+        )
+    return ngettext(
+        "You have {count} attempt left for {assignment}.",
+        "You have {count} attempts left for {assignment}.",
+        most - assignment.submissions,
+        assignment=title,
+    )

@@ -1,0 +1,77 @@
+"""Days as people name them, in the time zone of the chat: "this week", "by Friday", "today at 13:03"."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import date, datetime, timedelta
+
+from babel.dates import format_date
+
+from bot.core.dates import Calendar
+from bot.core.i18n import _, current_language
+
+TODAY, TOMORROW, WEEKEND = "today", "tomorrow", "this weekend"
+THIS_WEEK, NEXT_WEEK, THIS_MONTH = "this week", "next week", "this month"
+BY = "by "
+_GERMAN = {
+    "heute": TODAY,
+    "morgen": TOMORROW,
+    "am wochenende": WEEKEND,
+    "diese woche": THIS_WEEK,
+    "nächste woche": NEXT_WEEK,
+    "diesen monat": THIS_MONTH,
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Days:
+    first: date
+    last: date
+    name: str
+    """For the end of a sentence: "this week", "by Fri 6 Nov"."""
+    words: str
+    """What `read_days` reads as these days, also later."""
+
+    def include(self, moment: datetime, calendar: Calendar) -> bool:
+        return self.first <= day_of(moment, calendar) <= self.last
+
+
+def day_of(moment: datetime, calendar: Calendar) -> date:
+    return date.fromisoformat(calendar.canonical(moment).partition(" ")[0])
+
+
+def read_days(calendar: Calendar, typed: str) -> Days:
+    """Reads the names above, a date, and "by" with a date. A week ends on Sunday. Raises BadValue."""
+    words = " ".join(typed.lower().split())
+    words = _GERMAN.get(words, words)
+    today, day = day_of(calendar.now(), calendar), timedelta(days=1)
+    sunday = today + (6 - today.weekday()) * day
+    next_month = (today.replace(day=28) + 4 * day).replace(day=1)
+    named = {
+        TODAY: (today, today, _("today")),
+        TOMORROW: (today + day, today + day, _("tomorrow")),
+        WEEKEND: (sunday - day, sunday, _("this weekend")),
+        THIS_WEEK: (sunday - 6 * day, sunday, _("this week")),
+        NEXT_WEEK: (sunday + day, sunday + 7 * day, _("next week")),
+        THIS_MONTH: (today.replace(day=1), next_month - day, _("this month")),
+    }
+    if words in named:
+        return Days(*named[words], words)
+    last = day_of(calendar.parse_any(words), calendar)
+    shown = format_date(last, _("EEE d MMM"), current_language())
+    if words.startswith((BY, "until ", "bis ")):
+        return Days(today, last, _("by {day}", day=shown), f"{BY}{last}")
+    return Days(last, last, _("on {day}", day=shown), str(last))
+
+
+def on_day(moment: datetime, calendar: Calendar) -> str:
+    """ "today at 13:03", or "on Fri 6 Nov 2026 18:00 CET" if it is more than a day away."""
+    time = calendar.canonical(moment).partition(" ")[2]
+    match (day_of(moment, calendar) - day_of(calendar.now(), calendar)).days:
+        case -1:
+            return _("yesterday at {time}", time=time)
+        case 0:
+            return _("today at {time}", time=time)
+        case 1:
+            return _("tomorrow at {time}", time=time)
+    return _("on {day}", day=calendar.absolute(moment))

@@ -1,0 +1,248 @@
+"""Answers to "did my homework arrive". A draft, held work and an unfinished quiz have not arrived."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import timedelta
+
+from bot.client import Assignment, Submission
+from bot.commands.assignments import assignment_rules
+from bot.commands.assignments.assignment_lines import open_button
+from bot.commands.assignments.assignments import find_assignment
+from bot.commands.assignments.first_lines import due_line
+from bot.commands.common.arguments import number_of
+from bot.commands.common.days import on_day
+from bot.commands.common.replies import PAGE_ITEMS, all_pages, button, card, menu_button
+from bot.commands.routing import Chat
+from bot.commands.submissions import sent_earlier
+from bot.commands.submissions.submission_drafts import assignment_of, contents, describe_drafts
+from bot.core import phrases
+from bot.core.i18n import _, ngettext
+from bot.core.messages import Button, Reply
+
+ARRIVED, TIME = "arrived", "time"
+"""Only answers about ARRIVED begin with "Yes" or "No", which would be wrong after "was it late"."""
+ANY, HOMEWORK, QUIZ = "any", "homework", "quiz"
+RECENT = timedelta(days=3)
+"""Older work is probably not meant if other work is due within SOON."""
+SOON = timedelta(days=7)
+QUIZZES_READ = 5
+
+
+@dataclass(frozen=True, slots=True)
+class _Work:
+    """What a student has done for an assignment."""
+
+    assignment: Assignment
+    arrived: Submission | None
+    """The newest attempt."""
+    held: Submission | None
+    draft: str
+    """What it contains; empty if there is none."""
+    answered: int
+    """The number of answers in an unfinished attempt at a quiz."""
+
+    @property
+    def title(self) -> str:
+        return phrases.item_label(self.assignment.id, self.assignment.title)
+
+    @property
+    def is_begun(self) -> bool:
+        return bool(self.draft or self.answered)
+
+
+async def own_arrival(chat: Chat, about: str, assignment_id: str, latest: str | None) -> Reply:
+    """About the assignment, or else the `latest` work of that kind. Without both, about all assignments."""
+    if assignment_id:
+        (work,) = await _works(chat, [await find_assignment(chat, assignment_id)], assignment_id)
+        return _answer(chat, about, work, [])
+    now = chat.calendar.now()
+    assignments = [
+        each
+        for each in await all_pages(lambda page: chat.lms.assignments(page=page))
+        if not (each.withdrawn or each.rules.on_paper or assignment_rules.opens_later(each.rules, now))
+        if latest in {None, ANY} or bool(each.questions) == (latest == QUIZ)
+    ]
+    works = await _works(chat, sorted(assignments, key=lambda each: each.due))
+    if latest and any(each.command == "submit" and not assignment_of(each) for each in chat.drafts):
+        drafts, buttons = await describe_drafts(chat)
+        headline = _yes_or_no(about, False, _("What you sent is not handed in yet."))
+        return card(headline, *drafts, buttons=[*buttons, menu_button("submissions")])
+    meant = _latest(chat, works) if latest else None
+    if meant is None:
+        return _overview(chat, works)
+    return _answer(chat, about, meant, _others(chat, works, meant))
+
+
+async def arrival_of(chat: Chat, about: str, assignment: Assignment, student: str, name: str) -> Reply:
+    """For staff, who see no drafts."""
+    found = await chat.lms.submissions_of(assignment.id, [student])
+    arrived = [each for each in found if not (each.recorded or each.held)]
+    title = phrases.item_label(assignment.id, assignment.title)
+    waiting = (await _held(chat, assignment.id, student))[-1:]
+    held = [line for each in waiting for line in sent_earlier.details(each, chat.calendar)]
+    held_buttons = [_open(each) for each in waiting]
+    if not arrived:
+        headline = _("{student} has not handed in {assignment}.", student=name, assignment=title)
+        return card(
+            _yes_or_no(about, False, headline),
+            *held,
+            buttons=[*held_buttons, menu_button("submissions", assignment.id)],
+        )
+    newest = arrived[-1]
+    headline = _(
+        "{student} handed in {assignment} {when}.",
+        student=name,
+        assignment=title,
+        when=_when(chat, about, newest),
+    )
+    return card(_yes_or_no(about, True, headline), *held, buttons=[_open(newest), *held_buttons])
+
+
+async def _held(chat: Chat, assignment_id: str, student: str = "") -> list[Submission]:
+    found = await sent_earlier.read_waiting(chat, assignment_id, student, count=PAGE_ITEMS)
+    return [each for each in found.items if each.held]
+
+
+async def _works(chat: Chat, assignments: Sequence[Assignment], assignment_id: str = "") -> list[_Work]:
+    attempts = await all_pages(lambda page: chat.lms.submissions(assignment_id, page=page))
+    # Sorted by time: the newest attempt overwrites the others.
+    arrived = {each.assignment_id: each for each in attempts if not (each.recorded or each.held)}
+    held = {each.assignment_id: each for each in await _held(chat, assignment_id)}
+    drafts = {assignment_of(each): contents(each) for each in chat.drafts}
+    answered = {}
+    quizzes = (each for each in assignments if each.questions)
+    for each in [each for each in quizzes if not assignment_rules.refusal(each, chat.calendar)][
+        :QUIZZES_READ
+    ]:
+        quiz = await chat.lms.quiz(each.id)
+        answered[each.id] = 0 if quiz.finished else len(quiz.answers)
+    return [
+        _Work(
+            each, arrived.get(each.id), held.get(each.id), drafts.get(each.id, ""), answered.get(each.id, 0)
+        )
+        for each in assignments
+    ]
+
+
+def _latest(chat: Chat, works: Sequence[_Work]) -> _Work | None:
+    """What the student has begun and not handed in, or else has sent last, or else has to hand in next."""
+    now = chat.calendar.now()
+    if begun := [each for each in works if each.is_begun and assignment_rules.is_open(each.assignment, now)]:
+        return begun[0]
+    sent = [(last, each) for each in works if (last := each.held or each.arrived)]
+    last, newest = max(sent, key=lambda pair: number_of(pair[0].id), default=(None, None))
+    missing = _missing(chat, works)
+    if last and (
+        now - last.submitted_at <= RECENT or not missing or abs(missing[0].assignment.due - now) > SOON
+    ):
+        return newest
+    return next(iter([*missing, *reversed(works)]), None)
+
+
+def _missing(chat: Chat, works: Sequence[_Work]) -> list[_Work]:
+    """What can be handed in and is not, the nearest due date first."""
+    now = chat.calendar.now()
+    missing = (
+        each
+        for each in works
+        if not (each.arrived or each.assignment.submissions)
+        and assignment_rules.is_open(each.assignment, now)
+    )
+    return sorted(missing, key=lambda each: abs(each.assignment.due - now))
+
+
+def _others(chat: Chat, works: Sequence[_Work], meant: _Work) -> list[_Work]:
+    """The student may have meant these instead: the last one that arrived, and the next that has not."""
+    arrived = [(number_of(each.arrived.id), each) for each in works if each.arrived]
+    last = [max(arrived, key=lambda pair: pair[0])[1]] if arrived else []
+    waiting = [each for each in works if each.is_begun or each.held]
+    others = {each.assignment.id: each for each in (*last, *waiting, *_missing(chat, works)[:1])}
+    return [each for each in others.values() if each is not meant]
+
+
+def _answer(chat: Chat, about: str, work: _Work, others: Sequence[_Work]) -> Reply:
+    arrived = work.arrived
+    details: list[str] = []
+    if arrived and arrived.team and arrived.team[0].username != chat.username:
+        details.append(_("{student} handed it in for your team.", student=arrived.team[0].display_name))
+    if arrived and (work.is_begun or work.held):
+        details.append(_("An earlier attempt arrived {when}.", when=_when(chat, about, arrived)))
+    elif arrived:
+        details += [phrases.file_line(file.name, file.size) for file in arrived.files]
+        details += sent_earlier.details(arrived, chat.calendar)
+    if work.draft:
+        details.append(_("Your draft has: {content}", content=work.draft))
+    if work.held:
+        details += sent_earlier.details(work.held, chat.calendar)
+    elif work.is_begun or not arrived:
+        refusal = assignment_rules.refusal(work.assignment, chat.calendar)
+        details.append(refusal or due_line(work.assignment, chat.calendar))
+    has_arrived = bool(arrived) and not (work.is_begun or work.held)
+    return card(
+        _yes_or_no(about, has_arrived, _sentence(chat, about, work)),
+        *details,
+        *(_sentence(chat, about, each) for each in others),
+        buttons=[*_next_steps(chat, work), menu_button("submissions")],
+    )
+
+
+def _overview(chat: Chat, works: Sequence[_Work]) -> Reply:
+    if not works:
+        return card(_("There is nothing to hand in yet."), buttons=[menu_button("assignments")])
+    now = chat.calendar.now()
+    nearest = sorted(works, key=lambda each: abs(each.assignment.due - now))[:PAGE_ITEMS]
+    return card(
+        ngettext(
+            "Handed in {done} of {count} assignment",
+            "Handed in {done} of {count} assignments",
+            len(works),
+            done=sum(each.arrived is not None for each in works),
+        ),
+        *(_sentence(chat, ARRIVED, each) for each in nearest),
+        *phrases.and_more(len(works) - PAGE_ITEMS),
+        buttons=[*(open_button(each.assignment) for each in nearest), menu_button("submissions")],
+    )
+
+
+def _sentence(chat: Chat, about: str, work: _Work) -> str:
+    if work.draft:
+        return _("Your draft for {assignment} is not handed in yet.", assignment=work.title)
+    if work.answered:
+        return _(
+            "{assignment} is not finished: you have answered {done} of {count} questions.",
+            assignment=work.title,
+            done=work.answered,
+            count=work.assignment.questions,
+        )
+    if work.held:
+        return _("{assignment} does not count yet: it waits for an instructor.", assignment=work.title)
+    if work.arrived:
+        return _("{assignment} arrived {when}.", assignment=work.title, when=_when(chat, about, work.arrived))
+    return _("{assignment} has not arrived.", assignment=work.title)
+
+
+def _when(chat: Chat, about: str, submission: Submission) -> str:
+    when = on_day(submission.submitted_at, chat.calendar)
+    if submission.late:
+        return _("{when}, late", when=when)
+    return _("{when}, on time", when=when) if about == TIME else when
+
+
+def _yes_or_no(about: str, is_yes: bool, sentence: str) -> str:
+    return phrases.yes_or_no(is_yes, sentence) if about == ARRIVED else sentence
+
+
+def _next_steps(chat: Chat, work: _Work) -> list[Button]:
+    assignment = work.assignment
+    steps = [_open(each) for each in (work.held, work.arrived) if each]
+    if assignment_rules.refusal(assignment, chat.calendar) or (steps and not work.is_begun):
+        return steps
+    if assignment.questions:
+        return [button(_("Open the quiz"), "quiz", assignment.id), *steps]
+    return [button(_("Hand in"), "submit", assignment.id), *steps]
+
+
+def _open(submission: Submission) -> Button:
+    return button(phrases.open_item(submission.id), "submissions", submission.id)
