@@ -68,9 +68,11 @@ def _answer(event: Event, query: Query, calendar: Calendar) -> Reply | None:
     """A question that was asked in the group."""
     match event.kind:
         case lms_pb2.EVENT_KIND_QUERY_ANSWERED:
-            headline = _("{query} was answered", query=query.id)
+            headline = _("{query} was answered", query=item_label(query.id, query.text))
         case lms_pb2.EVENT_KIND_ANSWER_REVIEWED | lms_pb2.EVENT_KIND_ANSWER_EDITED:
-            headline = _("The answer to {query} was checked by an instructor", query=query.id)
+            headline = _(
+                "The answer to {query} was checked by an instructor", query=item_label(query.id, query.text)
+            )
         case _:
             return None
     if not query.answers:

@@ -20,6 +20,7 @@ from random import Random
 from typing import Any
 
 from bot.client import Assignment, Event, LmsClient, LmsError, Query, Submission, User
+from bot.commands.common.titles import with_titles
 from bot.commands.submissions.notifications import many_received
 from bot.core.chat_state import Session, Settings, using_locale
 from bot.core.dates import Calendar
@@ -372,7 +373,9 @@ class ChatStream:
         replies = self._replies(due)
         if replies:
             with using_locale(self._store.load(self._chat)):
+                lms = self._services.client.as_user(self._session.token)
                 message = replies[0] if len(replies) == 1 else digest(replies)
+                message = await with_titles(message, lms, self._session.role)
             ids = await self._send(message)
             for message_id in ids if message.on_reply else ():
                 self._store.keep_on_reply(self._chat, message_id, message.on_reply)

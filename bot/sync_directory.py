@@ -21,6 +21,7 @@ from bot.commands.sync.steps import Action, Step
 from bot.config import Config, ConfigError
 from bot.core.command import BadFiles
 from bot.core.dates import Calendar
+from bot.core.references import plain_titles
 
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
@@ -112,7 +113,7 @@ async def _export(root: Path, lms: LmsClient, calendar: Calendar) -> int:
 
 def _show(lines: Sequence[str]) -> None:
     for line in lines:
-        print("".join(each if each.isprintable() else " " for each in line), flush=True)
+        print("".join(each if each.isprintable() else " " for each in plain_titles(line)), flush=True)
 
 
 def _credentials(username: str, password: str) -> tuple[str, str]:

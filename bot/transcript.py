@@ -8,7 +8,8 @@ r"""Transcripts: conversations in a text format, which any adapter can play. Thi
     > :press 2                   presses the second button of the last reply; also `:press Confirm`
     > :reply Because.            replies to the last message; `:reply "Q3" Because.` to one with Q3
     < Send files…                the next reply; … matches any text, including line breaks
-    < Saved {S=S\d+}…            stores the match of a regular expression as S
+    < Code {C=\w+}…              stores the match of a regular expression as C
+    < Saved… => {S=S\d+}         the part after => is searched in the data of the buttons, which has the ids
     > /grade {S} 18              inserts S
     << A question was answered   a later reply or notification contains this
     ! kill leader                an action of the test environment
@@ -166,16 +167,17 @@ class Memory:
     """The unread replies and the variables while a transcript is played."""
 
     variables: dict[str, str] = field(default_factory=dict)
-    _unread: dict[str, list[str]] = field(default_factory=dict)
+    _unread: dict[str, list[tuple[str, str]]] = field(default_factory=dict)
+    """The replies, and the data of their buttons."""
 
-    def receive(self, speaker: str, reply: str) -> None:
-        """`reply` is formatted by `shown`."""
-        self._unread.setdefault(speaker, []).append(reply)
+    def receive(self, speaker: str, reply: str, data: Iterable[str] = ()) -> None:
+        """`reply` is formatted by `shown`. `data` is that of its buttons."""
+        self._unread.setdefault(speaker, []).append((reply, " ".join(data)))
 
     def say(self, step: Say) -> tuple[Action, str]:
         """The message, and its line with variables replaced. Discards the speaker's unread replies, except
         notifications."""
-        kept = [reply for reply in self.unread(step.speaker) if _is_notification(reply)]
+        kept = [each for each in self._unread.get(step.speaker, ()) if _is_notification(each[0])]
         self._unread[step.speaker] = kept
         line = _VARIABLE_USE.sub(lambda use: self.variables.get(use[1], use[0]), step.text)
         return parse_action(line), line
@@ -186,30 +188,31 @@ class Memory:
         A match removes the reply and stores its variables. Raises TranscriptError for an invalid pattern.
         """
         unread = self._unread.setdefault(step.speaker, [])
-        pattern = _pattern(step, self.variables)
-        for at, reply in enumerate(unread):
+        in_text, _arrow, in_data = step.text.partition(" => ")
+        pattern, data_pattern = (_pattern(step, each, self.variables) for each in (in_text, in_data))
+        for at, (reply, data) in enumerate(unread):
             if not step.later and _is_notification(reply):
                 continue
             match = pattern.search(reply) if step.later else pattern.fullmatch(reply)
-            if match is not None:
+            if match is not None and (ids := data_pattern.search(data)) is not None:
                 del unread[at]
-                self.variables.update(match.groupdict())
+                self.variables.update(match.groupdict() | ids.groupdict())
                 return True
             if not step.later:
                 return False
         return None
 
     def unread(self, speaker: str) -> tuple[str, ...]:
-        return tuple(self._unread.get(speaker, ()))
+        return tuple(reply for reply, _data in self._unread.get(speaker, ()))
 
 
 def _is_notification(reply: str) -> bool:
     return reply.startswith(NOTIFICATION_MARK)
 
 
-def _pattern(step: Expect, variables: Mapping[str, str]) -> re.Pattern[str]:
+def _pattern(step: Expect, expected: str, variables: Mapping[str, str]) -> re.Pattern[str]:
     """Raises TranscriptError."""
-    text = " ".join(step.text.split())
+    text = " ".join(expected.split())
     pattern, at = "", 0
     while at < len(text):
         variable = _VARIABLE.match(text, at)

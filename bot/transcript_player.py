@@ -73,12 +73,12 @@ class Player:
         self._secret_next: set[str] = set()
         self._last_sent: dict[str, str] = {}
 
-    def receive(self, speaker: str, reply: str, secret_next: bool = False) -> None:
-        """`reply` is formatted by `transcript.shown`."""
+    def receive(self, speaker: str, reply: str, data: Sequence[str] = (), secret_next: bool = False) -> None:
+        """`reply` is formatted by `transcript.shown`. `data` is that of its buttons."""
         self._log(f"{speaker} < {reply}")
         if secret_next:
             self._secret_next.add(speaker)
-        self._memory.receive(speaker, reply)
+        self._memory.receive(speaker, reply, data)
         self._received.set()
 
     def remark(self, text: str) -> None:
@@ -248,9 +248,12 @@ class ScriptAdapter:
         for file in reply.files:
             await local.save_file(self._downloads, file)
         labels = (button.label for row in reply.buttons for button in row)
+        data = [button.data for row in reply.buttons for button in row]
         names = (file.name for file in reply.files)
         speaker = self._group_speakers.get(chat, chat)
-        self._player.receive(speaker, transcript.shown(reply.text.plain, labels, names), reply.secret_next)
+        self._player.receive(
+            speaker, transcript.shown(reply.text.plain, labels, names), data, reply.secret_next
+        )
         if reply.entry:
             self._player.remark(f"on a majority of the nodes, as entry {reply.entry} of the log")
         return (message,)

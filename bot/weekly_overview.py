@@ -15,7 +15,8 @@ from bot.core.chat_state import Session, Settings, using_locale
 from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext
 from bot.core.messages import NOTIFICATION_MARK, Adapter, ChatGone, Reply, Role
-from bot.core.phrases import and_more
+from bot.core.phrases import and_more, item_label
+from bot.core.references import resolved
 from bot.core.richtext import bold, join, lines
 from bot.store import BotStore
 
@@ -88,24 +89,14 @@ def overview(assignments: Sequence[Assignment], role: Role, calendar: Calendar) 
     title = join((f"{NOTIFICATION_MARK} ", bold(headline if due else _("Nothing is due this week"))))
     shown = [_line(each, role, calendar) for each in due[:ASSIGNMENTS_MAX]]
     buttons = [*(open_button(each) for each in due[:ASSIGNMENTS_MAX]), menu_button("assignments")]
-    return Reply(
-        lines(title, *shown, *and_more(len(due) - len(shown))), tuple((button,) for button in buttons)
-    )
+    text = lines(title, *shown, *and_more(len(due) - len(shown)))
+    return resolved(Reply(text, tuple((button,) for button in buttons)))
 
 
 def _line(assignment: Assignment, role: Role, calendar: Calendar) -> str:
-    words = {
-        "assignment": assignment.id,
-        "title": assignment.title,
-        "due": calendar.absolute(assignment.due),
-    }
+    title, due = item_label(assignment.id, assignment.title), calendar.absolute(assignment.due)
     if assignment.rules.on_paper:
-        return _(
-            "{assignment}: {title}, on paper, {when}",
-            assignment=assignment.id,
-            title=assignment.title,
-            when=words["due"],
-        )
+        return _("{title}, on paper, {when}", title=title, when=due)
     if role is Role.STUDENT and assignment.submissions:
-        return _("{assignment}: {title}, due {due}; handed in", **words)
-    return _("{assignment}: {title}, due {due}", **words)
+        return _("{title}, due {due}; handed in", title=title, due=due)
+    return _("{title}, due {due}", title=title, due=due)

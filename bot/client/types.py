@@ -17,6 +17,7 @@ from google.protobuf.message import Message
 from google.protobuf.timestamp_pb2 import Timestamp
 
 from bot.core.i18n import AnyText, LazyText
+from bot.core.references import reference
 from bot.core.richtext import changes_direction
 from protos import lms_pb2
 from protos.texts import TEXTS, WORDS
@@ -29,6 +30,9 @@ FETCHED_PAGES_MAX = 1_000
 ITEMS: dict[str, type] = {}
 """The dataclasses that an event can be about, by the name of their message."""
 
+_ITEMS_NAMED = frozenset({"assignment", "item", "material", "newest", "query", "regrade", "submission"})
+"""The values of the nodes' messages that people read as titles."""
+_ITEM_ID = re.compile(r"[AMNQRS][1-9][0-9]{0,8}")
 _TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d.*")
 
 
@@ -151,6 +155,8 @@ def text_from(message: lms_pb2.Text) -> LazyText:
 def _metadata_value(name: str, value: str) -> object:
     if name in WORDS:
         return LazyText(WORDS[name].get(value, value))
+    if name in _ITEMS_NAMED and _ITEM_ID.fullmatch(value):
+        return reference(value)
     return datetime.fromisoformat(value) if _TIME.fullmatch(value) else value
 
 

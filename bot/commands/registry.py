@@ -8,6 +8,7 @@ from bot.client import LmsClient
 from bot.commands.chat.exposed_secrets import revoke_secret
 from bot.commands.chat.help import ESSENTIALS
 from bot.commands.chat.session import FIRST_STEPS
+from bot.commands.common.titles import CourseTitles
 from bot.commands.routing import routers, topics
 from bot.core.command import Registry, Services
 from bot.core.dates import Calendar
@@ -24,6 +25,7 @@ def build_registry(
         essentials=ESSENTIALS,
         items={"A": "assignments", "M": "materials", "Q": "questions", "S": "submissions"},
         understanding=LazyReader(),
+        titles=CourseTitles(),
         revoke_secret=revoke_secret,
         services=Services(client, calendar, shown_answers, course_title or "Homeroom"),
     )

@@ -30,6 +30,7 @@ from bot.core.understanding import Understanding
 
 if TYPE_CHECKING:
     from bot.core.dates import Calendar
+    from bot.core.parser import Arguments
 
 FIRST_SENT: ContextVar[float] = ContextVar("first_sent", default=0.0)
 """While a command runs again with the same request: when that was first sent, in seconds since the epoch.
@@ -427,6 +428,18 @@ ADMINISTRATORS = frozenset({Role.ADMINISTRATOR})
 NOT_SIGNED_IN = frozenset({Role.ANYONE})
 
 
+class Titles(Protocol):
+    """People read and type titles where the classroom has ids."""
+
+    async def shown(self, chat: Conversation[Any], reply: Reply) -> Reply:
+        """The reply with titles in the place of its references."""
+        ...
+
+    async def arguments(self, chat: Conversation[Any], command: Command, body: str) -> Arguments:
+        """The words of a call, with ids in the place of titles. Raises BadLine."""
+        ...
+
+
 @dataclass(slots=True)
 class Registry:
     commands: dict[str, Command] = field(default_factory=dict)
@@ -436,6 +449,8 @@ class Registry:
     """The command that opens an item, by the letter of its id: `/start A2` is `/assignments A2`."""
     understanding: Understanding | None = None
     """None: only commands are understood."""
+    titles: Titles | None = None
+    """None only if no command uses the classroom."""
     revoke_secret: RevokeSecret | None = None
     """Called when a message with a password or a sign-in code stays readable in a group."""
     essentials: Mapping[frozenset[Role], Sequence[str]] = field(default_factory=dict)

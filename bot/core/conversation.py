@@ -8,14 +8,14 @@ import logging
 import secrets
 import time
 import unicodedata
-from collections.abc import Awaitable, Callable
+from collections.abc import AsyncIterator, Awaitable, Callable
 from dataclasses import replace
 from itertools import count
 from typing import Any, TypeVar
 
 from bot.core import dialog as steps
 from bot.core.chat_state import NEXT_MESSAGE, Account, ChatState, Dialog, Session, Settings, set_locale
-from bot.core.command import Registry, Services
+from bot.core.command import Command, Registry, Services
 from bot.core.dates import Calendar
 from bot.core.errors import NotSignedIn
 from bot.core.i18n import AnyText, _
@@ -33,7 +33,8 @@ from bot.core.messages import (
     Role,
     StreamedReply,
 )
-from bot.core.richtext import lines, plain
+from bot.core.parser import Arguments, parse_arguments
+from bot.core.richtext import Text, lines, plain
 from bot.core.shown_answers import ShownAnswers
 
 log = logging.getLogger(__name__)
@@ -273,12 +274,13 @@ class ChatConversation:
             reply = self.registry.without_forbidden(reply, self.roles)
         try:
             if isinstance(reply, StreamedReply):
+                reply = self._titled_stream(reply)
                 messages = await self._stream(reply)
                 reply = reply.final
             else:
                 if self._menu is not None:
                     reply, self._menu = replace(reply, menu=self._menu), None
-                reply = self.adapt(reply)
+                reply = self.adapt(await self._with_titles(reply))
                 messages = await self._send(_unlike_a_notification(reply), replaced)
             self.replaced += [replaced] if replaced else []
             if reply.unfinished and messages:
@@ -298,10 +300,28 @@ class ChatConversation:
     async def send_to_sender(self, reply: Reply) -> bool:
         if not self.incoming.sender:
             return False
+        reply = await self._with_titles(reply)
         try:
             return bool(await send_with_retry(lambda: self.adapter.send(self.incoming.sender, reply)))
         except ChatGone:
             return False
+
+    async def arguments(self, command: Command, body: str) -> Arguments:
+        """The words of a call. Raises BadLine."""
+        titles = self.registry.titles
+        return await titles.arguments(self, command, body) if titles else parse_arguments(body, command.args)
+
+    async def _with_titles(self, reply: Reply) -> Reply:
+        return await self.registry.titles.shown(self, reply) if self.registry.titles else reply
+
+    def _titled_stream(self, reply: StreamedReply) -> StreamedReply:
+        async def pieces() -> AsyncIterator[Text]:
+            async for piece in reply.pieces:
+                yield (await self._with_titles(Reply(piece))).text
+            titled.final = await self._with_titles(reply.final)
+
+        titled = StreamedReply(pieces())
+        return titled
 
     async def _stream(self, reply: StreamedReply) -> tuple[str, ...]:
         try:

@@ -104,7 +104,7 @@ class GroupDispatcher:
             is_pressed = bool(self._incoming.press)
             await self._conversation.send(Reply(plain(error), ((button,),), refused=True, notice=is_pressed))
             return
-        given = parser.parse_arguments(call.body, command.args)
+        given = await self._conversation.arguments(command, call.body)
         if given.surplus:
             await self._runner.refuse(commands.too_many_words(given.surplus, command.example))
             return

@@ -3,10 +3,14 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 
 from bot.core.i18n import N_, AnyText, _, decimal, ngettext
+from bot.core.references import LABEL_CHARACTERS_MAX, has_references, reference
 
-LABEL_CHARACTERS_MAX = 48
+BEGINNING_CHARACTERS_MAX = 44
+_WITHOUT_TITLES = frozenset("QNJ")
+"""The letters of questions, announcements and requests to join."""
 _USERNAME_AT_END = re.compile(r" \(([a-z0-9._-]{2,32})\)$")
 
 
@@ -19,25 +23,43 @@ ROLES = {
 
 
 def name_and_username(name: str, username: str) -> str:
-    """ "Ada (ada)", if the user name may have to be typed next. `name` can already contain it. Nobody
-    types that of a group or an erased person, which is in parentheses."""
+    """ "Ada (ada)", for replies about accounts. Elsewhere the name is enough: the nodes add the user name if
+    two people have the same. That of a group or an erased person is in parentheses, and left out."""
     return name if name.endswith(f"({username})") or username.startswith("(") else f"{name} ({username})"
 
 
 def published(item_id: str, title: str) -> str:
-    return _("Published {item}: {title}", item=item_id, title=title)
+    return _("Published {item}", item=item_label(item_id, title))
 
 
-def item_label(item_id: str, title: str) -> str:
-    return shorten(f"{item_id}: {title}")
+def item_label(item_id: str, title: str = "") -> str:
+    """Names an item in a reply; see `references`. Give the title if it is at hand, which saves a read. That
+    of a question or an announcement is its text."""
+    return reference(item_id, beginning(title) if item_id[:1] in _WITHOUT_TITLES else title)
+
+
+def item_labels(ids: Sequence[str]) -> str:
+    return ", ".join(map(item_label, ids))
+
+
+def beginning(text: str) -> str:
+    """In quotes, as the name of something that has no title."""
+    return quoted(shorten(text, BEGINNING_CHARACTERS_MAX)) if text.strip() else ""
+
+
+def names_together(names: Sequence[str]) -> str:
+    """ "Ada, Edsger and Linus"."""
+    if len(names) < 2:
+        return "".join(names)
+    return _("{names} and {last}", names=", ".join(names[:-1]), last=names[-1])
 
 
 def quoted(title: str) -> str:
     return _("“{heading}”", heading=title)
 
 
-def open_item(item_id: str) -> str:
-    return _("Open {item}", item=item_id)
+def open_item(item_id: str, title: str = "") -> str:
+    return _("Open {item}", item=item_label(item_id, title))
 
 
 def yes_or_no(is_yes: bool, sentence: str) -> str:
@@ -63,9 +85,10 @@ def capitalize(sentence: AnyText) -> str:
 
 
 def shorten(label: str, characters_max: int = LABEL_CHARACTERS_MAX) -> str:
-    """One line. A user name at the end stays: it can be the only difference between two people."""
+    """One line. A user name at the end stays: it can be the only difference between two people. A label
+    that names an item is not cut: `references` shortens the title."""
     line = " ".join(label.split())
-    if len(line) <= characters_max:
+    if len(line) <= characters_max or has_references(line):
         return line
     end = ""
     if match := _USERNAME_AT_END.search(line):
@@ -108,6 +131,10 @@ def file_line(name: str, count: int) -> str:
 
 
 def not_an_id(word: str, example: str) -> str:
+    if example.startswith(("A", "M")):
+        return _(
+            "“{word}” is neither a title nor an id. Type the whole title, in quotes.", word=shorten(word)
+        )
     return _("“{word}” is not a valid id. Ids look like {example}.", word=shorten(word), example=example)
 
 

@@ -13,6 +13,7 @@ from bot.core.command import Arg, BadValue, Choice, Command, Conversation, NotTh
 from bot.core.i18n import AnyText, _
 from bot.core.messages import Button
 from bot.core.parser import split_answer
+from bot.core.references import plain_titles
 from bot.core.richtext import label
 
 BUTTON_BYTES_MAX = 64
@@ -123,4 +124,4 @@ def _named(choices: Sequence[Choice], line: str) -> list[Choice]:
 
 def _words(line: str) -> str:
     """In lower case, with a space before and after each word."""
-    return " ".join(["", *re.findall(r"\w+", line.casefold()), ""])
+    return " ".join(["", *re.findall(r"\w+", plain_titles(line).casefold()), ""])

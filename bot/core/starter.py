@@ -33,7 +33,7 @@ class CommandStarter:
 
     async def start(self, call: Call, expired: Dialog | None = None) -> None:
         command = self._commands[call.name]
-        await self._start(command, parser.parse_arguments(call.body, command.args), expired)
+        await self._start(command, await self._conversation.arguments(command, call.body), expired)
 
     async def start_reading(self, reading: Reading, expired: Dialog | None) -> None:
         command = self._commands[reading.command]

@@ -40,18 +40,14 @@ async def plain_card(chat: Chat, dialog: Dialog, intent: Intent | None) -> Reply
 
 
 async def _described(chat: Chat, word: str) -> str:
-    """An id with its title, and "A1 ada" with the student's name."""
+    """An id as its title, and "A1 ada" with the student's name."""
     item, _space, student = word.partition(" ")
+    if not is_item_id(item, *"AMQRS"):
+        return word
     try:
-        if is_item_id(item, "S"):
-            submission = await chat.lms.submission(item)
-            return f"{await _described(chat, submission.assignment_id)}, {submission.student_name}"
-        if is_item_id(item, "A"):
-            label = phrases.item_label(item, (await chat.lms.assignment(item)).title)
-            return f"{label}, {(await chat.lms.user(student)).name}" if student else label
-        if is_item_id(item, "Q"):
-            return phrases.item_label(item, (await chat.lms.query(item)).text)
+        name = (await chat.lms.user(student)).name if student else ""
     except LmsError as error:
         if error.code not in {"NOT_FOUND", "INVALID_ARGUMENT"}:
             raise
-    return word
+        name = student
+    return ", ".join(filter(None, (phrases.item_label(item), name)))

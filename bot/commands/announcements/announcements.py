@@ -39,7 +39,7 @@ EXCERPT_CHARACTERS = 300
     PAGE,
     Arg(
         "announcement",
-        N_("Which announcement? Its id, for example N1."),
+        N_("Which announcement?"),
         parse=arguments.item_id("N"),
         required=False,
     ),
@@ -60,9 +60,9 @@ async def list_announcements(chat: Chat, values: Values) -> Reply:
         *(_excerpt(chat, each) for each in page.items),
         *page.place,
         buttons=[
-            button(phrases.open_item(each.id), "announcements", each.id)
+            button(phrases.open_item(each.id, each.text), "announcements", each.id)
             for each in page.items
-            if _excerpt_of(each) != each.text.strip()
+            if chat.role is Role.INSTRUCTOR or _excerpt_of(each) != each.text.strip()
         ],
         pager=page.pager,
     )
@@ -93,8 +93,7 @@ def _excerpt(chat: Chat, announcement: Announcement) -> Text:
 def _headline(chat: Chat, announcement: Announcement) -> str:
     when = chat.calendar.absolute(announcement.announced_at)
     return _(
-        "Announcement {item} by {author}, {when}",
-        item=announcement.id,
+        "Announcement by {author}, {when}",
         author=announcement.author,
         when=when,
     )
@@ -168,5 +167,5 @@ async def announce(chat: Chat, values: Values) -> Reply:
             chat, await chat.lms.schedule_announcement(chat.request_id, values["at"], content)
         )
     receipt = await chat.lms.announce(chat.request_id, values["text"], SECTIONS.get())
-    title = _("Sent announcement {item}", item=receipt.item.id)
+    title = _("Sent announcement {item}", item=phrases.item_label(receipt.item.id, receipt.item.text))
     return saved_card(receipt, title, buttons=[_edit_button(receipt.item), menu_button("inbox")])

@@ -53,9 +53,9 @@ class _Published:
 async def preview_edit(chat: Chat, values: Values) -> Card:
     item_id = values["item"]
     now = await _published(chat, item_id, values["answer"])
-    text = corrected(now.text, values["text"])
+    text, label = corrected(now.text, values["text"]), phrases.item_label(item_id)
     if text == now.text:
-        raise BadValue(_("{item} already has this text.", item=item_id))
+        raise BadValue(_("{item} already has this text.", item=label))
     if values["notify"] is False:
         notice = _("Nobody is notified.")
     elif now.sections:
@@ -64,7 +64,7 @@ async def preview_edit(chat: Chat, values: Values) -> Card:
         notice = _("Everyone in the course is notified.")
     else:
         notice = _("The student is notified.")
-    reply = card(_("Correct {item}?", item=item_id), *marked_changes(now.text, text), notice)
+    reply = card(_("Correct {item}?", item=label), *marked_changes(now.text, text), notice)
     return Card(reply, json.dumps([now.place, now.edits, text]))
 
 
@@ -92,7 +92,7 @@ async def _announcement_choices(chat: Chat, values: Values) -> list[Choice]:
     STAFF,
     Arg(
         "item",
-        N_("Which announcement or question? Its id, for example N1 or Q1."),
+        N_("Which announcement? To correct an answer, open its question with /questions."),
         parse=arguments.item_id("N", "Q"),
         choices=_announcement_choices,
     ),
@@ -130,23 +130,30 @@ async def edit(chat: Chat, values: Values) -> Reply:
         else await chat.lms.edit_answer(chat.request_id, item_id, place, text, edits, silent=silent)
     )
     opened = button(phrases.open_item(item_id), "announcements" if is_announcement else "questions", item_id)
-    return saved_card(receipt, _("Corrected {item}", item=item_id), quote(text), buttons=[opened])
+    return saved_card(
+        receipt, _("Corrected {item}", item=phrases.item_label(item_id)), quote(text), buttons=[opened]
+    )
 
 
 async def preview_rephrasing(chat: Chat, values: Values) -> Card:
     query = await _public_question(chat, values["question"])
     text = corrected(query.public_text, values["text"])
     if text == query.public_text:
-        raise BadValue(_("The FAQ already shows {query} like this.", query=query.id))
+        raise BadValue(
+            _("The FAQ already shows {query} like this.", query=phrases.item_label(query.id, query.text))
+        )
     answer = next((each for each in reversed(query.answers) if not each.by_tutor), None)
     shown: list[Text]
     if not query.published and answer is not None and not answer.outdated:
         publishes = True
-        headline = _("Add {query} to the FAQ? Everyone in the course will see this:", query=query.id)
+        headline = _(
+            "Add {query} to the FAQ? Everyone in the course will see this:",
+            query=phrases.item_label(query.id, query.text),
+        )
         shown = [quote(text), answer_text(answer, chat.calendar)]
     else:
         publishes = False
-        headline = _("Show {query} in the FAQ like this?", query=query.id)
+        headline = _("Show {query} in the FAQ like this?", query=phrases.item_label(query.id, query.text))
         shown = marked_changes(query.public_text, text)
     names = names_warning(_still_named(query.named_students, text))
     return Card(card(headline, *shown, *names), json.dumps([text, publishes]))
@@ -186,12 +193,16 @@ async def rephrase(chat: Chat, values: Values) -> Reply:
     query = receipt.item
     return saved_card(
         receipt,
-        _("{query} is in the FAQ", query=query.id)
+        _("{query} is in the FAQ", query=phrases.item_label(query.id, query.text))
         if query.published
-        else _("The FAQ will show {query} like this", query=query.id),
+        else _("The FAQ will show {query} like this", query=phrases.item_label(query.id, query.text)),
         quote(text),
         _("The student still sees the original question."),
-        buttons=[button(phrases.open_item(query.id), "faq" if query.published else "questions", query.id)],
+        buttons=[
+            button(
+                phrases.open_item(query.id, query.text), "faq" if query.published else "questions", query.id
+            )
+        ],
     )
 
 
@@ -203,7 +214,9 @@ async def _published(chat: Chat, item_id: str, number: int | None) -> _Published
     query = await chat.lms.query(item_id)
     answers = [(place, answer) for place, answer in enumerate(query.answers) if not answer.by_tutor]
     if not answers:
-        raise BadValue(_("No instructor has answered {query} yet.", query=query.id))
+        raise BadValue(
+            _("No instructor has answered {query} yet.", query=phrases.item_label(query.id, query.text))
+        )
     if number is None and len(answers) > 1:
         raise BadValue(_which_answer(query.id, [answer for _place, answer in answers]))
     if number is not None and number > len(answers):
@@ -215,13 +228,23 @@ async def _published(chat: Chat, item_id: str, number: int | None) -> _Published
 async def _public_question(chat: Chat, query_id: str) -> Query:
     query = await chat.lms.query(query_id)
     if query.private and not query.wording:
-        raise BadValue(_("{query} is private, so it is never in the FAQ.", query=query.id))
+        raise BadValue(
+            _(
+                "{query} is private, so it is never in the FAQ.",
+                query=phrases.item_label(query.id, query.text),
+            )
+        )
     return query
 
 
 def _which_answer(query_id: str, answers: list[Answer]) -> str:
-    lines = [f"answer={place}: {phrases.shorten(each.text)}" for place, each in enumerate(answers, start=1)]
-    question = _("{query} has several answers. Which one? Type its number after the id:", query=query_id)
+    lines = [
+        f"/edit {query_id} answer={place} – {phrases.shorten(each.text)}"
+        for place, each in enumerate(answers, start=1)
+    ]
+    question = _(
+        "{query} has several answers. Type the command for one of them:", query=phrases.item_label(query_id)
+    )
     return "\n".join([question, *lines])
 
 
@@ -244,7 +267,10 @@ async def names_card(chat: Chat, query_id: str) -> Reply | None:
     if query.published or not query.named_students:
         return None
     return card(
-        _("Add {query} to the FAQ? Everyone in the course will see this:", query=query.id),
+        _(
+            "Add {query} to the FAQ? Everyone in the course will see this:",
+            query=phrases.item_label(query.id, query.text),
+        ),
         quote(query.public_text),
         *names_warning(query.named_students),
         buttons=[rephrase_button(query)],

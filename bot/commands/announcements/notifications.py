@@ -12,6 +12,7 @@ from bot.commands.common.sections import listed
 from bot.commands.routing import Notice
 from bot.core.dates import Calendar
 from bot.core.i18n import _
+from bot.core.phrases import item_label
 from protos import lms_pb2 as lms
 
 
@@ -29,7 +30,9 @@ def announced(event: Event, announcement: Announcement, calendar: Calendar) -> N
             )
         return Notice(headline, announcement.text)
     headline = _(
-        "{announcement} by {author} was corrected", announcement=announcement.id, author=announcement.author
+        "{announcement} by {author} was corrected",
+        announcement=item_label(announcement.id, announcement.text),
+        author=announcement.author,
     )
     words = new_sentences(event, announcement.edits, announcement.text)
     return Notice(headline, words, open_item_button("announcements", announcement.id))

@@ -48,29 +48,27 @@ async def own_work(chat: Chat, assignment_id: str = "") -> OwnWork:
 
 
 def assignment_line(chat: Chat, assignment: Assignment, own: OwnWork) -> str:
+    title = phrases.item_label(assignment.id, assignment.title)
     if assignment.withdrawn:
-        return _("{assignment}: {title}, withdrawn", assignment=assignment.id, title=assignment.title)
+        return _("{title}, withdrawn", title=title)
     opens = assignment_rules.opens_later(assignment.rules, chat.calendar.now())
     if opens is not None:
         return _(
-            "{assignment}: {title}, opens {opens}",
-            assignment=assignment.id,
-            title=assignment.title,
+            "{title}, opens {opens}",
+            title=title,
             opens=chat.calendar.due(opens),
         )
     due = chat.calendar.due(assignment.due)
     if assignment.rules.on_paper:
         line = _(
-            "{assignment}: {title}, on paper, {when}",
-            assignment=assignment.id,
-            title=assignment.title,
+            "{title}, on paper, {when}",
+            title=title,
             when=due,
         )
         return "; ".join([line, *state_words(chat, assignment, own)])
     return _(
-        "{assignment}: {title}, due {due}; {state}",
-        assignment=assignment.id,
-        title=assignment.title,
+        "{title}, due {due}; {state}",
+        title=title,
         due=due,
         state=", ".join(state_words(chat, assignment, own)),
     )

@@ -268,14 +268,14 @@ async def _extensions(chat: Chat, assignment: Assignment) -> list[Text | str]:
                 "{student} has {count} attempt",
                 "{student} has {count} attempts",
                 each.attempts_max,
-                student=phrases.name_and_username(each.student_name, each.student),
+                student=each.student_name,
             )
             for each in assignment.extra_attempts
         ),
         *(
             _(
                 "{student} has until {when}",
-                student=phrases.name_and_username(extension.student_name, extension.student),
+                student=extension.student_name,
                 when=chat.calendar.absolute(extension.due),
             )
             for extension in active.values()
@@ -343,7 +343,11 @@ async def find_assignment(chat: Chat, assignment_id: str) -> Assignment:
         if error.code != "NOT_FOUND":
             raise
         others = await all_pages(lambda page: chat.lms.assignments(page=page))
-        open_ones = [each.id for each in others if assignment_rules.is_open(each, chat.calendar.now())]
+        open_ones = [
+            phrases.item_label(each.id, each.title)
+            for each in others
+            if assignment_rules.is_open(each, chat.calendar.now())
+        ]
         raise BadValue(_no_such_assignment(assignment_id, open_ones)) from error
 
 
@@ -357,9 +361,16 @@ def team_size(assignment: Assignment) -> list[str]:
 def require_not_withdrawn(assignment: Assignment) -> None:
     """Raises BadValue."""
     if assignment.past_term:
-        raise BadValue(_("{assignment} belongs to a past term.", assignment=assignment.id))
+        raise BadValue(
+            _(
+                "{assignment} belongs to a past term.",
+                assignment=phrases.item_label(assignment.id, assignment.title),
+            )
+        )
     if assignment.withdrawn:
-        raise BadValue(_("{assignment} was withdrawn.", assignment=assignment.id))
+        raise BadValue(
+            _("{assignment} was withdrawn.", assignment=phrases.item_label(assignment.id, assignment.title))
+        )
 
 
 async def active_extensions(chat: Chat, assignment: Assignment) -> dict[str, Extension]:

@@ -19,12 +19,12 @@ from bot.client import (
     assignment_change,
 )
 from bot.commands.assignments import assignment_rules, router
+from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignment_rules import due_question
 from bot.commands.assignments.assignments import (
     ASSIGNMENT,
     assignment_choices,
     find_assignment,
-    open_button,
     require_not_withdrawn,
 )
 from bot.commands.assignments.differences import describe_change
@@ -334,7 +334,7 @@ def _points(assignment: Assignment, words: str) -> int:
         raise BadValue(
             _(
                 "The points of {assignment} come from its rubric. Change that instead: {command}",
-                assignment=assignment.id,
+                assignment=phrases.item_label(assignment.id, assignment.title),
                 command=f"/changeassignment {assignment.id} rubric {rubric}",
             )
         )

@@ -75,7 +75,7 @@ def _times(assignment: Assignment) -> tuple[datetime, datetime]:
 def _title(assignment: Assignment) -> str:
     if assignment.rules.on_paper:
         return label(assignment.title)
-    return label(_("{assignment} is due: {title}", assignment=assignment.id, title=assignment.title))
+    return label(_("Due: {title}", title=assignment.title))
 
 
 def _utc(moment: datetime) -> str:

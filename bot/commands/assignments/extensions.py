@@ -8,13 +8,13 @@ from datetime import datetime, timedelta
 from bot.client import Assignment, Extension, Grade, LmsError, Submission
 from bot.client import Part as ListPart
 from bot.commands.assignments import router
+from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignment_rules import due_question
 from bot.commands.assignments.assignments import (
     ASSIGNMENT,
     active_extensions,
     assignment_choices,
     find_assignment,
-    open_button,
     require_not_withdrawn,
     with_dates_of,
 )
@@ -24,13 +24,13 @@ from bot.commands.common.replies import button, card, saved_card
 from bot.commands.grading.grades import grade_points
 from bot.commands.routing import Chat
 from bot.commands.submissions.submissions import grade_of
-from bot.commands.teams.teams import names_together
 from bot.core import phrases
 from bot.core.command import MAY_EXTEND, Arg, BadValue, Choice, Part, Values
 from bot.core.dates import continues_date
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply, Role
+from bot.core.phrases import names_together
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,8 +8,9 @@ from datetime import datetime
 
 from bot.client import Assignment, AssignmentContent, AssignmentRules, File, LmsError, Receipt
 from bot.commands.assignments import assignment_rules, router
+from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignment_rules import due_question
-from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment, open_button
+from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment
 from bot.commands.common import arguments
 from bot.commands.common.replies import card, menu_button, saved_card, upload_files
 from bot.commands.gradebook.course_total import new_in_no_group

@@ -13,10 +13,10 @@ from bot.commands.assignments.differences import describe_change
 from bot.commands.common.notices import of_event, open_item_button
 from bot.commands.common.replies import menu_button
 from bot.commands.routing import Notice
+from bot.core import phrases
 from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
-from bot.core.phrases import quoted
 from bot.core.richtext import lines
 from protos import lms_pb2 as lms
 
@@ -24,33 +24,33 @@ from protos import lms_pb2 as lms
 @router.notification(Assignment, lms.EVENT_KIND_ASSIGNMENT_PUBLISHED, muted_with="assignments")
 def published(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
     if assignment.questions:
-        return _quiz(_("New quiz {quiz}", quiz=quoted(assignment.title)), assignment, calendar)
-    headline = _("New assignment {assignment}", assignment=quoted(assignment.title))
+        return _quiz(_("New quiz {quiz}", quiz=phrases.quoted(assignment.title)), assignment, calendar)
+    headline = _("New assignment {assignment}", assignment=phrases.quoted(assignment.title))
     return _assignment(headline, assignment, calendar)
 
 
 @router.notification(Assignment, lms.EVENT_KIND_ASSIGNMENT_OPENED, muted_with="assignments")
 def opened(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
     if assignment.questions:
-        return _quiz(_("Quiz {quiz} is open", quiz=quoted(assignment.title)), assignment, calendar)
-    headline = _("Assignment {assignment} is open", assignment=quoted(assignment.title))
+        return _quiz(_("Quiz {quiz} is open", quiz=phrases.quoted(assignment.title)), assignment, calendar)
+    headline = _("Assignment {assignment} is open", assignment=phrases.quoted(assignment.title))
     return _assignment(headline, assignment, calendar)
 
 
 @router.notification(Assignment, lms.EVENT_KIND_ASSIGNMENT_CHANGED, muted_with="assignments")
 def changed(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
-    headline = _("{assignment} has changed", assignment=quoted(assignment.title))
+    headline = _("{assignment} has changed", assignment=phrases.quoted(assignment.title))
     change = of_event(event, assignment.changes, lambda each: each.changed_at)
     details = describe_change(change, calendar) if change else []
     if change and "due" in change.fields and assignment.extended_due is not None:
         when = calendar.absolute(assignment.extended_due)
         details.append(_("Your own due date stays the same: {when}", when=when))
-    return Notice(headline, lines(*details), open_item_button("assignments", assignment.id))
+    return Notice(headline, lines(*details), open_item_button("assignments", assignment.id, assignment.title))
 
 
 @router.notification(Assignment, lms.EVENT_KIND_ASSIGNMENT_WITHDRAWN, muted_with="assignments")
 def withdrawn(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
-    headline = _("{assignment} was withdrawn", assignment=quoted(assignment.title))
+    headline = _("{assignment} was withdrawn", assignment=phrases.quoted(assignment.title))
     details = _(
         "Nobody can hand it in any more. Your work and your grade stay readable, but count in no total."
     )
@@ -59,23 +59,27 @@ def withdrawn(event: Event, assignment: Assignment, calendar: Calendar) -> Notic
 
 @router.notification(Extension, lms.EVENT_KIND_EXTENSION_GRANTED, muted_with="assignments")
 def extended(event: Event, extension: Extension, calendar: Calendar) -> Notice:
-    headline = _("Your due date for {assignment} has changed", assignment=extension.assignment_id)
+    headline = _(
+        "Your due date for {assignment} has changed", assignment=phrases.item_label(extension.assignment_id)
+    )
     details = _("Due {when}", when=calendar.due(extension.due))
     return Notice(headline, details, open_item_button("assignments", extension.assignment_id))
 
 
 @router.notification(Assignment, lms.EVENT_KIND_SECTION_DUE_CHANGED, muted_with="assignments")
 def moved_for_section(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
-    headline = _("Your due date for {assignment} has changed", assignment=quoted(assignment.title))
+    headline = _("Your due date for {assignment} has changed", assignment=phrases.quoted(assignment.title))
     details = _("Due {when}", when=calendar.due(assignment.due))
-    return Notice(headline, details, open_item_button("assignments", assignment.id))
+    return Notice(headline, details, open_item_button("assignments", assignment.id, assignment.title))
 
 
 @router.notification(Assignment, lms.EVENT_KIND_ATTEMPT_ALLOWED, muted_with="assignments")
 def attempt_allowed(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
     if assignment.questions:
-        return _quiz(_("You can take quiz {quiz} again", quiz=quoted(assignment.title)), assignment, calendar)
-    headline = _("You can hand in {assignment} again", assignment=quoted(assignment.title))
+        return _quiz(
+            _("You can take quiz {quiz} again", quiz=phrases.quoted(assignment.title)), assignment, calendar
+        )
+    headline = _("You can hand in {assignment} again", assignment=phrases.quoted(assignment.title))
     due = _("Due {when}", when=calendar.due(assignment.due))
     hand_in = Button(_("Hand in"), f"submit:{assignment.id}")
     return Notice(headline, due, hand_in)
@@ -87,13 +91,13 @@ def due_soon(event: Event, assignment: Assignment, calendar: Calendar) -> Notice
     if assignment.submissions or assignment.due <= calendar.now():
         return None
     if assignment.rules.on_paper:
-        headline = _("{assignment} takes place within a day", assignment=quoted(assignment.title))
+        headline = _("{assignment} takes place within a day", assignment=phrases.quoted(assignment.title))
         return _assignment(headline, assignment, calendar)
     if assignment.questions:
         return _quiz(
-            _("Quiz {quiz} closes within a day", quiz=quoted(assignment.title)), assignment, calendar
+            _("Quiz {quiz} closes within a day", quiz=phrases.quoted(assignment.title)), assignment, calendar
         )
-    headline = _("{assignment} is due within a day", assignment=quoted(assignment.title))
+    headline = _("{assignment} is due within a day", assignment=phrases.quoted(assignment.title))
     details = _("It is extra credit.") if assignment.extra_credit else _("You have not handed it in yet.")
     due = _("Due {when}", when=calendar.due(assignment.due))
     return Notice(headline, lines(details, due), Button(_("Hand in"), f"submit:{assignment.id}"))
@@ -101,7 +105,11 @@ def due_soon(event: Event, assignment: Assignment, calendar: Calendar) -> Notice
 
 def _assignment(headline: str, assignment: Assignment, calendar: Calendar) -> Notice:
     due = date_line(assignment, calendar)
-    return Notice(headline, lines(_worth(assignment), due), open_item_button("assignments", assignment.id))
+    return Notice(
+        headline,
+        lines(_worth(assignment), due),
+        open_item_button("assignments", assignment.id, assignment.title),
+    )
 
 
 def _quiz(headline: str, quiz: Assignment, calendar: Calendar) -> Notice:

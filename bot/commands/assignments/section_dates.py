@@ -58,7 +58,7 @@ async def extend_for(chat: Chat, assignment_id: str, section: Section, due: date
             "{section} has until {when} for {assignment}",
             section=section.id,
             when=chat.calendar.absolute(due),
-            assignment=assignment_id,
+            assignment=phrases.item_label(assignment_id),
         ),
         *details,
         buttons=[button(phrases.open_item(assignment_id), "assignments", assignment_id)],

@@ -38,7 +38,7 @@ class EarlierFiles:
     async def show(self, chat: Chat, item_id: str, files: Sequence[EarlierFile], number: int) -> Reply:
         """One file, counted from 1 and from the newest one; or the list if `number` is 0. Raises BadValue."""
         if not files:
-            raise BadValue(_("{item} has no earlier files.", item=item_id))
+            raise BadValue(_("{item} has no earlier files.", item=phrases.item_label(item_id)))
         newest_first = files[::-1]
         shown = [each.file for each in newest_first]
         back = button(phrases.open_item(item_id), self.command, item_id)
@@ -60,5 +60,8 @@ class EarlierFiles:
             for place, file in enumerate(shown[: 0 if attached else LISTED_MAX], start=1)
         ]
         return card(
-            _("Earlier files of {item}", item=item_id), *lines, buttons=[*buttons, back], files=attached
+            _("Earlier files of {item}", item=phrases.item_label(item_id)),
+            *lines,
+            buttons=[*buttons, back],
+            files=attached,
         )

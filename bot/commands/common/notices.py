@@ -35,8 +35,9 @@ def new_sentences(event: Event, edits: Sequence[TextEdit], text: str) -> Text:
     return excerpt_of(" … ".join(edit.added) if edit and edit.added else text)
 
 
-def open_item_button(command: str, item: str) -> Button:
-    return Button(open_item(item), f"{command}:{item}")
+def open_item_button(command: str, item: str, title: str = "") -> Button:
+    """Give the title for events that many chats get: otherwise each of them reads it."""
+    return Button(open_item(item, title), f"{command}:{item}")
 
 
 def excerpt_of(words: str) -> Text:

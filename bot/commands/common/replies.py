@@ -185,11 +185,16 @@ async def file_card(chat: Chat, item_id: str, files: Sequence[File], number: int
     """One file of the item, counted from 1. Raises BadValue for an invalid number."""
     if number > len(files):
         raise BadValue(
-            ngettext("{item} has {count} file.", "{item} has {count} files.", len(files), item=item_id)
+            ngettext(
+                "{item} has {count} file.",
+                "{item} has {count} files.",
+                len(files),
+                item=phrases.item_label(item_id),
+            )
         )
     file = files[number - 1]
     return card(
-        (f"{item_id}: {file.name}"),
+        f"{phrases.item_label(item_id)}: {file.name}",
         phrases.file_line(file.name, file.size),
         buttons=[back],
         files=[await download_file(chat, item_id, file)],

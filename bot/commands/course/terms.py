@@ -180,7 +180,7 @@ def _staying(effects: TermEffects) -> list[str]:
             _(
                 "Only the past term keeps {materials}, which the tutor may not quote. Publish solutions "
                 "again when the new students may see them.",
-                materials=", ".join(effects.materials),
+                materials=phrases.item_labels(effects.materials),
             )
         )
     return lines

@@ -18,6 +18,7 @@ from bot.client import (
 )
 from bot.commands.common import arguments
 from bot.commands.common.replies import all_pages, button, card, saved_card
+from bot.commands.common.titles import with_ids
 from bot.commands.gradebook import router
 from bot.commands.routing import Chat
 from bot.core import phrases
@@ -29,7 +30,7 @@ from protos.limits import QUESTION_CHARACTERS_MAX
 
 log = logging.getLogger(__name__)
 
-EXAMPLE = "/weights Homework 40 drop 1: A1-A4; Exam 60: A5"
+EXAMPLE = '/weights Homework 40 drop 1: "Clocks" "Logs" "Votes"; Exam 60: "Final exam"'
 _DROP = "|".join(sorted(words_in_all_languages(N_("drop"))))
 _GROUP = re.compile(
     rf"(?P<name>.+?)[\s:,]+(?P<extra>\+\s*)?(?P<weight>\d{{1,3}})(?:[.,](?P<fraction>\d+))?\s*%?"
@@ -129,7 +130,7 @@ def _group_line(group: GroupTotal) -> str:
     if group.dropped:
         return _(
             "{group} ({weight}): {points} of {points_max} points, without the lowest ({dropped})",
-            dropped=", ".join(group.dropped),
+            dropped=phrases.item_labels(group.dropped),
             **values,
         )
     return _("{group} ({weight}): {points} of {points_max} points", **values)
@@ -165,7 +166,7 @@ def group_lines(groups: Iterable[GradeGroup]) -> list[str]:
         values = {
             "group": group.name,
             "weight": _weight_text(group),
-            "assignments": ", ".join(group.assignment_ids) or "–",
+            "assignments": phrases.item_labels(group.assignment_ids) or "–",
         }
         if group.drop_lowest:
             lines.append(
@@ -212,7 +213,7 @@ async def preview_weights(chat: Chat, values: Values) -> Card | None:
         return Card(reply, weights_change([]))
     assignments = await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
     existing = {each.id for each in assignments if not each.withdrawn}
-    change = weights_change(parse_groups(values["groups"], existing))
+    change = weights_change(parse_groups(with_ids(values["groups"], assignments), existing))
     weights = (await _send_weights(chat, change)).item
     reply = card(
         _("Calculate the course total like this?"),
@@ -282,4 +283,9 @@ async def _send_weights(chat: Chat, change: str) -> Receipt[GradeWeights]:
 def not_counted(weights: GradeWeights) -> list[str]:
     if not weights.ungrouped or not weights.groups:
         return []
-    return [_("Not in a group, so does not count: {assignments}", assignments=", ".join(weights.ungrouped))]
+    return [
+        _(
+            "Not in a group, so does not count: {assignments}",
+            assignments=phrases.item_labels(weights.ungrouped),
+        )
+    ]

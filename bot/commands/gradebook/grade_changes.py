@@ -81,9 +81,7 @@ class Change:
         return Problem(
             self.found.line,
             _(
-                "the grade is for {submission}, but {student} has since handed in {newer}: use /grade "
-                "{newer}",
-                submission=submission,
+                "the grade is for an earlier attempt, and {student} has handed in again: use /grade {newer}",
                 newer=self.newest,
                 student=self.found.student,
             ),

@@ -22,6 +22,7 @@ from bot.commands.common.columns import (
     unknown_column,
 )
 from bot.commands.common.csv_files import Row, Sheet
+from bot.commands.common.titles import id_of
 from bot.core import phrases
 from bot.core.command import BadValue, Part
 from bot.core.i18n import N_, _
@@ -30,7 +31,7 @@ from protos.texts import search_words
 STUDENT = "student"
 """The meaning of the column with the students. The others are ids of assignments."""
 
-_EXAMPLE = N_("Type the columns like this: student: Login, A1: Homework 1")
+_EXAMPLE = N_("Type the columns like this: student: Login, “Clocks”: Homework 1")
 _WITH_ID = re.compile(
     r".*\((A[1-9]\d{0,8})\)(?:\s*\(\d+\))?|(A[1-9]\d{0,8})(?::.*)?", re.DOTALL | re.IGNORECASE
 )
@@ -94,7 +95,11 @@ def find_grade_columns(
     if student.keys() == {"name"}:
         student = {_content(sheet.rows, student["name"], students) or "name": student["name"]}
     places = {name: place for place, name in enumerate(sheet.columns)}
-    named = [(id_, places[name]) for id_, name in chosen.items() if id_ != STUDENT and name in places]
+    named = [
+        (id_of(meant, assignments) or meant, places[name])
+        for meant, name in chosen.items()
+        if meant != STUDENT and name in places
+    ]
     free = [place for place in places.values() if place not in student.values()]
     if not named:
         with_ids = ((_id_in(sheet.columns[place], assignments), place) for place in free)
@@ -118,9 +123,9 @@ def is_about_students(name: str) -> bool:
 
 
 def parse_grade_columns(words: str) -> Mapping[str, str]:
-    """Reads "student: Login, A1: HW 1". Raises BadValue."""
-    found = parse_columns(words, (STUDENT, r"A[1-9]\d{0,8}"), _EXAMPLE)
-    return {meaning if meaning == STUDENT else meaning.upper(): name for meaning, name in found.items()}
+    """Reads "student: Login, A1: HW 1", also with a title in quotes for the id. Raises BadValue."""
+    found = parse_columns(words, (STUDENT, r"A[1-9]\d{0,8}", r'["“„][^"“”]+["“”]'), _EXAMPLE)
+    return {meaning.upper() if meaning[0] in "aA" else meaning: name for meaning, name in found.items()}
 
 
 @dataclass(frozen=True, slots=True)

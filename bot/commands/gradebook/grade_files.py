@@ -120,7 +120,7 @@ class GradeReader:
                 _(
                     "{student} already has a grade for {assignment} in line {line}",
                     student=grade.student,
-                    assignment=grade.assignment_id,
+                    assignment=phrases.item_label(grade.assignment_id),
                     line=earlier,
                 ),
             )

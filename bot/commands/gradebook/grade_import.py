@@ -131,7 +131,7 @@ async def preview_import(chat: Chat, values: Values) -> Card:
     ),
     Arg(
         "columns",
-        N_("Which columns? For example student: Login, A1: Homework 1"),
+        N_("Which columns? For example student: Login, “Clocks”: Homework 1"),
         parse=parse_grade_columns,
         required=False,
         named=True,
@@ -298,7 +298,8 @@ def _with_current_grade(problem: Problem, change: Change) -> Problem:
 def _describe(chat: Chat, change: Change, outcome: ImportedChange, book: Gradebook) -> str:
     found, before = change.found, change.before
     name = next(each.name for each in book.students if each.username == found.student)
-    maximum = next(each.maximum for each in book.assignments if each.id == found.assignment_id)
+    assignment = next(each for each in book.assignments if each.id == found.assignment_id)
+    maximum, title = assignment.maximum, phrases.item_label(assignment.id, assignment.title)
     points = points_after_lateness(outcome.earned, maximum, outcome.late_percent, outcome.deducted_hundredths)
     if found.excused:
         points = str(EXCUSED)
@@ -306,14 +307,14 @@ def _describe(chat: Chat, change: Change, outcome: ImportedChange, book: Gradebo
         line = _(
             "{student}, {assignment}: {value}, new",
             student=name,
-            assignment=found.assignment_id,
+            assignment=title,
             value=points,
         )
     elif points == grade_points(before):
-        line = f"{name}, {found.assignment_id}: {points}"
+        line = f"{name}, {title}: {points}"
     else:
         when = chat.calendar.absolute(before.graded_at)
-        line = f"{name}, {found.assignment_id}: {grade_points(before)} ({before.grader}, {when}) → {points}"
+        line = f"{name}, {title}: {grade_points(before)} ({before.grader}, {when}) → {points}"
     if found.rubric and sum(each.earned for each in found.rubric) == outcome.earned:
         line += f" ({' + '.join(phrases.format_points(each.earned) for each in found.rubric)})"
     if not outcome.new_feedback:
@@ -328,7 +329,7 @@ def _replaced_text(change: Change, outcome: ImportedChange) -> str:
 
 def _releases(assignments: Sequence[str]) -> list[Button]:
     return [
-        button(_("Release the grades of {assignment}", assignment=each), "release", each)
+        button(_("Release the grades of {assignment}", assignment=phrases.item_label(each)), "release", each)
         for each in assignments[:RELEASES_OFFERED]
     ]
 

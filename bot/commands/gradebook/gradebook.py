@@ -59,6 +59,7 @@ _NONE = "–"
 """Shown if there is no grade."""
 
 STUDENTS_SHOWN = 16
+TITLE_CHARACTERS, COLUMN_CHARACTERS = 24, 12
 COLUMNS_SHOWN = 8
 """The newest assignments are in the chart; the text lists all."""
 CSV, LONG, XLSX, MOODLE = "csv", "long", "xlsx", "moodle"
@@ -284,13 +285,13 @@ async def _chat_card(book: Gradebook, shown: ListPage[Progress], weights: GradeW
     lines = []
     for student in shown.items:
         scores = [
-            f"{each.id} {_marked(book.grades.get((student.student, each.id)))}" for each in book.assignments
+            f"{_short_label(each)} {_marked(book.grades.get((student.student, each.id)))}"
+            for each in book.assignments
         ]
-        who = phrases.name_and_username(student.student_name, student.student)
         lines.append(
             _(
                 "{student}: {scores}; total {total}",
-                student=who,
+                student=student.student_name,
                 scores=", ".join(scores),
                 total=_total(book, student.student),
             )
@@ -301,7 +302,7 @@ async def _chat_card(book: Gradebook, shown: ListPage[Progress], weights: GradeW
         assignments=ngettext("{count} assignment", "{count} assignments", len(book.assignments)),
     )
     newest = book.assignments[-COLUMNS_SHOWN:]
-    columns = [_("Student"), *(each.id for each in newest), _("Total")]
+    columns = [_("Student"), *_column_titles(newest), _("Total")]
     rows = [
         [
             Cell(student.student_name),
@@ -367,6 +368,19 @@ def _as_file(book: Gradebook, form: str) -> Reply:
         buttons=[button(_("Gradebook"), "gradebook")],
         files=[OutgoingFile(name, media_type, content) for name, content in zip(names, parts, strict=True)],
     )
+
+
+def _short_label(assignment: Assignment) -> str:
+    return phrases.item_label(assignment.id, phrases.shorten(assignment.title, TITLE_CHARACTERS))
+
+
+def _column_titles(assignments: Sequence[Assignment]) -> list[str]:
+    """For the picture. Titles that look the same get their ids."""
+    titles = [phrases.shorten(each.title, COLUMN_CHARACTERS) for each in assignments]
+    return [
+        f"{title} ({each.id})" if titles.count(title) > 1 else title
+        for title, each in zip(titles, assignments, strict=True)
+    ]
 
 
 def _assignment_line(assignment: Assignment) -> str:

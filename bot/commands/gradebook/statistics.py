@@ -196,14 +196,14 @@ def _student_line(progress: Progress) -> str:
     if not progress.assignments_graded:
         return _(
             "{student}: read {read}, handed in {handed_in}, no grades yet",
-            student=phrases.name_and_username(progress.student_name, progress.student),
+            student=progress.student_name,
             read=read,
             handed_in=handed_in,
         )
     if progress.total is not None:
         return _(
             "{student}: read {read}, handed in {handed_in}, {points} points, course total {percent}",
-            student=phrases.name_and_username(progress.student_name, progress.student),
+            student=progress.student_name,
             read=read,
             handed_in=handed_in,
             points=points,
@@ -211,7 +211,7 @@ def _student_line(progress: Progress) -> str:
         )
     return _(
         "{student}: read {read}, handed in {handed_in}, {points} points",
-        student=phrases.name_and_username(progress.student_name, progress.student),
+        student=progress.student_name,
         read=read,
         handed_in=handed_in,
         points=points,

@@ -212,10 +212,7 @@ def _files_of_students(feedback: Mapping[str, tuple[object, Sequence[FeedbackFil
 
 
 def _feedback_lines(feedback: Feedback) -> list[str]:
-    lines = [
-        f"{phrases.name_and_username(work.name, work.student)}: {', '.join(file.name for file in files)}"
-        for work, files in feedback.values()
-    ]
+    lines = [f"{work.name}: {', '.join(file.name for file in files)}" for work, files in feedback.values()]
     return [*lines[:LINES_SHOWN], *phrases.and_more(len(lines) - LINES_SHOWN)]
 
 

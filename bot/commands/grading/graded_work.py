@@ -11,7 +11,6 @@ from bot.commands.common.people import all_users, find_student, person_name, stu
 from bot.commands.common.replies import all_pages
 from bot.commands.routing import Chat
 from bot.commands.submissions.submissions import SUBMISSION_ID, grade_of
-from bot.core import phrases
 from bot.core.command import Arg, BadValue, Choice, Choices, Part, Values
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
@@ -42,7 +41,7 @@ def work_arg(submissions: Choices) -> Arg:
 
     return Arg(
         "submission",
-        N_("Which submission? Or an assignment and a student, such as A1 ada."),
+        N_("Which submission? Or the title of an assignment and the name of a student."),
         parse=parse_work,
         goes_on=_student_follows,
         choices=choices,
@@ -102,7 +101,7 @@ async def _without_submission(chat: Chat, assignment_id: str) -> list[Choice]:
     submitted = await all_pages(lambda page: chat.lms.submissions(assignment_id, page=page))
     attempts = {each.student for each in submitted}
     return [
-        Choice(user.username, phrases.name_and_username(user.display_name, user.username))
+        Choice(user.username, user.name)
         for user in await all_users(chat.lms)
         if user.role == "student" and not user.disabled and user.username not in attempts
     ]

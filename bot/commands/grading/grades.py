@@ -23,6 +23,7 @@ from bot.commands.common.replies import (
     saved_card,
 )
 from bot.commands.common.sections import SECTION, by_section
+from bot.commands.common.titles import work_label
 from bot.commands.gradebook.course_total import points_so_far, total_lines
 from bot.commands.grading import router
 from bot.commands.routing import Chat
@@ -86,7 +87,9 @@ async def list_grades(chat: Chat, values: Values) -> Reply:
         if wanted not in newest:
             # Raises if there is no such assignment.
             await chat.lms.assignment(wanted)
-            raise BadValue(_("You have no grade for {assignment} yet.", assignment=wanted))
+            raise BadValue(
+                _("You have no grade for {assignment} yet.", assignment=phrases.item_label(wanted))
+            )
         if values["file"]:
             grade, back = newest[wanted], menu_button("grades")
             return await file_card(chat, grade.id, grade.files, values["file"], back)
@@ -152,7 +155,7 @@ async def _one_grade(chat: Chat, grade: Grade) -> Reply:
     assignment = await chat.lms.assignment(grade.assignment_id)
     files = await attached_files(chat, grade.id, grade.files)
     return card(
-        (f"{grade.assignment_id}: {grade.assignment_title}, {grade_points(grade)} ({grade.id})"),
+        _title_and_points(grade),
         *taken(grade.late_days),
         *([_("The best attempt counts")] if assignment.rules.best_attempt else []),
         *grade_details(grade, assignment.rules.rubric),
@@ -211,8 +214,12 @@ def grade_details(grade: Grade, rubric: Sequence[RubricLine] = ()) -> list[Text 
     return [*details, *(phrases.file_line(file.name, file.size) for file in grade.files)]
 
 
+def _title_and_points(grade: Grade) -> str:
+    return f"{phrases.item_label(grade.assignment_id, grade.assignment_title)}, {grade_points(grade)}"
+
+
 def _grade_lines(grade: Grade) -> list[Text | str]:
-    line = f"{grade.assignment_id}: {grade.assignment_title}, {grade_points(grade)} ({grade.id})"
+    line = _title_and_points(grade)
     if grade.withdrawn:
         line = _("{grade}, withdrawn: does not count", grade=line)
     if not grade.feedback:
@@ -225,6 +232,17 @@ def _open_grade(grade: Grade) -> Button:
     return button(
         phrases.item_label(grade.assignment_id, grade.assignment_title), "grades", grade.assignment_id
     )
+
+
+def version_word(grade: Grade) -> str:
+    """The version as typed: `v2`."""
+    return f"v{grade.version}"
+
+
+def release_one_button(grade: Grade, students: str) -> Button:
+    """It carries the version, so that it never releases a later grade."""
+    label = phrases.shorten(_("Release it to {student}", student=students))
+    return button(label, "release", grade.id, f"version={version_word(grade)}")
 
 
 def rubric_line(criterion: str, hundredths: int, points_max: int | None) -> str:
@@ -265,14 +283,14 @@ async def request_regrade(chat: Chat, values: Values) -> Reply:
     regrade = receipt.item
     title = phrases.item_label(regrade.assignment_id, regrade.assignment_title)
     if len(regrade.messages) == 1:
-        headline = _("Requested a regrade of {assignment}: {regrade}", assignment=title, regrade=regrade.id)
+        headline = _("Requested a regrade of {assignment}", assignment=title)
     else:
-        headline = _("Added to {regrade} about {assignment}", assignment=title, regrade=regrade.id)
+        headline = _("Added to your request about {assignment}", assignment=title)
     return saved_card(
         receipt,
         headline,
         _("The instructors are notified. You will be notified when they answer."),
-        buttons=[button(phrases.open_item(regrade.id), "regrades", regrade.id), menu_button("grades")],
+        buttons=[button(_("Open the request"), "regrades", regrade.id), menu_button("grades")],
     )
 
 
@@ -300,18 +318,9 @@ async def list_regrades(chat: Chat, values: Values) -> Reply:
         return _no_requests(instructor)
     return card(
         ngettext("{count} regrade request", "{count} regrade requests", shown.total),
-        *(
-            _regrade_line(
-                each.id,
-                each.assignment_id,
-                each.student_name,
-                chat.calendar.absolute(each.requested_at),
-                each.resolved,
-            )
-            for each in shown.items
-        ),
+        *(_regrade_line(chat, each) for each in shown.items),
         *shown.place,
-        buttons=[button(phrases.open_item(each.id), "regrades", each.id) for each in shown.items],
+        buttons=[button(_regrade_label(chat, each), "regrades", each.id) for each in shown.items],
         pager=shown.pager,
     )
 
@@ -321,9 +330,8 @@ def _thread(chat: Chat, regrade: Regrade) -> Reply:
     for each in regrade.messages:
         who = _("{author}, {when}:", author=each.author, when=chat.calendar.absolute(each.written_at))
         messages.append(join((f"{who} ", quote(each.text))))
-    title = phrases.item_label(regrade.assignment_id, regrade.assignment_title)
     shown = card(
-        _regrade_headline(regrade.id, title, regrade.student_name, regrade.resolved),
+        _regrade_headline(chat, regrade),
         *messages,
         buttons=_request_buttons(regrade, chat.role),
     )
@@ -340,14 +348,14 @@ async def reply_to_regrade(chat: Chat, values: Values) -> Reply:
         raise BadArgument("text", why)
     receipt = await chat.lms.reply_regrade(chat.request_id, values["item"], values["text"] or "", close)
     regrade = receipt.item
-    about = {"regrade": regrade.id, "student": regrade.student_name}
+    work = _work(regrade)
     return saved_card(
         receipt,
-        _("Closed {regrade} of {student}", **about)
+        _("Closed the request about {work}", work=work)
         if regrade.resolved
-        else _("Answered {regrade} of {student}", **about),
+        else _("Answered the request about {work}", work=work),
         *([quote(values["text"])] if values["text"] else []),
-        buttons=[button(phrases.open_item(regrade.id), "regrades", regrade.id), menu_button("regrades")],
+        buttons=[button(_("Open the request"), "regrades", regrade.id), menu_button("regrades")],
     )
 
 
@@ -365,26 +373,36 @@ def _request_buttons(regrade: Regrade, role: Role) -> list[Button]:
         if regrade.resolved:
             return [menu_button("grades")]
         return [button(_("Add a comment"), "regrade", regrade.assignment_id)]
-    look = button(phrases.open_item(regrade.submission_id), "submissions", regrade.submission_id)
+    look = button(_("Open {item}", item=_work(regrade)), "submissions", regrade.submission_id)
     if regrade.resolved:
         return [look]
     return [
         look,
-        button(_("Grade {submission}", submission=regrade.submission_id), "grade", regrade.submission_id),
+        button(_("Change the grade"), "grade", regrade.submission_id),
         button(_("Answer"), "resolve", regrade.id, "close=no"),
         button(_("Close"), "resolve", regrade.id),
     ]
 
 
-def _regrade_line(regrade_id: str, assignment_id: str, student: str, when: str, resolved: bool) -> str:
-    values = {"regrade": regrade_id, "assignment": assignment_id, "student": student, "when": when}
-    if resolved:
-        return _("{regrade}: {assignment}, {student}, {when}, closed", **values)
-    return _("{regrade}: {assignment}, {student}, {when}, open", **values)
+def _work(regrade: Regrade) -> str:
+    title = phrases.item_label(regrade.assignment_id, regrade.assignment_title)
+    return work_label(regrade.submission_id, regrade.student_name, title)
 
 
-def _regrade_headline(regrade_id: str, assignment: str, student: str, resolved: bool) -> str:
-    values = {"regrade": regrade_id, "assignment": assignment, "student": student}
-    if resolved:
-        return _("{regrade}: {student} about {assignment}, closed", **values)
-    return _("{regrade}: {student} about {assignment}, open", **values)
+def _regrade_label(chat: Chat, regrade: Regrade) -> str:
+    title = phrases.item_label(regrade.assignment_id, regrade.assignment_title)
+    return phrases.item_label(regrade.id, _work(regrade) if chat.role is Role.INSTRUCTOR else title)
+
+
+def _regrade_line(chat: Chat, regrade: Regrade) -> str:
+    work, when = _regrade_label(chat, regrade), chat.calendar.absolute(regrade.requested_at)
+    if regrade.resolved:
+        return _("{work}, {when}, closed", work=work, when=when)
+    return _("{work}, {when}, open", work=work, when=when)
+
+
+def _regrade_headline(chat: Chat, regrade: Regrade) -> str:
+    work = _regrade_label(chat, regrade)
+    if regrade.resolved:
+        return _("Regrade request for {work}, closed", work=work)
+    return _("Regrade request for {work}, open", work=work)

@@ -20,9 +20,10 @@ from bot.commands.common.replies import (
     upload_files,
 )
 from bot.commands.common.sections import SECTION, by_section
+from bot.commands.common.titles import submission_label, work_label
 from bot.commands.grading import router
 from bot.commands.grading.graded_work import grade_of_work, resolve_work, work_arg
-from bot.commands.grading.grades import grade_details, grade_points
+from bot.commands.grading.grades import grade_details, grade_points, release_one_button, version_word
 from bot.commands.grading.rubric_input import points_arg, put_grade, scored
 from bot.commands.grading.team_grades import (
     MemberGrade,
@@ -41,7 +42,6 @@ from bot.commands.submissions.submissions import (
     grade_of,
     newest_attempts,
     one_for_each_team,
-    submission_headline,
     submission_line,
 )
 from bot.core import phrases
@@ -91,14 +91,7 @@ async def after_grading(chat: Chat, grade: Grade, everybody: str) -> list[Button
     Buttons whose data cannot be read now are left out. `everybody`: the names of those who have handed in."""
     steps = []
     if not grade.released:
-        steps.append(
-            button(
-                phrases.shorten(_("Release it to {student}", student=everybody)),
-                "release",
-                grade.id,
-                f"version={version_word(grade)}",
-            )
-        )
+        steps.append(release_one_button(grade, everybody))
     if not (grade.feedback or grade.files):
         steps.append(button(_("Add feedback"), "feedback", grade.id, f"replaces={version_word(grade)}"))
     try:
@@ -123,7 +116,7 @@ def release_button(assignment_id: str, count: int) -> Button:
             "Release {count} grade of {assignment}",
             "Release {count} grades of {assignment}",
             count,
-            assignment=assignment_id,
+            assignment=phrases.item_label(assignment_id),
         ),
         "release",
         assignment_id,
@@ -144,8 +137,8 @@ async def redirect_to_newest(error: LmsError, chat: Chat, submission_id: str) ->
     if newest.id == refused.id:
         return None
     ways = [
-        button(phrases.open_item(newest.id), "submissions", newest.id),
-        button(_("Grade {submission}", submission=newest.id), "grade", newest.id),
+        button(_("Open the newest attempt"), "submissions", newest.id),
+        button(_("Grade the newest attempt"), "grade", newest.id),
     ]
     return replace(card(error.message, buttons=ways), refused=True)
 
@@ -198,11 +191,6 @@ class VersionArgument:
             return whose_grades(team)
         current = await self.grade(chat, values)
         return [] if current is None else [Choice(version_word(current), self.label(current, values))]
-
-
-def version_word(grade: Grade) -> str:
-    """The version as typed: `v2`."""
-    return f"v{grade.version}"
 
 
 def _current_grade(points: str, grader: str, when: str, feedback: str) -> str:
@@ -269,9 +257,9 @@ async def give_feedback(chat: Chat, values: Values) -> Reply:
     to = await recipients(chat, grade)
     return saved_card(
         receipt,
-        _("Saved feedback on {submission} for {student}", submission=grade.id, student=to.names)
+        _("Saved feedback on {work}", work=graded_label(grade, to.names))
         if values["points"] is None
-        else grade_saved(grade.id, to.names, grade_points(grade)),
+        else grade_saved(grade, to.names),
         *to.others,
         *grade_details(grade),
         NOT_YET_RELEASED,
@@ -288,10 +276,12 @@ async def _saved(chat: Chat, values: Values, files: Sequence[File]) -> Receipt[G
     return await put_grade(chat, submission_id, given, version, files, replaced)
 
 
-def grade_saved(submission_id: str, student: str, points: str) -> str:
-    return _(
-        "Graded {submission} of {student}: {points}", submission=submission_id, student=student, points=points
-    )
+def graded_label(grade: Grade, students: str) -> str:
+    return work_label(grade.id, students, phrases.item_label(grade.assignment_id, grade.assignment_title))
+
+
+def grade_saved(grade: Grade, students: str) -> str:
+    return _("Graded {work}: {points}", work=graded_label(grade, students), points=grade_points(grade))
 
 
 _VERSION_TO_OVERWRITE = VersionArgument(
@@ -353,7 +343,7 @@ async def pending(chat: Chat, values: Values) -> Reply:
         *sent,
         *_drafts_waiting(unreleased),
         buttons=[
-            *(button(phrases.open_item(each.id), "submissions", each.id) for each in shown.items),
+            *(button(submission_label(each, for_staff=True), "submissions", each.id) for each in shown.items),
             in_a_row,
             *sent_buttons,
             *releases,
@@ -366,9 +356,9 @@ async def _ungraded(chat: Chat, values: Values) -> list[Choice]:
     waiting = await ungraded_submissions(chat)
     if not waiting:
         raise BadValue(
-            _("Nothing to grade. For work that was not handed in here, type for example /grade A1 ada 9.")
+            _("Nothing to grade. For work that was not handed in here, type /grade “Title” name points.")
         )
-    return [Choice(each.id, phrases.shorten(submission_headline(each, instructor=False))) for each in waiting]
+    return [Choice(each.id, submission_label(each, for_staff=True)) for each in waiting]
 
 
 @router.command(
@@ -406,10 +396,10 @@ async def give_grade(chat: Chat, values: Values) -> Reply:
     to = await recipients(chat, grade)
     return saved_card(
         receipt,
-        grade_saved(grade.id, to.names, grade_points(grade)),
+        grade_saved(grade, to.names),
         *to.others,
         *grade_details(grade),
-        *([_("{submission} was not handed in here.", submission=grade.id)] if grade.recorded else []),
+        *([_("It was not handed in here.")] if grade.recorded else []),
         NOT_YET_RELEASED,
         buttons=await after_grading(chat, grade, to.everybody),
     )
@@ -421,7 +411,7 @@ def _drafts_waiting(drafts: Mapping[str, int]) -> list[str]:
             "{count} draft grade for {assignment} is not released yet.",
             "{count} draft grades for {assignment} are not released yet.",
             count,
-            assignment=assignment_id,
+            assignment=phrases.item_label(assignment_id),
         )
         for assignment_id, count in drafts.items()
     ]

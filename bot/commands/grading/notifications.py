@@ -7,13 +7,13 @@ from bot.client import (
     Grade,
     Regrade,
 )
-from bot.commands.common.notices import excerpt_of, of_event, open_item_button
+from bot.commands.common.notices import excerpt_of, of_event
 from bot.commands.grading import router
 from bot.commands.routing import Notice
+from bot.core import phrases
 from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.messages import Button
-from bot.core.phrases import format_points
 from protos import lms_pb2 as lms
 
 
@@ -26,8 +26,8 @@ def released(event: Event, grade: Grade, calendar: Calendar) -> Notice:
     headline = _(
         "{title} was graded: {points} of {points_max}",
         title=grade.assignment_title,
-        points=format_points(grade.score_hundredths),
-        points_max=format_points(grade.maximum),
+        points=phrases.format_points(grade.score_hundredths),
+        points_max=phrases.format_points(grade.maximum),
     )
     button = Button(_("Grades"), f"grades:{grade.assignment_id}")
     return Notice(headline, excerpt_of(grade.feedback), button)
@@ -38,8 +38,8 @@ def recalculated(event: Event, grade: Grade, calendar: Calendar) -> Notice:
     headline = _(
         "Your score for {title} is now {points} of {points_max}",
         title=grade.assignment_title,
-        points=format_points(grade.score_hundredths),
-        points_max=format_points(grade.maximum),
+        points=phrases.format_points(grade.score_hundredths),
+        points_max=phrases.format_points(grade.maximum),
     )
     details = _("The late penalty was recalculated.")
     return Notice(headline, details, Button(_("Grades"), f"grades:{grade.assignment_id}"))
@@ -53,21 +53,30 @@ def regrade_requested(event: Event, regrade: Regrade, calendar: Calendar) -> Not
     headline = _(
         "{student} requests a regrade of {assignment}",
         student=regrade.student_name,
-        assignment=regrade.assignment_id,
+        assignment=phrases.item_label(regrade.assignment_id, regrade.assignment_title),
     )
     words = excerpt_of(message.text) if message else ""
-    return Notice(headline, words, open_item_button("regrades", regrade.id), f"resolve:{regrade.id}:close=no")
+    return Notice(
+        headline, words, _open_request(regrade, regrade.student_name), f"resolve:{regrade.id}:close=no"
+    )
 
 
 @router.notification(Regrade, lms.EVENT_KIND_REGRADE_REPLIED, muted_with="grades")
 def regrade_replied(event: Event, regrade: Regrade, calendar: Calendar) -> Notice:
     replies = [each for each in regrade.messages if not each.by_student]
     message = of_event(event, replies, lambda each: each.written_at)
-    about = {"regrade": regrade.id, "title": regrade.assignment_title}
+    title = phrases.item_label(regrade.assignment_id, regrade.assignment_title)
     if regrade.resolved and (message is None or message is regrade.messages[-1]):
-        headline = _("{regrade} about {title} was closed", **about)
+        headline = _("Your regrade request for {title} was closed", title=title)
     else:
-        headline = _("{regrade} about {title} was answered", **about)
+        headline = _("Your regrade request for {title} was answered", title=title)
     on_reply = "" if regrade.resolved else f"regrade:{regrade.assignment_id}"
     words = excerpt_of(message.text) if message else ""
-    return Notice(headline, words, open_item_button("regrades", regrade.id), on_reply)
+    return Notice(headline, words, _open_request(regrade, regrade.assignment_title), on_reply)
+
+
+def _open_request(regrade: Regrade, name: str) -> Button:
+    """`name` tells it from the other buttons of a digest."""
+    return Button(
+        _("Open the request: {name}", name=phrases.item_label(regrade.id, name)), f"regrades:{regrade.id}"
+    )

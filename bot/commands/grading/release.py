@@ -14,6 +14,7 @@ from bot.commands.grading.grading import (
     VersionArgument,
     after_grading,
     count_drafts,
+    graded_label,
     next_ungraded,
 )
 from bot.commands.grading.team_grades import recipients_in, team_grades
@@ -119,11 +120,10 @@ async def _release_all(chat: Chat, values: Values) -> Reply:
     pending = menu_button("pending")
     assignment = await find_assignment(chat, values["item"])
     receipt = await chat.lms.release(chat.request_id, assignment.id)
-    headline = _released(receipt.item, assignment.id)
-    title = phrases.item_label(assignment.id, assignment.title)
+    headline = _released(receipt.item, phrases.item_label(assignment.id, assignment.title))
     if not receipt.item:
-        return card(headline, title, buttons=[pending])
-    return saved_card(receipt, headline, title, buttons=[pending])
+        return card(headline, buttons=[pending])
+    return saved_card(receipt, headline, buttons=[pending])
 
 
 async def _release_one(chat: Chat, values: Values) -> Reply:
@@ -138,11 +138,7 @@ async def _release_one(chat: Chat, values: Values) -> Reply:
     to = recipients_in(team, grade)
     return saved_card(
         released,
-        _(
-            "Released the grade of {submission} to {student}",
-            submission=grade.id,
-            student=to.everybody,
-        ),
+        _("Released the grade of {work}", work=graded_label(grade, to.everybody)),
         _("Grade: {points}", points=grade_points(grade)),
         *to.others,
         *grade_details(grade),
@@ -150,14 +146,14 @@ async def _release_one(chat: Chat, values: Values) -> Reply:
     )
 
 
-def _released(count: int, assignment_id: str) -> str:
+def _released(count: int, title: str) -> str:
     if not count:
-        return _("{assignment} has no draft grades; nothing was released", assignment=assignment_id)
+        return _("{assignment} has no draft grades; nothing was released", assignment=title)
     return ngettext(
         "Released {count} grade of {assignment}",
         "Released {count} grades of {assignment}",
         count,
-        assignment=assignment_id,
+        assignment=title,
     )
 
 

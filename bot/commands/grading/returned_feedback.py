@@ -209,7 +209,7 @@ def _match_student(
     result.attached += len(feedback) - len(new)
     if not new:
         return
-    who = phrases.name_and_username(work.name, work.student)
+    who = work.name
     problem = _problem(submission_id, work, new, len(attached))
     if problem:
         result.skipped.append(f"{who}: {problem}")
@@ -223,7 +223,7 @@ def _problem(submission_id: str, work: Work, new: Sequence[FeedbackFile], attach
     """Why the files cannot be attached; empty if they can."""
     newest = work.newest
     if submission_id not in {newest.id, *(member.submission_id for member in newest.team)}:
-        return _("the newest attempt is {submission}. Use /feedback {submission}", submission=newest.id)
+        return _("there is a newer attempt. Use /feedback {submission}", submission=newest.id)
     if attached + len(new) > FILES_MAX:
         return _("more than {count} files", count=FILES_MAX)
     for file in new:

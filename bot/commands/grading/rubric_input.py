@@ -250,14 +250,17 @@ def apply_rubric(marks: Marks, assignment: Assignment) -> tuple[int, tuple[Rubri
     rubric = assignment.rules.rubric
     if not rubric:
         raise BadValue(
-            _("{assignment} has no rubric: enter the points as one number.", assignment=assignment.id)
+            _(
+                "{assignment} has no rubric: enter the points as one number.",
+                assignment=phrases.item_label(assignment.id, assignment.title),
+            )
         )
     given = _by_criterion(marks, rubric)
     if given is None:
         raise BadValue(
             _(
                 "The rubric of {assignment} has these criteria: {lines}. Enter a score for each.",
-                assignment=assignment.id,
+                assignment=phrases.item_label(assignment.id, assignment.title),
                 lines=", ".join([f"{line.criterion}:{line.points}" for line in rubric]),
             )
         )
@@ -334,7 +337,7 @@ def read_grade(assignment: Assignment, given: Marks, feedback: str) -> GivenGrad
         raise BadValue(
             _(
                 "{assignment} has {points_max} points, not {sent}.",
-                assignment=assignment.id,
+                assignment=phrases.item_label(assignment.id, assignment.title),
                 points_max=phrases.format_points(assignment.maximum),
                 sent=given.out_of,
             )

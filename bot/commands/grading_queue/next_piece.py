@@ -110,7 +110,7 @@ async def grade_next(chat: Chat, values: Values) -> Reply:
 async def _begin(chat: Chat, values: Values) -> Reply:
     """Without an assignment: the one whose work has waited longest and has a piece for the user."""
     if any(values[name] is not None for name in ("text", "add", "remove", "save", "then")):
-        raise BadValue(_("Type /gradenext and an assignment, such as /gradenext A1."))
+        raise BadValue(_("Type /gradenext and an assignment, such as /gradenext “Clocks”."))
     wanted = [values["assignment"]]
     if not values["assignment"]:
         wanted = list(dict.fromkeys(each.assignment_id for each in await ungraded_submissions(chat)))
@@ -179,7 +179,9 @@ async def _typed(chat: Chat, values: Values, submission: Submission, assignment:
         return await _save(chat, submission.id, typed, assignment)
     if not typed.deductions and not submission.own_claim and not chat.incoming.reply_to:
         # After a break, words are more likely about something else.
-        raise BadValue(_("To go on grading, type /gradenext {assignment}.", assignment=assignment.id))
+        raise BadValue(
+            _("To go on grading, type /gradenext {assignment}.", assignment=phrases.quoted(assignment.title))
+        )
     comment = _with_criterion(typed, values["criterion"], assignment)
     piece = await chat.lms.write_comment(chat.request_id, submission.id, comment)
     return await points_card(chat, piece, submission, assignment, 1)
@@ -214,11 +216,11 @@ async def _leave(chat: Chat, submission_id: str, assignment: Assignment, *, skip
 async def _save(chat: Chat, submission_id: str, given: GivenGrade | int, assignment: Assignment) -> Reply:
     receipt = await chat.lms.grade_piece(chat.request_id, submission_id, given)
     first, *partners = receipt.item.grades
-    change = button(_("Change {submission}", submission=first.id), "grade", first.id)
+    change = button(_("Change the grade of {student}", student=first.student_name), "grade", first.id)
     await chat.send(
         saved_card(
             receipt,
-            grade_saved(first.id, first.student_name, grade_points(first)),
+            grade_saved(first, first.student_name),
             *(f"{each.student_name}: {grade_points(each)}" for each in partners),
             buttons=[change],
         )

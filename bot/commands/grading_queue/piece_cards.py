@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from bot.client import Assignment, Comment, Piece, Submission
 from bot.commands.common.replies import all_pages, button, card, file_buttons, menu_button
+from bot.commands.common.titles import submission_label
 from bot.commands.grading.grades import rubric_line
 from bot.commands.grading.grading import count_drafts, release_button
 from bot.commands.routing import Chat
@@ -14,8 +15,6 @@ from bot.commands.submissions.previews import preview_of
 from bot.commands.submissions.submissions import (
     circumstances,
     same_files,
-    student_names_of,
-    submission_headline,
 )
 from bot.core import phrases
 from bot.core.i18n import AnyText, _, ngettext
@@ -32,7 +31,7 @@ CHOSEN_CHARACTERS = 200
 async def work_card(chat: Chat, submission: Submission, assignment: Assignment) -> Reply:
     preview = await preview_of(chat, submission)
     return card(
-        submission_headline(submission, instructor=True),
+        submission_label(submission, for_staff=True),
         *await circumstances(chat, submission, assignment),
         *preview.lines,
         *same_files(submission),
@@ -63,12 +62,7 @@ async def points_card(
         return action(phrases.shorten(mark + describe(comment)), f"{change}={comment.id}", f"page={page}")
 
     reply = card(
-        _(
-            "{submission} of {student}: {points}",
-            submission=submission.id,
-            student=student_names_of(submission),
-            points=points,
-        ),
+        f"{submission_label(submission, for_staff=True)}: {points}",
         *(rubric_line(each.criterion, each.earned, most.get(each.criterion)) for each in piece.rubric),
         *(f"✓ {phrases.excerpt(describe(each), CHOSEN_CHARACTERS)}" for each in piece.comments),
         _left(piece),

@@ -31,7 +31,7 @@ DIVIDE = Arg(
 
 async def divide(chat: Chat, assignment_id: str, how: str) -> Reply:
     if not assignment_id:
-        raise BadValue(_("Name the assignment, as in /pending A1 divide=evenly."))
+        raise BadValue(_("Name the assignment, as in /pending “Clocks” divide=evenly."))
     graders = []
     if how.lower() not in _EVENLY | _BY_SECTION:
         staff = [user for user in await all_users(chat.lms) if user.role != "student" and not user.disabled]

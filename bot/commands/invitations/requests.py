@@ -36,9 +36,10 @@ async def require_request(chat: Chat, id_: str) -> JoinRequest:
 
 
 def describe(request: JoinRequest) -> str:
-    """One line, with what the person has typed."""
+    """One line, with what the person has typed. Where it is unclear who that is, the number tells."""
     typed = phrases.quoted(phrases.excerpt(request.introduction, TYPED_CHARACTERS_MAX))
-    return f"{request.id} {typed} → {_verdict(request)}"
+    line = f"{typed} → {_verdict(request)}"
+    return line if request.match in CLEAR else f"{request.id} {line}"
 
 
 def _verdict(request: JoinRequest) -> str:

@@ -28,13 +28,14 @@ from bot.core.command import (
 )
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply
+from bot.core.references import reference
 from bot.core.richtext import Text, italic, join, lines, quote
 from protos.limits import QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 
 LINE_CHARACTERS = 160
 EXAMPLE_CHARACTERS = 500
 GAPS_HINT = N_("/gaps lists the questions for which the tutor had no sure answer.")
-_WHICH_GAP = N_("Which gap? The id of one of its questions, for example Q1.")
+_WHICH_GAP = N_("Which gap?")
 _NO_GAPS = N_("There are no gaps in the materials.")
 
 
@@ -44,7 +45,9 @@ async def _gap(chat: Chat, query_id: str) -> Gap:
     except LmsError as error:
         if error.code != "NOT_FOUND":
             raise
-        raise BadValue(_("{query} is in no gap. /gaps lists them.", query=query_id)) from error
+        raise BadValue(
+            _("{query} is in no gap. /gaps lists them.", query=phrases.item_label(query_id))
+        ) from error
 
 
 async def _choices(chat: Chat, values: Values) -> list[Choice]:
@@ -156,7 +159,7 @@ async def _faq_choices(chat: Chat, values: Values) -> list[Choice]:
 async def answer_gap(chat: Chat, values: Values) -> Reply:
     query_ids, wording = json.loads(values[BASIS])
     receipt = await chat.lms.answer_gap(chat.request_id, query_ids, values["text"], wording)
-    in_faq = _("It is in the FAQ as {query}, and the tutor uses it for answers.", query=receipt.item.id)
+    in_faq = _("It is in the FAQ, and the tutor uses it for answers.")
     return saved_card(
         receipt,
         ngettext("Answered {count} question", "Answered {count} questions", len(query_ids)),
@@ -197,19 +200,22 @@ def gaps_button() -> Button:
 
 def _opened(gap: Gap) -> Reply:
     shown = card(
-        _("Gap {query}: {counts}", query=gap.id, counts=_counts(gap)),
+        _("Gap: {counts}", counts=_counts(gap)),
         *_examples(gap, EXAMPLE_CHARACTERS),
         buttons=[
             button(ngettext("Answer it", "Answer all", len(gap.query_ids)), "answergap", gap.id),
             button(_("Dismiss"), "dismissgap", gap.id),
-            *(button(phrases.open_item(each.query_id), "questions", each.query_id) for each in gap.examples),
+            *(
+                button(phrases.open_item(each.query_id, each.text), "questions", each.query_id)
+                for each in gap.examples
+            ),
         ],
     )
     return replace(shown, on_reply=f"answergap:{gap.id}")
 
 
 def _label(gap: Gap, characters_max: int) -> str:
-    return phrases.shorten(f"{gap.id}: {gap.examples[0].text}", characters_max)
+    return reference(gap.id, phrases.shorten(gap.examples[0].text, characters_max))
 
 
 def _counts(gap: Gap) -> str:
@@ -221,7 +227,7 @@ def _examples(gap: Gap, characters_max: int) -> list[Text]:
     shown = [
         join(
             (
-                phrases.shorten(f"{each.query_id}: {each.text}", characters_max),
+                phrases.shorten(each.text, characters_max),
                 *([italic(_("(private)"))] if each.private else []),
             ),
             " ",

@@ -84,7 +84,7 @@ _EARLIER = EarlierFiles("materials")
     ),
     Arg(
         "which",
-        N_("Which material? Its id, or words to search for."),
+        N_("Which material? Words to search for."),
         parse=arguments.bounded(TITLE_CHARACTERS_MAX),
         required=False,
         rest=True,
@@ -170,13 +170,18 @@ async def _read_on(chat: Chat, material_id: str, values: Values) -> Reply:
     blocks = await _blocks(chat, material)
     text = pages(blocks)
     if not text:
-        raise BadValue(_("{material} has no text that I can show.", material=material.id))
+        raise BadValue(
+            _(
+                "{material} has no text that I can show.",
+                material=phrases.item_label(material.id, material.title),
+            )
+        )
     if not values["pdf"]:
         return _page(chat, material, text, values["read"])
-    if not await can_be_typeset(label, blocks):
+    if not await can_be_typeset(material.title, blocks):
         note = _("My PDF cannot show all characters of this text, so here is the original file.")
         return card(label, note, files=await _original(chat, material))
-    document = await pdf(f"{material.id}.pdf", label, blocks)
+    document = await pdf(f"{material.id}.pdf", material.title, blocks)
     if document is None:
         raise BadValue(_("The PDF could not be made. Please try again later."))
     if document.is_complete:
@@ -334,7 +339,7 @@ def _empty_list_buttons(role: Role, which: str) -> list[Button]:
 def _withdraw_button(role: Role, material: Material) -> list[Button]:
     if role is not Role.INSTRUCTOR or material.withdrawn:
         return []
-    return [button(_("Withdraw {material}", material=material.id), "withdrawmaterial", material.id)]
+    return [button(_("Withdraw it"), "withdrawmaterial", material.id)]
 
 
 def _line(material: Material) -> str:
@@ -342,7 +347,7 @@ def _line(material: Material) -> str:
     details += [material.topic] if material.topic else []
     if material.file is not None:
         details.append(phrases.format_size(material.file.size))
-    return f"{material.id}: {material.title}" + (f" ({', '.join(details)})" if details else "")
+    return phrases.item_label(material.id, material.title) + (f" ({', '.join(details)})" if details else "")
 
 
 def _nothing_found(words: str) -> str:
@@ -363,12 +368,12 @@ def _materials_found(count: int, words: str) -> str:
 
 
 def _published_silently(material_id: str, title: str) -> str:
-    return _("Published {item}: {title}; nobody was notified", item=material_id, title=title)
+    return _("Published {item}; nobody was notified", item=phrases.item_label(material_id, title))
 
 
 def _updated(material_id: str, title: str) -> str:
-    return _("Updated {item}: {title}", item=material_id, title=title)
+    return _("Updated {item}", item=phrases.item_label(material_id, title))
 
 
 def _updated_silently(material_id: str, title: str) -> str:
-    return _("Updated {item}: {title}; nobody was notified", item=material_id, title=title)
+    return _("Updated {item}; nobody was notified", item=phrases.item_label(material_id, title))

@@ -18,7 +18,7 @@ from protos import lms_pb2 as lms
 @router.notification(Material, lms.EVENT_KIND_MATERIAL_PUBLISHED, muted_with="materials")
 def published(event: Event, material: Material, calendar: Calendar) -> Notice:
     headline = _("New material {material}", material=quoted(material.title))
-    return Notice(headline, "", open_item_button("materials", material.id))
+    return Notice(headline, "", open_item_button("materials", material.id, material.title))
 
 
 @router.notification(Material, lms.EVENT_KIND_MATERIAL_WITHDRAWN, muted_with="materials")
@@ -29,4 +29,4 @@ def withdrawn(event: Event, material: Material, calendar: Calendar) -> Notice:
 @router.notification(Material, lms.EVENT_KIND_MATERIAL_UPDATED, muted_with="materials")
 def updated(event: Event, material: Material, calendar: Calendar) -> Notice:
     headline = _("{material} was updated", material=quoted(material.title))
-    return Notice(headline, "", open_item_button("materials", material.id))
+    return Notice(headline, "", open_item_button("materials", material.id, material.title))

@@ -61,7 +61,10 @@ async def _question(chat: Chat, values: Values) -> Part | None:
 
 async def _choices(chat: Chat, values: Values) -> list[Choice]:
     found = await _matching(chat, values)
-    replaced = [Choice(each.id, _("Replaces {material}", material=each.id)) for each in found]
+    replaced = [
+        Choice(each.id, _("Replaces {material}", material=phrases.item_label(each.id, each.title)))
+        for each in found
+    ]
     return [*replaced, Choice("no", _("A new material"))]
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import UTC, datetime
 
 from bot.client import NewAnnouncement, NewMaterial, Receipt, Scheduled
@@ -83,7 +84,7 @@ async def preview_scheduled(chat: Chat, values: Values) -> Reply | None:
     "/scheduled P1 mon 9:00",
     STAFF,
     PAGE,
-    Arg("item", N_("Which one? Its id, for example P1."), parse=arguments.item_id("P"), required=False),
+    Arg("item", N_("Which one?"), parse=arguments.item_id("P"), required=False),
     _change_arg,
     confirm=preview_scheduled,
     confirms=N_("Asks before it publishes or deletes."),
@@ -136,10 +137,11 @@ async def _show(chat: Chat, item: Scheduled) -> Reply:
     if item.material:
         details += [_("Topic: {topic}", topic=item.material.topic)] if item.material.topic else []
         details += [_("The tutor does not use it.")] if item.material.unquotable else []
-    return card(
+    shown = card(
         _label(item),
         *_when(chat, item),
         *details,
+        _("To move it, reply with the new date."),
         buttons=[
             button(_("Publish now"), "scheduled", item.id, NOW),
             button(_("Delete"), "scheduled", item.id, CANCEL),
@@ -147,10 +149,11 @@ async def _show(chat: Chat, item: Scheduled) -> Reply:
         ],
         files=[await download_file(chat, item.id, item.material.file)] if item.material else [],
     )
+    return replace(shown, on_reply=f"scheduled:{item.id}")
 
 
 def _label(item: Scheduled) -> str:
-    return f"{item.id}: {name_of(item.material or item.announcement)}"
+    return phrases.item_label(item.id, name_of(item.material or item.announcement))
 
 
 def _when(chat: Chat, item: Scheduled) -> list[str]:

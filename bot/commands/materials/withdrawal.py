@@ -34,14 +34,16 @@ async def _all_published(chat: Chat) -> list[Material]:
 async def preview_withdrawal(chat: Chat, values: Values) -> Reply:
     material = await chat.lms.material(values["material"])
     if material.withdrawn:
-        raise BadValue(_("{material} was already withdrawn.", material=material.id))
+        raise BadValue(
+            _("{material} was already withdrawn.", material=phrases.item_label(material.id, material.title))
+        )
     copies = [
-        _("{material} has the same file, and stays.", material=each.id)
+        _("{material} has the same file, and stays.", material=phrases.item_label(each.id, each.title))
         for each in await _all_published(chat)
         if each.id != material.id and _sha256(each) == _sha256(material)
     ]
     return card(
-        _("Withdraw {material}: {title}?", material=material.id, title=material.title),
+        _("Withdraw {material}?", material=phrases.item_label(material.id, material.title)),
         _CONSEQUENCE,
         *copies,
     )
@@ -54,7 +56,7 @@ async def preview_withdrawal(chat: Chat, values: Values) -> Reply:
     MAY_PUBLISH,
     Arg(
         "material",
-        N_("Which material? For example M1."),
+        N_("Which material?"),
         parse=arguments.item_id("M"),
         choices=_material_choices,
     ),
@@ -67,7 +69,7 @@ async def withdraw_material(chat: Chat, values: Values) -> Reply:
     material = receipt.item
     return saved_card(
         receipt,
-        _("Withdrew {material}: {title}", material=material.id, title=material.title),
+        _("Withdrew {material}", material=phrases.item_label(material.id, material.title)),
         _("Only instructors still see it."),
         buttons=[button(phrases.open_item(material.id), "materials", material.id), menu_button("upload")],
     )

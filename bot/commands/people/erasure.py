@@ -103,7 +103,12 @@ def _of_staff() -> list[AnyText]:
 def _in_materials(erasure: Erasure) -> list[AnyText]:
     if not erasure.naming_materials:
         return []
-    return [_("The name stays in the files of {materials}.", materials=", ".join(erasure.naming_materials))]
+    return [
+        _(
+            "The name stays in the files of {materials}.",
+            materials=phrases.item_labels(erasure.naming_materials),
+        )
+    ]
 
 
 @router.command(

@@ -81,7 +81,12 @@ async def draft(chat: Chat, values: Values) -> Reply:
     material = await chat.lms.material(values["material"])
     questions = draft_questions(material.title, material.text)
     if not questions:
-        raise BadValue(_("I found no sentences in {material} that make a question.", material=material.id))
+        raise BadValue(
+            _(
+                "I found no sentences in {material} that make a question.",
+                material=phrases.item_label(material.id, material.title),
+            )
+        )
     text = source(questions)
     return card(
         ngettext(

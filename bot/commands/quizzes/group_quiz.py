@@ -46,16 +46,23 @@ async def send_polls(chat: Chat, values: Values) -> Reply:
     instructor = await instructor_in_group(chat)
     quiz = await find_assignment(chat, values["assignment"])
     if not quiz.questions:
-        raise BadValue(_("{assignment} is not a quiz.", assignment=quiz.id))
+        raise BadValue(_("{assignment} is not a quiz.", assignment=phrases.item_label(quiz.id, quiz.title)))
     if assignment_rules.opens_later(quiz.rules, chat.calendar.now()) is not None:
-        raise BadValue(_("{quiz} has not opened yet.", quiz=quiz.id))
+        raise BadValue(_("{quiz} has not opened yet.", quiz=phrases.item_label(quiz.id, quiz.title)))
     content = await chat.client.as_user(instructor.token).quiz(quiz.id)
     if not content.practice:
-        raise BadValue(_("{quiz} is graded. In a group you can only ask practice quizzes.", quiz=quiz.id))
+        raise BadValue(
+            _(
+                "{quiz} is graded. In a group you can only ask practice quizzes.",
+                quiz=phrases.item_label(quiz.id, quiz.title),
+            )
+        )
     first = (values["first"] or 1) - 1
     shown = content.questions[first : first + AT_ONCE]
     if not shown:
-        raise BadValue(_("{assignment} has no such question.", assignment=quiz.id))
+        raise BadValue(
+            _("{assignment} has no such question.", assignment=phrases.item_label(quiz.id, quiz.title))
+        )
     for place, question in enumerate(shown, start=first + 1):
         await chat.send_once(_ask(quiz, question, place, len(content.questions)))
     return _end(quiz, content.questions[first + AT_ONCE :], first + AT_ONCE + 1)

@@ -17,11 +17,11 @@ from bot.client import (
     Receipt,
     quiz_change,
 )
+from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignment_rules import BEST
 from bot.commands.assignments.assignments import (
     ASSIGNMENT,
     find_assignment,
-    open_button,
     require_not_withdrawn,
 )
 from bot.commands.common import arguments
@@ -198,7 +198,9 @@ async def _require_quiz(chat: Chat, assignment_id: str) -> None:
     assignment = await find_assignment(chat, assignment_id)
     require_not_withdrawn(assignment)
     if not assignment.questions:
-        raise BadValue(_("{assignment} is not a quiz.", assignment=assignment.id))
+        raise BadValue(
+            _("{assignment} is not a quiz.", assignment=phrases.item_label(assignment.id, assignment.title))
+        )
 
 
 async def _current_questions(chat: Chat, values: Values) -> Part | None:

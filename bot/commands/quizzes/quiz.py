@@ -121,7 +121,9 @@ async def take_quiz(chat: Chat, values: Values) -> Reply:
         return await _practise(chat, values["round"], values["answer"] or "")
     assignment = await find_assignment(chat, values["assignment"])
     if not assignment.questions:
-        raise BadValue(_("{assignment} is not a quiz.", assignment=assignment.id))
+        raise BadValue(
+            _("{assignment} is not a quiz.", assignment=phrases.item_label(assignment.id, assignment.title))
+        )
     quiz = await chat.lms.quiz(assignment.id)
     if chat.role is Role.INSTRUCTOR:
         return _results(assignment, quiz)
@@ -175,7 +177,13 @@ async def _answer(chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequenc
     version = shown[0] if shown else None
     if place >= len(quiz.questions):
         why = assignment_rules.refusal(assignment, chat.calendar)
-        raise BadValue(why or _("{assignment} has no such question.", assignment=assignment.id))
+        raise BadValue(
+            why
+            or _(
+                "{assignment} has no such question.",
+                assignment=phrases.item_label(assignment.id, assignment.title),
+            )
+        )
     question = quiz.questions[place]
     try:
         choices = parse_choices(question, words) if question.choices else ()
@@ -185,7 +193,9 @@ async def _answer(chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequenc
         if version in {None, assignment.version}:
             raise
         # The words may answer the question that had this place.
-        changed = _(ERRORS["QUESTION_CHANGED"][1], assignment=assignment.id)
+        changed = _(
+            ERRORS["QUESTION_CHANGED"][1], assignment=phrases.item_label(assignment.id, assignment.title)
+        )
         return replace(await _continue(chat, assignment, quiz, [changed], again=True), refused=True)
     try:
         receipt = await chat.lms.answer_quiz(

@@ -14,6 +14,7 @@ from bot.commands.assignments.first_lines import due_line
 from bot.commands.common.arguments import number_of
 from bot.commands.common.days import on_day
 from bot.commands.common.replies import PAGE_ITEMS, all_pages, button, card, menu_button
+from bot.commands.common.titles import open_work_button
 from bot.commands.routing import Chat
 from bot.commands.submissions import sent_earlier
 from bot.commands.submissions.submission_drafts import assignment_of, contents, describe_drafts
@@ -82,7 +83,7 @@ async def arrival_of(chat: Chat, about: str, assignment: Assignment, student: st
     title = phrases.item_label(assignment.id, assignment.title)
     waiting = (await _held(chat, assignment.id, student))[-1:]
     held = [line for each in waiting for line in sent_earlier.details(each, chat.calendar)]
-    held_buttons = [_open(each) for each in waiting]
+    held_buttons = [open_work_button(each, for_staff=True) for each in waiting]
     if not arrived:
         headline = _("{student} has not handed in {assignment}.", student=name, assignment=title)
         return card(
@@ -97,7 +98,11 @@ async def arrival_of(chat: Chat, about: str, assignment: Assignment, student: st
         assignment=title,
         when=_when(chat, about, newest),
     )
-    return card(_yes_or_no(about, True, headline), *held, buttons=[_open(newest), *held_buttons])
+    return card(
+        _yes_or_no(about, True, headline),
+        *held,
+        buttons=[open_work_button(newest, for_staff=True), *held_buttons],
+    )
 
 
 async def _held(chat: Chat, assignment_id: str, student: str = "") -> list[Submission]:
@@ -236,13 +241,9 @@ def _yes_or_no(about: str, is_yes: bool, sentence: str) -> str:
 
 def _next_steps(chat: Chat, work: _Work) -> list[Button]:
     assignment = work.assignment
-    steps = [_open(each) for each in (work.held, work.arrived) if each]
+    steps = [open_work_button(each, for_staff=False) for each in (work.held, work.arrived) if each]
     if assignment_rules.refusal(assignment, chat.calendar) or (steps and not work.is_begun):
         return steps
     if assignment.questions:
         return [button(_("Open the quiz"), "quiz", assignment.id), *steps]
     return [button(_("Hand in"), "submit", assignment.id), *steps]
-
-
-def _open(submission: Submission) -> Button:
-    return button(phrases.open_item(submission.id), "submissions", submission.id)

@@ -76,9 +76,19 @@ async def download(chat: Chat, values: Values) -> Reply:
         await all_pages(lambda page: chat.lms.submissions(assignment.id, own_share=mine, page=page))
     )
     if not work and mine:
-        raise BadValue(_("Your share of {assignment} is empty.", assignment=assignment.id))
+        raise BadValue(
+            _(
+                "Your share of {assignment} is empty.",
+                assignment=phrases.item_label(assignment.id, assignment.title),
+            )
+        )
     if not work:
-        raise BadValue(_("Nobody has handed in {assignment} yet.", assignment=assignment.id))
+        raise BadValue(
+            _(
+                "Nobody has handed in {assignment} yet.",
+                assignment=phrases.item_label(assignment.id, assignment.title),
+            )
+        )
     folders = _after(folders_of(work), values["after"])
     files = [list(folder.files(all_attempts=bool(values["attempts"]))) for folder in folders]
     chosen = _count_within_limit(files)

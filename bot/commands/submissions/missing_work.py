@@ -69,14 +69,20 @@ async def preview_missing(chat: Chat, values: Values) -> Card:
     require_not_withdrawn(assignment)
     if chat.calendar.now() <= assignment.everybodys_due:
         when = chat.calendar.absolute(assignment.everybodys_due)
-        raise BadValue(_("{assignment} is not due until {when}.", assignment=assignment.id, when=when))
+        raise BadValue(
+            _(
+                "{assignment} is not due until {when}.",
+                assignment=phrases.item_label(assignment.id, assignment.title),
+                when=when,
+            )
+        )
     names, extended = await _missing(chat, assignment)
     students = [student for student in names if student not in extended]
     if not students:
         raise BadValue(
             _(
                 "Everybody has handed in {assignment}, has a grade for it, or still has time.",
-                assignment=assignment.id,
+                assignment=phrases.item_label(assignment.id, assignment.title),
             )
         )
     shown = [names[student] for student in students[:STUDENTS_SHOWN]]
@@ -131,7 +137,7 @@ async def grade_missing_work(chat: Chat, values: Values) -> Reply:
             "Gave {count} student 0 points for {assignment}",
             "Gave {count} students 0 points for {assignment}",
             len(zeros),
-            assignment=assignment_id,
+            assignment=phrases.item_label(assignment_id),
         ),
         _ARE_DRAFTS,
         buttons=[*([release_button(assignment_id, drafts)] if drafts else []), menu_button("pending")],
@@ -147,7 +153,7 @@ async def _missing(chat: Chat, assignment: Assignment) -> tuple[dict[str, str], 
         # Nodes of 0.2.0 do not send them.
         dates = {student: each.due for student, each in (await active_extensions(chat, assignment)).items()}
     passed = max(chat.calendar.now(), assignment.everybodys_due)
-    names = {user.username: phrases.name_and_username(user.display_name, user.username) for user in users}
+    names = {user.username: user.name for user in users}
     return names, {student for student, due in dates.items() if due > passed}
 
 

@@ -8,15 +8,15 @@ from bot.client import (
     Event,
     Submission,
 )
-from bot.commands.common.notices import open_item_button
 from bot.commands.common.replies import menu_button
+from bot.commands.common.titles import open_work_button
 from bot.commands.routing import Notice
 from bot.commands.submissions import router, sent_earlier
 from bot.commands.submissions.submissions import student_names_of
+from bot.core import phrases
 from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
-from bot.core.phrases import excerpt
 from bot.core.richtext import lines
 from protos import lms_pb2 as lms
 
@@ -25,18 +25,16 @@ ASSIGNMENTS_MAX = 10
 
 @router.notification(Submission, lms.EVENT_KIND_SUBMISSION_RECEIVED, muted_with="submissions")
 def received(event: Event, submission: Submission, calendar: Calendar) -> Notice:
-    headline = _(
-        "{student} handed in {submission}", student=student_names_of(submission), submission=submission.id
-    )
-    attempt = {"assignment": submission.assignment_id, "attempt": submission.attempt}
+    title = phrases.item_label(submission.assignment_id)
+    headline = _("{student} handed in {assignment}", student=student_names_of(submission), assignment=title)
     if submission.held:
-        details = _("{assignment}, after the cut-off", assignment=submission.assignment_id)
+        details = _("After the cut-off")
     elif submission.late:
-        details = _("{assignment}, attempt {attempt}, late", **attempt)
+        details = _("Attempt {attempt}, late", attempt=submission.attempt)
     else:
-        details = _("{assignment}, attempt {attempt}", **attempt)
+        details = _("Attempt {attempt}", attempt=submission.attempt)
     if submission.if_accepted is not None:
-        buttons = (*sent_earlier.accept_buttons(submission), open_item_button("submissions", submission.id))
+        buttons = (*sent_earlier.accept_buttons(submission), open_work_button(submission, for_staff=True))
         text = lines(details, *sent_earlier.details(submission, calendar))
         return Notice(headline, text, buttons=tuple((each,) for each in buttons))
     # It shows the work, with a button for the grade.
@@ -47,10 +45,10 @@ def received(event: Event, submission: Submission, calendar: Calendar) -> Notice
 def sent_time_accepted(event: Event, submission: Submission, calendar: Calendar) -> Notice:
     headline = _(
         "Your work for {assignment} counts as handed in when it was sent",
-        assignment=submission.assignment_id,
+        assignment=phrases.item_label(submission.assignment_id),
     )
     details = calendar.absolute(submission.submitted_at)
-    return Notice(headline, details, open_item_button("submissions", submission.id))
+    return Notice(headline, details, open_work_button(submission, for_staff=False))
 
 
 def many_received(submissions: Sequence[Submission]) -> Notice:
@@ -59,7 +57,10 @@ def many_received(submissions: Sequence[Submission]) -> Notice:
     students: dict[str, dict[str, None]] = {}
     for submission in submissions:
         students.setdefault(submission.assignment_id, {})[student_names_of(submission)] = None
-    details = [excerpt(f"{assignment}: {', '.join(names)}", 100) for assignment, names in students.items()]
+    details = [
+        f"{phrases.item_label(assignment)}: {phrases.excerpt(', '.join(names), 100)}"
+        for assignment, names in students.items()
+    ]
     shown, buttons = details[:ASSIGNMENTS_MAX], [menu_button("pending")]
     if waiting := sum(each.if_accepted is not None for each in submissions):
         shown.append(sent_earlier.headline(waiting))

@@ -9,7 +9,9 @@ from datetime import UTC, datetime
 from bot.client import Assignment, LmsError, Part, Submission, Window
 from bot.commands.assignments import assignment_rules
 from bot.commands.common.replies import button
+from bot.commands.common.titles import submission_label
 from bot.commands.routing import Chat
+from bot.core import phrases
 from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext, percentage
 from bot.core.messages import Button, Role
@@ -51,7 +53,7 @@ def advice(assignment: Assignment, calendar: Calendar, first: datetime | None, l
         return _(
             "{assignment} has closed, but you sent this before, on {when}. Hand it in: it counts if an "
             "instructor accepts it.",
-            assignment=assignment.id,
+            assignment=phrases.item_label(assignment.id, assignment.title),
             when=when,
         )
     if assignment.lateness_since is not None and last < assignment.lateness_since:
@@ -89,9 +91,9 @@ def accept_buttons(submission: Submission) -> list[Button]:
     if submission.if_accepted is None:
         return []
     if submission.if_accepted.late:
-        label = _("Accept the time of {submission}", submission=submission.id)
+        label = _("Accept the time of {submission}", submission=submission_label(submission, for_staff=True))
     else:
-        label = _("Accept {submission} as in time", submission=submission.id)
+        label = _("Accept {submission} as in time", submission=submission_label(submission, for_staff=True))
     return [button(label, "submissions", f"accept={submission.id}")]
 
 

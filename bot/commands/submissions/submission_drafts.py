@@ -10,6 +10,7 @@ from bot.client import Assignment, LmsError
 from bot.commands.common.replies import button
 from bot.commands.routing import Chat
 from bot.commands.submissions import sent_earlier
+from bot.core import phrases
 from bot.core.chat_state import Dialog
 from bot.core.dates import Calendar
 from bot.core.dialog import tag
@@ -50,6 +51,7 @@ async def describe_drafts(chat: Chat) -> tuple[list[str], list[Button]]:
             shown.append(_("Not handed in, without an assignment: {content}", content=contents(draft)))
             buttons.append(button(_("Hand in"), COMMAND))
             continue
+        title = phrases.item_label(assignment_id)
         try:
             assignment = await chat.lms.assignment(assignment_id)
         except LmsError as error:
@@ -58,16 +60,14 @@ async def describe_drafts(chat: Chat) -> tuple[list[str], list[Button]]:
             refusal = str(error.message)
         else:
             refusal = sent_earlier.refusal(assignment, chat.calendar, first_sent(chat, assignment_id))
-        line = _("Draft for {assignment}: {content}", assignment=assignment_id, content=contents(draft))
+        line = _("Draft for {assignment}: {content}", assignment=title, content=contents(draft))
         if refusal:
             shown.append(f"{line}. {refusal}")
-            label = _("Delete the draft for {assignment}", assignment=assignment_id)
+            label = _("Delete the draft for {assignment}", assignment=title)
             buttons.append(Button(label, f"cancel:{tag(draft)}"))
         else:
             shown.append(line)
-            buttons.append(
-                button(_("Continue {assignment}", assignment=assignment_id), COMMAND, assignment_id)
-            )
+            buttons.append(button(_("Continue {assignment}", assignment=title), COMMAND, assignment_id))
     return shown, buttons
 
 
@@ -99,10 +99,9 @@ def remind_at(due: datetime, changed_at: datetime, zone: ZoneInfo) -> datetime:
 
 
 def reminder(draft: Dialog, assignment: Assignment, due: datetime, calendar: Calendar) -> Reply:
-    headline = _("You have not handed in your draft for {assignment}", assignment=assignment.id)
-    content = _("{title}: {content}", title=assignment.title, content=contents(draft))
+    headline = _("You have not handed in your draft for {assignment}", assignment=assignment.title)
     when = _("Due {when}", when=calendar.due(due))
-    text = lines(join((f"{NOTIFICATION_MARK} ", bold(headline))), content, when)
+    text = lines(join((f"{NOTIFICATION_MARK} ", bold(headline))), contents(draft), when)
     return Reply(text, ((button(_("Hand in"), COMMAND, assignment.id),),))
 
 

@@ -22,7 +22,8 @@ from bot.commands.common.replies import (
     saved_card,
 )
 from bot.commands.common.sections import SECTION, by_section
-from bot.commands.grading.grades import grade_details, grade_points
+from bot.commands.common.titles import open_work_button, submission_label
+from bot.commands.grading.grades import grade_details, grade_points, release_one_button
 from bot.commands.routing import Chat
 from bot.commands.submissions import arrival, router, sent_earlier
 from bot.commands.submissions.previews import Preview, preview_of
@@ -161,7 +162,10 @@ async def _list(chat: Chat, values: Values, assignment: Assignment | None) -> Re
         *waiting,
         *drafts,
         buttons=[
-            *(button(phrases.open_item(each.id), "submissions", each.id) for each in shown.items),
+            *(
+                button(submission_label(each, for_staff=instructor), "submissions", each.id)
+                for each in shown.items
+            ),
             *waiting_buttons,
             *draft_buttons,
         ],
@@ -184,8 +188,10 @@ async def _waiting(chat: Chat, page: int | None, assignment_id: str) -> Reply:
     lines, buttons = [], []
     for each in shown.items:
         when = chat.calendar.absolute(each.sent_at or each.submitted_at)
-        lines.append(", ".join([submission_headline(each, instructor), *sent_earlier.mark(each), when]))
-        opening = button(phrases.open_item(each.id), "submissions", each.id)
+        lines.append(
+            ", ".join([submission_label(each, for_staff=instructor), *sent_earlier.mark(each), when])
+        )
+        opening = button(submission_label(each, for_staff=instructor), "submissions", each.id)
         buttons += sent_earlier.accept_buttons(each) if instructor else [opening]
     return card(sent_earlier.headline(shown.total), *lines, *shown.place, buttons=buttons, pager=shown.pager)
 
@@ -197,10 +203,10 @@ async def _accept(chat: Chat, submission_id: str) -> Reply:
     accepted = receipt.item
     return saved_card(
         receipt,
-        _("Accepted {submission}", submission=submission_headline(accepted, instructor=True)),
+        _("Accepted {submission}", submission=submission_label(accepted, for_staff=True)),
         when_handed_in(accepted, chat.calendar),
         buttons=[
-            button(phrases.open_item(accepted.id), "submissions", accepted.id),
+            open_work_button(accepted, for_staff=True),
             sent_earlier.list_button(),
         ],
     )
@@ -213,7 +219,7 @@ async def _open(chat: Chat, submission_id: str) -> Reply:
     instructor = chat.role is Role.INSTRUCTOR
     work = await (preview_of if instructor else _as_handed_in)(chat, submission)
     return card(
-        submission_headline(submission, instructor),
+        submission_label(submission, for_staff=instructor),
         *await circumstances(chat, submission, assignment),
         *work.lines,
         *same_files(submission),
@@ -226,7 +232,7 @@ async def _open(chat: Chat, submission_id: str) -> Reply:
         buttons=[
             *file_buttons("submissions", submission.id, submission.files),
             *(
-                _instructor_buttons(submission, assignment)
+                _instructor_buttons(submission, assignment, grade)
                 if instructor
                 else _student_buttons(chat, submission, assignment)
             ),
@@ -255,7 +261,7 @@ async def circumstances(chat: Chat, submission: Submission, assignment: Assignme
 
 def same_files(submission: Submission) -> list[str]:
     same = submission.same_files_as
-    return [_("The same file is in {submissions}", submissions=", ".join(same))] if same else []
+    return [_("The same file is in {submissions}", submissions=phrases.item_labels(same))] if same else []
 
 
 def _being_graded(submission: Submission) -> list[str]:
@@ -328,12 +334,9 @@ def original_id(submission: Submission) -> str:
     return submission.team[0].submission_id if submission.team else submission.id
 
 
-def student_names_of(submission: Submission, *, usernames: bool = False) -> str:
+def student_names_of(submission: Submission) -> str:
     """Of everybody who got the work."""
-    if submission.team:
-        return member_names(submission.team, usernames=usernames)
-    name = submission.student_name
-    return phrases.name_and_username(name, submission.student) if usernames else name
+    return member_names(submission.team) if submission.team else submission.student_name
 
 
 async def newest_attempts(
@@ -354,21 +357,8 @@ async def grade_of(chat: Chat, submission_id: str) -> Grade | None:
         return None
 
 
-def submission_headline(submission: Submission, instructor: bool) -> str:
-    who = student_names_of(submission, usernames=instructor)
-    if submission.recorded or submission.held:
-        return f"{submission.id}: {submission.assignment_id}, {who}"
-    return _(
-        "{submission}: {assignment}, {student}, attempt {attempt}",
-        submission=submission.id,
-        assignment=submission.assignment_id,
-        student=who,
-        attempt=submission.attempt,
-    )
-
-
 def submission_line(submission: Submission, calendar: Calendar, instructor: bool) -> str:
-    headline = submission_headline(submission, instructor)
+    headline = submission_label(submission, for_staff=instructor)
     marks = ([_("LATE")] if submission.late else []) + ([_("graded")] if submission.graded else [])
     when = calendar.absolute(submission.submitted_at)
     return ", ".join([headline, when, *marks, *sent_earlier.mark(submission), *_being_graded(submission)])
@@ -383,7 +373,7 @@ def _grade_detail(grade: Grade, instructor: bool) -> str:
     return _("Grade: {points}, by {grader}, draft", points=points, grader=grade.grader)
 
 
-def _instructor_buttons(submission: Submission, assignment: Assignment) -> list[Button]:
+def _instructor_buttons(submission: Submission, assignment: Assignment, grade: Grade | None) -> list[Button]:
     if submission.held:
         return [*sent_earlier.accept_buttons(submission), menu_button("pending")]
     extra = {each.student: each.attempts_max for each in assignment.extra_attempts}
@@ -391,7 +381,9 @@ def _instructor_buttons(submission: Submission, assignment: Assignment) -> list[
     another = button(_("Allow another attempt"), "allowattempt", assignment.id, submission.student)
     return [
         *sent_earlier.accept_buttons(submission),
-        button(_("Grade {submission}", submission=submission.id), "grade", submission.id),
+        button(_("Grade it"), "grade", submission.id),
+        *([menu_button("feedback", submission.id)] if grade else []),
+        *([release_one_button(grade, student_names_of(submission))] if grade and not grade.released else []),
         *([another] if attempts_max and submission.attempt >= attempts_max else []),
         menu_button("pending"),
     ]

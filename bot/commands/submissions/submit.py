@@ -79,16 +79,14 @@ async def same_file_warnings(
 def _same_file_warning(name: str, holder: Submission, assignment_id: str) -> str:
     if holder.assignment_id == assignment_id:
         return _(
-            "Note: {name} is the same file as in your attempt {attempt} ({submission}).",
+            "Note: {name} is the same file as in your attempt {attempt}.",
             name=name,
             attempt=holder.attempt,
-            submission=holder.id,
         )
     return _(
-        "Note: {name} is the same file as in your {submission} for {assignment}.",
+        "Note: {name} is the same file as in your work for {assignment}.",
         name=name,
-        submission=holder.id,
-        assignment=holder.assignment_id,
+        assignment=phrases.item_label(holder.assignment_id),
     )
 
 
@@ -188,9 +186,8 @@ async def _check_not_title(chat: Chat, words: str) -> None:
         if assignment.title.casefold().split() == words.casefold().split():
             raise BadValue(
                 _(
-                    "“{words}” is the title of {assignment}. Please send your work.",
+                    "“{words}” is the title of an assignment. Please send your work.",
                     words=phrases.shorten(words),
-                    assignment=assignment.id,
                 )
             )
 
@@ -250,7 +247,7 @@ async def submit(chat: Chat, values: Values) -> Reply:
         raise
     submission = receipt.item
     # The card of an earlier release has no title in its basis.
-    label = phrases.item_label(submission.assignment_id, title) if title else submission.assignment_id
+    label = phrases.item_label(submission.assignment_id, title)
     handed_in = card(
         _receipt_headline(submission, label),
         *([_("For {names}", names=member_names(submission.team))] if submission.team else []),
@@ -318,7 +315,10 @@ async def _open_assignment(chat: Chat, assignment_id: str) -> Assignment:
     assignment = await find_assignment(chat, assignment_id)
     if assignment.questions:
         raise BadValue(
-            _("{assignment} is a quiz. Answer it with /quiz {assignment}.", assignment=assignment.id)
+            _(
+                "{assignment} is a quiz. Answer it with /quiz {assignment}.",
+                assignment=phrases.quoted(assignment.title),
+            )
         )
     why_not = _refusal(chat, assignment)
     if why_not:
@@ -342,10 +342,9 @@ async def _with_local_dates(chat: Chat, assignment_id: str, error: LmsError) -> 
 
 def _receipt_headline(submission: Submission, assignment: str) -> str:
     if submission.held:
-        return _("Stored {submission} for {assignment}", submission=submission.id, assignment=assignment)
+        return _("Stored your work for {assignment}", assignment=assignment)
     return _(
-        "Handed in {submission}: attempt {attempt} of {assignment}",
-        submission=submission.id,
+        "Handed in {assignment}, attempt {attempt}",
         attempt=submission.attempt,
         assignment=assignment,
     )
@@ -389,16 +388,14 @@ def _hand_in_question(assignment_id: str, title: str, attempt: int, attempts_max
     """`attempts_max` is 0 if unlimited."""
     if attempts_max:
         return _(
-            "Hand in {assignment}: {title}, attempt {attempt} of {attempts_max}?",
-            assignment=assignment_id,
-            title=title,
+            "Hand in {assignment}, attempt {attempt} of {attempts_max}?",
+            assignment=phrases.item_label(assignment_id, title),
             attempt=attempt,
             attempts_max=attempts_max,
         )
     return _(
-        "Hand in {assignment}: {title}, attempt {attempt}?",
-        assignment=assignment_id,
-        title=title,
+        "Hand in {assignment}, attempt {attempt}?",
+        assignment=phrases.item_label(assignment_id, title),
         attempt=attempt,
     )
 

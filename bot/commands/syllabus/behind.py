@@ -91,4 +91,4 @@ def _line(chat: Chat, behind: Behind) -> str:
     elif behind.quiet and behind.active_at is not None:
         days = (chat.calendar.now() - behind.active_at).days
         reasons.append(ngettext("no sign of life for {count} day", "no sign of life for {count} days", days))
-    return f"{phrases.name_and_username(behind.student_name, behind.student)}: {'; '.join(reasons)}"
+    return f"{behind.student_name}: {'; '.join(reasons)}"

@@ -81,7 +81,7 @@ async def late_days(chat: Chat, values: Values) -> Reply:
         granted = await chat.lms.grant_late_days(
             chat.request_id, await _student(chat, values), values["days"]
         )
-        return saved_card(granted, _name(granted.item), *_balance(granted.item), buttons=buttons)
+        return saved_card(granted, granted.item.student_name, *_balance(granted.item), buttons=buttons)
     receipt = await _set(chat, values)
     budget = receipt.item.rules.late_days
     return saved_card(
@@ -119,7 +119,7 @@ async def _preview_extra(chat: Chat, values: Values) -> Reply:
             "Give {student} {count} late day more than the others?",
             "Give {student} {count} late days more than the others?",
             values["days"],
-            student=_name(days),
+            student=days.student_name,
         ),
         _(
             "Free late days: {before} → {after}",
@@ -154,7 +154,7 @@ async def _show(chat: Chat, values: Values) -> Reply:
     if values["student"]:
         require_instructor(chat, values["student"], "/latedays")
         days = await _of_student(chat, values)
-        return card(_name(days), *_balance(days), buttons=buttons)
+        return card(days.student_name, *_balance(days), buttons=buttons)
     found = await all_pages(lambda page: chat.lms.late_days(page=page))
     if chat.role is Role.STUDENT:
         return card(*_balance(found[0]), *budget_lines(budget), buttons=buttons)
@@ -163,15 +163,14 @@ async def _show(chat: Chat, values: Values) -> Reply:
     return card(
         *budget_lines(budget),
         *await _without_penalty(chat),
-        *([f"{_name(each)}: {left_line(each)}" for each in shown.items] or [_("Nobody has spent any yet.")]),
+        *(
+            [f"{each.student_name}: {left_line(each)}" for each in shown.items]
+            or [_("Nobody has spent any yet.")]
+        ),
         *shown.place,
         buttons=buttons,
         pager=shown.pager,
     )
-
-
-def _name(days: LateDays) -> str:
-    return phrases.name_and_username(days.student_name, days.student)
 
 
 def _balance(days: LateDays) -> list[str]:

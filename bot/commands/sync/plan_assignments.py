@@ -28,7 +28,6 @@ from bot.commands.sync.folder_assignments import FolderAssignment
 from bot.commands.sync.steps import Action, Plan, Step, paired
 from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext
-from bot.core.phrases import item_label
 
 Existing = tuple[Assignment, Quiz | None]
 
@@ -66,9 +65,7 @@ async def plan_assignments(
         withdraw = partial(lms.withdraw_assignment, assignment_id=each.id)
         work = ngettext("{count} submission", "{count} submissions", each.submissions)
         details = [work] if each.submissions else []
-        plan.withdrawals.append(
-            Step(Action.WITHDRAW, item_label(each.id, each.title), each.id, withdraw, details)
-        )
+        plan.withdrawals.append(Step(Action.WITHDRAW, each.title, each.id, withdraw, details))
     return ids
 
 
@@ -150,7 +147,7 @@ async def _change(
         details += await _effects(
             request(replace(after, rules=replace(after.rules, files=before.rules.files))), lms
         )
-    return Step(Action.CHANGE, item_label(old.id, old.title), new.place, run, details)
+    return Step(Action.CHANGE, old.title, new.place, run, details)
 
 
 def _without_trifles(new: AssignmentContent, old: AssignmentContent, calendar: Calendar) -> AssignmentContent:

@@ -44,7 +44,7 @@ async def plan_materials(
     pairs, others = paired(wanted, existing, _material_keys, _material_keys)
     plan.changes += filter(None, (_material_step(new, old, lms, calendar) for new, old in pairs))
     for old in others:
-        name = f"{old.id}: {old.content.title}"
+        name = old.content.title
         if old.at is None:
             withdraw = partial(lms.withdraw_material, material_id=old.id)
             plan.withdrawals.append(Step(Action.WITHDRAW, name, old.id, withdraw))
@@ -90,7 +90,7 @@ def _material_step(
     if old is None:
         return Step(Action.SCHEDULE if later else Action.PUBLISH, path, path, run, when)
     if old.at is None and later:
-        return Step(Action.HIDE, f"{old.id}: {old.content.title}", path, run, [*when, *differences])
+        return Step(Action.HIDE, old.content.title, path, run, [*when, *differences])
     if old.at is not None and old.at > now:
         differences += [_("Notification: changed")] if old.content.silent != content.silent else []
     if old.at is not None and max(old.at, now) != (later or now):

@@ -8,8 +8,8 @@ from bot.client import (
     Submission,
     Team,
 )
-from bot.commands.common.notices import open_item_button
 from bot.commands.common.replies import menu_button
+from bot.commands.common.titles import open_work_button
 from bot.commands.routing import Notice
 from bot.commands.teams import router
 from bot.commands.teams.teams import member_names, own_members, team_buttons
@@ -53,7 +53,7 @@ def submitted(event: Event, submission: Submission, calendar: Calendar) -> Notic
     headline = _(
         "{student} handed in {assignment} for your team",
         student=submission.team[0].display_name if submission.team else submission.student_name,
-        assignment=submission.assignment_id,
+        assignment=item_label(submission.assignment_id),
     )
     details = _("It is your attempt {attempt}.", attempt=submission.attempt)
-    return Notice(headline, details, open_item_button("submissions", submission.id))
+    return Notice(headline, details, open_work_button(submission, for_staff=False))

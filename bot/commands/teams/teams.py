@@ -9,11 +9,11 @@ from dataclasses import replace
 from functools import partial
 
 from bot.client import PAGE_SIZE, LmsError, Part, Receipt, Team, TeamMember, team_change
+from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignments import (
     ASSIGNMENT,
     assignment_choices,
     find_assignment,
-    open_button,
     require_not_withdrawn,
     team_size,
 )
@@ -24,6 +24,7 @@ from bot.commands.common.people import find_student, student_names
 from bot.commands.common.replies import PAGE, all_pages, button, card, menu_button, read_page, saved_card
 from bot.commands.common.sections import SECTION, by_section
 from bot.commands.common.student_rows import StudentRows, users_in_rows
+from bot.commands.common.titles import id_of
 from bot.commands.routing import Chat
 from bot.commands.teams import router
 from bot.core import phrases
@@ -86,7 +87,7 @@ async def list_teams(chat: Chat, values: Values) -> Reply:
         if shown.total
         else _("There are no teams yet."),
         *details,
-        *(_team_line(team, instructor=instructor) for team in shown.items),
+        *(_team_line(team) for team in shown.items),
         *shown.place,
         buttons=[
             *([] if instructor else [each for team in shown.items for each in team_buttons(team)]),
@@ -189,7 +190,7 @@ async def preview_teams(chat: Chat, values: Values) -> Card:
         N_(
             "Type the teams, such as: ada linus, edsger barbara. Or send a CSV file with the "
             "columns team and username. “up to 3” lets the students form teams, “alone” "
-            "allows none, and A1 takes the teams of A1."
+            "allows none, and the title of an assignment takes its teams."
         ),
         required=False,
         files=True,
@@ -202,7 +203,7 @@ async def set_teams(chat: Chat, values: Values) -> Reply:
     receipt = await _send_teams(chat, values[BASIS])
     assignment_id = values["assignment"]
     assignment = await chat.lms.assignment(assignment_id)
-    headline = _("Changed the teams for {assignment}", assignment=assignment_id)
+    headline = _("Changed the teams for {assignment}", assignment=phrases.item_label(assignment_id))
     details = _describe(receipt.item) or team_size(assignment) or [_("Every student hands in alone.")]
     return saved_card(
         receipt,
@@ -241,6 +242,9 @@ async def _wanted(chat: Chat, values: Values) -> tuple[Sequence[Sequence[str]], 
         return (), int(size[1])
     if arguments.is_item_id(assignment_id := arguments.plain_id(words), "A"):
         return await _like(chat, assignment_id)
+    assignments = await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
+    if assignment_id := id_of(words, assignments):
+        return await _like(chat, assignment_id)
     teams = [_members(team) for team in _SEPARATOR.split(words) if team]
     names = await student_names(chat.lms, [each for team in teams for each in team])
     try:
@@ -257,7 +261,9 @@ async def _like(chat: Chat, assignment_id: str) -> tuple[Sequence[Sequence[str]]
         return [[member.username for member in team.joined] for team in teams], None
     other = await find_assignment(chat, assignment_id)
     if other.team_max < 2:
-        raise BadArgument("teams", _("{assignment} has no teams.", assignment=assignment_id))
+        raise BadArgument(
+            "teams", _("{assignment} has no teams.", assignment=phrases.item_label(assignment_id))
+        )
     return (), other.team_max
 
 
@@ -286,32 +292,37 @@ async def _alone(chat: Chat, assignment_id: str, excluded: Set[str]) -> tuple[di
     return names, alone.total - len(excluded)
 
 
-def names_together(names: Sequence[str]) -> str:
-    """ "Ada, Edsger and Linus"."""
-    if len(names) < 2:
-        return "".join(names)
-    return _("{names} and {last}", names=", ".join(names[:-1]), last=names[-1])
-
-
-def member_names(members: Sequence[TeamMember], *, usernames: bool = False) -> str:
-    if not usernames:
-        return names_together([member.display_name for member in members])
-    return names_together(
-        [phrases.name_and_username(member.display_name, member.username) for member in members]
-    )
+def member_names(members: Sequence[TeamMember]) -> str:
+    return phrases.names_together([member.display_name for member in members])
 
 
 def team_buttons(team: Team) -> list[Button]:
     """What a student can do."""
     if team.invited:
         return [
-            button(_("Join the team for {assignment}", assignment=team.assignment_id), "team", team.id, JOIN),
+            button(
+                _(
+                    "Join the team for {assignment}",
+                    assignment=phrases.item_label(team.assignment_id, team.assignment_title),
+                ),
+                "team",
+                team.id,
+                JOIN,
+            ),
             button(_("Decline"), "team", team.id, LEAVE),
         ]
     if team.fixed or len(team.members) < 2:
         return []
     return [
-        button(_("Leave the team for {assignment}", assignment=team.assignment_id), "team", team.id, LEAVE)
+        button(
+            _(
+                "Leave the team for {assignment}",
+                assignment=phrases.item_label(team.assignment_id, team.assignment_title),
+            ),
+            "team",
+            team.id,
+            LEAVE,
+        )
     ]
 
 
@@ -357,17 +368,17 @@ def _teams_from_file(sheet: Sheet, found: StudentRows) -> list[list[str]]:
     return list(teams.values())
 
 
-def _team_line(team: Team, *, instructor: bool) -> str:
+def _team_line(team: Team) -> str:
     invited = [member for member in team.members if member.invited]
-    line = f"{team.assignment_id}: {member_names(team.joined, usernames=instructor)}"
+    line = f"{phrases.item_label(team.assignment_id, team.assignment_title)}: {member_names(team.joined)}"
     if not invited:
         return line
-    return _("{team}; invited: {names}", team=line, names=member_names(invited, usernames=instructor))
+    return _("{team}; invited: {names}", team=line, names=member_names(invited))
 
 
 def _describe(teams: Sequence[Team]) -> list[str]:
     """The members, and who gets work that was handed in before."""
-    lines = [member_names(team.members, usernames=True) for team in teams[:TEAMS_SHOWN]]
+    lines = [member_names(team.members) for team in teams[:TEAMS_SHOWN]]
     lines += phrases.and_more(len(teams) - TEAMS_SHOWN)
     given = [member.display_name for team in teams for member in team.members if member.submission_id]
     if given:
@@ -389,8 +400,15 @@ def own_members(team: Team) -> str:
     """The members of the user's team."""
     names = member_names(team.joined)
     if len(team.joined) < 2:
-        return _("Nobody else is in your team for {assignment} now", assignment=team.assignment_id)
-    return _("Your team for {assignment}: {names}", assignment=team.assignment_id, names=names)
+        return _(
+            "Nobody else is in your team for {assignment} now",
+            assignment=phrases.item_label(team.assignment_id, team.assignment_title),
+        )
+    return _(
+        "Your team for {assignment}: {names}",
+        assignment=phrases.item_label(team.assignment_id, team.assignment_title),
+        names=names,
+    )
 
 
 def _invited(receipt: Receipt[Team]) -> Reply:
@@ -419,7 +437,10 @@ def _joined(receipt: Receipt[Team], username: str) -> Reply:
     own = next(member for member in team.members if member.username == username)
     given = own.submission_id
     if given:
-        details = _("You now have {submission}, which your team has already handed in.", submission=given)
+        details = _(
+            "You now have {submission}, which your team has already handed in.",
+            submission=phrases.item_label(given),
+        )
     elif own.closed:
         details = _("You cannot hand in any more, so your own work stays.")
     else:

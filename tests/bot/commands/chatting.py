@@ -75,7 +75,7 @@ class Chat:
         return f"/start {code}"
 
     async def send(self, reply: Reply | StreamedReply) -> None:
-        self.said.append(reply)
+        self.said.append(await self.shown(reply) if isinstance(reply, Reply) else reply)
 
     @property
     def roles(self) -> frozenset[Role]:
@@ -129,8 +129,15 @@ class Chat:
         if isinstance(reply, StreamedReply):
             async for _ in reply.pieces:
                 pass
-            return reply.final
-        return reply
+            reply = reply.final
+        return await self.shown(reply)
+
+    async def shown(self, reply: Reply) -> Reply:
+        return await self.registry.titles.shown(self, reply)
+
+    @property
+    def signed_in(self) -> bool:
+        return bool(self._token)
 
     def preview(self, name: str) -> Callable[[Values], Awaitable[Reply | Card | NoCard | None]]:
         """The command's `confirm`, called as the core calls it."""
@@ -138,9 +145,12 @@ class Chat:
         async def confirm(values: Values) -> Reply | Card | NoCard | None:
             self.dry_run = True
             try:
-                return await self.command(name).confirm(self, values)
+                card = await self.command(name).confirm(self, values)
             finally:
                 self.dry_run = False
+            if isinstance(card, Card):
+                return replace(card, reply=await self.shown(card.reply))
+            return await self.shown(card) if isinstance(card, Reply) else card
 
         return confirm
 

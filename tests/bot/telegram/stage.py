@@ -46,7 +46,7 @@ class TelegramStage:
                 self.player.receive(speaker, notice)
         for message, versions in shown_before:
             if len(message.versions) > versions:
-                self.player.receive(speaker, shown(message.text, message.labels))
+                self.player.receive(speaker, shown(message.text, message.labels), _data(message))
         self._hear(speaker, person)
 
     def _person(self, speaker: str) -> Person:
@@ -117,15 +117,19 @@ class TelegramStage:
                 replies.append([message])
         for reply in replies:
             files = [message.file_name for message in reply if message.file_name]
-            self.player.receive(speaker, shown(reply[0].text, reply[0].labels, files))
+            self.player.receive(speaker, shown(reply[0].text, reply[0].labels, files), _data(reply[0]))
 
     def _on_said(self, message: BotMessage) -> None:
         """A notice comes whenever it comes."""
         present = (name for name, person in reversed(self._people.items()) if person.chat == message.chat)
         speaker = next(present, None)
         if speaker is not None and _is_notice(message):
-            self.player.receive(speaker, shown(message.text, message.labels))
+            self.player.receive(speaker, shown(message.text, message.labels), _data(message))
 
 
 def _is_notice(message: BotMessage) -> bool:
     return message.text.startswith(NOTIFICATION_MARK)
+
+
+def _data(message: BotMessage) -> list[str]:
+    return [data for row in message.rows for _label, data in row]

@@ -1,0 +1,178 @@
+"""Titles instead of ids: reads those that a reply refers to, and accepts them as arguments."""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+import re
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
+
+from bot.client import Assignment, LmsClient, LmsError, Material, Submission
+from bot.commands.common.replies import all_pages, button
+from bot.commands.routing import Chat
+from bot.core import parser, phrases, references
+from bot.core.command import Arg, Command
+from bot.core.i18n import _
+from bot.core.messages import Button, Reply, Role
+
+log = logging.getLogger(__name__)
+
+SECONDS_MAX = 5.0
+READS_MAX = 20
+"""Of single items, for one reply."""
+_QUOTED = re.compile(r'["“„”]([^"“„”]+)["“”]')
+
+
+def work_label(submission_id: str, students: str, assignment: str) -> str:
+    """ "Ada's Clocks". `assignment` is its label."""
+    return references.reference(submission_id, _work_of(students, assignment))
+
+
+def submission_label(submission: Submission, *, for_staff: bool) -> str:
+    return references.reference(submission.id, _submission_title(submission, for_staff))
+
+
+def open_work_button(submission: Submission, *, for_staff: bool) -> Button:
+    label = _("Open {item}", item=submission_label(submission, for_staff=for_staff))
+    return button(label, "submissions", submission.id)
+
+
+def _submission_title(submission: Submission, for_staff: bool) -> str:
+    """ "Ada's Clocks", from the second attempt on with its number. Students read "Clocks (attempt 1)"."""
+    title = phrases.item_label(submission.assignment_id)
+    if for_staff:
+        names = [member.display_name for member in submission.team] or [submission.student_name]
+        title = _work_of(phrases.names_together(names), title)
+    if submission.recorded or submission.held or (for_staff and submission.attempt == 1):
+        return title
+    return _("{work} (attempt {attempt})", work=title, attempt=submission.attempt)
+
+
+def _work_of(students: str, assignment: str) -> str:
+    return _("{student}'s {assignment}", student=students, assignment=assignment)
+
+
+async def with_titles(reply: Reply, lms: LmsClient, role: Role) -> Reply:
+    """The reply as people read it. A title that cannot be read now, or not by this user, stays an id."""
+    tried: set[str] = set()
+    try:
+        async with asyncio.timeout(SECONDS_MAX):
+            # The title of a submission refers to that of its assignment.
+            while ids := [each for each in references.untitled(reply) if each not in tried]:
+                tried.update(ids)
+                reply = references.with_titles(reply, await _read_titles(lms, ids, role))
+    except (LmsError, TimeoutError) as error:
+        log.info("a reply is sent without some titles: %s", type(error).__name__)
+    return references.resolved(reply)
+
+
+async def _read_titles(lms: LmsClient, ids: Sequence[str], role: Role) -> dict[str, str]:
+    titles: dict[str, str] = {}
+    if sum(each.startswith("A") for each in ids) > 1:
+        titles = {each.id: each.title for each in await _assignments(lms)}
+    others = [each for each in ids if each not in titles][:READS_MAX]
+    found = await asyncio.gather(*(_read_title(lms, each, role) for each in others))
+    return titles | dict(zip(others, found, strict=True))
+
+
+async def _read_title(lms: LmsClient, item_id: str, role: Role) -> str:
+    title = ""
+    try:
+        match item_id[0]:
+            case "A":
+                title = (await lms.assignment(item_id)).title
+            case "M":
+                title = (await lms.material(item_id)).title
+            case "Q":
+                title = phrases.beginning((await lms.query(item_id)).text)
+            case "N":
+                title = phrases.beginning((await lms.announcement(item_id)).text)
+            case "S":
+                title = _submission_title(await lms.submission(item_id), role is Role.INSTRUCTOR)
+            case "R":
+                assignment = phrases.item_label((await lms.regrade(item_id)).assignment_id)
+                title = _("Regrade request for {assignment}", assignment=assignment)
+    except LmsError as error:
+        log.info("no title for %s: %s %s", item_id, error.code, error.reason)
+    return title
+
+
+def id_of(title: str, items: Iterable[Assignment | Material]) -> str:
+    """Of the only item with this title, which may be in quotes; empty if there is none, or several. A
+    withdrawn one counts only if it is the only one."""
+    quoted = _QUOTED.fullmatch(title.strip())
+    wanted = [each.casefold().split() for each in (title, quoted[1] if quoted else title)]
+    found = [each for each in items if each.title.casefold().split() in wanted]
+    found = [each for each in found if not each.withdrawn] or found
+    return found[0].id if len(found) == 1 else ""
+
+
+def with_ids(text: str, items: Sequence[Assignment | Material]) -> str:
+    """The text with ids in the place of titles in quotes."""
+    return _QUOTED.sub(lambda found: id_of(found[1], items) or found[0], text)
+
+
+class CourseTitles:
+    """The core's `Titles`."""
+
+    async def shown(self, chat: Chat, reply: Reply) -> Reply:
+        if not chat.signed_in:
+            return references.resolved(reply)
+        return await with_titles(reply, chat.lms, chat.role)
+
+    async def arguments(self, chat: Chat, command: Command, body: str) -> parser.Arguments:
+        given = parser.parse_arguments(body, command.args)
+        args = [arg for arg in command.args if _letter(arg)]
+        if not (args and chat.signed_in):
+            return given
+        try:
+            first = next((arg for arg in args if not arg.named), None)
+            if first and (with_id := await _first_as_id(chat, first, body, given.words)):
+                given = parser.parse_arguments(with_id, command.args)
+            words = dict(given.words)
+            for arg in args:
+                if arg.name in words:
+                    words[arg.name] = await _id_for(chat, arg, words[arg.name]) or words[arg.name]
+        except LmsError as error:
+            log.info("a command is read without titles: %s %s", error.code, error.reason)
+            return given
+        return replace(given, words=words)
+
+
+async def _first_as_id(chat: Chat, arg: Arg, body: str, words: Mapping[str, str]) -> str:
+    """The body with an id for the title at its start; empty if it has none. A title that could be the
+    beginning of a text needs quotes, unless nothing follows it."""
+    body = body.strip()
+    if not body or (arg.name in words and arg.takes(words[arg.name])):
+        return ""
+    if item_id := await _id_for(chat, arg, body):
+        return item_id
+    try:
+        word, rest = parser.split_answer(replace(arg, goes_on=None), body)
+    except parser.BadLine:
+        return ""
+    if (_QUOTED.match(body) or words.get(arg.name) == word) and (item_id := await _id_for(chat, arg, word)):
+        return f"{item_id} {rest}"
+    return ""
+
+
+async def _id_for(chat: Chat, arg: Arg, word: str) -> str:
+    if arg.takes(word):
+        return ""
+    if _letter(arg) == "A":
+        return id_of(word, await _assignments(chat.lms))
+    materials = await all_pages(lambda page: chat.lms.materials(page=page))
+    return id_of(word, materials)
+
+
+def _letter(arg: Arg) -> str:
+    """That of the ids of assignments or materials, if the argument takes these and no other words."""
+    if arg.rest or arg.files or arg.secret:
+        return ""
+    letters = [letter for letter in "AM" if arg.takes(f"{letter}1")]
+    return letters[0] if len(letters) == 1 else ""
+
+
+async def _assignments(lms: LmsClient) -> list[Assignment]:
+    return await all_pages(lambda page: lms.assignments(counts=False, page=page))

@@ -1,0 +1,135 @@
+"""References to items of the course in the texts of a reply. People read them as titles.
+
+A command writes `phrases.item_label(id, title)` into any text. Before the reply is sent, `resolved` replaces
+each reference by its title, and adds the id only where two items of the reply would look the same. A
+reference is valid only in this process, so it must not be stored, or written into a file.
+"""
+
+from __future__ import annotations
+
+import re
+import secrets
+from collections import defaultdict
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import replace
+from functools import partial
+
+from bot.core.messages import Reply
+from bot.core.richtext import Span, Text, label
+
+LABEL_CHARACTERS_MAX = 48
+"""Of a title in a button."""
+
+# Users cannot guess the number, so their text is never a reference.
+_KEY = f"{secrets.randbelow(10**12):012}"
+_OPEN, _CLOSE = f"\ufdd0{_KEY}", f"\ufdd1{_KEY}"
+_START = re.compile(rf"{_OPEN}(\w+):")
+_UNTITLED = re.compile(rf"{_OPEN}(\w+):{_CLOSE}")
+_INNERMOST = rf"{_OPEN}([{{letters}}]\w*):((?:(?!{_OPEN}).)*?){_CLOSE}"
+_LEVELS = [re.compile(_INNERMOST.format(letters=letters), re.DOTALL) for letters in ("^SR", "S", "R")]
+"""The title of a submission or a regrade request contains a reference to its assignment."""
+
+
+def reference(item_id: str, title: str = "") -> str:
+    """Without a title, it is read from the classroom before the reply is sent."""
+    return f"{_OPEN}{item_id}:{title}{_CLOSE}"
+
+
+def has_references(text: str) -> bool:
+    return _OPEN in text
+
+
+def untitled(reply: Reply) -> list[str]:
+    """The ids whose titles the reply does not contain."""
+    texts = _texts(reply)
+    known = dict(_titles(texts))
+    found = (item_id for text in texts for item_id in _UNTITLED.findall(text))
+    return [item_id for item_id in dict.fromkeys(found) if item_id not in known]
+
+
+def with_titles(reply: Reply, titles: Mapping[str, str]) -> Reply:
+    """Gives references without a title one of `titles`, or the one that they have elsewhere in the reply."""
+    known = {**dict(_titles(_texts(reply))), **titles}
+
+    def fill(text: str, _is_label: bool) -> str:
+        return _UNTITLED.sub(lambda found: reference(found[1], known.get(found[1], "")), text)
+
+    return _changed(reply, fill)
+
+
+def resolved(reply: Reply) -> Reply:
+    """The reply as people read it. An item whose title is unknown is shown as its id."""
+    if not any(map(has_references, _texts(reply))):
+        return reply
+    reply = with_titles(reply, {})
+    for level in _LEVELS:
+        ids: defaultdict[str, set[str]] = defaultdict(set)
+        for text in _texts(reply):
+            for item_id, title in level.findall(text):
+                ids[_cut(title).casefold()].add(item_id)
+        alike = {item_id for same in ids.values() if len(same) > 1 for item_id in same}
+        reply = _changed(reply, partial(_shown, level, alike))
+    return reply
+
+
+def plain_titles(text: str) -> str:
+    """For a text that is no part of a reply."""
+    for level in _LEVELS:
+        text = _shown(level, set(), text, False)
+    return text
+
+
+def _shown(level: re.Pattern[str], alike: set[str], text: str, is_label: bool) -> str:
+    def name(found: re.Match[str]) -> str:
+        item_id, title = found[1], _cut(found[2]) if is_label else found[2]
+        return f"{title} ({item_id})" if title and item_id in alike else title or item_id
+
+    return level.sub(name, text)
+
+
+def _cut(title: str) -> str:
+    line = label(title) if title else ""
+    return line if len(line) <= LABEL_CHARACTERS_MAX else line[: LABEL_CHARACTERS_MAX - 1] + "…"
+
+
+def _titles(texts: list[str]) -> Iterator[tuple[str, str]]:
+    """The id and the title of each reference that has one."""
+    for text in texts:
+        for start in _START.finditer(text):
+            end = text.find(_CLOSE, start.end())
+            while end > 0 and text.count(_OPEN, start.end(), end) > text.count(_CLOSE, start.end(), end):
+                end = text.find(_CLOSE, end + 1)
+            if end > start.end():
+                yield start[1], text[start.end() : end]
+
+
+def _texts(reply: Reply) -> list[str]:
+    texts: list[str] = []
+
+    def note(text: str, _is_label: bool) -> str:
+        texts.append(text)
+        return text
+
+    _changed(reply, note)
+    return texts
+
+
+def _changed(reply: Reply, change: Callable[[str, bool], str]) -> Reply:
+    """`change` gets each text of the reply, and whether it is a label."""
+
+    def spans(text: Text) -> Text:
+        return Text(tuple(Span(change(span.text, False), span.style) for span in text.spans))
+
+    poll, topic, unfinished = reply.poll, reply.topic, reply.unfinished
+    return replace(
+        reply,
+        text=spans(reply.text),
+        buttons=tuple(
+            tuple(replace(button, label=change(button.label, True)) for button in row)
+            for row in reply.buttons
+        ),
+        brief=reply.brief and spans(reply.brief),
+        poll=poll and replace(poll, description=spans(poll.description)),
+        topic=topic and replace(topic, title=change(topic.title, True)),
+        unfinished=unfinished and replace(unfinished, text=spans(unfinished.text)),
+    )
