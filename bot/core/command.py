@@ -439,6 +439,10 @@ class Titles(Protocol):
         """The words of a call, with ids in the place of titles. Raises BadLine."""
         ...
 
+    async def value(self, chat: Conversation[Any], arg: Arg, words: str) -> str:
+        """The value of one argument, with an id in the place of a title."""
+        ...
+
 
 @dataclass(slots=True)
 class Registry:

@@ -44,7 +44,11 @@ def item_labels(ids: Sequence[str]) -> str:
 
 def beginning(text: str) -> str:
     """In quotes, as the name of something that has no title."""
-    return quoted(shorten(text, BEGINNING_CHARACTERS_MAX)) if text.strip() else ""
+    line = " ".join(text.split())
+    if len(line) > BEGINNING_CHARACTERS_MAX:
+        start = line[:BEGINNING_CHARACTERS_MAX]
+        line = f"{start.rpartition(' ')[0] if ' ' in start[BEGINNING_CHARACTERS_MAX // 2 :] else start[:-1]}…"
+    return quoted(line) if line else ""
 
 
 def names_together(names: Sequence[str]) -> str:

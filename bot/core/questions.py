@@ -81,8 +81,8 @@ class Questions:
     async def resolve(self, command: Command, dialog: Dialog, arg: Arg, line: str) -> tuple[Arg, str]:
         """The argument that `line` answers, and its value.
 
-        If `arg` does not accept the line, it can be the label of a choice, or the text that the command asks
-        for later. That needs several words: a single one is more likely a mistyped choice.
+        If `arg` does not accept the line, it can be the label of a choice, a title, or the text that the
+        command asks for later. That needs several words: one is more likely a mistyped choice.
         """
         if arg.secret:
             return arg, line
@@ -99,6 +99,9 @@ class Questions:
             named = _named(await arg.choices(self._conversation, given), line)
         if len(named) == 1:
             return arg, named[0].value
+        titles = self._conversation.registry.titles
+        if titles and (with_id := await titles.value(self._conversation, arg, line)) != line:
+            return arg, with_id
         text = steps.missing_text(command, dialog) if may_be_text and not named else None
         return text or arg, line
 

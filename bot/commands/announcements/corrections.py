@@ -64,7 +64,7 @@ async def preview_edit(chat: Chat, values: Values) -> Card:
         notice = _("Everyone in the course is notified.")
     else:
         notice = _("The student is notified.")
-    reply = card(_("Correct {item}?", item=label), *marked_changes(now.text, text), notice)
+    reply = card(_("Correct this text?"), *marked_changes(now.text, text), notice)
     return Card(reply, json.dumps([now.place, now.edits, text]))
 
 
@@ -139,21 +139,16 @@ async def preview_rephrasing(chat: Chat, values: Values) -> Card:
     query = await _public_question(chat, values["question"])
     text = corrected(query.public_text, values["text"])
     if text == query.public_text:
-        raise BadValue(
-            _("The FAQ already shows {query} like this.", query=phrases.item_label(query.id, query.text))
-        )
+        raise BadValue(_("The FAQ already shows the question like this."))
     answer = next((each for each in reversed(query.answers) if not each.by_tutor), None)
     shown: list[Text]
     if not query.published and answer is not None and not answer.outdated:
         publishes = True
-        headline = _(
-            "Add {query} to the FAQ? Everyone in the course will see this:",
-            query=phrases.item_label(query.id, query.text),
-        )
+        headline = _("Add the question to the FAQ? Everyone in the course will see this:")
         shown = [quote(text), answer_text(answer, chat.calendar)]
     else:
         publishes = False
-        headline = _("Show {query} in the FAQ like this?", query=phrases.item_label(query.id, query.text))
+        headline = _("Show the question in the FAQ like this?")
         shown = marked_changes(query.public_text, text)
     names = names_warning(_still_named(query.named_students, text))
     return Card(card(headline, *shown, *names), json.dumps([text, publishes]))
@@ -193,15 +188,11 @@ async def rephrase(chat: Chat, values: Values) -> Reply:
     query = receipt.item
     return saved_card(
         receipt,
-        _("{query} is in the FAQ", query=phrases.item_label(query.id, query.text))
-        if query.published
-        else _("The FAQ will show {query} like this", query=phrases.item_label(query.id, query.text)),
+        _("The question is in the FAQ") if query.published else _("The FAQ will show the question like this"),
         quote(text),
         _("The student still sees the original question."),
         buttons=[
-            button(
-                phrases.open_item(query.id, query.text), "faq" if query.published else "questions", query.id
-            )
+            button(phrases.open_item(query.id, text), "faq" if query.published else "questions", query.id)
         ],
     )
 
@@ -267,10 +258,7 @@ async def names_card(chat: Chat, query_id: str) -> Reply | None:
     if query.published or not query.named_students:
         return None
     return card(
-        _(
-            "Add {query} to the FAQ? Everyone in the course will see this:",
-            query=phrases.item_label(query.id, query.text),
-        ),
+        _("Add the question to the FAQ? Everyone in the course will see this:"),
         quote(query.public_text),
         *names_warning(query.named_students),
         buttons=[rephrase_button(query)],

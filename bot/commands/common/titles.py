@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import logging
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from bot.client import Assignment, LmsClient, LmsError, Material, Submission
@@ -124,46 +124,52 @@ class CourseTitles:
     async def arguments(self, chat: Chat, command: Command, body: str) -> parser.Arguments:
         given = parser.parse_arguments(body, command.args)
         args = [arg for arg in command.args if _letter(arg)]
-        if not (args and chat.signed_in):
-            return given
-        try:
-            first = next((arg for arg in args if not arg.named), None)
-            if first and (with_id := await _first_as_id(chat, first, body, given.words)):
-                given = parser.parse_arguments(with_id, command.args)
-            words = dict(given.words)
-            for arg in args:
-                if arg.name in words:
-                    words[arg.name] = await _id_for(chat, arg, words[arg.name]) or words[arg.name]
-        except LmsError as error:
-            log.info("a command is read without titles: %s %s", error.code, error.reason)
-            return given
+        first = next((arg for arg in args if not arg.named), None)
+        if first is not None and body.strip() and not first.takes(typed := given.words.get(first.name, "")):
+            item_id, rest = await _title_at_start(chat, first, body)
+            # Without quotes, a title could be the beginning of the text that the command takes.
+            if item_id and (not rest or _QUOTED.match(body) or (typed and body.startswith(typed))):
+                given = parser.parse_arguments(f"{item_id} {rest}", command.args)
+        words = dict(given.words)
+        for arg in args:
+            if arg.name in words:
+                words[arg.name] = await self.value(chat, arg, words[arg.name])
         return replace(given, words=words)
 
+    async def value(self, chat: Chat, arg: Arg, words: str) -> str:
+        if not _letter(arg) or arg.takes(words):
+            return words
+        item_id, rest = await _title_at_start(chat, arg, words)
+        with_id = f"{item_id} {rest}".strip()
+        return with_id if item_id and arg.takes(with_id) else words
 
-async def _first_as_id(chat: Chat, arg: Arg, body: str, words: Mapping[str, str]) -> str:
-    """The body with an id for the title at its start; empty if it has none. A title that could be the
-    beginning of a text needs quotes, unless nothing follows it."""
-    body = body.strip()
-    if not body or (arg.name in words and arg.takes(words[arg.name])):
-        return ""
-    if item_id := await _id_for(chat, arg, body):
-        return item_id
+
+async def _title_at_start(chat: Chat, arg: Arg, text: str) -> tuple[str, str]:
+    """The id for the longest title with which the text begins, and the rest. The id is empty if there is
+    none, or if several items have that title."""
+    items = await _items(chat, _letter(arg))
+    if (quoted := _QUOTED.match(text)) and (item_id := id_of(quoted[1], items)):
+        return item_id, text[quoted.end() :].strip()
+    titles = {tuple(each.title.casefold().split()) for each in items}
+    for count in sorted({len(title) for title in titles}, reverse=True):
+        words = text.split(maxsplit=count)
+        if tuple(word.casefold() for word in words[:count]) in titles:
+            return id_of(" ".join(words[:count]), items), "".join(words[count:])
+    return "", text
+
+
+async def _items(chat: Chat, letter: str) -> Sequence[Assignment | Material]:
+    """Empty if they cannot be read now. The command then reports why."""
+    if not chat.signed_in:
+        return ()
     try:
-        word, rest = parser.split_answer(replace(arg, goes_on=None), body)
-    except parser.BadLine:
-        return ""
-    if (_QUOTED.match(body) or words.get(arg.name) == word) and (item_id := await _id_for(chat, arg, word)):
-        return f"{item_id} {rest}"
-    return ""
-
-
-async def _id_for(chat: Chat, arg: Arg, word: str) -> str:
-    if arg.takes(word):
-        return ""
-    if _letter(arg) == "A":
-        return id_of(word, await _assignments(chat.lms))
-    materials = await all_pages(lambda page: chat.lms.materials(page=page))
-    return id_of(word, materials)
+        if letter == "A":
+            return await _assignments(chat.lms)
+        materials = await all_pages(lambda page: chat.lms.materials(page=page))
+    except LmsError as error:
+        log.info("a command is read without titles: %s %s", error.code, error.reason)
+        return ()
+    return materials
 
 
 def _letter(arg: Arg) -> str:

@@ -136,15 +136,16 @@ class GuessedColumns:
     """The columns of the file."""
     student: str
     """The column that has the students. Empty if it is known, or if no column has them."""
-    grades: Mapping[str, str]
-    """The columns with grades, and the assignment of each as "A1: Clocks", or an empty text."""
+    grades: Mapping[str, Assignment | None]
+    """The columns with grades, and the likeliest assignment of each."""
     known: Mapping[str, str]
     """The other columns, as in `find_grade_columns`."""
 
     def question(self) -> Part:
-        guessed = [(label.partition(":")[0], name) for name, label in self.grades.items() if label]
+        guessed = [(phrases.quoted(each.title), name) for name, each in self.grades.items() if each]
         meaning, column = next(
-            iter(guessed), ("A1", next(iter(self.grades))) if self.grades else (STUDENT, self.student)
+            iter(guessed),
+            (phrases.quoted(_("Title")), next(iter(self.grades))) if self.grades else (STUDENT, self.student),
         )
         example = f"{meaning}: {column}"
         if not self.is_complete:
@@ -159,7 +160,10 @@ class GuessedColumns:
         lines = [
             _("I do not know these columns. Is this right?"),
             *([f"{phrases.shorten(self.student)}: {students}"] if self.student else []),
-            *(f"{phrases.shorten(name)}: {label or skipped}" for name, label in self.grades.items()),
+            *(
+                f"{phrases.shorten(name)}: {phrases.item_label(each.id, each.title) if each else skipped}"
+                for name, each in self.grades.items()
+            ),
             _("To change this, type all columns to import, for example: {example}", example=example),
         ]
         return Part("\n".join(lines), self._keep)
@@ -172,7 +176,7 @@ class GuessedColumns:
     def _keep(self, answer: str) -> str:
         student = {STUDENT: self.student} if self.student else {}
         if self.is_complete and answer.strip().lower() in YES_WORDS:
-            chosen = {label.partition(":")[0]: name for name, label in self.grades.items() if label}
+            chosen = {each.id: name for name, each in self.grades.items() if each}
             chosen = {**self.known, **chosen}
         else:
             chosen = {**parse_grade_columns(answer)}
@@ -197,8 +201,7 @@ def guess_columns(
         named = [name for name in others if _TOTAL.fullmatch(_shortened(name))]
     grades = {}
     for name in named:
-        guess = _most_similar(name, open_)
-        grades[name] = "" if guess is None else phrases.item_label(guess.id, guess.title)
+        grades[name] = guess = _most_similar(name, open_)
         open_ = [each for each in open_ if each is not guess]
     student = ""
     if not found.student:

@@ -22,7 +22,7 @@ def replaces_arg() -> Arg:
     """The id of the replaced material; empty for a new one."""
     return Arg(
         "replaces",
-        N_("Which material does it replace? Its id, or no."),
+        N_("Which material does it replace? Its title, or no."),
         parse=arguments.or_no(arguments.item_id("M")),
         required=False,
         named=True,
