@@ -9,6 +9,7 @@ from bot.commands.chat.distress import reply_to_distress
 from bot.commands.chat.exposed_secrets import revoke_secret
 from bot.commands.chat.help import ESSENTIALS
 from bot.commands.chat.session import FIRST_STEPS
+from bot.commands.common.titles import CourseTitles
 from bot.commands.routing import routers, topics
 from bot.core.command import Registry, Services
 from bot.core.dates import Calendar
@@ -25,6 +26,7 @@ def build_registry(
         essentials=ESSENTIALS,
         items={"A": "assignments", "M": "materials", "Q": "questions", "S": "submissions"},
         understanding=LazyReader(),
+        titles=CourseTitles(),
         revoke_secret=revoke_secret,
         reply_to_distress=reply_to_distress,
         services=Services(client, calendar, shown_answers, course_title or "Homeroom"),

@@ -13,6 +13,7 @@ from bot.core.command import Arg, BadValue, Choice, Command, Conversation, NotTh
 from bot.core.i18n import AnyText, _
 from bot.core.messages import Button
 from bot.core.parser import split_answer
+from bot.core.references import plain_titles
 from bot.core.richtext import label
 
 BUTTON_BYTES_MAX = 64
@@ -89,8 +90,8 @@ class Questions:
     async def resolve(self, command: Command, dialog: Dialog, arg: Arg, line: str) -> tuple[Arg, str]:
         """The argument that `line` answers, and its value.
 
-        If `arg` does not accept the line, it can be the label of a choice, or the text that the command asks
-        for later. That needs several words: a single one is more likely a mistyped choice.
+        If `arg` does not accept the line, it can be the label of a choice, a title, or the text that the
+        command asks for later. That needs several words: one is more likely a mistyped choice.
         """
         if arg.secret:
             return arg, line
@@ -107,6 +108,9 @@ class Questions:
             named = _named(await arg.choices(self._conversation, given), line)
         if len(named) == 1:
             return arg, named[0].value
+        titles = self._conversation.registry.titles
+        if titles and (with_id := await titles.value(self._conversation, arg, line)) != line:
+            return arg, with_id
         text = steps.missing_text(command, dialog) if may_be_text and not named else None
         return text or arg, line
 
@@ -132,4 +136,4 @@ def _named(choices: Sequence[Choice], line: str) -> list[Choice]:
 
 def _words(line: str) -> str:
     """In lower case, with a space before and after each word."""
-    return " ".join(["", *re.findall(r"\w+", line.casefold()), ""])
+    return " ".join(["", *re.findall(r"\w+", plain_titles(line).casefold()), ""])

@@ -22,6 +22,7 @@ from bot.commands.common.columns import (
     unknown_column,
 )
 from bot.commands.common.csv_files import Row, Sheet
+from bot.commands.common.titles import id_of
 from bot.core import phrases
 from bot.core.command import BadValue, Part
 from bot.core.i18n import N_, _
@@ -30,7 +31,7 @@ from protos.texts import search_words
 STUDENT = "student"
 """The meaning of the column with the students. The others are ids of assignments."""
 
-_EXAMPLE = N_("Type the columns like this: student: Login, A1: Homework 1")
+_EXAMPLE = N_("Type the columns like this: student: Login, “Clocks”: Homework 1")
 _WITH_ID = re.compile(
     r".*\((A[1-9]\d{0,8})\)(?:\s*\(\d+\))?|(A[1-9]\d{0,8})(?::.*)?", re.DOTALL | re.IGNORECASE
 )
@@ -94,7 +95,11 @@ def find_grade_columns(
     if student.keys() == {"name"}:
         student = {_content(sheet.rows, student["name"], students) or "name": student["name"]}
     places = {name: place for place, name in enumerate(sheet.columns)}
-    named = [(id_, places[name]) for id_, name in chosen.items() if id_ != STUDENT and name in places]
+    named = [
+        (id_of(meant, assignments) or meant, places[name])
+        for meant, name in chosen.items()
+        if meant != STUDENT and name in places
+    ]
     free = [place for place in places.values() if place not in student.values()]
     if not named:
         with_ids = ((_id_in(sheet.columns[place], assignments), place) for place in free)
@@ -118,9 +123,9 @@ def is_about_students(name: str) -> bool:
 
 
 def parse_grade_columns(words: str) -> Mapping[str, str]:
-    """Reads "student: Login, A1: HW 1". Raises BadValue."""
-    found = parse_columns(words, (STUDENT, r"A[1-9]\d{0,8}"), _EXAMPLE)
-    return {meaning if meaning == STUDENT else meaning.upper(): name for meaning, name in found.items()}
+    """Reads "student: Login, A1: HW 1", also with a title in quotes for the id. Raises BadValue."""
+    found = parse_columns(words, (STUDENT, r"A[1-9]\d{0,8}", r'["“„][^"“”]+["“”]'), _EXAMPLE)
+    return {meaning.upper() if meaning[0] in "aA" else meaning: name for meaning, name in found.items()}
 
 
 @dataclass(frozen=True, slots=True)
@@ -131,15 +136,16 @@ class GuessedColumns:
     """The columns of the file."""
     student: str
     """The column that has the students. Empty if it is known, or if no column has them."""
-    grades: Mapping[str, str]
-    """The columns with grades, and the assignment of each as "A1: Clocks", or an empty text."""
+    grades: Mapping[str, Assignment | None]
+    """The columns with grades, and the likeliest assignment of each."""
     known: Mapping[str, str]
     """The other columns, as in `find_grade_columns`."""
 
     def question(self) -> Part:
-        guessed = [(label.partition(":")[0], name) for name, label in self.grades.items() if label]
+        guessed = [(phrases.quoted(each.title), name) for name, each in self.grades.items() if each]
         meaning, column = next(
-            iter(guessed), ("A1", next(iter(self.grades))) if self.grades else (STUDENT, self.student)
+            iter(guessed),
+            (phrases.quoted(_("Title")), next(iter(self.grades))) if self.grades else (STUDENT, self.student),
         )
         example = f"{meaning}: {column}"
         if not self.is_complete:
@@ -154,7 +160,10 @@ class GuessedColumns:
         lines = [
             _("I do not know these columns. Is this right?"),
             *([f"{phrases.shorten(self.student)}: {students}"] if self.student else []),
-            *(f"{phrases.shorten(name)}: {label or skipped}" for name, label in self.grades.items()),
+            *(
+                f"{phrases.shorten(name)}: {phrases.item_label(each.id, each.title) if each else skipped}"
+                for name, each in self.grades.items()
+            ),
             _("To change this, type all columns to import, for example: {example}", example=example),
         ]
         return Part("\n".join(lines), self._keep)
@@ -167,7 +176,7 @@ class GuessedColumns:
     def _keep(self, answer: str) -> str:
         student = {STUDENT: self.student} if self.student else {}
         if self.is_complete and answer.strip().lower() in YES_WORDS:
-            chosen = {label.partition(":")[0]: name for name, label in self.grades.items() if label}
+            chosen = {each.id: name for name, each in self.grades.items() if each}
             chosen = {**self.known, **chosen}
         else:
             chosen = {**parse_grade_columns(answer)}
@@ -192,8 +201,7 @@ def guess_columns(
         named = [name for name in others if _TOTAL.fullmatch(_shortened(name))]
     grades = {}
     for name in named:
-        guess = _most_similar(name, open_)
-        grades[name] = "" if guess is None else phrases.item_label(guess.id, guess.title)
+        grades[name] = guess = _most_similar(name, open_)
         open_ = [each for each in open_ if each is not guess]
     student = ""
     if not found.student:

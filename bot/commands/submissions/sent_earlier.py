@@ -6,10 +6,12 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import UTC, datetime
 
-from bot.client import Assignment, LmsError, Part, Submission
+from bot.client import Assignment, LmsError, Part, Submission, Window
 from bot.commands.assignments import assignment_rules
 from bot.commands.common.replies import button
+from bot.commands.common.titles import submission_label
 from bot.commands.routing import Chat
+from bot.core import phrases
 from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext, percentage
 from bot.core.messages import Button, Role
@@ -51,7 +53,7 @@ def advice(assignment: Assignment, calendar: Calendar, first: datetime | None, l
         return _(
             "{assignment} has closed, but you sent this before, on {when}. Hand it in: it counts if an "
             "instructor accepts it.",
-            assignment=assignment.id,
+            assignment=phrases.item_label(assignment.id, assignment.title),
             when=when,
         )
     if assignment.lateness_since is not None and last < assignment.lateness_since:
@@ -89,9 +91,9 @@ def accept_buttons(submission: Submission) -> list[Button]:
     if submission.if_accepted is None:
         return []
     if submission.if_accepted.late:
-        label = _("Accept the time of {submission}", submission=submission.id)
+        label = _("Accept the time of {submission}", submission=submission_label(submission, for_staff=True))
     else:
-        label = _("Accept {submission} as in time", submission=submission.id)
+        label = _("Accept {submission} as in time", submission=submission_label(submission, for_staff=True))
     return [button(label, "submissions", f"accept={submission.id}")]
 
 
@@ -101,14 +103,21 @@ def list_button() -> Button:
 
 async def waiting(chat: Chat, assignment_id: str = "") -> tuple[list[str], list[Button]]:
     """A line and a button for other lists, which do not contain work that arrived after the cut-off."""
-    part = Part(0, 1, one_per_team=chat.role is Role.INSTRUCTOR)
+    found = await read_waiting(chat, assignment_id)
+    return ([headline(found.total)], [list_button()]) if found.total else ([], [])
+
+
+async def read_waiting(
+    chat: Chat, assignment_id: str, student: str = "", count: int = 1
+) -> Window[Submission]:
+    """The first `count`. Nodes of an earlier release have none."""
+    part = Part(0, count, one_per_team=chat.role is Role.INSTRUCTOR and not student)
     try:
-        found = await chat.lms.submissions_part(part, assignment_id, sent_earlier=True)
+        return await chat.lms.submissions_part(part, assignment_id, student, sent_earlier=True)
     except LmsError as error:
         if not error.needs_upgrade:
             raise
-        return [], []
-    return ([headline(found.total)], [list_button()]) if found.total else ([], [])
+        return Window((), 0)
 
 
 def headline(count: int) -> str:

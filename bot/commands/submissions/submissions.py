@@ -22,9 +22,10 @@ from bot.commands.common.replies import (
     saved_card,
 )
 from bot.commands.common.sections import SECTION, by_section
-from bot.commands.grading.grades import grade_details, grade_points
+from bot.commands.common.titles import open_work_button, submission_label
+from bot.commands.grading.grades import grade_details, grade_points, release_one_button
 from bot.commands.routing import Chat
-from bot.commands.submissions import router, sent_earlier
+from bot.commands.submissions import arrival, router, sent_earlier
 from bot.commands.submissions.previews import Preview, preview_of
 from bot.commands.submissions.submission_drafts import describe_drafts
 from bot.commands.syllabus.late_day_lines import taken
@@ -86,6 +87,20 @@ def _submission_id(word: str) -> str:
         required=False,
         named=True,
     ),
+    Arg(
+        "about",
+        N_("What do you want to know? arrived, or time."),
+        parse=arguments.one_of(arrival.ARRIVED, arrival.TIME),
+        required=False,
+        named=True,
+    ),
+    Arg(
+        "latest",
+        N_("With about= and no assignment: your latest work of which kind? homework, quiz or any."),
+        parse=arguments.one_of(arrival.HOMEWORK, arrival.QUIZ, arrival.ANY),
+        required=False,
+        named=True,
+    ),
     STUDENT,
     SECTION,
     aside=True,
@@ -103,14 +118,24 @@ async def list_submissions(chat: Chat, values: Values) -> Reply:
         return await _one_file(chat, values["submission"], values["file"])
     if values["submission"]:
         return await _open(chat, values["submission"])
-    named = [phrases.item_label(wanted, (await find_assignment(chat, wanted)).title)] if wanted else []
+    if values["about"] and chat.role is Role.STUDENT and not student:
+        return await arrival.own_arrival(chat, values["about"], wanted, values["latest"])
+    return await _list(chat, values, await find_assignment(chat, wanted) if wanted else None)
+
+
+async def _list(chat: Chat, values: Values, assignment: Assignment | None) -> Reply:
+    wanted, student = values["assignment"] or "", values["student"] or ""
+    named = [phrases.item_label(wanted, assignment.title)] if assignment else []
     if values["waiting"]:
         if student:
             raise BadValue(too_many_words(student, "/submissions waiting=yes"))
         return await _waiting(chat, values["page"], wanted)
     if student:
         require_instructor(chat, student, EXAMPLE)
-        student = find_student(await student_names(chat.lms, [student]), student)
+        names = await student_names(chat.lms, [student])
+        student = find_student(names, student)
+        if values["about"] and assignment:
+            return await arrival.arrival_of(chat, values["about"], assignment, student, names[student])
     instructor = chat.role is Role.INSTRUCTOR
     of = [
         *([f"assignment={wanted}"] if wanted else []),
@@ -137,7 +162,10 @@ async def list_submissions(chat: Chat, values: Values) -> Reply:
         *waiting,
         *drafts,
         buttons=[
-            *(button(phrases.open_item(each.id), "submissions", each.id) for each in shown.items),
+            *(
+                button(submission_label(each, for_staff=instructor), "submissions", each.id)
+                for each in shown.items
+            ),
             *waiting_buttons,
             *draft_buttons,
         ],
@@ -160,8 +188,10 @@ async def _waiting(chat: Chat, page: int | None, assignment_id: str) -> Reply:
     lines, buttons = [], []
     for each in shown.items:
         when = chat.calendar.absolute(each.sent_at or each.submitted_at)
-        lines.append(", ".join([submission_headline(each, instructor), *sent_earlier.mark(each), when]))
-        opening = button(phrases.open_item(each.id), "submissions", each.id)
+        lines.append(
+            ", ".join([submission_label(each, for_staff=instructor), *sent_earlier.mark(each), when])
+        )
+        opening = button(submission_label(each, for_staff=instructor), "submissions", each.id)
         buttons += sent_earlier.accept_buttons(each) if instructor else [opening]
     return card(sent_earlier.headline(shown.total), *lines, *shown.place, buttons=buttons, pager=shown.pager)
 
@@ -173,10 +203,10 @@ async def _accept(chat: Chat, submission_id: str) -> Reply:
     accepted = receipt.item
     return saved_card(
         receipt,
-        _("Accepted {submission}", submission=submission_headline(accepted, instructor=True)),
+        _("Accepted {submission}", submission=submission_label(accepted, for_staff=True)),
         when_handed_in(accepted, chat.calendar),
         buttons=[
-            button(phrases.open_item(accepted.id), "submissions", accepted.id),
+            open_work_button(accepted, for_staff=True),
             sent_earlier.list_button(),
         ],
     )
@@ -189,7 +219,7 @@ async def _open(chat: Chat, submission_id: str) -> Reply:
     instructor = chat.role is Role.INSTRUCTOR
     work = await (preview_of if instructor else _as_handed_in)(chat, submission)
     return card(
-        submission_headline(submission, instructor),
+        submission_label(submission, for_staff=instructor),
         *await circumstances(chat, submission, assignment),
         *work.lines,
         *same_files(submission),
@@ -202,7 +232,7 @@ async def _open(chat: Chat, submission_id: str) -> Reply:
         buttons=[
             *file_buttons("submissions", submission.id, submission.files),
             *(
-                _instructor_buttons(submission, assignment)
+                _instructor_buttons(submission, assignment, grade)
                 if instructor
                 else _student_buttons(chat, submission, assignment)
             ),
@@ -231,7 +261,7 @@ async def circumstances(chat: Chat, submission: Submission, assignment: Assignme
 
 def same_files(submission: Submission) -> list[str]:
     same = submission.same_files_as
-    return [_("The same file is in {submissions}", submissions=", ".join(same))] if same else []
+    return [_("The same file is in {submissions}", submissions=phrases.item_labels(same))] if same else []
 
 
 def _being_graded(submission: Submission) -> list[str]:
@@ -304,12 +334,9 @@ def original_id(submission: Submission) -> str:
     return submission.team[0].submission_id if submission.team else submission.id
 
 
-def student_names_of(submission: Submission, *, usernames: bool = False) -> str:
+def student_names_of(submission: Submission) -> str:
     """Of everybody who got the work."""
-    if submission.team:
-        return member_names(submission.team, usernames=usernames)
-    name = submission.student_name
-    return phrases.name_and_username(name, submission.student) if usernames else name
+    return member_names(submission.team) if submission.team else submission.student_name
 
 
 async def newest_attempts(
@@ -330,21 +357,8 @@ async def grade_of(chat: Chat, submission_id: str) -> Grade | None:
         return None
 
 
-def submission_headline(submission: Submission, instructor: bool) -> str:
-    who = student_names_of(submission, usernames=instructor)
-    if submission.recorded or submission.held:
-        return f"{submission.id}: {submission.assignment_id}, {who}"
-    return _(
-        "{submission}: {assignment}, {student}, attempt {attempt}",
-        submission=submission.id,
-        assignment=submission.assignment_id,
-        student=who,
-        attempt=submission.attempt,
-    )
-
-
 def submission_line(submission: Submission, calendar: Calendar, instructor: bool) -> str:
-    headline = submission_headline(submission, instructor)
+    headline = submission_label(submission, for_staff=instructor)
     marks = ([_("LATE")] if submission.late else []) + ([_("graded")] if submission.graded else [])
     when = calendar.absolute(submission.submitted_at)
     return ", ".join([headline, when, *marks, *sent_earlier.mark(submission), *_being_graded(submission)])
@@ -359,7 +373,7 @@ def _grade_detail(grade: Grade, instructor: bool) -> str:
     return _("Grade: {points}, by {grader}, draft", points=points, grader=grade.grader)
 
 
-def _instructor_buttons(submission: Submission, assignment: Assignment) -> list[Button]:
+def _instructor_buttons(submission: Submission, assignment: Assignment, grade: Grade | None) -> list[Button]:
     if submission.held:
         return [*sent_earlier.accept_buttons(submission), menu_button("pending")]
     extra = {each.student: each.attempts_max for each in assignment.extra_attempts}
@@ -367,7 +381,9 @@ def _instructor_buttons(submission: Submission, assignment: Assignment) -> list[
     another = button(_("Allow another attempt"), "allowattempt", assignment.id, submission.student)
     return [
         *sent_earlier.accept_buttons(submission),
-        button(_("Grade {submission}", submission=submission.id), "grade", submission.id),
+        button(_("Grade it"), "grade", submission.id),
+        *([menu_button("feedback", submission.id)] if grade else []),
+        *([release_one_button(grade, student_names_of(submission))] if grade and not grade.released else []),
         *([another] if attempts_max and submission.attempt >= attempts_max else []),
         menu_button("pending"),
     ]
