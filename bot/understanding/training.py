@@ -31,7 +31,7 @@ MESSAGES_MIN = 200
 QUESTION_WORDS = 100
 EPOCHS = 3
 BATCH = 32
-RATE = 0.35
+RATE = 0.7
 WEIGHT_MIN = 0.12
 """Smaller weights are dropped, which makes the file small."""
 _ROLES = (Role.STUDENT, Role.INSTRUCTOR, Role.ADMINISTRATOR)
