@@ -7,7 +7,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from bot.client import AssignmentRules, LmsError, Recipient
+from bot.client import AssignmentRules, LmsError, QuizQuestion, Recipient
 from bot.commands.questions.more_time import later_dates
 from bot.core.command import NoCard
 from bot.core.dates import Calendar
@@ -74,6 +74,17 @@ async def test_granting_needs_a_second_tap_only_if_it_may_not_help(chat: ChatOf,
     card = await grace.card("decide", **grant)
     assert "That date has passed" in card.text.plain
     assert labels(card) == ["Another date"]
+
+
+async def test_more_time_for_a_closed_quiz_comes_with_a_warning(chat: ChatOf, clock: Clock) -> None:
+    grace, ada, closes = await chat("grace"), await chat("ada"), clock.time + DAY
+    questions = [QuizQuestion("1 + 1?", 1, number="2")]
+    await grace.lms.add_quiz("new-quiz", "Sums", "", closes, AssignmentRules(cutoff=closes), questions)
+    await ada.run("moretime", assignment="A1", due=closes + 3 * DAY)
+    grant = {"request": "Q1", "decision": "grant"}
+    assert isinstance(await grace.preview("decide")(grant), NoCard)
+    clock.pass_by(2 * DAY)
+    assert "may have seen the right answers" in (await grace.card("decide", **grant)).text.plain
 
 
 async def test_a_typed_sentence_decides_nothing_without_a_card(chat: ChatOf, clock: Clock) -> None:
