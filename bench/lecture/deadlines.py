@@ -14,6 +14,7 @@ from bench.lecture import work
 from bench.lecture.hall import QUIET_SECONDS, Hall, request_id
 from bench.lecture.report import Result, rows_of, steps_in
 from bench.lecture.students import Step, Student, Waits, one_by_one, together
+from bot.client import Assignment
 from tests.bot.telegram.flood import EVERYWHERE_MAX
 
 KILLED_BEFORE_SECONDS = 0.5
@@ -35,11 +36,14 @@ class _HandingIn:
         self.pressed_at = 0.0
         """The first time, in seconds since the epoch."""
 
-    def script(self, assignment: str, pause: float, caption: str) -> list[Step]:
+    def script(self, assignment: Assignment, pause: float, caption: str) -> list[Step]:
         random, student = self._hall.random, self._student
-        send, card = partial(self._send, assignment, caption.format(assignment)), f"Hand in {assignment}"
+        send, card = (
+            partial(self._send, assignment.id, caption.format(assignment.id)),
+            f"Hand in {assignment.title}",
+        )
         if self.kind == "file" and not caption:
-            choose = partial(student.press, assignment)
+            choose = partial(student.press, assignment.title)
             steps = [
                 Step("send file", pause, send, "Which assignment"),
                 Step("choose the assignment", random.uniform(1, 2), choose, card, self._hall.patience()),
@@ -84,7 +88,7 @@ async def _hand_in(hall: Hall, seconds: float, *, only_press: bool) -> Result:
     # Before the scene all get the notification of the assignment, and perhaps their card.
     message_for_all = 1.3 * len(hall.everybody) / EVERYWHERE_MAX + 2 * QUIET_SECONDS
     due = datetime.now(UTC) + timedelta(seconds=(1 + only_press) * message_for_all + seconds)
-    assignment = (await hall.lms.add_assignment(request_id(), "Leases", "Explain.", 10, due)).item.id
+    assignment = (await hall.lms.add_assignment(request_id(), "Leases", "Explain.", 10, due)).item
     scripts = {}
     for each, own in handing_in.items():
         caption = own.CAPTIONS[0] if only_press else hall.random.choice(own.CAPTIONS)
@@ -117,7 +121,8 @@ async def _hand_in(hall: Hall, seconds: float, *, only_press: bool) -> Result:
 async def _hand_in_alone(hall: Hall) -> Waits:
     """For the assignments of the demo course."""
     waits: Waits = {}
-    for assignment, caption in zip(("A1", "A2", "A3"), _HandingIn.CAPTIONS, strict=True):
+    for id_, caption in zip(("A1", "A2", "A3"), _HandingIn.CAPTIONS, strict=True):
+        assignment = await hall.lms.assignment(id_)
         kinds = zip(hall.lone, cycle(_HandingIn.KINDS))
         scripts = {
             each: _HandingIn(hall, each, kind).script(assignment, 0.0, caption) for each, kind in kinds
@@ -127,19 +132,19 @@ async def _hand_in_alone(hall: Hall) -> Waits:
     return waits
 
 
-async def _check_late_work(hall: Hall, result: Result, assignment: str, due: datetime) -> None:
+async def _check_late_work(hall: Hall, result: Result, assignment: Assignment, due: datetime) -> None:
     """Otherwise nodes that find nothing late would pass."""
     await asyncio.sleep(due.timestamp() + 2 - time.time())
     student = hall.lone[0]
     await one_by_one({student: _HandingIn(hall, student, "text").script(assignment, 0.0, "")})
-    stored = await hall.lms.submissions_of(assignment, [student.username])
+    stored = await hall.lms.submissions_of(assignment.id, [student.username])
     result.check("work that was sent after the deadline is late", sum(each.late for each in stored), 1)
 
 
 async def _check_submissions(
-    hall: Hall, result: Result, assignment: str, due: datetime, handing_in: dict[Student, _HandingIn]
+    hall: Hall, result: Result, assignment: Assignment, due: datetime, handing_in: dict[Student, _HandingIn]
 ) -> None:
-    stored = await hall.lms.submissions_of(assignment, (each.username for each in handing_in))
+    stored = await hall.lms.submissions_of(assignment.id, (each.username for each in handing_in))
     by_student = {each.student: each for each in stored}
     whole = in_time = 0
     for student, own in handing_in.items():
@@ -151,7 +156,7 @@ async def _check_submissions(
     pressed = sum(own.pressed_at <= due.timestamp() for own in handing_in.values())
     result.check("submissions stored", len(stored), len(handing_in))
     result.check("stored as sent", whole, len(handing_in))
-    receipts = [each.count(f"Handed in S.* of {assignment}:") for each in handing_in]
+    receipts = [each.count(f"Handed in {assignment.title}, attempt") for each in handing_in]
     result.check("got one receipt", receipts.count(1), len(handing_in))
     result.check("pressed in time and not late", in_time, pressed)
     result.notes.append(

@@ -31,7 +31,7 @@ QUESTIONS = (
 ANNOUNCEMENT = "The lab moves to room 12."
 MEANWHILE = (
     ("/assignments", "Clocks on paper"),
-    ("which materials are there?", "M1"),
+    ("which materials are there?", r"\d+ materials"),
     ("/whoami", "Signed in"),
 )
 

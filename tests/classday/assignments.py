@@ -171,7 +171,7 @@ class Tasks:
                 await grader.do(f"/grade {id_} {self._course.people[student].username} {given}")
         card = await grader.say(f"/missing {id_}")
         zeros = [student for student, points in task.missing.items() if points == 0]
-        self._course.expect(card, *(self._course.people[student].username for student in zeros))
+        self._course.expect(card, *(self._course.people[student].name for student in zeros))
         reply = await grader.confirm(card, "/missing")
         self._course.expect(reply, f"Gave {len(zeros)} student")
 
@@ -194,7 +194,7 @@ class Tasks:
             await grader.do(f"/release {id_}")
             self._model.released(id_)
             await grader.do(f"/resolve {regrade_id} Done.")
-            self._model.notify({student}, ("regrade closed", regrade_id))
+            self._model.notify({student}, ("regrade closed", id_))
 
 
 class CourseTotal:

@@ -80,21 +80,15 @@ def _scores_in(reply: Reply, people: Mapping[str, Person]) -> dict[tuple[str, st
 
 _KINDS: Mapping[str, re.Pattern[str]] = {
     "announcement": re.compile(r"(note-\w+)$"),
-    "corrected": re.compile(r"^(N\d+) by .* was corrected"),
+    "corrected": re.compile(r"(note-\w+)” by .* was corrected"),
     "renamed": re.compile(r"^Your name in this course is now .*\nYour user name is ([\w.-]+)\."),
     "term": re.compile(r"^The term .*(ended|started)"),
-    "extended": re.compile(r"Your due date for (A\d+) has changed"),
-    "team size": re.compile(r"^You can hand in (A\d+): [\w-]+ as a team"),
-    "team": re.compile(r"(?:^Your team|invites you to a team) for (A\d+)"),
-    "submitted for team": re.compile(r"handed in (A\d+) for your team"),
     "permissions": re.compile(r"\nPermissions: (.+)"),
     "weights": re.compile(r"^How your (course total) is calculated"),
     "rules": re.compile(r"^(?:\d+ )?(free late days|Letter grades)"),
     "asked": re.compile(r"asks (Q\d+)"),
     "answer corrected": re.compile(r"An answer to your question (Q\d+) was corrected"),
     "answered": re.compile(r"Your question (Q\d+) was answered"),
-    "regrade requested": re.compile(r"requests a regrade of (A\d+)"),
-    "regrade closed": re.compile(r"(R\d+) about [\w-]+ was closed"),
 }
 _WITH_TITLE = {
     "material": re.compile(r"New material “(.+)”"),
@@ -108,9 +102,15 @@ _WITH_TITLE = {
     "another attempt": re.compile(r"You can hand in “(.+)” again"),
     "excused": re.compile(r"^You are excused from ([\w-]+)"),
     "graded": re.compile(r"^([\w-]+) was graded"),
+    "extended": re.compile(r"^Your due date for ([\w-]+) has changed"),
+    "team size": re.compile(r"^You can hand in ([\w-]+) as a team"),
+    "team": re.compile(r"(?:Your team|invites you to a team) for ([\w-]+)"),
+    "submitted for team": re.compile(r"handed in ([\w-]+) for your team"),
+    "regrade requested": re.compile(r"requests a regrade of ([\w-]+)"),
+    "regrade closed": re.compile(r"^Your regrade request for ([\w-]+) was closed"),
     "recalculated": re.compile(r"^Your score for ([\w-]+) is now"),
 }
-_SUBMITTED = re.compile(r"handed in S\d+")
+_SUBMITTED = re.compile(r"handed in [\w-]+\nAttempt")
 _SUBMISSIONS = re.compile(r"^(\d+) new submissions?")
 _DIGEST = re.compile(r"^\d+ notifications?\b")
 

@@ -86,7 +86,7 @@ class Corrections:
         self._model.notify(others, ("announcement", "note-exam"))
         reply = await author.do(f"/edit {announcement} 204 -> 302")
         self._course.expect(reply, "The exam is in room 302.")
-        self._model.notify(others, ("corrected", announcement))
+        self._model.notify(others, ("corrected", "note-exam"))
 
     async def _publish_question_with_name(self) -> None:
         """The bot warns the instructor, who removes the name before the question is in the FAQ."""

@@ -108,8 +108,8 @@ class Syllabus:
         await self._check_answers(_BEFORE, _AFTER)
 
     async def _update(self) -> None:
-        reply = await self._upload(_AFTER, choose=f"Replaces {self._id}")
-        self._course.expect(reply, f"Updated {self._id}")
+        reply = await self._upload(_AFTER, choose="Replaces Syllabus")
+        self._course.expect(reply, "Updated Syllabus")
         self._course.model.notify(self._course.model.students, ("updated", "Syllabus"))
         for student, question_id in zip(self._course.students, self._question_ids, strict=False):
             self._course.expect(await student.say(f"/questions {question_id}"), "Outdated")

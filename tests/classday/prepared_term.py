@@ -57,7 +57,7 @@ class PreparedTerm:
         student = self._course.students[0]
         for line in ("/materials nests", "/announcements", f"/materials Lecture {week}"):
             shown = everything_shown(await student.say(line))
-            if f": Lecture {week}" in shown or f"note-week{week}" in shown:
+            if f"\nLecture {week}" in shown or f"note-week{week}" in shown:
                 self._course.wrong.append(f"week {week} has not opened, but {line} shows: {shown}")
 
     async def _opened(self, week: int) -> None:
@@ -68,7 +68,7 @@ class PreparedTerm:
         await self._course.wait_notified("material")
         await self._course.wait_notified("announcement")
         found = await self._course.students[0].say(f"/materials {_secret(week)}")
-        self._course.expect(found, *(f": {page} {week}" for page in PAGES))
+        self._course.expect(found, *(f"\n{page} {week}" for page in PAGES))
 
     async def _send_again(self) -> None:
         reply = await self._course.instructors[1].do("/sync", self._archive())

@@ -54,7 +54,7 @@ class Project:
         first, partner = self._on_time
         await first.do(f"/team {self._id} {partner.name}")
         self._model.notify({partner.chat}, ("team", self._id))
-        await partner.press(await partner.do("/teams"), f"Join the team for {self._id}")
+        await partner.press(await partner.do("/teams"), "Join the team for project")
         self._model.notify({first.chat}, ("team", self._id))
         instructor, (first, partner) = self._course.instructors[1], self._late
         await instructor.do(f"/setteams {self._id} {first.username} {partner.username}")

@@ -47,7 +47,7 @@ async def test_the_largest_file_comes_back_byte_for_byte_after_the_leader_is_kil
     essay.write_bytes(random.Random(20).randbytes(UPLOAD_BYTES_MAX))
     handing_in = [f"/submit {assignment}", f":file {essay}", ":press Hand in"]
     answered = await console(cluster, tmp_path / "ada", "ada", *handing_in)
-    receipt = re.search(r"Handed in (S\d+)", answered)
+    receipt = re.search(r"Receipt: (S\d+)", answered)
     assert receipt is not None, answered
 
     cluster.node(cluster.wait_for_leader()).kill()

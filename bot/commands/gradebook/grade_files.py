@@ -120,7 +120,7 @@ class GradeReader:
                 _(
                     "{student} already has a grade for {assignment} in line {line}",
                     student=grade.student,
-                    assignment=phrases.item_label(grade.assignment_id),
+                    assignment=self.assignments[grade.assignment_id].title,
                     line=earlier,
                 ),
             )
@@ -186,7 +186,7 @@ def read_wide_form(sheet: Sheet, reading: GradeReader, chosen: Mapping[str, str]
                     "“{first}” and “{second}” are both columns of {assignment}; remove one of them",
                     first=phrases.shorten(sheet.columns[places[id_]]),
                     second=phrases.shorten(sheet.columns[place]),
-                    assignment=id_,
+                    assignment=reading.assignments[id_].title,
                 ),
             )
         elif id_ in reading.assignments:
@@ -253,7 +253,7 @@ def _read_row(row: Row, student: str, given: Mapping[str, str], reading: GradeRe
             reading.add(FoundGrade(row.line, student, id_, excused=True))
             continue
         points_max = reading.assignments[id_].points
-        score = reading.hundredths(row.line, id_, words, points_max)
+        score = reading.hundredths(row.line, reading.assignments[id_].title, words, points_max)
         if score is not None:
             bonus = score > reading.assignments[id_].maximum
             reading.add(FoundGrade(row.line, student, id_, score_hundredths=score, bonus=bonus))

@@ -103,7 +103,7 @@ def source(citation: Citation) -> str:
     names = [citation.material_title] if citation.material_title else []
     if citation.heading not in {"", citation.material_title}:
         names.append(phrases.quoted(phrases.shorten(citation.heading, QUESTION_CHARACTERS_MAX)))
-    return ", ".join(filter(None, [*(names or [citation.material_id]), _place(citation)]))
+    return ", ".join(filter(None, [*(names or [phrases.item_label(citation.material_id)]), _place(citation)]))
 
 
 def _place(citation: Citation) -> str:
@@ -167,7 +167,7 @@ def source_buttons(
             continue
         of_material = arguments.is_item_id(id_, "M")
         name = _short_name(cited[0])
-        label = phrases.shorten(phrases.open_item(name)) + (f" ({number})" if names[name] > 1 else "")
+        label = phrases.shorten(_("Open {item}", item=name)) + (f" ({number})" if names[name] > 1 else "")
         if arguments.is_item_id(id_, "A"):
             buttons.append(button(label, "assignments", id_))
         elif of_material and (Outdated.REPLACED in outdated or not any(citation.end for citation in cited)):
@@ -183,7 +183,7 @@ def source_buttons(
 def _short_name(citation: Citation) -> str:
     """For a button."""
     name = citation.heading or citation.material_title
-    return phrases.quoted(name) if name else citation.material_id
+    return phrases.quoted(name) if name else phrases.item_label(citation.material_id)
 
 
 def _highlight(words: str, cited: Sequence[Citation]) -> Text:

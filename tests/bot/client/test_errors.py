@@ -12,6 +12,7 @@ from google.rpc.status_pb2 import Status
 from bot.client.connection import is_transient, lms_error
 from bot.core.errors import LmsError
 from bot.core.i18n import using_language
+from bot.core.references import plain_titles
 from lms_cluster.api.errors import status_of
 from lms_cluster.errors import invalid, violation
 from lms_cluster.errors import lms_error as server_error
@@ -50,15 +51,15 @@ def received(status: Status) -> LmsError:
 )
 def test_an_error_is_shown_in_the_language_of_the_reader(error: object, english: str, german: str) -> None:
     message = received(status_of(error)).message
-    assert str(message) == english
+    assert plain_titles(str(message)) == english
     with using_language("de"):
-        assert str(message) == german
+        assert plain_titles(str(message)) == german
 
 
 def test_a_grade_is_a_noun_here() -> None:
     with using_language("de"):
         message = received(status_of(server_error("NO_SUCH_ITEM", kind="grade", id="S9"))).message
-        assert str(message) == "Bewertung von S9 gibt es nicht."
+        assert plain_titles(str(message)) == "Bewertung von S9 gibt es nicht."
 
 
 def test_each_invalid_field_is_translated_with_its_own_values() -> None:

@@ -3,16 +3,18 @@
 from __future__ import annotations
 
 import secrets
-from collections.abc import Awaitable, Callable
+from collections.abc import AsyncIterator, Awaitable, Callable
+from contextlib import asynccontextmanager
 from dataclasses import replace
 from typing import Any
 
 from bot.client import LmsClient, User
 from bot.core.chat_state import Account, Dialog, Session, Settings
-from bot.core.command import PAST_TERM, Card, Command, NoCard, Registry, Values
-from bot.core.errors import NotSignedIn
+from bot.core.command import PAST_TERM, BadValue, Card, Command, NoCard, Registry, Values
+from bot.core.errors import LmsError, NotSignedIn
 from bot.core.i18n import AnyText
 from bot.core.messages import Button, FileRef, Incoming, Reply, Role, StreamedReply
+from bot.core.richtext import plain
 from tests.world import PEOPLE
 
 
@@ -125,7 +127,8 @@ class Chat:
 
     async def run_again(self, name: str, **values: Any) -> Reply:
         """Run a command with the request id of the one before."""
-        reply = await self.command(name).run(self, self._complete(name, values))
+        async with self._errors_as_shown():
+            reply = await self.command(name).run(self, self._complete(name, values))
         if isinstance(reply, StreamedReply):
             async for _ in reply.pieces:
                 pass
@@ -134,6 +137,14 @@ class Chat:
 
     async def shown(self, reply: Reply) -> Reply:
         return await self.registry.titles.shown(self, reply)
+
+    @asynccontextmanager
+    async def _errors_as_shown(self) -> AsyncIterator[None]:
+        try:
+            yield
+        except (BadValue, LmsError) as error:
+            error.args = ((await self.shown(Reply(plain(str(error))))).text.plain,)
+            raise
 
     @property
     def signed_in(self) -> bool:
@@ -145,7 +156,8 @@ class Chat:
         async def confirm(values: Values) -> Reply | Card | NoCard | None:
             self.dry_run = True
             try:
-                card = await self.command(name).confirm(self, values)
+                async with self._errors_as_shown():
+                    card = await self.command(name).confirm(self, values)
             finally:
                 self.dry_run = False
             if isinstance(card, Card):
@@ -175,3 +187,8 @@ async def chat_of(client: LmsClient, registry: Registry, username: str) -> Chat:
 
 def labels(reply: Reply) -> list[str]:
     return [button.label for row in reply.buttons for button in row]
+
+
+def first_id(reply: Reply) -> str:
+    """The id in the data of the first button."""
+    return reply.buttons[0][0].data.split(":")[1]

@@ -59,7 +59,7 @@ async def test_an_assignments_title_alone_is_not_taken_for_the_work(chat: Chats,
     ada = await chat("ada")
     check = next(arg.check for arg in ada.command("submit").args if arg.name == "text")
     assert check is not None
-    with pytest.raises(BadValue, match="“clocks” is the title of A1"):
+    with pytest.raises(BadValue, match="“clocks” is the title of an assignment"):
         await check(ada, "clocks")
     await check(ada, "Clocks tick.")
 
@@ -169,14 +169,14 @@ async def test_assignments_are_found_by_words_of_their_titles(chat: Chats, clock
     only_one = await ada.run("assignments", title="paper clocks")
     assert only_one == await ada.run("assignments", assignment="A1")
     several = await ada.run("assignments", title="CLOCKS")
-    assert labels(several) == ["A1: Clocks on paper", "A2: Clocks in code", "Add to my calendar"]
+    assert labels(several) == ["Clocks on paper", "Clocks in code", "Add to my calendar"]
     none = await ada.run("assignments", title="whales")
     assert none.text.plain == "No assignment has “whales” in its title."
 
 
 async def test_an_unknown_assignment_is_answered_with_the_open_ones(chat: Chats, clock: Clock) -> None:
     await assign(chat, clock)
-    with pytest.raises(BadValue, match=r"There is no assignment A9\. Open assignments: A1\."):
+    with pytest.raises(BadValue, match=r"There is no assignment A9\. Open assignments: Clocks\."):
         await (await chat("ada")).run("assignments", assignment="A9")
     with pytest.raises(LmsError, match=r"There is no assignment A9\."):
         await (await chat("ada")).run("grades", assignment="A9")

@@ -85,7 +85,7 @@ async def test_commands_read_only_the_students_that_they_show(
         (grace, "importfeedback", {"files": ("back.zip", feedback)}, "1 feedback file for 2 students"),
         (grace, "grade", {"submission": "S1", "points": Marks(500)}, "The team already has grades"),
         (grace, "grade", {"submission": "A1 linus", "points": Marks(400)}, "This grade is now 7"),
-        (grace, "missing", {"assignment": "A1"}, "Handed in nothing: Edsger (edsger)\n"),
+        (grace, "missing", {"assignment": "A1"}, "Handed in nothing: Edsger\n"),
         (grace, "setteams", {"assignment": "A1", "teams": "ada edsger"}, "Without a team: Linus\n"),
         (
             grace,
@@ -94,7 +94,7 @@ async def test_commands_read_only_the_students_that_they_show(
             "Edsger\n",
         ),
         (grace, "setteams", {"assignment": "A1", "teams": "up to 3"}, "Changed the teams"),
-        (grace, "progress", {"student": "ada"}, "Ada (ada)"),
+        (grace, "progress", {"student": "ada"}, "Ada"),
         (grace, "progress", {}, "43 students"),
         (grace, "regrades", {}, "regrade requests"),
         (root, "importusers", {"file": ("u.csv", b"username,name\nada,Ada Byron\n")}, "Changed 1 user"),
@@ -133,7 +133,7 @@ async def test_feedback_finds_a_student_who_was_renamed_after_the_download(
 ) -> None:
     await client.as_user((await chat("root")).token).rename("new-username", "ada", "lovelace")
     archive = packed({"Ada (ada) S1/remarks.md": "Good."})
-    assert "Ada (lovelace): remarks.md" in await confirmed(grace, "importfeedback", files=("a.zip", archive))
+    assert "Ada: remarks.md" in await confirmed(grace, "importfeedback", files=("a.zip", archive))
 
 
 async def test_feedback_reaches_the_new_partner_of_a_renamed_student(
@@ -147,7 +147,7 @@ async def test_feedback_reaches_the_new_partner_of_a_renamed_student(
     await confirmed(grace, "importgrades", file=("a.csv", b"username,A1\nada,7\nlinus,7\nedsger,7"))
     await client.as_user((await chat("root")).token).rename("new-username", "linus", "torvalds")
     archive = packed({"Ada (ada) S1/a.md": "Good.", f"Linus (linus) {last.item.id}/b.md": "Better."})
-    assert "Edsger (edsger): b.md" in await confirmed(grace, "importfeedback", files=("a.zip", archive))
+    assert "Edsger: b.md" in await confirmed(grace, "importfeedback", files=("a.zip", archive))
 
 
 async def test_more_students_than_fit_into_one_request(

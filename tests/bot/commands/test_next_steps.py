@@ -71,7 +71,9 @@ async def test_a_helpful_answer_leads_back_to_its_question(chat: Chats, classroo
     classroom.set_tutor(tutor)
     ada = await chat("ada")
     await ada.run("ask", to=Recipient.TUTOR, question="Why do clocks drift?")
-    assert labels(await ada.run("rate", question="Q1", rating=Rating.HELPFUL)) == ["Open Q1"]
+    assert labels(await ada.run("rate", question="Q1", rating=Rating.HELPFUL)) == [
+        "Open “Why do clocks drift?”"
+    ]
 
 
 async def test_whoever_learned_who_asked_is_led_to_the_record_of_it(chat: Chats) -> None:

@@ -105,7 +105,7 @@ async def test_options_next_to_one_that_is_left_out_apply(
 async def test_a_title_cannot_be_left_out_and_files_stay(grace: Chatting) -> None:
     (asked,) = await grace.say("/upload topc=Raft notify=no", "raft.txt")
     assert asked.endswith("[Keep as text] [Cancel]")
-    assert "Published M1: topc=Raft" in (await grace.press("Keep as text"))[-1]
+    assert "Published topc=Raft" in (await grace.press("Keep as text"))[-1]
 
 
 async def test_an_answer_to_a_question_for_the_text_is_text(grace: Chatting) -> None:

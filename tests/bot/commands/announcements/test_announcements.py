@@ -22,7 +22,7 @@ async def test_they_come_page_by_page_the_newest_first(chat: Chats) -> None:
     assert told == [f"Number {number}." for number in range(9, 1, -1)]
     assert [button.data for row in first.buttons for button in row] == ["announcements:page=2"]
     second = await ada.run("announcements", page=2)
-    assert "Announcement N1 by Grace, Tue 3 Nov 2026 13:00 CET\nNumber 1." in second.text.plain
+    assert "Announcement by Grace, Tue 3 Nov 2026 13:00 CET\nNumber 1." in second.text.plain
 
 
 async def test_a_long_one_is_cut_in_the_list_and_opened_whole(chat: Chats) -> None:
@@ -31,7 +31,7 @@ async def test_a_long_one_is_cut_in_the_list_and_opened_whole(chat: Chats) -> No
     await grace.run("announce", text=words)
     await grace.run("announce", text="Short.")
     listed = await ada.run("announcements")
-    assert labels(listed) == ["Open N1"]
+    assert labels(listed) == ["Open “All of this is to be read. All of this is…”"]
     assert len(listed.text.plain) < len(words)
     opened = await ada.run("announcements", announcement="N1")
     assert words in opened.text.plain

@@ -127,12 +127,12 @@ async def test_an_extension_says_which_grade_it_leaves_reduced_until_the_work_is
             await grace.run("grade", submission=f"S{number}", points=Marks(900))
     extended = await grace.run("extend", assignment=assignment, student="ada", due=due + 2 * DAY)
     assert "S1 stays until you grade it again: 9 / 10, late (20%) −2 = 7" in (extended.text.plain)
-    assert labels(extended) == ["Grade S1", "A1: Clocks"]
+    assert labels(extended) == ["Grade S1", "Clocks"]
     for student, more in (("ada", 3 * DAY), ("linus", MINUTE), ("edsger", 2 * DAY)):
         if student == "ada":
             await grace.run("grade", submission="S1", points=Marks(900), replaces=1)
         extended = await grace.run("extend", assignment=assignment, student=student, due=due + more)
-        assert labels(extended) == ["A1: Clocks"]
+        assert labels(extended) == ["Clocks"]
 
 
 async def test_no_card_says_that_lateness_takes_more_than_it_can(chat: Chats, clock: Clock) -> None:
@@ -233,7 +233,7 @@ async def test_what_is_due_next_comes_first_and_what_is_over_last(chat: Chats, c
     await assign(chat, clock() + 3 * DAY)
     clock.pass_by(DAY)
     listed = await (await chat("ada")).run("assignments")
-    assert [label.split(":")[0] for label in labels(listed)] == ["A4", "A2", "A3", "A1", "Add to my calendar"]
+    assert labels(listed) == [*(f"Clocks (A{number})" for number in (4, 2, 3, 1)), "Add to my calendar"]
 
 
 async def test_an_extension_opens_what_is_closed(chat: Chats, clock: Clock) -> None:
@@ -281,7 +281,7 @@ async def test_what_was_handed_in_for_another_assignment_is_pointed_out_too(
     files = (ada.attach("a.txt", b"one"),)
     await ada.run("submit", assignment=first, files=files)
     card = await ada.card("submit", assignment=second, files=files)
-    assert "a.txt is the same file as in your S1 for A1" in card.text.plain
+    assert "a.txt is the same file as in your work for Clocks (A1)" in card.text.plain
 
 
 async def test_a_refusal_that_cannot_be_retold_is_passed_on_as_it_came(
@@ -295,7 +295,7 @@ async def test_a_refusal_that_cannot_be_retold_is_passed_on_as_it_came(
 
     ada = await chat("ada")
     monkeypatch.setattr(client, "assignment", unavailable)
-    with pytest.raises(LmsError, match="A1 closed on 2026-11-03 13:00 UTC"):
+    with pytest.raises(LmsError, match="Clocks closed on 2026-11-03 13:00 UTC"):
         await ada.run("submit", assignment=assignment, text="Ticks.")
 
 
@@ -317,7 +317,7 @@ async def test_files_of_an_assignment_come_with_it_or_one_by_one(
     ]
     second = await ada.run("assignments", assignment="A1", file=2)
     assert [file.content for file in second.files] == [b"bbbb"]
-    with pytest.raises(BadValue, match="A1 has 2 files"):
+    with pytest.raises(BadValue, match="Clocks has 2 files"):
         await ada.run("assignments", assignment="A1", file=3)
 
 

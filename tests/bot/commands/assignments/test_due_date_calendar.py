@@ -30,9 +30,9 @@ def test_a_calendar_file_has_each_due_date_once_and_titles_stay_text() -> None:
     assert all(len(line.encode()) <= 75 for line in lines)
     assert lines.count("BEGIN:VEVENT") == lines.count("END:VEVENT") == 2
     whole = "\n".join(lines).replace("\n ", "")
-    assert "SUMMARY:A1 is due: Clocks\\; a\\, b\\\\ END:VEVENT" in whole
+    assert "SUMMARY:Due: Clocks\\; a\\, b\\\\ END:VEVENT" in whole
     assert "DTEND:20261231T170000Z" in whole
-    assert "DTSTART:20270102T080000Z\nDTEND:20270102T083000Z\nSUMMARY:A2 is due: Logs" in whole
+    assert "DTSTART:20270102T080000Z\nDTEND:20270102T083000Z\nSUMMARY:Due: Logs" in whole
     assert "UID:A1-20261201T000000Z@homeroom" in whole
 
 
@@ -49,6 +49,6 @@ def test_a_later_file_moves_the_event_also_after_an_extension() -> None:
 def test_titles_stay_one_value_of_a_link() -> None:
     google, outlook = (parse_qs(urlsplit(link(HOSTILE)).query) for link in (google_link, outlook_link))
     assert google["text"] == outlook["subject"]
-    assert google["text"][0].startswith("A1 is due: Clocks; a, b\\ END:VEVENT")
+    assert google["text"][0].startswith("Due: Clocks; a, b\\ END:VEVENT")
     assert google["dates"] == ["20261231T163000Z/20261231T170000Z"]
     assert outlook["enddt"] == ["2026-12-31T17:00:00Z"]

@@ -59,11 +59,11 @@ async def test_after_the_cut_off_there_is_no_attempt_without_a_date(
     assert "Due in 24 hours" in card.text.plain
     await grace.run("allowattempt", assignment="A1", student="ada", due=due)
     reply = await (await chat("ada")).run("submit", assignment="A1", text="Tocks.")
-    assert "attempt 2 of A1" in reply.text.plain
+    assert "Handed in Clocks, attempt 2" in reply.text.plain
     assert "LATE" not in reply.text.plain
 
 
 async def test_the_card_names_the_team_that_gets_the_attempt(grace: Chat, client: LmsClient) -> None:
     await client.as_user(grace.token).set_teams("1" * 32, team_change("A1", [["ada", "linus"]], None))
     card = await grace.card("allowattempt", assignment="A1", student="ada")
-    assert card.text.plain.startswith("Allow Ada and Linus another attempt at A1: Clocks?")
+    assert card.text.plain.startswith("Allow Ada and Linus another attempt at Clocks?")

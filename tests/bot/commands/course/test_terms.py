@@ -12,7 +12,7 @@ from bot.commands.common.people import named_users
 from bot.core.command import BadValue, Card
 from bot.core.dates import Calendar
 from bot.core.i18n import using_time_zone
-from tests.bot.commands.chatting import Chat, labels
+from tests.bot.commands.chatting import Chat, first_id
 
 Chats = Callable[[str], Awaitable[Chat]]
 DUE = datetime(2026, 11, 20, 17, 0, tzinfo=UTC)
@@ -46,7 +46,7 @@ async def test_weekday_and_time_stay_when_summer_time_begins(chat: Chats, calend
     shown = await card(grace, calendar, "2027-04-12")
     assert dates(shown) == ["Clocks: opens Mon 17 May 2027 09:00 CEST, due Fri 21 May 2027 18:00 CEST"]
     await start(grace, shown)
-    assert labels(await grace.run("assignments"))[0] == "A2: Clocks"
+    assert first_id(await grace.run("assignments")) == "A2"
 
 
 async def test_without_an_opening_date_copies_open_when_the_old_ones_were_created(
@@ -120,7 +120,7 @@ async def test_a_past_term_lists_its_own_class_but_changes_go_to_the_current_one
     await client.as_user(root.token).set_disabled("keep-out-ada", "ada", True)
     grace.show_term(1, "")
     assert "Without a team: Edsger" in (await grace.run("teams", assignment="A1")).text.plain
-    assert "Ada (ada)" in (await grace.run("progress", student="ada")).text.plain
+    assert "Ada: " in (await grace.run("progress", student="ada")).text.plain
     with pytest.raises(BadValue, match="There is no student barbara"):
         await grace.run("submissions", student="barbara")
     assert "(students: 1)" in (await grace.card("announce", text="Welcome.")).text.plain

@@ -102,7 +102,7 @@ async def test_work_that_was_not_handed_in_gets_its_grade_once_the_card_has_said
     card = await card_of(grace, content)
     shown = card.reply.text.plain
     assert "1 grade has more than the maximum points, as a bonus.\n1 grade is for work that was not" in shown
-    assert "Edsger, A1: 11 / 10, new\nAda, A1: 8.5 / 10, new\nLinus, A1: excused, new" in shown
+    assert "Edsger, Clocks: 11 / 10, new\nAda, Clocks: 8.5 / 10, new\nLinus, Clocks: excused, new" in shown
     await take(grace, content, card.basis)
     grades = (await client.as_user(grace.token).grades()).items
     assert [(each.student, each.earned, each.excused, each.recorded) for each in grades] == [
@@ -141,7 +141,7 @@ async def test_more_grades_than_fit_one_request_are_imported_with_one_command(
     assert [each.line for each in caught.value.problems] == [2, 3]
     card = await card_of(grace, content)
     assert (
-        "2 new, 0 changed, 0 unchanged\nAda, A1: 8 / 10, new, feedback: “Good.”\nLinus"
+        "2 new, 0 changed, 0 unchanged\nAda, Clocks: 8 / 10, new, feedback: “Good.”\nLinus"
         in card.reply.text.plain
     )
     grace.said.clear()
@@ -186,7 +186,7 @@ async def test_of_many_changes_the_card_shows_some_and_counts_the_rest(
 ) -> None:
     monkeypatch.setattr(grade_import, "CHANGES_SHOWN", 1)
     shown = (await card_of(grace, BOTH)).reply.text.plain
-    assert "Ada, A1: 8 / 10, new" in shown
+    assert "Ada, Clocks: 8 / 10, new" in shown
     assert "Linus" not in shown
     assert "… and 1 more." in shown
 
@@ -219,7 +219,9 @@ async def test_a_grade_of_an_attempt_that_is_no_longer_the_newest_is_not_taken_f
     (file,) = (await grace.run("gradebook", form="long")).files
     clock.pass_by(timedelta(minutes=1))
     await (await chat("ada")).run("submit", assignment="A1", text="Ticks and tocks.")
-    with pytest.raises(BadSheet, match="line 2: the grade is for S1, but ada has since handed in S3"):
+    with pytest.raises(
+        BadSheet, match="line 2: the grade is for an earlier attempt, and ada has handed in again"
+    ):
         await card_of(grace, file.content.replace(b",8,10,", b",9,10,"))
 
 
@@ -241,7 +243,9 @@ async def test_a_changed_score_of_an_earlier_attempt_does_not_grade_what_nobody_
     card = await card_of(grace, BOTH)
     await take(grace, BOTH, card.basis)
     await (await chat("linus")).run("submit", assignment="A1", text="Ticks and tocks.")
-    with pytest.raises(BadSheet, match="line 3: the grade is for S2, but linus has since handed in S3"):
+    with pytest.raises(
+        BadSheet, match="line 3: the grade is for an earlier attempt, and linus has handed in again"
+    ):
         await card_of(grace, BOTH.replace(b"linus,7", b"linus,6"))
     named = b"username,assignment,submission,points\nlinus,A1,S3,6\n"
     await take(grace, named, (await card_of(grace, named)).basis)
@@ -258,8 +262,8 @@ async def test_who_has_handed_in_again_keeps_nobody_else_s_grade_out(
     assert card.reply.text.plain.splitlines()[1:5] == [
         "0 new, 1 changed, 0 unchanged",
         "Skipped, because newer work was handed in:",
-        "line 3: the grade is for S2, but linus has since handed in S3: use /grade S3",
-        "Ada, A1: 8 / 10 (Grace, Tue 3 Nov 2026 13:00 CET) → 9 / 10",
+        "line 3: the grade is for an earlier attempt, and linus has handed in again: use /grade S3",
+        "Ada, Clocks: 8 / 10 (Grace, Tue 3 Nov 2026 13:00 CET) → 9 / 10",
     ]
     await take(grace, changed, card.basis)
     assert await points(client, grace) == {"S1": (9, 2), "S2": (7, 1)}
@@ -268,7 +272,7 @@ async def test_who_has_handed_in_again_keeps_nobody_else_s_grade_out(
 @pytest.mark.parametrize(
     ("row", "complaint"),
     [
-        ("linus,A1,S2,8", "linus has since handed in S3: use /grade S3"),
+        ("linus,A1,S2,8", "linus has handed in again: use /grade S3"),
         ("linus,A1,S1,8", "must be an attempt of linus at A1"),
         ("linus,A1,S99,8", "must be an attempt of linus at A1"),
     ],
@@ -298,7 +302,7 @@ async def test_work_handed_in_since_the_card_does_not_get_the_grade_that_was_mea
 ) -> None:
     card = await card_of(grace, BOTH)
     await (await chat("linus")).run("submit", assignment="A1", text="Ticks and tocks.")
-    with pytest.raises(BadSheet, match="linus has since handed in S3: use /grade S3"):
+    with pytest.raises(BadSheet, match="linus has handed in again: use /grade S3"):
         await take(grace, BOTH, card.basis)
     assert await points(client, grace) == {}
 
@@ -318,8 +322,8 @@ async def test_grades_that_others_have_given_come_first_on_the_card_with_their_n
     shown = (await card_of(grace, made_before.replace(b"ada,,8", b"ada,,9"))).reply.text.plain.splitlines()
     assert shown[2:5] == [
         "1 of them replaces another grader's grade; it is listed first.",
-        "Linus, A1: 10 / 10 (Alan, Tue 3 Nov 2026 14:00 CET) → 7 / 10",
-        "Ada, A1: 8 / 10 (Grace, Tue 3 Nov 2026 13:00 CET) → 9 / 10",
+        "Linus, Clocks: 10 / 10 (Alan, Tue 3 Nov 2026 14:00 CET) → 7 / 10",
+        "Ada, Clocks: 8 / 10 (Grace, Tue 3 Nov 2026 13:00 CET) → 9 / 10",
     ]
 
 
@@ -346,7 +350,7 @@ async def test_feedback_changed_in_a_file_becomes_a_draft_with_the_points_of_bef
     await grace.run("grade", submission="S1", points=Marks(800), feedback="Good.")
     changed = (await exported(grace, "long")).replace(b"Good.", b"Look at page 3.")
     card = await card_of(grace, changed)
-    assert "Ada, A1: 8 / 10, feedback: “Look at page 3.”" in card.reply.text.plain
+    assert "Ada, Clocks: 8 / 10, feedback: “Look at page 3.”" in card.reply.text.plain
     await take(grace, changed, card.basis)
     grade = await client.as_user(grace.token).grade("S1")
     assert (grade.points, grade.feedback, grade.version) == (8, "Look at page 3.", 2)
@@ -360,8 +364,8 @@ async def test_a_text_that_an_import_replaces_is_shown_before_what_replaces_none
     content = b"username,assignment,points,feedback\nada,A1,9,Good.\nlinus,A1,7,Fine.\n"
     shown = (await card_of(grace, content)).reply.text.plain.splitlines()
     assert shown[2:4] == [
-        "Linus, A1: 7 / 10, feedback: “Fine.” instead of “Note by Alan”",
-        "Ada, A1: 8 / 10 (Grace, Tue 3 Nov 2026 13:00 CET) → 9 / 10, feedback: “Good.”",
+        "Linus, Clocks: 7 / 10, feedback: “Fine.” instead of “Note by Alan”",
+        "Ada, Clocks: 8 / 10 (Grace, Tue 3 Nov 2026 13:00 CET) → 9 / 10, feedback: “Good.”",
     ]
 
 

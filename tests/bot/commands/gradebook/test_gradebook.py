@@ -344,7 +344,8 @@ def test_columns_that_name_no_assignment_are_asked_for_with_a_guess() -> None:
     sheet = csv_files.read(b"Wer,HW 2 (20),Clocks,Note\nlinus,7,8,x\nada,5,6,\n")
     guessed = guess_columns(sheet, TITLED.assignments, TITLED.students)
     assert guessed is not None
-    assert (guessed.student, guessed.grades) == ("Wer", {"HW 2 (20)": "A2: Logs", "Clocks": "A1: Two clocks"})
+    titles = {name: each.title for name, each in guessed.grades.items()}
+    assert (guessed.student, titles) == ("Wer", {"HW 2 (20)": "Logs", "Clocks": "Two clocks"})
     chosen = parse_grade_columns(guessed.question().keep("yes"))
     assert chosen == {"student": "Wer", "A2": "HW 2 (20)", "A1": "Clocks"}
     found = read_grades(sheet, TITLED, chosen)

@@ -71,13 +71,13 @@ async def test_new_and_changed_files_in_a_folder_are_feedback(grace: Chat, clien
     card = await card_of(grace, files)
     assert card.reply.text.plain.splitlines() == [
         "Attach 2 feedback files for 1 student?",
-        "Ada (ada): text.txt, remarks.pdf",
+        "Ada: text.txt, remarks.pdf",
         "1 unchanged file of a student is ignored.",
     ]
     reply = await import_(grace, files)
     assert reply.saved
     assert reply.text.plain.startswith("Attached 2 feedback files for 1 student\n")
-    assert labels(reply) == ["Release 1 grade of A1"]
+    assert labels(reply) == ["Release 1 grade of Clocks"]
     assert await attached(client, grace) == {"S1": ["text.txt", "remarks.pdf"]}
 
 
@@ -89,14 +89,14 @@ async def test_points_in_the_sheet_are_the_grade_that_feedback_needs(grace: Chat
     assert str(caught.value).splitlines() == [
         "This archive contains no new feedback.",
         "No grade yet, so the feedback has to wait:",
-        "Linus (linus)",
+        "Linus",
         "Enter the points in the CSV file, or use /grade. Then send the archive again.",
         "2 unchanged files of students are ignored.",
     ]
     files["A1-grades.csv"] = files["A1-grades.csv"].replace(b"13:00,no,,0,", b"13:00,no,7,0,Fine")
     card = await card_of(grace, files)
     assert "1 feedback file for 1 student" in card.reply.text.plain
-    assert "Linus, A1: 7 / 10, new" in card.reply.text.plain
+    assert "Linus, Clocks: 7 / 10, new" in card.reply.text.plain
     reply = await import_(grace, files)
     assert "Imported 1 grade" in reply.text.plain
     grade = await client.as_user(grace.token).grade("S2")
@@ -158,7 +158,7 @@ async def test_files_that_match_no_newest_attempt_are_skipped_with_the_reason(
         await card_of(grace, files)
     assert str(caught.value).splitlines()[1:] == [
         "Skipped:",
-        "Ada (ada): the newest attempt is S3. Use /feedback S3",
+        "Ada: there is a newer attempt. Use /feedback S3",
         "S99: there is no such submission",
         "b.pdf: not in the folder of a student",
     ]
@@ -214,8 +214,8 @@ async def test_a_member_who_has_handed_in_again_without_the_team_is_named(
     await (await chat(again)).run("submit", assignment="A2", text="Mine.")
     with pytest.raises(BadFiles) as bad:
         await card_of(grace, {"Linus, Ada (linus) S3/remarks.pdf": b"pdf"})
-    assert f"has to wait:\n{other} (" in str(bad.value)
-    assert f"({again}): the newest attempt is S5. Use /feedback S5" in str(bad.value)
+    assert f"has to wait:\n{other}\n" in str(bad.value)
+    assert f"{again.capitalize()}: there is a newer attempt. Use /feedback S5" in str(bad.value)
 
 
 async def test_a_sheet_can_be_saved_as_a_workbook(grace: Chat, client: LmsClient) -> None:
@@ -227,7 +227,7 @@ async def test_a_sheet_can_be_saved_as_a_workbook(grace: Chat, client: LmsClient
     ]
     files["A1-grades.xlsx"] = write_workbook("grades", [sheet.columns, *changed[1:2]])
     card = await card_of(grace, files)
-    assert "Linus, A1: 7 / 10, new" in card.reply.text.plain
+    assert "Linus, Clocks: 7 / 10, new" in card.reply.text.plain
     await import_(grace, files, card.basis)
     assert (await client.as_user(grace.token).grade("S2")).earned == 700
 
@@ -244,8 +244,8 @@ async def test_work_that_was_handed_in_since_the_card_keeps_all_out_and_is_named
     assert (caught.value.code, await attached(client, grace)) == ("ABORTED", {"S1": []})
     files["A1-grades.csv"] = sheet.replace("S1,8", "S1,9")
     shown = (await card_of(grace, files)).reply.text.plain
-    assert "Ada (ada): the newest attempt is S3. Use /feedback S3" in shown
-    assert "line 2: the grade is for S1, but ada has since handed in S3: use /grade S3" in shown
+    assert "Ada: there is a newer attempt. Use /feedback S3" in shown
+    assert "line 2: the grade is for an earlier attempt, and ada has handed in again: use /grade S3" in shown
     await import_(grace, files)
     assert await attached(client, grace) == {"S1": [], "S2": ["b.pdf"]}
 

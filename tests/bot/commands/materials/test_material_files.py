@@ -9,7 +9,7 @@ from collections.abc import Awaitable, Callable
 import pytest
 
 from bot.core.richtext import Span, Style
-from tests.bot.commands.chatting import Chat
+from tests.bot.commands.chatting import Chat, first_id
 
 Chats = Callable[[str], Awaitable[Chat]]
 
@@ -27,7 +27,7 @@ async def test_the_files_of_an_archive_that_were_not_read_are_named(chat: Chats)
     file = grace.attach("lab.zip", archive("notes.md", "lab/sort.pyc", "broken.pdf"))
     reply = await grace.run("upload", notify=False, file=(file,))
     assert "do not use them:\nbroken.pdf\nlab/sort.pyc" in reply.text.plain
-    material = reply.text.plain.split()[1].rstrip(":")
+    material = first_id(reply)
 
     file = grace.attach("lab.zip", archive("notes.md", *(f"{number}.png" for number in range(70))))
     reply = await grace.run("upload", notify=False, file=(file,), replaces=material)
@@ -43,7 +43,7 @@ async def test_the_original_replaces_a_pdf_that_cannot_show_the_text(
 ) -> None:
     grace = await chat("grace")
     reply = await grace.run("upload", notify=False, file=(grace.attach("words.md", text.encode()),))
-    material = reply.text.plain.split()[1].rstrip(":")
+    material = first_id(reply)
     reply = await grace.run("materials", which=material, pdf=True)
     assert [file.name for file in reply.files] == [f"{material}.pdf" if is_typeset else "words.md"]
     assert ("original file" in reply.text.plain) is not is_typeset
@@ -52,5 +52,5 @@ async def test_the_original_replaces_a_pdf_that_cannot_show_the_text(
 async def test_source_code_is_shown_as_written_and_found_by_the_words_of_a_name(chat: Chats) -> None:
     grace, source = await chat("grace"), "class Sorting {\n    int findMax(int[] a) { return *a; }\n}"
     await grace.run("upload", notify=False, file=(grace.attach("Sorting.java", source.encode()),))
-    assert "M1: Sorting.java" in (await grace.run("materials", which="find max")).text.plain
+    assert "\nSorting.java (" in (await grace.run("materials", which="find max")).text.plain
     assert Span(source, Style.CODE) in (await grace.run("materials", which="M1")).text.spans

@@ -8,7 +8,7 @@ import pytest
 
 from bot.client import LmsClient, LmsError, Material
 from lms_cluster.node.replication import Proposer
-from tests.bot.commands.chatting import Chat, labels
+from tests.bot.commands.chatting import Chat, first_id, labels
 
 Chats = Callable[[str], Awaitable[Chat]]
 
@@ -17,7 +17,7 @@ async def published(grace: Chat, title: str, **values: object) -> str:
     """The id of a new material."""
     file = grace.attach("solutions.md", f"# {title}\n\nThe answer is 42.".encode())
     reply = await grace.run("upload", title=title, notify=False, file=(file,), **values)
-    return reply.text.plain.split()[1].rstrip(":")
+    return first_id(reply)
 
 
 async def replaced(grace: Chat, client: LmsClient, material: str, **values: object) -> Material:
@@ -62,7 +62,7 @@ async def test_the_card_of_a_withdrawal_names_other_materials_with_the_file(chat
     grace = await chat("grace")
     first, second = await published(grace, "Solutions"), await published(grace, "Solutions")
     card = await grace.card("withdrawmaterial", material=first)
-    assert f"{second} has the same file" in card.text.plain
+    assert f"Solutions ({second}) has the same file" in card.text.plain
     await grace.run("withdrawmaterial", material=second)
     card = await grace.card("withdrawmaterial", material=first)
     assert "the same file" not in card.text.plain

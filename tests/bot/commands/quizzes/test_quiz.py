@@ -109,9 +109,9 @@ async def test_a_correction_shows_what_changes_before_it_is_confirmed(chat: Chat
     assert isinstance(shown, Card)
     assert "1 grade changes." in shown.reply.text.plain
     assert "How many" not in shown.reply.text.plain
-    assert "A1: Raft, 1 / 2" in (await ada.run("quiz", assignment="A1")).text.plain
+    assert "Raft, 1 / 2" in (await ada.run("quiz", assignment="A1")).text.plain
     await grace.run("changequiz", **{BASIS: shown.basis})
-    assert "A1: Raft, 2 / 2" in (await ada.run("quiz", assignment="A1")).text.plain
+    assert "Raft, 2 / 2" in (await ada.run("quiz", assignment="A1")).text.plain
 
 
 async def test_a_short_text_is_confirmed_kept_secret_and_graded_again(chat: Chats, clock: Clock) -> None:
@@ -139,7 +139,7 @@ async def test_a_short_text_is_confirmed_kept_secret_and_graded_again(chat: Chat
     shown = await grace.preview("changequiz")({**values, "questions": lenient})
     assert isinstance(shown, Card)
     await grace.run("changequiz", **{BASIS: shown.basis})
-    assert "A1: Raft, 2 / 2" in (await ada.run("quiz", assignment="A1")).text.plain
+    assert "Raft, 2 / 2" in (await ada.run("quiz", assignment="A1")).text.plain
     clock.pass_by(timedelta(hours=3))
     with pytest.raises(BadValue, match="closed on"):
         await linus.run("quiz", **plain_message)

@@ -79,14 +79,14 @@ async def test_a_text_is_kept_before_the_assignment_is_chosen(chats: Chats) -> N
 async def test_lists_show_a_draft_until_it_is_handed_in(chats: Chats, clock: Clock) -> None:
     await chats.say("ada", "/submit A1 Because.", "essay.md")
     assert await chats.say("ada", "/submissions") == [
-        "No submissions yet. Draft for A1: essay.md, text [Continue A1] [Assignments]"
+        "No submissions yet. Draft for Elections: essay.md, text [Continue Elections] [Assignments]"
     ]
     (listed,) = await chats.say("ada", "/assignments")
     assert "not handed in yet, draft" in listed
     clock.pass_by(timedelta(days=3))
     (listed,) = await chats.say("ada", "/submissions")
-    assert "Draft for A1: essay.md, text. “Elections” closed on Thu 5 Nov 2026 18:00 CET." in listed
-    assert "[Delete the draft for A1]" in listed
+    assert "Draft for Elections: essay.md, text. “Elections” closed on Thu 5 Nov 2026 18:00 CET." in listed
+    assert "[Delete the draft for Elections]" in listed
 
 
 @pytest.mark.parametrize(("hours", "deleted"), [(24, True), (49, False)])
@@ -107,7 +107,7 @@ async def test_a_student_is_reminded_of_a_draft_once(chats: Chats, clock: Clock)
     assert await chats.reminded() == []
     clock.time = datetime(2026, 11, 5, 14, 5, tzinfo=UTC)
     assert await chats.reminded() == [
-        "🔔 You have not handed in your draft for A1 Elections: text "
+        "🔔 You have not handed in your draft for Elections text "
         "Due in 2 hours (Thu 5 Nov 2026 18:00 CET) [Hand in]"
     ]
     assert await chats.reminded() == []

@@ -47,7 +47,7 @@ async def hand_in(chat: Chat, assignment: str) -> str:
 @pytest.mark.parametrize("typed", ["ada linus, edsger", "Ada + Linus; Edsger", "linus ada\nEdsger"])
 async def test_teams_are_typed_by_name_or_user_name(chat: Chats, clock: Clock, typed: str) -> None:
     shown = await set_teams(chat, await assign(chat, clock), typed)
-    assert "Ada (ada) and Linus (linus)\nEdsger (edsger)" in shown
+    assert "Ada and Linus\nEdsger" in shown
 
 
 async def test_the_students_without_a_team_are_named(chat: Chats, clock: Clock) -> None:
@@ -73,10 +73,10 @@ async def test_a_name_that_nobody_has_comes_with_a_suggestion(chat: Chats, clock
 
 async def test_the_teams_of_another_assignment_can_be_used_again(chat: Chats, clock: Clock) -> None:
     first, second = await assign(chat, clock), await assign(chat, clock)
-    with pytest.raises(LmsError, match=f"{first} has no teams"):
+    with pytest.raises(LmsError, match="Clocks has no teams"):
         await set_teams(chat, second, first)
     await set_teams(chat, first, "ada linus")
-    assert "Ada (ada) and Linus (linus)" in await set_teams(chat, second, first.lower())
+    assert "Ada and Linus" in await set_teams(chat, second, first.lower())
 
 
 async def test_teams_come_from_a_csv_file(chat: Chats, clock: Clock) -> None:
@@ -86,7 +86,7 @@ async def test_teams_come_from_a_csv_file(chat: Chats, clock: Clock) -> None:
     )
     shown = await card(grace, "setteams", assignment=assignment, file=(teams,))
     assert "Set 2 teams" in shown.reply.text.plain
-    assert "Ada (ada) and Linus (linus)" in shown.reply.text.plain
+    assert "Ada and Linus" in shown.reply.text.plain
     wrong = grace.attach("wrong.csv", b"team,username\nred,ada\nred,linis\n")
     with pytest.raises(BadSheet, match="line 3: there is no student linis"):
         await card(grace, "setteams", assignment=assignment, file=(wrong,))
@@ -113,7 +113,7 @@ async def test_a_repeated_grade_of_a_team_is_saved_once(chat: Chats, clock: Cloc
     submission = pending.buttons[0][0].data.split(":")[1]
     grade = {"submission": submission, "points": grace.command("grade").args[1].parse("8")}
     first = await grace.run("grade", **grade)
-    assert "of Ada and Linus: 8 / 10" in first.text.plain
+    assert "Ada and Linus's Clocks: 8 / 10" in first.text.plain
     assert (await grace.run_again("grade", **grade)).text.plain == first.text.plain
 
 
@@ -125,7 +125,7 @@ async def test_a_disabled_member_does_not_hinder_the_grade_of_the_team(chat: Cha
     await root.run("disable", username="linus")
     try:
         grade = {"submission": submission, "points": grace.command("grade").args[1].parse("8")}
-        assert "of Ada and Linus: 8 / 10" in (await grace.run("grade", **grade)).text.plain
+        assert "Ada and Linus's Clocks: 8 / 10" in (await grace.run("grade", **grade)).text.plain
     finally:
         await root.run("enable", username="linus")
 
@@ -149,7 +149,7 @@ async def test_instructors_see_the_work_of_a_team_once(chat: Chats, clock: Clock
     for command in ("pending", "submissions"):
         reply = await grace.run(command, assignment=assignment)
         assert reply.text.plain.startswith("1 submission")
-        assert "Linus (linus) and Ada (ada)" in reply.text.plain
+        assert "Linus and Ada" in reply.text.plain
     assert len(labels(await grace.run("submissions", assignment=assignment, student="ada"))) == 1
 
 
