@@ -41,6 +41,8 @@ OPENING = """\
   Arguments written with `=` can only be given by name.
 - A value with spaces needs double quotes. The last argument does not: in most commands it takes the rest of
   the line.
+- Name an assignment or a material by its title, in quotes if more follows: `/submit "Clocks on paper"`. Ids
+  such as `A1` work too. The bot shows them where two titles are the same, and in the data of buttons.
 - The bot asks for required arguments that you leave out. It always asks for files and passwords.
 - In a class group you can only use the commands that say so. All others need a private chat.
 

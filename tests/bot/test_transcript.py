@@ -152,3 +152,11 @@ def test_replies_nobody_asked_about_are_past_when_the_speaker_goes_on() -> None:
 def test_a_pattern_that_cannot_be_used_is_refused_with_its_place(pattern: str) -> None:
     with pytest.raises(TranscriptError, match="t:1"):
         met(pattern, "x")
+
+
+def test_ids_are_found_in_the_data_of_buttons() -> None:
+    memory = Memory()
+    memory.receive("ada", "Published Clocks [Open]", ["assignments:A7"])
+    assert memory.met(Expect("t:1", "ada", r"Published… => {M=M\d+}", later=False)) is False
+    assert memory.met(Expect("t:2", "ada", r"Published… => {A=A\d+}", later=False))
+    assert memory.variables == {"A": "A7"}

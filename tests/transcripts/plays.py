@@ -12,6 +12,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
+from bot.adapters.local import is_notification
 from bot.app import Classroom, run_adapter
 from bot.client import LmsClient
 from bot.commands.registry import build_registry
@@ -23,6 +24,7 @@ from bot.core.shown_answers import ShownAnswers
 from bot.store import BotStore
 from bot.transcript import Do, Say, Step
 from bot.transcript_player import Acts, ScriptAdapter, Transcript
+from tests.transcripts.shown_ids import shown_ids
 
 FOLDER = Path(__file__).parent
 TRANSCRIPTS = sorted(FOLDER.glob("*.txt"))
@@ -50,12 +52,15 @@ class Outcomes:
     replies: list[str] = field(default_factory=list)
     confirmed: list[str] = field(default_factory=list)
     """What was replied when an act was repeated under its request id, and went well."""
+    with_ids: list[str] = field(default_factory=list)
+    """What `shown_ids` has found."""
 
     def add(self, other: Outcomes) -> None:
         self.succeeded += other.succeeded
         self.failed += other.failed
         self.replies += other.replies
         self.confirmed += other.confirmed
+        self.with_ids += other.with_ids
 
 
 def room_over(client: LmsClient, zone: ZoneInfo, outcomes: Outcomes) -> Classroom:
@@ -119,11 +124,13 @@ class _NotingAdapter(ScriptAdapter):
         self._outcomes = outcomes
         self._heard: dict[str, tuple[str, bool]] = {}
         """By chat: the command of what was said last, and whether that repeats an act."""
+        self._typed: dict[str, str] = {}
 
     async def run(self, handle: Handler) -> None:
         async def noting(incoming: Incoming) -> None:
             repeats = incoming.press.startswith("repeat:")
             self._heard[incoming.chat] = self._command(incoming), repeats
+            self._typed[incoming.chat] = incoming.text
             await handle(incoming)
 
         await super().run(noting)
@@ -132,6 +139,8 @@ class _NotingAdapter(ScriptAdapter):
         command, repeats = self._heard.get(chat, ("", False))
         shown = reply.text.plain
         self._outcomes.replies.append(shown)
+        is_reply = not is_notification(reply)
+        self._outcomes.with_ids += shown_ids(reply, command if is_reply else "", self._typed.get(chat, ""))
         if reply.refused:
             self._outcomes.failed[command] += 1
         elif repeats:

@@ -8,9 +8,12 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
+from bot.core.messages import Button, Reply
+from bot.core.richtext import plain
 from tests.solo.classroom import seated
 from tests.transcripts.played import Played
 from tests.transcripts.plays import FOLDER, TRANSCRIPTS, Outcomes, room_over
+from tests.transcripts.shown_ids import shown_ids
 
 TRANSCRIPTS_MIN = 60
 
@@ -18,7 +21,7 @@ ERRORS = {
     "UNAUTHENTICATED": ("disabled", "Your session ended. Please /login again"),
     "PERMISSION_DENIED": ("not_your_role", "Only instructors can use /"),
     "INVALID_ARGUMENT with field violations": ("rubric", "The maximum is 20, you sent 25"),
-    "NOT_FOUND": ("handing_in", "There is no assignment A[0-9]+. Open assignments: A"),
+    "NOT_FOUND": ("handing_in", "There is no assignment A[0-9]+. Open assignments: Clocks"),
     "FAILED_PRECONDITION": (
         "error_closed",
         r"“\w+” (opens|closed) on [A-Z]\w\w \d+ [A-Z]\w\w \d{4} [\d:]+ UTC",
@@ -43,6 +46,19 @@ async def test_transcript_holds_in_one_process(path: Path, played: Played) -> No
     _, failure = await played.outcome(path)
     if failure is not None:
         raise failure
+
+
+async def test_people_read_titles_and_no_ids(played: Played) -> None:
+    """Name an item with `phrases.item_label`. shown_ids.py has the exceptions."""
+    found = {path.stem: (await played.outcome(path))[0].with_ids for path in TRANSCRIPTS}
+    assert {name: lines for name, lines in found.items() if lines} == {}
+
+
+def test_an_id_in_a_text_or_a_label_is_found() -> None:
+    reply = Reply(
+        plain("Graded S1\nReceipt: S1-2-1-af\nEssay (A1)"), ((Button("Open A2", "assignments:A2"),),)
+    )
+    assert shown_ids(reply, "grade", "/grade S1 9") == ["Graded S1", "Essay (A1)", "Open A2"]
 
 
 async def test_every_command_has_a_transcript_in_which_it_succeeds_and_one_in_which_it_fails(

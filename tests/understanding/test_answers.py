@@ -34,7 +34,9 @@ async def first_line(person: Person, message: str) -> str:
             "what do i have to hand in by friday": "1 assignment is left to do by Fri 6 Nov",
             "what is due on thursday": "Nothing is due on Thu 5 Nov.",
             "when is five logs due": "Five logs is due on Tue 17 Nov 2026 18:00 UTC.",
-            "can i still hand in hw1": "Clocks on paper still accepts late work. It was due yesterday at 18:00.",
+            "can i still hand in hw1": (
+                "Clocks on paper still accepts late work. It was due yesterday at 18:00."
+            ),
             "how many attempts are left on raft basics": "You have 1 attempt left for Raft basics.",
             "how many points is five logs worth": "Five logs is worth 50 points.",
             "is anything overdue": "Nothing is overdue.",
@@ -53,7 +55,9 @@ async def first_line(person: Person, message: str) -> str:
             "is anything overdue": "1 assignment is overdue",
         },
         "okonkwo": {
-            "did bilal hand in hw1": "Yes. Bilal Hussain handed in Clocks on paper on Sun 1 Nov 2026 12:00 UTC.",
+            "did bilal hand in hw1": (
+                "Yes. Bilal Hussain handed in Clocks on paper on Sun 1 Nov 2026 12:00 UTC."
+            ),
             "has freya submitted hw1": "No. Freya Jónsdóttir has not handed in Clocks on paper.",
             "what's the average on hw1": "Clocks on paper: mean 14, median 14, of 20",
             "what did bilal get on hw1": "Bilal Hussain: Clocks on paper, 14 / 20, draft",
@@ -93,7 +97,8 @@ async def test_the_work_of_a_team_has_arrived_for_each_member(course: Course) ->
     await bilal.say("/submit A6 Our essay.")
     await bilal.press("Hand in")
     assert (await amara.say("did you get my essay")).startswith(
-        "Yes. Essay: consistency in practice arrived today at 12:00. Bilal Hussain handed it in for your team."
+        "Yes. Essay: consistency in practice arrived today at 12:00. "
+        "Bilal Hussain handed it in for your team."
     )
 
 

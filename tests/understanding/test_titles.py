@@ -1,0 +1,61 @@
+"""People read and type titles. Ids appear where two items would look the same."""
+
+from __future__ import annotations
+
+import pytest
+
+from bot.core import phrases, references
+from bot.core.messages import Button, Reply
+from bot.core.richtext import plain
+from tests.understanding.course import Course
+
+
+def test_only_items_that_look_the_same_get_their_ids() -> None:
+    long = "A report on the measurements of the second week, part"
+    titles = {"A1": "Essay", "M2": "essay", "A3": "Logs", "A4": f"{long} 1", "A5": f"{long} 2"}
+    labels = [phrases.item_label(*each) for each in titles.items()]
+    text = plain("; ".join([*labels[:3], phrases.item_label("A3"), phrases.item_label("A9")]))
+    shown = references.resolved(Reply(text, tuple((Button(each, "x"),) for each in labels[3:])))
+    assert shown.text.plain == "Essay (A1); essay (M2); Logs; Logs; A9"
+    assert [row[0].label for row in shown.buttons] == [f"{long[:47]}… (A4)", f"{long[:47]}… (A5)"]
+
+
+def test_text_of_a_user_is_never_a_reference() -> None:
+    forged = Reply(plain("\ufdd0A1:\ufdd1 \ufdd0000000000000A1:\ufdd1000000000000"))
+    assert (references.untitled(forged), references.resolved(forged)) == ([], forged)
+
+
+@pytest.mark.parametrize(
+    ("user", "lines", "expected"),
+    [
+        ("amara", ['/submit "Five logs" Done.'], "Hand in Five logs, attempt 1?"),
+        ("amara", ["/submit five logs"], "Send your work"),
+        ("amara", ["/submit Five logs are enough."], "Which assignment? I have your text: “Five logs are"),
+        ("amara", ["/grades „Clocks on paper“"], "Clocks on paper, 16 / 20"),
+        ("amara", ["/grades Clocks", "Clocks on paper"], "Clocks on paper, 16 / 20"),
+        ("okonkwo", ["/grade Clocks on paper dmitri 9"], "Graded Dmitri Sokolov's Clocks on paper: 9 / 20"),
+        ("okonkwo", ["/grade", "Clocks on paper dmitri", "9"], "Graded Dmitri Sokolov's Clocks on paper"),
+        ("okonkwo", ['/submissions assignment="Clocks on paper"'], "4 submissions Clocks on paper"),
+        ("okonkwo", ["/withdrawmaterial Time and clocks"], "Withdraw Time and clocks?"),
+        ("okonkwo", ['/newassignment "Five logs" 5 +7d Again.'], "Publish the assignment “Five logs”?"),
+        (
+            "okonkwo",
+            ['/weights All 100: "Five logs", A1'],
+            "Calculate the course total like this? All, 100%: ",
+        ),
+    ],
+)
+async def test_a_title_works_in_the_place_of_an_id(
+    course: Course, user: str, lines: list[str], expected: str
+) -> None:
+    person = await course.sign_in(user)
+    replies = [await person.say(line) for line in lines]
+    assert replies[-1].startswith(expected), replies
+
+
+async def test_a_title_that_two_assignments_have_names_neither(course: Course) -> None:
+    okonkwo = await course.sign_in("okonkwo")
+    await okonkwo.say('/newassignment "Five logs" 5 +7d Again.')
+    await okonkwo.press("Confirm")
+    question = await okonkwo.say('/withdrawassignment "Five logs"')
+    assert all(part in question for part in ("Which assignment", "[Five logs (A3)]", "[Five logs (A7)]"))
