@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import secrets
-from collections.abc import AsyncIterator, Awaitable, Callable
+from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
 from contextlib import asynccontextmanager
 from dataclasses import replace
 from typing import Any
@@ -37,6 +37,7 @@ class Chat:
         self._username = ""
         self.join_token = ""
         self.dry_run = False
+        self.began_plainly = False
         self.client = registry.services.client
         self.course_title = registry.services.course_title
         self.calendar = registry.services.calendar
@@ -72,6 +73,9 @@ class Chat:
 
     def begin(self, label: AnyText, command: str, text: str) -> Button:
         return Button(str(label), "repeat:")
+
+    def instead(self, label: AnyText, command: str, words: Mapping[str, str]) -> Button:
+        return Button(str(label), "instead:")
 
     def sign_in_link(self, code: str) -> str:
         return f"/start {code}"
