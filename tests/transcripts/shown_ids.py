@@ -10,13 +10,15 @@ from bot.core.richtext import Style
 
 _ID = re.compile(r"\b[ACEMNPQRST][1-9]\d*\b")
 """Without J: the number of a request to join tells apart people who claim the same name."""
-_WITH_IDS = frozenset({"help", "audit"})
-"""Commands that show examples, and the audit log."""
+_WITH_IDS = frozenset({"help", "audit", "reveal"})
+"""Examples of commands, the audit log, and /reveal, whose users cannot read the question."""
 _ALLOWED = {
     "a receipt": re.compile(r"\bS\d+-\d+-\d+-[0-9a-f]+"),
     "the name of a file": re.compile(r"\b[A-Z]\d+[\w-]*\.[a-z]{2,4}\b"),
     "a command to type": re.compile(r"/[a-z]+( \w+=)? ?[A-Z]\d+\b"),
-    "the form of an id, after a mistyped one": re.compile(r"(Ids look like|Eine Kennung sieht aus wie) [A-Z]1\b"),
+    "the form of an id, after a mistyped one": re.compile(
+        r"(Ids look like|Eine Kennung sieht aus wie) [A-Z]1\b"
+    ),
 }
 _AFTER_TITLE = re.compile(r" \(([A-Z]\d+)\)")
 

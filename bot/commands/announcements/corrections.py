@@ -15,7 +15,7 @@ from bot.commands.common.replies import button, card, saved_card
 from bot.commands.common.sections import listed
 from bot.commands.common.text_edits import corrected, marked_changes
 from bot.commands.questions.answers import answer_text
-from bot.commands.questions.questions import QUESTION_ID, WHICH_QUESTION
+from bot.commands.questions.questions import QUESTION_ID, WHICH_QUESTION, latest_questions
 from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
@@ -171,7 +171,7 @@ async def _ask_for_question(chat: Chat, values: Values) -> Part | None:
     N_("change how the FAQ shows a question"),
     "/rephrase Q1 Ben -> my partner",
     STAFF,
-    Arg("question", WHICH_QUESTION, parse=QUESTION_ID),
+    Arg("question", WHICH_QUESTION, parse=QUESTION_ID, choices=latest_questions),
     Arg(
         "text",
         N_("How should the question read? Or a replacement, such as Ben -> my partner."),

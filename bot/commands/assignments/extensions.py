@@ -139,7 +139,7 @@ def _before_everybodys(chat: Chat, assignment: Assignment, given: datetime) -> L
             "{given} is too early: {assignment} is due {due} for everyone. Give a later date, for "
             "example {later}; +3d means three days from today.",
             given=chat.calendar.absolute(given),
-            assignment=assignment.id,
+            assignment=phrases.item_label(assignment.id, assignment.title),
             due=chat.calendar.absolute(assignment.everybodys_due),
             later=chat.calendar.canonical(assignment.everybodys_due + timedelta(days=3)),
         ),
@@ -175,11 +175,10 @@ async def extend(chat: Chat, values: Values) -> Reply:
     return saved_card(
         receipt,
         _(
-            "{extension}: {student} has until {when} for {assignment}",
-            extension=extension.id,
+            "{student} has until {when} for {assignment}",
             student=extension.student_name,
             when=chat.calendar.absolute(extension.due),
-            assignment=extension.assignment_id,
+            assignment=phrases.item_label(extension.assignment_id),
         ),
         *details,
         buttons=buttons,
@@ -200,12 +199,11 @@ async def extension_effects(chat: Chat, extension: Extension) -> tuple[list[str]
     if reduced:
         details.append(
             _(
-                "The late penalty on {submission} stays until you grade it again: {points}",
-                submission=reduced.id,
+                "The late penalty stays until you grade the work again: {points}",
                 points=grade_points(reduced),
             )
         )
-        buttons.append(button(_("Grade {submission}", submission=reduced.id), "grade", reduced.id))
+        buttons.append(button(_("Change the grade"), "grade", reduced.id))
     return details, [*buttons, *([open_button(assignment)] if assignment else [])]
 
 
@@ -219,7 +217,7 @@ async def preview_attempt(chat: Chat, values: Values) -> Reply:
             _(
                 "{student} can still hand in {assignment}. For more time, use /extend.",
                 student=student,
-                assignment=assignment.id,
+                assignment=phrases.item_label(assignment.id, assignment.title),
             )
         )
     if standing.is_closed(now) and not due:
@@ -253,7 +251,7 @@ async def _new_due_date(chat: Chat, values: Values) -> Part | None:
     return Part(
         _(
             "{assignment} was due {when}. Until when can {student} hand in? For example +2d.",
-            assignment=assignment.id,
+            assignment=phrases.item_label(assignment.id, assignment.title),
             when=chat.calendar.absolute(standing.due),
             student=student,
         ),
@@ -303,7 +301,7 @@ async def allow_attempt(chat: Chat, values: Values) -> Reply:
         _(
             "Another attempt at {assignment} for {student}",
             student=names_together(names),
-            assignment=assignment.id,
+            assignment=phrases.item_label(assignment.id, assignment.title),
         ),
         _("The team is notified.") if len(names) > 1 else _("{student} is notified.", student=student),
         buttons=[open_button(assignment)],
@@ -387,4 +385,11 @@ async def _student_name(chat: Chat, username: str) -> str:
 
 
 def _closed(assignment: Assignment, when: str) -> LmsError:
-    return BadArgument("due", _("{assignment} closed on {when}.", assignment=assignment.id, when=when))
+    return BadArgument(
+        "due",
+        _(
+            "{assignment} closed on {when}.",
+            assignment=phrases.item_label(assignment.id, assignment.title),
+            when=when,
+        ),
+    )

@@ -224,7 +224,11 @@ _VERSION_FOR_FEEDBACK = VersionArgument(
     N_("add feedback to a grade, as text or files"),
     "/feedback S1 See my remarks on page 2.",
     STAFF,
-    Arg("submission", N_("Which submission?"), parse=SUBMISSION_ID),
+    Arg(
+        "submission",
+        N_("Which submission? Open it with /submissions, and choose “Add feedback”."),
+        parse=SUBMISSION_ID,
+    ),
     _VERSION_FOR_FEEDBACK.arg(),
     points_arg(required=False),
     Arg(

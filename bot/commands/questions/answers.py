@@ -19,10 +19,11 @@ from bot.core.command import GROUP, SIGNED_IN, Arg, BadValue, Values
 from bot.core.dates import Calendar
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role, Unfinished
+from bot.core.references import reference
 from bot.core.richtext import Text, bold, code, italic, join, lines, plain, quote
 from protos.material_formats import Format, format_of
 
-_WHICH_ANSWER = N_("Which question? For example /source Q1.")
+_WHICH_ANSWER = N_("Which question? Open it with /questions: its buttons show the sources.")
 FROM_CLASSROOM = "classroom"
 """The model of answers from assignments and announcements."""
 SOURCES_MAX = 20
@@ -64,7 +65,7 @@ async def open_source(chat: Chat, values: Values) -> Reply:
                 "The answer to {query} has one source.",
                 "The answer to {query} has sources 1 to {count}.",
                 len(sources),
-                query=query_id,
+                query=phrases.item_label(query_id),
             )
         )
     cited = sources[number - 1]
@@ -103,7 +104,11 @@ def source(citation: Citation) -> str:
     names = [citation.material_title] if citation.material_title else []
     if citation.heading not in {"", citation.material_title}:
         names.append(phrases.quoted(phrases.shorten(citation.heading, QUESTION_CHARACTERS_MAX)))
-    return ", ".join(filter(None, [*(names or [phrases.item_label(citation.material_id)]), _place(citation)]))
+    return ", ".join(filter(None, [*(names or [_without_title(citation)]), _place(citation)]))
+
+
+def _without_title(citation: Citation) -> str:
+    return _("Announcement") if citation.material_id.startswith("N") else _("FAQ")
 
 
 def _place(citation: Citation) -> str:
@@ -176,14 +181,18 @@ def source_buttons(
             buttons.append(button(label, "source", query_id, str(number)))
     current = [answer for answer in answers if not answer.outdated]
     known = dict.fromkeys(citation.material_id for answer in current for citation in answer.citations)
-    buttons += [button(phrases.open_item(id_), "faq", id_) for id_ in known if arguments.is_item_id(id_, "Q")]
+    buttons += [
+        button(reference(id_, _("Open the FAQ entry")), "faq", id_)
+        for id_ in known
+        if arguments.is_item_id(id_, "Q")
+    ]
     return buttons
 
 
 def _short_name(citation: Citation) -> str:
     """For a button."""
     name = citation.heading or citation.material_title
-    return phrases.quoted(name) if name else phrases.item_label(citation.material_id)
+    return phrases.quoted(name) if name else _without_title(citation)
 
 
 def _highlight(words: str, cited: Sequence[Citation]) -> Text:

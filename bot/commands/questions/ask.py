@@ -310,7 +310,7 @@ async def ask(chat: Chat, values: Values) -> Reply | StreamedReply:
             quote(typed),
             ANONYMOUS,
             *((PRIVATE,) if private else ()),
-            buttons=[menu_button("questions")],
+            buttons=[button(_("Open the question"), "questions", receipt.item.id), menu_button("questions")],
         )
         return replace(asked, on_reply=f"followup:{receipt.item.id}")
     read = spelling.from_basis(values[BASIS]) if BASIS in values else Spelling(typed)

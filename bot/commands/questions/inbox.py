@@ -17,6 +17,7 @@ from bot.commands.questions.questions import (
     DRAFT,
     QUESTION_ID,
     WHICH_QUESTION,
+    latest_questions,
     rating_remark,
     withdraw_button,
 )
@@ -39,7 +40,7 @@ _REVEAL_RECORDED = N_(
 )
 
 _WORDS = arguments.bounded(TEXT_CHARACTERS_MAX)
-_QUESTION = Arg("question", WHICH_QUESTION, parse=QUESTION_ID)
+_QUESTION = Arg("question", WHICH_QUESTION, parse=QUESTION_ID, choices=latest_questions)
 _INTO_FAQ = Arg(
     "faq", N_("Add it to the FAQ: yes or no?"), parse=arguments.yes_or_no, required=False, named=True
 )
@@ -128,7 +129,7 @@ async def send_answer(chat: Chat, values: Values) -> Reply:
         )
     return saved_card(
         receipt,
-        _("Answered {query}", query=query.id),
+        _("Sent your answer to this question:"),
         quote(query.text),
         # An older answer can already be in the FAQ. This one replaces it only if it is published.
         _IN_FAQ if values["faq"] else _("The student is notified."),
@@ -146,7 +147,7 @@ async def preview_publication(chat: Chat, values: Values) -> Reply | None:
     if query.private or not by_instructors or by_instructors[-1].outdated:
         return None
     return card(
-        _("Add {query} to the FAQ? Everyone in the course will see this:", query=query.id),
+        _("Add the question to the FAQ? Everyone in the course will see this:"),
         quote(query.public_text),
         answer_text(by_instructors[-1], chat.calendar),
         *names_warning(query.named_students),
@@ -176,10 +177,10 @@ async def publish(chat: Chat, values: Values) -> Reply:
     receipt = await chat.lms.answer(chat.request_id, values["question"], "", publish=True)
     return saved_card(
         receipt,
-        _("{query} is in the FAQ", query=receipt.item.id),
+        _("The question is in the FAQ"),
         _IN_FAQ,
         buttons=[
-            button(phrases.open_item(receipt.item.id), "faq", receipt.item.id),
+            button(phrases.open_item(receipt.item.id, receipt.item.public_text), "faq", receipt.item.id),
             withdraw_button(receipt.item.id),
         ],
     )
@@ -189,7 +190,7 @@ async def _withdraw(chat: Chat, query_id: str) -> Reply:
     receipt = await chat.lms.withdraw(chat.request_id, query_id)
     return saved_card(
         receipt,
-        _("{query} is no longer in the FAQ", query=receipt.item.id),
+        _("{query} is no longer in the FAQ", query=phrases.item_label(receipt.item.id, receipt.item.text)),
         _("The student keeps the answer; the tutor no longer uses it."),
         buttons=[button(phrases.open_item(receipt.item.id), "questions", receipt.item.id)],
     )
@@ -209,7 +210,10 @@ async def endorse(chat: Chat, values: Values) -> Reply:
     receipt = await chat.lms.endorse(chat.request_id, values["question"])
     return saved_card(
         receipt,
-        _("Endorsed the tutor's answer to {query}", query=receipt.item.id),
+        _(
+            "Endorsed the tutor's answer to {query}",
+            query=phrases.item_label(receipt.item.id, receipt.item.text),
+        ),
         _("The student is notified."),
         *await _visibility(chat, receipt.item),
         buttons=[menu_button("inbox")],
@@ -234,7 +238,10 @@ async def correct(chat: Chat, values: Values) -> Reply:
     receipt = await chat.lms.correct(chat.request_id, values["question"], values["text"])
     return saved_card(
         receipt,
-        _("Corrected the tutor's answer to {query}", query=receipt.item.id),
+        _(
+            "Corrected the tutor's answer to {query}",
+            query=phrases.item_label(receipt.item.id, receipt.item.text),
+        ),
         quote(values["text"]),
         _("The student is notified."),
         _STAYS_PRIVATE if receipt.item.private else _IN_FAQ,
@@ -259,22 +266,17 @@ async def _visibility(chat: Chat, query: Query) -> list[AnyText]:
 
 def _inbox_card(chat: Chat, query: Query) -> Reply:
     item = card(
-        _(
-            "{query}: {pseudonym}, {when}",
-            query=query.id,
-            pseudonym=query.pseudonym,
-            when=chat.calendar.relative(_waiting_since(query)),
-        ),
+        f"{query.pseudonym}, {chat.calendar.relative(_waiting_since(query))}",
         quote(phrases.excerpt(query.text, INBOX_EXCERPT_CHARACTERS)),
         *_reasons(query),
         buttons=[
-            button(_("Answer {query}", query=query.id), "answer", query.id),
+            button(_("Answer {query}", query=phrases.item_label(query.id, query.text)), "answer", query.id),
             *(
                 [button(_("Send the tutor's answer"), "answer", query.id, DRAFT)]
                 if tutor_draft(query)
                 else []
             ),
-            button(phrases.open_item(query.id), "questions", query.id),
+            button(_("Open the question"), "questions", query.id),
         ],
     )
     return replace(item, on_reply=f"answer:{query.id}")

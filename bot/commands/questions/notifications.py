@@ -11,6 +11,7 @@ from bot.commands.questions import personal_threads, router
 from bot.commands.questions.answers import answer_text, earlier_turns, unfinished_answer
 from bot.commands.questions.ask import ASKS_ON, answer_buttons, handover_button, instructors_offer
 from bot.commands.routing import Notice
+from bot.core import phrases
 from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.messages import Button
@@ -24,9 +25,9 @@ def asked(event: Event, query: Query, calendar: Calendar) -> Notice:
         details = lines(*personal_threads.message_lines(query, calendar))
         buttons = tuple((each,) for each in personal_threads.staff_buttons(query))
         return Notice(personal_threads.headline(query), details, buttons, f"answer:{query.id}")
-    button = Button(_("Answer"), f"answer:{query.id}")
+    button = Button(_("Answer {query}", query=_label(query)), f"answer:{query.id}")
     return Notice(
-        _("{pseudonym} asks {query}", pseudonym=query.pseudonym, query=query.id),
+        _("{pseudonym} asks a question", pseudonym=query.pseudonym),
         excerpt_of(query.text),
         button,
         f"answer:{query.id}",
@@ -41,15 +42,13 @@ def followed_up(event: Event, query: Query, calendar: Calendar) -> Notice:
         headline = _("{name} adds to a personal message", name=query.pseudonym)
         return Notice(headline, quote(words), personal_threads.thread_button(query), f"answer:{query.id}")
     if words:
-        headline = _("{pseudonym} has a follow-up to {query}", pseudonym=query.pseudonym, query=query.id)
+        headline = _("{pseudonym} has a follow-up to {query}", pseudonym=query.pseudonym, query=_label(query))
     else:
-        headline = _(
-            "{pseudonym} asks for an instructor in {query}", pseudonym=query.pseudonym, query=query.id
-        )
+        headline = _("{pseudonym} asks for an instructor", pseudonym=query.pseudonym)
     return Notice(
         headline,
         lines(*earlier_turns(query), excerpt_of(words or query.text)),
-        open_item_button("questions", query.id),
+        open_item_button("questions", query.id, query.text),
         f"answer:{query.id}",
     )
 
@@ -57,13 +56,15 @@ def followed_up(event: Event, query: Query, calendar: Calendar) -> Notice:
 @router.notification(Query, lms.EVENT_KIND_ANSWER_DOUBTED, muted_with="questions")
 def doubted(event: Event, query: Query, calendar: Calendar) -> Notice:
     details = lines(*earlier_turns(query), excerpt_of(query.text))
-    return Notice(_doubted(query), details, open_item_button("questions", query.id), f"answer:{query.id}")
+    return Notice(
+        _doubted(query), details, open_item_button("questions", query.id, query.text), f"answer:{query.id}"
+    )
 
 
 def _doubted(query: Query) -> str:
     if query.tutor_answer is not None and query.tutor_answer.abstained:
-        return _("The tutor's passages did not help with {query}", query=query.id)
-    return _("A student rated the tutor's answer to {query} as wrong", query=query.id)
+        return _("The tutor's passages did not help with {query}", query=_label(query))
+    return _("A student rated the tutor's answer to {query} as wrong", query=_label(query))
 
 
 @router.notification(Query, lms.EVENT_KIND_QUERY_ANSWERED, muted_with="answers")
@@ -73,14 +74,16 @@ def answered(event: Event, query: Query, calendar: Calendar) -> Notice:
         return _to_student(
             _("{name} has answered your personal message", name=answer.author), quote(answer.text), query
         )
-    headline = _("Your question {query} was answered", query=query.id)
+    headline = _("Your question {query} was answered", query=_label(query))
     if answer is None or not answer.by_tutor:
         excerpt = excerpt_of(answer.text if answer else "")
-        return Notice(headline, excerpt, open_item_button("questions", query.id), f"followup:{query.id}")
+        return Notice(
+            headline, excerpt, open_item_button("questions", query.id, query.text), f"followup:{query.id}"
+        )
     if answer.abstained and answer.citations:
-        headline = _("The tutor is not sure about {query}", query=query.id)
+        headline = _("The tutor is not sure about {query}", query=_label(query))
     elif answer.abstained:
-        headline = _("The tutor has no answer to {query}", query=query.id)
+        headline = _("The tutor has no answer to {query}", query=_label(query))
     details = lines(answer_text(answer, calendar), *instructors_offer(query))
     return Notice(headline, details, answer_buttons(query), ASKS_ON, unfinished_answer(query, calendar))
 
@@ -102,23 +105,25 @@ def _to_student(headline: str, details: Text | str, query: Query) -> Notice:
 
 @router.notification(Query, lms.EVENT_KIND_ANSWER_EDITED, muted_with="answers")
 def edited(event: Event, query: Query, calendar: Calendar) -> Notice:
-    headline = _("An answer to your question {query} was corrected", query=query.id)
+    headline = _("An answer to your question {query} was corrected", query=_label(query))
     edited = next((each for each in query.answers if edit_of_event(event, each.edits)), None)
     words = new_sentences(event, edited.edits, edited.text) if edited else ""
     if query.is_personal:
         return _to_student(_("An answer to your personal message was corrected"), words, query)
-    return Notice(headline, words, open_item_button("questions", query.id), f"followup:{query.id}")
+    return Notice(
+        headline, words, open_item_button("questions", query.id, query.text), f"followup:{query.id}"
+    )
 
 
 @router.notification(Query, lms.EVENT_KIND_ANSWER_REVIEWED, muted_with="answers")
 def reviewed(event: Event, query: Query, calendar: Calendar) -> Notice:
     corrections = [each for each in query.answers if each.correction]
     valid = corrections[-1] if corrections else query.tutor_answer
-    headline = _("Your question {query} was reviewed by an instructor", query=query.id)
+    headline = _("Your question {query} was reviewed by an instructor", query=_label(query))
     return Notice(
         headline,
         excerpt_of(valid.text if valid else ""),
-        open_item_button("questions", query.id),
+        open_item_button("questions", query.id, query.text),
         f"followup:{query.id}",
     )
 
@@ -127,7 +132,7 @@ def reviewed(event: Event, query: Query, calendar: Calendar) -> Notice:
 def tutor_delayed(event: Event, query: Query, calendar: Calendar) -> Notice | None:
     if query.answers:
         return None  # The answer has its own notification.
-    headline = _("The tutor is offline and has not answered {query}", query=query.id)
+    headline = _("The tutor is offline and has not answered {query}", query=_label(query))
     details = _("Your question is saved and will be answered. You can also ask an instructor.")
     return Notice(headline, details, handover_button(query))
 
@@ -136,8 +141,12 @@ def tutor_delayed(event: Event, query: Query, calendar: Calendar) -> Notice | No
 def tutor_off(event: Event, query: Query, calendar: Calendar) -> Notice | None:
     if query.answers:
         return None  # The answer has its own notification.
-    headline = _("The tutor was turned off before it answered {query}", query=query.id)
+    headline = _("The tutor was turned off before it answered {query}", query=_label(query))
     details = _(
         "Your question is saved, in case the tutor is turned on again. You can also ask an instructor."
     )
     return Notice(headline, details, handover_button(query))
+
+
+def _label(query: Query) -> str:
+    return phrases.item_label(query.id, query.text)

@@ -47,7 +47,7 @@ def headline(query: Query) -> str:
 
 
 def list_label(query: Query) -> str:
-    """One short line for any question. A personal message has the student's name instead of an id."""
+    """One short line for any question. A personal message has the student's name."""
     if not query.is_personal:
         return phrases.item_label(query.id, query.text)
     subject = query.text

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import replace
 
-from bot.client import KnownAnswer, LmsError, Query, QueryState, Rating, Recipient
+from bot.client import KnownAnswer, LmsError, Part, Query, QueryState, Rating, Recipient
 from bot.commands.common import arguments, spelling
 from bot.commands.common.replies import (
     PAGE,
@@ -43,6 +43,7 @@ from bot.core.command import (
 from bot.core.dates import Calendar
 from bot.core.i18n import N_, AnyText, _, ngettext, words_in_all_languages
 from bot.core.messages import Button, Reply, Role
+from bot.core.questions import CHOICES_MAX
 from bot.core.richtext import Text, italic, lines, quote
 from protos.limits import QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX, TITLE_CHARACTERS_MAX
 
@@ -81,6 +82,13 @@ DRAFT = "draft"
     STUDENTS | STAFF,
     Arg("question", WHICH_QUESTION, parse=QUESTION_ID, required=False),
     PAGE,
+    Arg(
+        "asker",
+        N_("Show how an administrator finds out who asked? Type yes."),
+        parse=arguments.yes_or_no,
+        required=False,
+        named=True,
+    ),
     aside=True,
     lists=("questions", "faq"),
     label=N_("Questions"),
@@ -90,6 +98,12 @@ async def list_questions(chat: Chat, values: Values) -> Reply:
         query = await chat.lms.query(values["question"])
         if query.is_personal:
             return _personal_thread(chat, query)
+        if values["asker"]:
+            return card(
+                _("Only an administrator can find out who asked, and the audit log records it."),
+                _("They type {command} with the reason.", command=f"/reveal {query.id}"),
+                buttons=[button(_("Open the question"), "questions", query.id)],
+            )
         withdrawn = await withdrawn_sources(chat.lms, query.answers)
         return _thread(chat, query, withdrawn)
     page = await read_page(
@@ -115,8 +129,11 @@ def _line(chat: Chat, query: Query) -> str:
 
 
 def _open_button(query: Query) -> Button:
-    label = personal_threads.list_label(query) if query.is_personal else phrases.open_item(query.id)
-    return button(label, "questions", query.id)
+    return button(personal_threads.list_label(query), "questions", query.id)
+
+
+async def latest_questions(chat: Chat, values: Values) -> list[Choice]:
+    return _choices(list((await chat.lms.queries_part(Part(0, CHOICES_MAX, newest_first=True))).items))
 
 
 async def _own_choices(chat: Chat, values: Values) -> list[Choice]:
@@ -155,7 +172,10 @@ async def send_follow_up(chat: Chat, values: Values) -> Reply:
     else:
         sent = saved_card(
             receipt,
-            _("Sent to the instructors: {query}", query=receipt.item.id),
+            _(
+                "Sent to the instructors: {query}",
+                query=phrases.item_label(receipt.item.id, receipt.item.text),
+            ),
             *((quote(values["text"]),) if values["text"] else ()),
             *((WITH_EARLIER,) if receipt.item.continues else ()),
             ANONYMOUS,
@@ -210,7 +230,7 @@ async def rate(chat: Chat, values: Values) -> Reply:
     wrong = values["rating"] is Rating.WRONG
     return saved_card(
         receipt,
-        _("Saved your rating of {query}", query=receipt.item.id),
+        _("Saved your rating of {query}", query=phrases.item_label(receipt.item.id, receipt.item.text)),
         _("The instructors are notified and will check it.") if wrong else _("Thank you for your feedback."),
         *((WITH_EARLIER,) if wrong and receipt.item.continues else ()),
         buttons=[
@@ -224,9 +244,7 @@ def _thread(chat: Chat, query: Query, withdrawn: set[str]) -> Reply:
     when = chat.calendar.absolute(query.asked_at)
     to_whom = query.recipient.value
     headline = (
-        _own_headline(query.id, to_whom, when)
-        if query.own
-        else _question_headline(query.id, query.pseudonym, to_whom, when)
+        _own_headline(to_whom, when) if query.own else _question_headline(query.pseudonym, to_whom, when)
     )
     shown = card(
         headline,
@@ -295,10 +313,7 @@ async def _explain_not_own(chat: Chat, query_id: str, error: LmsError) -> LmsErr
         await chat.lms.known_answer(query_id)
     except LmsError:
         return error
-    message = _(
-        "{query} is another student's question. You can only follow up on, rate and close your own.",
-        query=query_id,
-    )
+    message = _("That is another student's question. You can only follow up on, rate and close your own.")
     return LmsError(error.code, error.reason, message)
 
 
@@ -343,7 +358,7 @@ def _student_buttons(query: Query, withdrawn: set[str]) -> tuple[tuple[Button, .
 
 def _instructor_buttons(query: Query, withdrawn: set[str]) -> tuple[tuple[Button, ...], ...]:
     by_instructor = any(not answer.by_tutor for answer in query.answers)
-    rows = [button(_("Answer {query}", query=query.id), "answer", query.id)]
+    rows = [button(_("Answer"), "answer", query.id)]
     if (draft := tutor_draft(query)) is not None:
         if not by_instructor:
             rows.append(button(_("Send the tutor's answer"), "answer", query.id, DRAFT))
@@ -353,13 +368,14 @@ def _instructor_buttons(query: Query, withdrawn: set[str]) -> tuple[tuple[Button
     if by_instructor and not (query.private or query.published):
         rows.append(button(_("Add to the FAQ"), "publish", query.id))
     if query.published:
-        rows.append(withdraw_button(query.id))
+        rows += [withdraw_button(query.id), button(_("Change the question"), "rephrase", query.id)]
     if by_instructor:
         rows.append(button(_("Edit the answer"), "edit", query.id))
     if query.answers and query.state is not QueryState.RESOLVED:
         rows.append(button(_("Resolve"), "resolve", query.id))
     rows += source_buttons(query.id, query.answers, withdrawn)
-    return (*((each,) for each in rows), (menu_button("inbox"),))
+    asker = button(_("Who asked?"), "questions", query.id, "asker=yes")
+    return (*((each,) for each in rows), (menu_button("inbox"), asker))
 
 
 def withdraw_button(query_id: str) -> Button:
@@ -374,19 +390,19 @@ def _empty_list_button(role: Role) -> Button:
     return menu_button("pending" if role is Role.INSTRUCTOR else "ask")
 
 
-def _question_headline(query_id: str, pseudonym: str, recipient: str, when: str) -> str:
+def _question_headline(pseudonym: str, recipient: str, when: str) -> str:
     """`recipient` is "tutor" or "instructor"."""
-    values = {"query": query_id, "pseudonym": pseudonym, "when": when}
+    values = {"pseudonym": pseudonym, "when": when}
     if recipient == "tutor":
-        return _("{query}: {pseudonym} to the tutor, {when}", **values)
-    return _("{query}: {pseudonym} to the instructors, {when}", **values)
+        return _("{pseudonym} to the tutor, {when}", **values)
+    return _("{pseudonym} to the instructors, {when}", **values)
 
 
-def _own_headline(query_id: str, recipient: str, when: str) -> str:
+def _own_headline(recipient: str, when: str) -> str:
     """`recipient` is "tutor" or "instructor"."""
     if recipient == "tutor":
-        return _("{query}: you asked the tutor, {when}", query=query_id, when=when)
-    return _("{query}: you asked the instructors, {when}", query=query_id, when=when)
+        return _("You asked the tutor, {when}", when=when)
+    return _("You asked the instructors, {when}", when=when)
 
 
 @router.command(
@@ -398,6 +414,7 @@ def _own_headline(query_id: str, recipient: str, when: str) -> str:
         "item",
         N_("Which question or regrade request?"),
         parse=arguments.item_id("Q", "R"),
+        choices=latest_questions,
     ),
     Arg(
         "close",
@@ -437,7 +454,7 @@ async def resolve(chat: Chat, values: Values) -> Reply:
         )
     return saved_card(
         receipt,
-        _("Resolved {query}", query=receipt.item.id),
+        _("Resolved {query}", query=phrases.item_label(receipt.item.id, receipt.item.text)),
         *(() if instructor else (_("A follow-up reopens it."),)),
         buttons=[menu_button(where)],
     )
@@ -445,18 +462,16 @@ async def resolve(chat: Chat, values: Values) -> Reply:
 
 def _answer_instead(query_id: str) -> str:
     return _(
-        "{command} only closes {query}. To answer it, use {answer}.",
+        "{command} only closes the question. To answer it, use {answer}.",
         command="/resolve",
-        query=query_id,
         answer=f"/answer {query_id}",
     )
 
 
 def _follow_up_instead(query_id: str) -> str:
     return _(
-        "{command} only closes {query}. To ask more, use {followup}.",
+        "{command} only closes the question. To ask more, use {followup}.",
         command="/resolve",
-        query=query_id,
         followup=f"/followup {query_id}",
     )
 
@@ -513,7 +528,10 @@ def _faq_page(
         *remarks,
         *(phrases.item_label(each.id, each.question) for each in page.items),
         *page.place,
-        buttons=[*(button(phrases.open_item(each.id), "faq", each.id) for each in page.items), *buttons],
+        buttons=[
+            *(button(phrases.item_label(each.id, each.question), "faq", each.id) for each in page.items),
+            *buttons,
+        ],
         pager=page.pager,
     )
 
@@ -527,7 +545,7 @@ def _empty_faq_buttons(role: Role, words: str) -> list[Button]:
 
 def _faq_entry(known: KnownAnswer, calendar: Calendar) -> Reply:
     return card(
-        _("{query} in the FAQ", query=known.id),
+        _("From the FAQ"),
         quote(known.question),
         answer_text(known.answer, calendar),
         buttons=[*source_buttons(known.id, [known.answer]), menu_button("faq")],
