@@ -6,11 +6,12 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 
-from bot.client import Grade, Regrade, RubricLine, Submission
+from bot.client import Grade, Part, Regrade, RubricLine, Submission
 from bot.commands.common import arguments
 from bot.commands.common.arguments import EXCUSED
 from bot.commands.common.replies import (
     PAGE,
+    PAGE_ITEMS,
     all_pages,
     attached_files,
     button,
@@ -323,6 +324,11 @@ async def list_regrades(chat: Chat, values: Values) -> Reply:
         buttons=[button(_regrade_label(chat, each), "regrades", each.id) for each in shown.items],
         pager=shown.pager,
     )
+
+
+async def open_regrades(chat: Chat) -> list[Choice]:
+    oldest = await chat.lms.regrades_part(Part(0, PAGE_ITEMS), pending=True)
+    return [Choice(each.id, _regrade_label(chat, each)) for each in oldest.items]
 
 
 def _thread(chat: Chat, regrade: Regrade) -> Reply:

@@ -49,6 +49,7 @@ from bot.core.command import STAFF, Arg, BadFiles, BadValue, Choice, Values
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyText, _, ngettext
 from bot.core.messages import Button, Reply
+from bot.core.questions import CHOICES_MAX
 from protos.limits import FEEDBACK_CHARACTERS_MAX
 
 log = logging.getLogger(__name__)
@@ -210,6 +211,11 @@ def _overwrite_label(current: Grade, values: Values) -> str:
     )
 
 
+async def _latest_graded(chat: Chat, values: Values) -> list[Choice]:
+    latest = await chat.lms.submissions_part(Part(0, CHOICES_MAX, newest_first=True, one_per_team=True))
+    return [Choice(each.id, submission_label(each, for_staff=True)) for each in latest.items if each.graded]
+
+
 _VERSION_FOR_FEEDBACK = VersionArgument(
     "replaces",
     lambda chat, values: grade_of(chat, values["submission"]),
@@ -228,6 +234,7 @@ _VERSION_FOR_FEEDBACK = VersionArgument(
         "submission",
         N_("Which submission? Open it with /submissions, and choose “Add feedback”."),
         parse=SUBMISSION_ID,
+        choices=_latest_graded,
     ),
     _VERSION_FOR_FEEDBACK.arg(),
     points_arg(required=False),

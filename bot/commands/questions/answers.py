@@ -6,7 +6,7 @@ from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import groupby, islice, pairwise
 
-from bot.client import Answer, Citation, LmsClient, LmsError, Outdated, Query
+from bot.client import Answer, Citation, LmsClient, LmsError, Outdated, Part, Query
 from bot.commands.announcements.announcements import list_announcements
 from bot.commands.assignments.assignments import list_assignments
 from bot.commands.common import arguments
@@ -55,7 +55,14 @@ QUESTION_CHARACTERS_MAX = 200
 async def open_source(chat: Chat, values: Values) -> Reply:
     query_id, number = values["question"], values["number"] or 1
     if query_id is None:
-        raise BadValue(_WHICH_ANSWER)
+        own = (
+            (await chat.lms.queries_part(Part(0, 1, newest_first=True))).items
+            if chat.role is Role.STUDENT
+            else ()
+        )
+        if not own:
+            raise BadValue(_WHICH_ANSWER)
+        query_id = own[0].id
     sources = cited_places(await _answers(chat, query_id))
     if not sources:
         raise BadValue(_("That answer has no sources."))

@@ -18,7 +18,7 @@ from bot.commands.common.replies import (
     read_page,
     saved_card,
 )
-from bot.commands.grading.grades import reply_to_regrade
+from bot.commands.grading.grades import open_regrades, reply_to_regrade
 from bot.commands.questions import personal_threads, router
 from bot.commands.questions.answers import (
     answer_text,
@@ -134,6 +134,12 @@ def _open_button(query: Query) -> Button:
 
 async def latest_questions(chat: Chat, values: Values) -> list[Choice]:
     return _choices(list((await chat.lms.queries_part(Part(0, CHOICES_MAX, newest_first=True))).items))
+
+
+async def _open_items(chat: Chat, values: Values) -> list[Choice]:
+    """For staff, the regrade requests come first."""
+    regrades = await open_regrades(chat) if chat.role is Role.INSTRUCTOR else []
+    return [*regrades, *await latest_questions(chat, values)][:CHOICES_MAX]
 
 
 async def _own_choices(chat: Chat, values: Values) -> list[Choice]:
@@ -414,7 +420,7 @@ def _own_headline(recipient: str, when: str) -> str:
         "item",
         N_("Which question or regrade request?"),
         parse=arguments.item_id("Q", "R"),
-        choices=latest_questions,
+        choices=_open_items,
     ),
     Arg(
         "close",
