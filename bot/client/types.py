@@ -30,7 +30,7 @@ FETCHED_PAGES_MAX = 1_000
 ITEMS: dict[str, type] = {}
 """The dataclasses that an event can be about, by the name of their message."""
 
-_ITEMS_NAMED = frozenset({"assignment", "item", "material", "newest", "query", "regrade", "submission"})
+_ITEMS_NAMED = frozenset({"assignment", "item", "material", "newest", "question", "regrade", "submission"})
 """The values of the nodes' messages that people read as titles."""
 _ITEM_ID = re.compile(r"[AMNQRS][1-9][0-9]{0,8}")
 _TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d.*")

@@ -23,6 +23,7 @@ LABEL_CHARACTERS_MAX = 48
 # Users cannot guess the number, so their text is never a reference.
 _KEY = f"{secrets.randbelow(10**12):012}"
 _OPEN, _CLOSE = f"\ufdd0{_KEY}", f"\ufdd1{_KEY}"
+_ID = re.compile(r"[A-Z][0-9]+")
 _START = re.compile(rf"{_OPEN}(\w+):")
 _UNTITLED = re.compile(rf"{_OPEN}(\w+):{_CLOSE}")
 _INNERMOST = rf"{_OPEN}([{{letters}}]\w*):((?:(?!{_OPEN}).)*?){_CLOSE}"
@@ -31,7 +32,10 @@ _LEVELS = [re.compile(_INNERMOST.format(letters=letters), re.DOTALL) for letters
 
 
 def reference(item_id: str, title: str = "") -> str:
-    """Without a title, it is read from the classroom before the reply is sent."""
+    """Without a title, it is read from the classroom before the reply is sent. A word that is no id of an
+    item, such as a user name, stands for itself."""
+    if not _ID.fullmatch(item_id):
+        return title or item_id
     return f"{_OPEN}{item_id}:{title}{_CLOSE}"
 
 

@@ -31,6 +31,7 @@ from bot.client.course_total import CorrectedTotal, CorrectedTotals
 from bot.client.coursework import NO_RULES
 from bot.core.dates import Calendar
 from bot.core.messages import Opens
+from bot.core.references import resolved, with_titles
 from bot.group_notices import group_notice
 from bot.notifications import notification
 from protos import lms_pb2
@@ -66,7 +67,7 @@ OF_TUTOR = Answer("Of old.", "", True, (), "small", False, False)
         (
             lms_pb2.EVENT_KIND_MATERIAL_PUBLISHED,
             Material("M1", "Raft", "consensus", None, "", NOW),
-            "🔔 New material “Raft” [Open M1]",
+            "🔔 New material “Raft” [Open Raft]",
         ),
         (
             lms_pb2.EVENT_KIND_MATERIAL_WITHDRAWN,
@@ -76,23 +77,26 @@ OF_TUTOR = Answer("Of old.", "", True, (), "small", False, False)
         (
             lms_pb2.EVENT_KIND_MATERIAL_UPDATED,
             Material("M1", "Raft", "consensus", None, "", NOW),
-            "🔔 “Raft” was updated [Open M1]",
+            "🔔 “Raft” was updated [Open Raft]",
         ),
         (
             lms_pb2.EVENT_KIND_ASSIGNMENT_PUBLISHED,
             ASSIGNMENT,
-            "🔔 New assignment “Elections” 20 points Due in 7 days (Sun 8 Nov 2026 00:00 UTC) [Open A1]",
+            "🔔 New assignment “Elections” 20 points Due in 7 days (Sun 8 Nov 2026 00:00 UTC) "
+            "[Open Elections]",
         ),
         (
             lms_pb2.EVENT_KIND_ASSIGNMENT_OPENED,
             ASSIGNMENT,
-            "🔔 Assignment “Elections” is open 20 points Due in 7 days (Sun 8 Nov 2026 00:00 UTC) [Open A1]",
+            "🔔 Assignment “Elections” is open 20 points Due in 7 days (Sun 8 Nov 2026 00:00 UTC) "
+            "[Open Elections]",
         ),
         (
             lms_pb2.EVENT_KIND_ASSIGNMENT_CHANGED,
             replace(ASSIGNMENT, changes=(RENAMED, MOVED), extended_due=NOW + timedelta(days=20)),
             "🔔 “Elections” has changed Due: Sun 1 Nov 2026 00:00 UTC → Sun 8 Nov 2026 00:00 UTC "
-            "Instructions: changed Your own due date stays the same: Sat 21 Nov 2026 00:00 UTC [Open A1]",
+            "Instructions: changed Your own due date stays the same: Sat 21 Nov 2026 00:00 UTC "
+            "[Open Elections]",
         ),
         (
             lms_pb2.EVENT_KIND_ASSIGNMENT_WITHDRAWN,
@@ -117,7 +121,7 @@ OF_TUTOR = Answer("Of old.", "", True, (), "small", False, False)
             Grade("S1", "A1", "Elections", "ada", "Ada", 18, 20, "Good.", 1, True, "grace", NOW),
             "🔔 Elections was graded: 18 of 20 Good. [Grades]",
         ),
-        (lms_pb2.EVENT_KIND_QUERY_ASKED, QUERY, "🔔 Blue Heron asks Q1 Why? [Answer]"),
+        (lms_pb2.EVENT_KIND_QUERY_ASKED, QUERY, "🔔 Blue Heron asks a question Why? [Answer “Why?”]"),
         (
             lms_pb2.EVENT_KIND_QUERY_ANSWERED,
             replace(
@@ -125,51 +129,52 @@ OF_TUTOR = Answer("Of old.", "", True, (), "small", False, False)
                 recipient=Recipient.TUTOR,
                 answers=(replace(OF_TUTOR, abstained=True),),
             ),
-            "🔔 The tutor has no answer to Q1 From the tutor, a program that only quotes the course "
+            "🔔 The tutor has no answer to “Why?” From the tutor, a program that only quotes the course "
             "materials: I found nothing about this in the materials. You can ask an instructor. Nobody sees "
             "who asked. [Ask the instructor]",
         ),
         (
             lms_pb2.EVENT_KIND_QUERY_ANSWERED,
             replace(QUERY, recipient=Recipient.TUTOR, answers=(OF_TUTOR,)),
-            "🔔 Your question Q1 was answered From the tutor, a program that quotes the course materials: "
+            "🔔 Your question “Why?” was answered From the tutor, a program that quotes the "
+            "course materials: "
             "Of old. [Helpful] [Wrong] [Ask the instructor]",
         ),
         (
             lms_pb2.EVENT_KIND_TUTOR_OFF,
             QUERY,
-            "🔔 The tutor was turned off before it answered Q1 Your question is saved, in case the "
+            "🔔 The tutor was turned off before it answered “Why?” Your question is saved, in case the "
             "tutor is turned on again. You can also ask an instructor. [Ask the instructor]",
         ),
         (
             lms_pb2.EVENT_KIND_QUERY_ANSWERED,
             Query("Q1", "Why?", Recipient.INSTRUCTOR, QueryState.ANSWERED, "Blue Heron", (ANSWER,), NOW),
-            "🔔 Your question Q1 was answered Because. [Open Q1]",
+            "🔔 Your question “Why?” was answered Because. [Open “Why?”]",
         ),
         (
             lms_pb2.EVENT_KIND_QUERY_FOLLOWED_UP,
             replace(QUERY, follow_ups=(FollowUp("And why not?", 0, NOW),)),
-            "🔔 Blue Heron has a follow-up to Q1 And why not? [Open Q1]",
+            "🔔 Blue Heron has a follow-up to “Why?” And why not? [Open “Why?”]",
         ),
         (
             lms_pb2.EVENT_KIND_QUERY_FOLLOWED_UP,
             replace(QUERY, follow_ups=(FollowUp("", 0, NOW),)),
-            "🔔 Blue Heron asks for an instructor in Q1 Why? [Open Q1]",
+            "🔔 Blue Heron asks for an instructor Why? [Open “Why?”]",
         ),
         (
             lms_pb2.EVENT_KIND_ANSWER_DOUBTED,
             QUERY,
-            "🔔 A student rated the tutor's answer to Q1 as wrong Why? [Open Q1]",
+            "🔔 A student rated the tutor's answer to “Why?” as wrong Why? [Open “Why?”]",
         ),
         (
             lms_pb2.EVENT_KIND_ANSWER_REVIEWED,
             replace(QUERY, answers=(OF_TUTOR, replace(ANSWER, correction=True), ANSWER_LATER)),
-            "🔔 Your question Q1 was reviewed by an instructor Because. [Open Q1]",
+            "🔔 Your question “Why?” was reviewed by an instructor Because. [Open “Why?”]",
         ),
         (
             lms_pb2.EVENT_KIND_ANSWER_REVIEWED,
             replace(QUERY, answers=(OF_TUTOR, ANSWER_LATER)),
-            "🔔 Your question Q1 was reviewed by an instructor Of old. [Open Q1]",
+            "🔔 Your question “Why?” was reviewed by an instructor Of old. [Open “Why?”]",
         ),
         (
             lms_pb2.EVENT_KIND_ANNOUNCEMENT,
@@ -179,12 +184,12 @@ OF_TUTOR = Answer("Of old.", "", True, (), "small", False, False)
         (
             lms_pb2.EVENT_KIND_ANNOUNCEMENT_EDITED,
             Announcement("N1", "No lecture. Ask Ann.", "grace", NOW, (TextEdit(NOW, "alan", ("Ask Ann.",)),)),
-            "🔔 N1 by grace was corrected Ask Ann. [Open N1]",
+            "🔔 “No lecture. Ask Ann.” by grace was corrected Ask Ann. [Open “No lecture. Ask Ann.”]",
         ),
         (
             lms_pb2.EVENT_KIND_ANNOUNCEMENT_EDITED,
             Announcement("N1", "No lecture.", "grace", NOW, (TextEdit(NOW, "alan"),)),
-            "🔔 N1 by grace was corrected No lecture. [Open N1]",
+            "🔔 “No lecture.” by grace was corrected No lecture. [Open “No lecture.”]",
         ),
         (
             lms_pb2.EVENT_KIND_USER_RENAMED,
@@ -194,12 +199,13 @@ OF_TUTOR = Answer("Of old.", "", True, (), "small", False, False)
         (
             lms_pb2.EVENT_KIND_SUBMISSION_RECEIVED,
             Submission("S1", "A1", "ada", "Ada", "", (), 2, True, NOW, False, "", 0, 0, (), 0),
-            "🔔 Ada handed in S1 A1, attempt 2, late [Grade]",
+            "🔔 Ada handed in Elections Attempt 2, late [Grade]",
         ),
         (
             lms_pb2.EVENT_KIND_TUTOR_DELAYED,
             QUERY,
-            "🔔 The tutor is offline and has not answered Q1 Your question is saved and will be answered. "
+            "🔔 The tutor is offline and has not answered “Why?” Your question is saved and "
+            "will be answered. "
             "You can also ask an instructor. [Ask the instructor]",
         ),
     ],
@@ -207,7 +213,7 @@ OF_TUTOR = Answer("Of old.", "", True, (), "small", False, False)
 def test_each_kind_of_event_has_its_words(kind: int, item: object, shown: str) -> None:
     told = notification(Event("1", kind, item), CALENDAR)
     assert told is not None
-    assert as_shown([told]) == [shown]
+    assert as_shown([resolved(with_titles(told, {"A1": "Elections"}))]) == [shown]
 
 
 @pytest.mark.parametrize(
@@ -230,7 +236,7 @@ def test_a_notice_says_what_a_reply_to_it_begins(kind: int, begun: str) -> None:
 def told_at(kind: int, item: object, minute: int) -> str:
     told = notification(Event("1", kind, item, at(minute)), CALENDAR)
     assert told is not None
-    return as_shown([told])[0]
+    return as_shown([resolved(with_titles(told, {"A1": "Elections"}))])[0]
 
 
 def at(minute: int) -> datetime:
@@ -247,11 +253,17 @@ def test_each_notice_of_a_regrade_request_quotes_its_own_message_however_late_it
     closed = Regrade("R1", "A1", "Elections", "S1", "ada", "Ada", True, messages, NOW)
     requested, replied = lms_pb2.EVENT_KIND_REGRADE_REQUESTED, lms_pb2.EVENT_KIND_REGRADE_REPLIED
     assert [told_at(requested, closed, minute) for minute in (0, 1)] == [
-        "🔔 Ada requests a regrade of A1 My proof is on page 2. [Open R1]",
-        "🔔 Ada requests a regrade of A1 And page 3. [Open R1]",
+        "🔔 Ada requests a regrade of Elections My proof is on page 2. [Open the request: Ada]",
+        "🔔 Ada requests a regrade of Elections And page 3. [Open the request: Ada]",
     ]
-    assert told_at(replied, closed, 2) == "🔔 R1 about Elections was answered Which line? [Open R1]"
-    assert told_at(replied, closed, 4) == "🔔 R1 about Elections was closed [Open R1]"
+    assert (
+        told_at(replied, closed, 2)
+        == "🔔 Your regrade request for Elections was answered Which line? [Open the request: Elections]"
+    )
+    assert (
+        told_at(replied, closed, 4)
+        == "🔔 Your regrade request for Elections was closed [Open the request: Elections]"
+    )
 
 
 def test_each_notice_of_a_question_quotes_its_own_message_however_late_it_is_read() -> None:
@@ -262,12 +274,12 @@ def test_each_notice_of_a_question_quotes_its_own_message_however_late_it_is_rea
     )
     followed_up, answered = lms_pb2.EVENT_KIND_QUERY_FOLLOWED_UP, lms_pb2.EVENT_KIND_QUERY_ANSWERED
     assert [told_at(followed_up, thread, minute) for minute in (2, 3)] == [
-        "🔔 Blue Heron has a follow-up to Q1 And why not? [Open Q1]",
-        "🔔 Blue Heron has a follow-up to Q1 Anybody? [Open Q1]",
+        "🔔 Blue Heron has a follow-up to “Why?” And why not? [Open “Why?”]",
+        "🔔 Blue Heron has a follow-up to “Why?” Anybody? [Open “Why?”]",
     ]
     assert [told_at(answered, thread, minute) for minute in (1, 4)] == [
-        "🔔 Your question Q1 was answered Because. [Open Q1]",
-        "🔔 Your question Q1 was answered And then. [Open Q1]",
+        "🔔 Your question “Why?” was answered Because. [Open “Why?”]",
+        "🔔 Your question “Why?” was answered And then. [Open “Why?”]",
     ]
 
 

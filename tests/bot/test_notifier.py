@@ -16,6 +16,7 @@ import pytest
 from bot import notifier
 from bot.client import (
     Announcement,
+    Assignment,
     Citation,
     Event,
     LmsClient,
@@ -23,6 +24,7 @@ from bot.client import (
     Submission,
     User,
 )
+from bot.client.coursework import NO_RULES
 from bot.core.chat_state import ChatState, Session
 from bot.core.messages import Refused, Reply, Role
 from bot.core.shown_answers import ShownAnswers
@@ -57,6 +59,9 @@ class Feed:
     def happen(self, kind: int, item: object, at: datetime | None = None) -> None:
         self.events.append(Event(str(len(self.events) + 1), kind, item, at))
         self._changed.set()
+
+    async def assignment(self, assignment_id: str) -> Assignment:
+        return Assignment(assignment_id, "Elections", "", 20, NOW, 0, NO_RULES, None)
 
     def break_with(self, fault: LmsError | None) -> None:
         self.fault = fault
@@ -411,9 +416,11 @@ async def test_a_question_does_not_wait_behind_hundreds_of_submissions(
     feed.happen(lms_pb2.EVENT_KIND_QUERY_ASKED, QUERY)
     await bot.has_told_all_of(feed)
     told = [reply.text.plain for _, reply in bot.place.said]
-    assert "🔔 Blue Heron asks Q1\nWhy?" in told[:2]  # the first submission may have been told before
+    assert "🔔 Blue Heron asks a question\nWhy?" in told[:2]  # the first submission may have been told before
     together = [
-        int(found[1]) for text in told if (found := re.match(r"🔔 (\d+) new submissions\nA1: Linus", text))
+        int(found[1])
+        for text in told
+        if (found := re.match(r"🔔 (\d+) new submissions\nElections: Linus", text))
     ]
     one_by_one = sum(text.startswith("🔔 Linus handed in") for text in told)
     assert sum(together) + one_by_one == 250
@@ -427,4 +434,4 @@ async def test_a_few_submissions_are_told_one_by_one(bot: Bot, feed: Feed) -> No
         hand_in(feed, number)
     await bot.has_told_all_of(feed)
     headlines = [reply.text.plain.partition("\n")[0] for _, reply in bot.place.said]
-    assert headlines == [f"🔔 Linus handed in S{number}" for number in (1, 2, 3)]
+    assert headlines == ["🔔 Linus handed in Elections"] * 3

@@ -86,9 +86,9 @@ _KINDS: Mapping[str, re.Pattern[str]] = {
     "permissions": re.compile(r"\nPermissions: (.+)"),
     "weights": re.compile(r"^How your (course total) is calculated"),
     "rules": re.compile(r"^(?:\d+ )?(free late days|Letter grades)"),
-    "asked": re.compile(r"asks (Q\d+)"),
-    "answer corrected": re.compile(r"An answer to your question (Q\d+) was corrected"),
-    "answered": re.compile(r"Your question (Q\d+) was answered"),
+    "asked": re.compile(r"asks a question\n.*(question-\d+-end)"),
+    "answer corrected": re.compile(r"An answer to your question “(.+)” was corrected"),
+    "answered": re.compile(r"Your question “(.+)” was answered"),
 }
 _WITH_TITLE = {
     "material": re.compile(r"New material “(.+)”"),

@@ -5,9 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from itertools import count
 
+from bot.core.phrases import beginning
 from tests.classday.chat import Person
 from tests.classday.checks import Secrets
 from tests.classday.course import Course, Scene, concurrently, id_in, scene
+
+_QUESTION = "What is a quorum?"
 
 
 class Announcements:
@@ -47,9 +50,9 @@ class Questions:
 
     async def _ask(self, student: Person) -> None:
         mark = self._secrets.question_mark(student)
-        question_id = id_in(await student.do(f"/ask instructor What is a quorum? {mark}"), "Q")
+        question_id = id_in(await student.do(f"/ask instructor {_QUESTION} {mark}"), "Q")
         self._open[question_id] = mark
-        self._course.model.notify(self._course.model.staff, ("asked", question_id))
+        self._course.model.notify(self._course.model.staff, ("asked", mark))
 
     async def _answer_all(self) -> None:
         """The first answer goes to the FAQ, where students with similar questions see it."""
@@ -66,7 +69,7 @@ class Questions:
         await instructor.do(
             f"/answer {question_id} faq={'yes' if in_faq else 'no'} A majority of the voters."
         )
-        self._course.model.notify({self._secrets.asked_by[mark].chat}, ("answered", question_id))
+        self._course.model.notify({self._secrets.asked_by[mark].chat}, ("answered", f"{_QUESTION} {mark}"))
 
 
 class Corrections:
@@ -94,9 +97,10 @@ class Corrections:
         instructor, mark = self._course.instructors[1], self._secrets.question_mark(asker)
         question = f"My partner {partner.name} does nothing. What can I do? {mark}"
         question_id = id_in(await asker.do(f"/ask instructor {question}"), "Q")
-        self._model.notify(self._model.staff, ("asked", question_id))
+        name = beginning(question).strip("“”")
+        self._model.notify(self._model.staff, ("asked", mark))
         await instructor.do(f"/answer {question_id} faq=no Talk to each other, then to me.")
-        self._model.notify({asker.chat}, ("answered", question_id))
+        self._model.notify({asker.chat}, ("answered", name))
         card = await instructor.say(f"/publish {question_id}")
         self._course.expect(card, f"The question names {partner.name}")
         await instructor.press(card, "Change the question")
@@ -107,4 +111,4 @@ class Corrections:
         if partner.name in shown.text.plain:
             self._course.wrong.append(f"the FAQ names a student: {shown.text.plain}")
         await instructor.do(f"/edit {question_id} then to me -> then to all of us")
-        self._model.notify({asker.chat}, ("answer corrected", question_id))
+        self._model.notify({asker.chat}, ("answer corrected", name))

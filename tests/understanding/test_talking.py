@@ -74,7 +74,7 @@ async def test_questions_during_a_hand_in_are_answered_and_are_no_part_of_the_wo
 
 async def test_a_caption_says_what_a_file_is_for(course: Course) -> None:
     amara = await course.sign_in("amara")
-    assert "Hand in A3: Five logs" in await amara.say("here is my solution for five logs", "logs.pdf")
+    assert "Hand in Five logs" in await amara.say("here is my solution for five logs", "logs.pdf")
     assert "text" not in amara.state.dialog.words
 
 
@@ -120,7 +120,7 @@ async def test_two_readings_are_offered_and_the_chosen_one_still_needs_its_tap(c
     course.registry.understanding = Undecided()
     course.saved.clear()
     assert await amara.say("points") == "What do you mean? [My grades] [Request a regrade]"
-    assert (await amara.press("Request a regrade")).startswith("Request a regrade? A1: Clocks on paper")
+    assert (await amara.press("Request a regrade")).startswith("Request a regrade? Clocks on paper")
     assert course.saved == []
 
 
@@ -156,8 +156,8 @@ async def test_a_stranger_is_welcomed_and_can_sign_in(course: Course) -> None:
 
 async def test_an_instructors_question_searches_the_materials(course: Course) -> None:
     okonkwo = await course.sign_in("okonkwo")
-    assert "M11: Transactions" in await okonkwo.say("what is write skew")
-    assert "M11: Transactions" in await okonkwo.say("why is write skew such a nasty anomaly")
+    assert "Transactions" in await okonkwo.say("what is write skew")
+    assert "Transactions" in await okonkwo.say("why is write skew such a nasty anomaly")
 
 
 async def test_a_group_is_answered_only_if_it_names_the_bot_and_shows_nothing_private(course: Course) -> None:

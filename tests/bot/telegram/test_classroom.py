@@ -29,7 +29,7 @@ async def set_assignment(grace: Person) -> str:
     grace.say('/newassignment "Elections" 20 +7d Why?')
     grace.tap(await grace.hears("Publish the assignment"), "Confirm")
     published = await grace.hears("Published")
-    return published.text.split()[1].rstrip(":")
+    return published.rows[0][0][1].removeprefix("assignments:")
 
 
 async def submissions(client: LmsClient) -> list[str]:
@@ -197,13 +197,13 @@ async def test_a_grade_released_is_told_to_its_student(ada: Person, grace: Perso
     ada.say(f"/submit {assignment} Because a majority votes once.")
     card = await ada.hears("Hand in")
     ada.tap(card, "Hand in")
-    submission = (await ada.sees(card, "Handed in")).split()[2].rstrip(":")
+    submission = (await ada.sees(card, "Handed in")).partition("Receipt: ")[2].partition("-")[0]
     grace.say(f"/grade {submission} 18")
     await grace.hears("Graded")
     grace.say(f"/release {submission}")
     told = await ada.hears("Elections was graded: 18 of 20")
     ada.tap(told, "Grades")
-    await ada.hears(f"{assignment}: Elections, 18 / 20")
+    await ada.hears("Elections, 18 / 20")
 
 
 async def test_a_page_is_turned_in_its_message_and_a_refusal_leaves_it(
@@ -212,7 +212,7 @@ async def test_a_page_is_turned_in_its_message_and_a_refusal_leaves_it(
     await enter(grace, "grace")
     for number in range(1, 10):
         grace.send_file(f"week-{number}.md", b"# A term\n\nA period of time.\n", caption="/upload notify=no")
-        await grace.hears(f"Published M{number}")
+        await grace.hears("Published")
     await enter(ada, "ada")
     ada.say("/materials")
     listed = await ada.hears("Page 1 of 2")

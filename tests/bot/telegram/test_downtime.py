@@ -190,7 +190,7 @@ async def test_work_that_was_sent_in_time_is_late_until_an_instructor_accepts_it
         await bot.handled(ada.say("/submissions accept=S1"))
         await ada.hears("Only instructors")
         assert (await client.as_user(token).submission("S1")).late_percent == 10
-        await bot.handled(grace.tap(await grace.hears("Sent in time"), "Accept S1 as in time"))
+        await bot.handled(grace.tap(await grace.hears("Sent in time"), "Accept Ada's Essay as in time"))
         await ada.hears("counts as handed in when it was sent")
     accepted = await client.as_user(token).submission("S1")
     assert (accepted.late, accepted.late_percent) == (False, 0)
@@ -205,8 +205,8 @@ async def test_work_that_was_sent_before_the_cut_off_is_held_for_an_instructor(
     world.ahead += 4 * HOUR
     async with world.bot(client) as bot:
         card = await ada.hears("Which assignment?")
-        await bot.handled(ada.tap(card, "A1: Essay"))
-        assert "A1 has closed, but you sent this before" in card.text
+        await bot.handled(ada.tap(card, "Essay"))
+        assert "Essay has closed, but you sent this before" in card.text
         await bot.handled(ada.tap(card, "Hand in"))
         assert "counts only if an instructor accepts it" in card.text
         assert await submissions(client) == []
@@ -218,8 +218,8 @@ async def test_work_that_was_sent_before_the_cut_off_is_held_for_an_instructor(
         await grace.hears("1 submission was sent earlier")
         grace.say("/submissions")
         grace.tap(await grace.hears("1 submission was sent earlier"), "Sent earlier")
-        grace.tap(await grace.hears("S1: A1, Ada (ada), sent in time"), "Accept S1 as in time")
-        await grace.hears("Accepted S2: A1, Ada (ada), attempt 1")
+        grace.tap(await grace.hears("Ada's Essay, sent in time"), "Accept Ada's Essay as in time")
+        await grace.hears("Accepted Ada's Essay")
     assert len(await submissions(client)) == 1
 
 

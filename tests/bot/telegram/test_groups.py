@@ -55,8 +55,8 @@ async def test_a_linked_group_gets_the_news_and_asks_the_tutor_in_its_topics(
     assert announced.rows == [[("Ask a question", f"{PRIVATE}ask")]]
     assignment = await set_assignment(grace)
     news = await reader.hears("🔔 New assignment “Elections”")
-    assert server.topics[GROUP, news.thread] == f"{assignment}: Elections"
-    assert news.rows == [[(f"Open {assignment}", f"{PRIVATE}assignments-{assignment}")]]
+    assert server.topics[GROUP, news.thread] == "Elections"
+    assert news.rows == [[("Open Elections", f"{PRIVATE}assignments-{assignment}")]]
     reader.thread = news.thread
     reader.say("Who has notes?")
     question = reader.say(f"@homeroom_bot, when is {assignment} due?")
@@ -70,7 +70,7 @@ async def test_a_linked_group_gets_the_news_and_asks_the_tutor_in_its_topics(
     reader.say("/ask Who elects a leader?")
     await reader.hears("The tutor is offline.")
     classroom.set_tutor(quoting_tutor)
-    late = await reader.hears("Q1 was answered")
+    late = await reader.hears("“Who elects a leader?” was answered")
     assert late.thread == news.thread
     reader.say("/grades")
     led = await reader.hears("/grades only works in a private chat with me.")

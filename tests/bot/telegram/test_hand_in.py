@@ -27,7 +27,7 @@ def shown(person: Person) -> list[BotMessage]:
 async def test_photos_take_one_card_which_becomes_the_receipt(
     chatting: Chatting, server: BotApiServer, client: LmsClient, ada: Person, grace: Person
 ) -> None:
-    assignment = await set_assignment(grace)
+    await set_assignment(grace)
     await enter(ada, "ada")
 
     async def hand_in(*photos: Json) -> int:
@@ -35,8 +35,8 @@ async def test_photos_take_one_card_which_becomes_the_receipt(
         for photo in photos:
             await chatting.handled(photo)
         card = shown(ada)[-1]
-        if f"{assignment}: Elections" in card.labels:
-            await chatting.handled(ada.tap(card, f"{assignment}: Elections"))
+        if "Elections" in card.labels:
+            await chatting.handled(ada.tap(card, "Elections"))
         assert f"Remove photo {len(photos)}" in card.labels
         await chatting.handled(ada.tap(card, "Hand in"))
         assert "Handed in S" in card.text
@@ -104,7 +104,7 @@ async def test_no_call_is_refused_around_a_question_with_buttons(
     await chatting.handled(ada.send_sticker())
     assert "I can only read text, photos and files." in shown(ada)[-1].text
     await chatting.handled(ada.say(second))
-    assert f"Hand in {second}" in shown(ada)[-1].text
+    assert "Hand in Elections" in shown(ada)[-1].text
     await chatting.handled(ada.say("/cancel"))
 
     await chatting.handled(grace.say("/extend"))

@@ -51,7 +51,7 @@ async def test_each_vote_is_an_answer_and_the_right_one_stays_hidden(
     ada.vote(second, 0, 2)
     await ada.hears("How many of 5 servers can fail?")
     ada.say("3")
-    await ada.hears("A1: Raft basics, 2 / 3")
+    await ada.hears("Raft basics, 2 / 3")
     assert all("correct_option_ids" not in call for call in server.called("sendPoll"))
     (grade,) = (await client.as_user(await sign_in(client, "ada")).grades()).items
     assert grade.points == 2
@@ -69,12 +69,12 @@ async def test_a_typed_answer_closes_its_poll_and_a_late_vote_answers_its_own_qu
     await server.until(lambda: first.poll["is_closed"])
     # The vote was sent before the poll was closed.
     ada.vote(first, 0)
-    third = await ada.hears("You have already answered question 1 of A1. The first answer counts.")
+    third = await ada.hears("You have already answered question 1 of Raft basics. The first answer counts.")
     await server.until(lambda: second.poll["is_closed"])
     ada.vote(third, 0, 2)
     await ada.hears("How many of 5 servers can fail?")
     ada.say("2")
-    await ada.hears("A1: Raft basics, 3 / 3")
+    await ada.hears("Raft basics, 3 / 3")
     assert not third.poll["is_closed"]
 
 
@@ -127,7 +127,7 @@ async def test_code_has_a_fixed_width_font_everywhere_and_half_points_count(
     question = await ada.hears("What is printed last?")
     assert not question.poll
     ada.tap(question, "a")
-    result = await ada.hears("A1: Loops, 0.5 / 0.5")
+    result = await ada.hears("Loops, 0.5 / 0.5")
     grace.say("/quiz A1")
-    for message in (card, question, result, await grace.hears("Results of A1")):
+    for message in (card, question, result, await grace.hears("Results of Loops")):
         assert {Entity("code", loop), Entity("code", "1 1")} <= set(message.entities)

@@ -126,8 +126,8 @@ async def test_an_extension_says_which_grade_it_leaves_reduced_until_the_work_is
         if student != "edsger":
             await grace.run("grade", submission=f"S{number}", points=Marks(900))
     extended = await grace.run("extend", assignment=assignment, student="ada", due=due + 2 * DAY)
-    assert "S1 stays until you grade it again: 9 / 10, late (20%) −2 = 7" in (extended.text.plain)
-    assert labels(extended) == ["Grade S1", "Clocks"]
+    assert "stays until you grade the work again: 9 / 10, late (20%) −2 = 7" in (extended.text.plain)
+    assert labels(extended) == ["Change the grade", "Clocks"]
     for student, more in (("ada", 3 * DAY), ("linus", MINUTE), ("edsger", 2 * DAY)):
         if student == "ada":
             await grace.run("grade", submission="S1", points=Marks(900), replaces=1)
@@ -295,7 +295,7 @@ async def test_a_refusal_that_cannot_be_retold_is_passed_on_as_it_came(
 
     ada = await chat("ada")
     monkeypatch.setattr(client, "assignment", unavailable)
-    with pytest.raises(LmsError, match="Clocks closed on 2026-11-03 13:00 UTC"):
+    with pytest.raises(LmsError, match=r"A1.* closed on 2026-11-03 13:00 UTC"):
         await ada.run("submit", assignment=assignment, text="Ticks.")
 
 

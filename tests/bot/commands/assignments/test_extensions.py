@@ -8,6 +8,7 @@ from datetime import timedelta
 import pytest
 
 from bot.client import AssignmentRules, LmsClient, LmsError, team_change
+from bot.core.references import plain_titles
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 
@@ -33,13 +34,13 @@ async def question(chat: Chat) -> tuple[str, list[str]]:
     part = await arg.parts(chat, values)
     if part is None:
         return "", []
-    return str(part.prompt), [choice.label for choice in await arg.choices(chat, values)]
+    return plain_titles(str(part.prompt)), [choice.label for choice in await arg.choices(chat, values)]
 
 
 async def test_a_date_is_asked_for_once_the_old_one_has_passed(grace: Chat, clock: Clock) -> None:
     assert await question(grace) == ("", [])
     clock.pass_by(timedelta(days=1, hours=1))
-    asked = "A1 was due Wed 4 Nov 2026 13:00 CET. Until when can Ada hand in? For example +2d."
+    asked = "Clocks was due Wed 4 Nov 2026 13:00 CET. Until when can Ada hand in? For example +2d."
     assert await question(grace) == (asked, ["No new date: it will be late"])
     card = await grace.card("allowattempt", assignment="A1", student="ada", due="")
     assert "Due 60 minutes ago (Wed 4 Nov 2026 13:00 CET): it will be late" in card.text.plain
@@ -53,7 +54,7 @@ async def test_after_the_cut_off_there_is_no_attempt_without_a_date(
     clock.pass_by(timedelta(days=3))
     with pytest.raises(LmsError) as caught:
         await grace.card("allowattempt", assignment="A1", student="ada", due="")
-    assert caught.value.violations["due"] == "A1 closed on Thu 5 Nov 2026 13:00 CET."
+    assert plain_titles(caught.value.violations["due"]) == "Clocks closed on Thu 5 Nov 2026 13:00 CET."
     due = clock() + timedelta(days=1)
     card = await grace.card("allowattempt", assignment="A1", student="ada", due=due)
     assert "Due in 24 hours" in card.text.plain

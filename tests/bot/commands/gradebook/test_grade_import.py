@@ -273,8 +273,8 @@ async def test_who_has_handed_in_again_keeps_nobody_else_s_grade_out(
     ("row", "complaint"),
     [
         ("linus,A1,S2,8", "linus has handed in again: use /grade S3"),
-        ("linus,A1,S1,8", "must be an attempt of linus at A1"),
-        ("linus,A1,S99,8", "must be an attempt of linus at A1"),
+        ("linus,A1,S1,8", "must be an attempt of linus at Clocks"),
+        ("linus,A1,S99,8", "must be an attempt of linus at Clocks"),
     ],
 )
 async def test_points_are_for_the_attempt_that_their_row_names_and_for_no_other(

@@ -216,7 +216,7 @@ def test_a_number_in_the_scientific_notation_of_a_narrow_column_is_read() -> Non
 
 def test_two_columns_of_one_assignment_are_refused_by_their_names() -> None:
     assert problems("SIS Login ID,Clocks (A1),Corrected (A1)\nada,8,9\n") == [
-        "line 1: “Clocks (A1)” and “Corrected (A1)” are both columns of A1; remove one of them"
+        "line 1: “Clocks (A1)” and “Corrected (A1)” are both columns of Work A1; remove one of them"
     ]
 
 
@@ -418,11 +418,11 @@ def test_every_mistake_is_named_by_its_line() -> None:
         "SIS Login ID,X (A1),Y (A9)\nada,1001,1\nnobody,3,\n,4,\nada,good,\nlinus,1,\nlinus,2,\n"
     ) == [
         "line 1: there is no assignment A9",
-        "line 2: A1: must be 0 to 1000, you sent 1001",
+        "line 2: Work A1: must be 0 to 1000, you sent 1001",
         "line 3: there is no student nobody",
         "line 4: the user name is missing",
-        "line 5: A1: “good” is not a number",
-        "line 7: linus already has a grade for A1 in line 6",
+        "line 5: Work A1: “good” is not a number",
+        "line 7: linus already has a grade for Work A1 in line 6",
     ]
 
 

@@ -146,7 +146,7 @@ def test_scores_that_do_not_fit_say_what_would(word: str, why: str | None) -> No
 
 
 def test_scores_need_a_rubric() -> None:
-    with pytest.raises(BadValue, match="Clocks has no rubric"):
+    with pytest.raises(BadValue, match=r"Clocks.* has no rubric"):
         apply_rubric(parse_marks("8,9"), assignment())
 
 

@@ -15,6 +15,7 @@ from bot.commands.questions.answers import answer_text, source, source_buttons
 from bot.core.dates import Calendar
 from bot.core.i18n import using_language
 from bot.core.messages import Button, Reply
+from bot.core.references import plain_titles
 from bot.core.richtext import Style
 from protos.tutor_pb2 import Passage
 from tests.bot.commands.chatting import Chat
@@ -112,7 +113,7 @@ def test_what_is_no_id_opens_nothing_and_a_known_answer_is_named_by_its_question
     odd = replace(FIRST, material_id="M1:rm")
     known = replace(FIRST, material_id="Q7", material_title="FAQ", place="", heading="When is the exam?")
     shown = source_buttons("Q1", [replace(QUOTED, citations=(odd, known))])
-    assert shown == [Button("Open Q7", "faq:Q7")]
+    assert [(plain_titles(each.label), each.data) for each in shown] == [("Open the FAQ entry", "faq:Q7")]
     assert source(known) == "FAQ, “When is the exam?”"
 
 

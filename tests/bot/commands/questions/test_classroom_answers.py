@@ -60,15 +60,15 @@ async def test_a_due_date_is_shown_in_the_readers_zone_and_opens_its_assignment(
 
 async def test_what_was_announced_is_quoted_with_its_date(ada: Chat) -> None:
     reply = await ask(ada, "when are office hours?")
-    assert f"{HOURS} (N1, Tue 3 Nov 2026 13:00 CET)" in reply.text.plain
-    assert labels(reply)[0] == "Open N1"
+    assert f"{HOURS} (Announcement, Tue 3 Nov 2026 13:00 CET)" in reply.text.plain
+    assert labels(reply)[0] == "Open Announcement"
 
 
 @pytest.mark.parametrize(
     ("question", "opened"),
     [
-        ("How many points is A1 worth?", "A1: Elections"),
-        ("When are office hours?", "Announcement N1 by Grace"),
+        ("How many points is A1 worth?", "Elections"),
+        ("When are office hours?", "Announcement by Grace"),
     ],
 )
 async def test_its_source_is_opened_like_any_other(

@@ -45,7 +45,7 @@ async def test_a_conversation_goes_on_with_another_bot_and_reaches_the_instructo
             assert "baked at breakfast" in last(everybody, "ada")
             assert "Instructors can read" not in last(everybody, "ada")
             await everybody.press("ada", "Pass this conversation to the instructor")
-            await everybody.hears("grace", "asks for an instructor in Q2")
+            await everybody.hears("grace", "asks for an instructor")
             for line in ("", "/questions Q2"):
                 if line:
                     await everybody.say("grace", line)

@@ -163,7 +163,7 @@ async def test_an_abstention_is_neither_helpful_nor_wrong_and_no_draft(
 async def test_an_answer_quoted_from_the_faq_is_opened_there(chat: Chats, classroom: SoloClassroom) -> None:
     classroom.set_tutor(tutor)
     reply = await ask(await chat("ada"), to=Recipient.TUTOR)
-    assert data(reply, "Open Q7") == "faq:Q7"
+    assert data(reply, "Open the FAQ entry") == "faq:Q7"
     assert "FAQ\nClocks drift by heat." in reply.text.plain
 
 
@@ -174,7 +174,7 @@ async def test_a_handed_over_question_is_not_handed_over_again(chat: Chats, clas
     await ada.run("followup", question="Q1", text="")
     assert "Ask the instructor" not in labels(await ada.run("questions", question="Q1"))
     wrong = await ada.run("rate", question="Q1", rating=Rating.WRONG)
-    assert labels(wrong) == ["Open Q1"]
+    assert labels(wrong) == ["Open “Why do clocks drift?”"]
 
 
 async def test_instructors_see_what_was_said_of_the_tutors_answer_and_no_name(
@@ -374,7 +374,7 @@ async def test_an_answer_that_was_corrected_is_no_draft_any_more(
     await grace.run("inbox")
     item = grace.said[-1]
     assert isinstance(item, Reply)
-    assert labels(item) == ["Answer Q1", "Open Q1"]
+    assert labels(item) == ["Answer “Why do clocks drift?”", "Open the question"]
     with pytest.raises(BadValue, match="no answer"):
         await grace.card("answer", question="Q1", text="draft")
 
