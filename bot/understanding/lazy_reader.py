@@ -21,6 +21,7 @@ class LazyReader:
         self._reader: Reader | None = None
         self._distress: DistressModel | None = None
         self._loading = asyncio.Lock()
+        self._reading_distress = asyncio.Lock()
 
     async def read(self, conversation: Chat, line: str, dialog: Dialog | None = None) -> Reading | None:
         return await (await self._loaded()).read(conversation, line, dialog)
@@ -29,10 +30,13 @@ class LazyReader:
         return await (await self._loaded()).card(conversation, dialog)
 
     async def distress_in(self, text: str, *, after_distress: bool) -> str | None:
-        async with self._loading:
+        """One text at a time, so that the model is loaded once and uses one core."""
+        async with self._reading_distress:
             if self._distress is None:
                 self._distress = await asyncio.to_thread(_load_distress)
-        return self._distress.language_of_distress(text, after_distress=after_distress)
+            return await asyncio.to_thread(
+                self._distress.language_of_distress, text, after_distress=after_distress
+            )
 
     async def _loaded(self) -> Reader:
         """Once, also if the first messages come together."""

@@ -1,5 +1,5 @@
 """`python -m bot.understanding.distress` trains the model for distress. It needs the extra `torch`, downloads
-a sentence encoder, and takes about a quarter of an hour."""
+a sentence encoder, and takes about half an hour on one core."""
 
 from __future__ import annotations
 
@@ -14,8 +14,10 @@ from tokenizers import Tokenizer
 from transformers import AutoModel, AutoTokenizer
 
 from bot.understanding.distill import ENCODER, frequent_words
+from bot.understanding.distress import wording
+from bot.understanding.distress.encoder import LAYERS, TOKENS_MAX
 from bot.understanding.distress.examples import Example, digest, examples
-from bot.understanding.distress.model import FILE, LAYERS, TOKENS_MAX, as_read, save
+from bot.understanding.distress.model import FILE, as_read, save
 from bot.understanding.intents import intents
 from bot.understanding.model import load_model
 from bot.understanding.variation import Variation
@@ -26,6 +28,7 @@ RATE = 1e-4
 SMOOTHING = 0.02
 EVERYDAY_MESSAGES = 2_500
 """In each epoch, from the example sentences of the commands."""
+DOUBTFUL_COPIES = 5
 _NAMES = {
     "<assignment>": "hw2",
     "<quiz>": "quiz 1",
@@ -34,6 +37,8 @@ _NAMES = {
     "<person>": "sam",
 }
 _SPECIAL_TOKENS = 4
+
+Batch = Sequence[tuple[list[int], Example]]
 
 
 class Classifier(torch.nn.Module):
@@ -105,17 +110,22 @@ def varied(example: Example, everyday: Sequence[Example], random: Random) -> Exa
     return replace(example, text=text)
 
 
-def batches(tokenizer: Tokenizer, random: Random) -> list[list[tuple[list[int], Example]]]:
-    """Of one epoch. Messages of similar length are together."""
+def epoch(random: Random) -> list[Example]:
     everyday = list(everyday_messages(random))
-    messages = [varied(each, everyday, random) for each in (*examples(), *everyday)]
-    encoded = [(tokenizer.encode(as_read(each.text)).ids, each) for each in messages]
+    doubtful = [each for each in examples() if 0 < each.target < 1] * (DOUBTFUL_COPIES - 1)
+    messages = [varied(each, everyday, random) for each in (*examples(), *doubtful, *everyday)]
+    return [replace(each, text=as_read(each.text)) for each in random.sample(messages, len(messages))]
+
+
+def batches(messages: Sequence[Example], tokenizer: Tokenizer, random: Random) -> list[Batch]:
+    """Messages of similar length are together."""
+    encoded = [(tokenizer.encode(each.text).ids, each) for each in messages]
     encoded.sort(key=lambda each: len(each[0]) + 3 * random.random())
-    found = [encoded[start : start + BATCH] for start in range(0, len(encoded), BATCH)]
+    found: list[Batch] = [encoded[start : start + BATCH] for start in range(0, len(encoded), BATCH)]
     return random.sample(found, len(found))
 
 
-def loss_of(model: Classifier, batch: Sequence[tuple[list[int], Example]]) -> torch.Tensor:
+def loss_of(model: Classifier, batch: Batch) -> torch.Tensor:
     targets = torch.tensor([(each.target, float(each.language == "de")) for _ids, each in batch])
     counts = torch.tensor([(1.0, 0.2 * bool(each.language)) for _ids, each in batch])
     smoothed = targets * (1 - 2 * SMOOTHING) + SMOOTHING
@@ -129,7 +139,9 @@ def main() -> None:
     everyday = [line for intent in intents().values() for line in intent.examples]
     tokenizer, pieces = small_tokenizer([*(each.text for each in examples()), *everyday])
     model = Classifier(pieces).train()
-    steps = [batch for _epoch in range(EPOCHS) for batch in batches(tokenizer, random)]
+    epochs, trained_on = [epoch(random) for _epoch in range(EPOCHS)], digest()
+    by_wording = wording.train([each for messages in epochs for each in messages])
+    steps = [batch for messages in epochs for batch in batches(messages, tokenizer, random)]
     optimiser = torch.optim.AdamW([each for each in model.parameters() if each.requires_grad], fused=True)
     for step, batch in enumerate(steps):
         optimiser.param_groups[0]["lr"] = RATE * min((step + 1) / 60, 1 - step / len(steps))
@@ -141,7 +153,7 @@ def main() -> None:
         if step % 50 == 0:
             print(f"step {step} of {len(steps)}: loss {loss.item():.3f}", flush=True)
     weights = {name.removeprefix("bert."): each.numpy() for name, each in model.state_dict().items()}
-    save(FILE, tokenizer, weights, digest())
+    save(by_wording, tokenizer, weights, trained_on)
     print(f"{FILE}: {len(pieces)} pieces, {FILE.stat().st_size // 1024} KB")
 
 

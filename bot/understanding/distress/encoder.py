@@ -1,0 +1,59 @@
+"""A small BERT with two outputs, which NumPy runs in the bot's own process."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+import numpy as np
+from numpy.typing import NDArray
+from tokenizers import Tokenizer
+
+LAYERS = 6
+HEADS = 12
+TOKENS_MAX = 96
+
+Floats = NDArray[np.float32]
+
+
+class Encoder:
+    """`weights` have the names of `transformers.BertModel`, and a last layer "classifier"."""
+
+    def __init__(self, tokenizer: Tokenizer, weights: Mapping[str, Floats]) -> None:
+        self._tokenizer = tokenizer
+        self._weights = weights
+
+    def outputs(self, text: str) -> Floats:
+        """The log odds of distress, and of German."""
+        ids = self._tokenizer.encode(text).ids
+        states = self._weights["embeddings.word_embeddings.weight"][ids]
+        states += self._weights["embeddings.position_embeddings.weight"][: len(ids)]
+        states += self._weights["embeddings.token_type_embeddings.weight"][0]
+        states = self._normalised("embeddings", states)
+        for number in range(LAYERS):
+            states = self._layer(f"encoder.layer.{number}", states)
+        return self._dense("classifier", states.mean(0))
+
+    def _layer(self, name: str, states: Floats) -> Floats:
+        query, key, value = (
+            self._dense(f"{name}.attention.self.{part}", states)
+            .reshape(len(states), HEADS, -1)
+            .swapaxes(0, 1)
+            for part in ("query", "key", "value")
+        )
+        scores = query @ key.swapaxes(1, 2) / query.shape[-1] ** 0.5
+        shares = np.exp(scores - scores.max(-1, keepdims=True))
+        attended = (shares @ value / shares.sum(-1, keepdims=True)).swapaxes(0, 1).reshape(states.shape)
+        states = states + self._dense(f"{name}.attention.output.dense", attended)
+        states = self._normalised(f"{name}.attention.output", states)
+        inner = np.maximum(self._dense(f"{name}.intermediate.dense", states), -10)
+        inner /= 1 + np.exp(-1.702 * inner)  # "quick GELU"
+        return self._normalised(f"{name}.output", states + self._dense(f"{name}.output.dense", inner))
+
+    def _dense(self, name: str, inputs: Floats) -> Floats:
+        outputs: Floats = inputs @ self._weights[f"{name}.weight"].T + self._weights[f"{name}.bias"]
+        return outputs
+
+    def _normalised(self, name: str, states: Floats) -> Floats:
+        centred = states - states.mean(-1, keepdims=True)
+        scaled = centred / np.sqrt(centred.var(-1, keepdims=True) + 1e-12)
+        return scaled * self._weights[f"{name}.LayerNorm.weight"] + self._weights[f"{name}.LayerNorm.bias"]
