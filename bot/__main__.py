@@ -43,6 +43,8 @@ _QUIET_LOGGERS = ("telegram", "grpc", "asyncio")
 
 
 def main(words: Sequence[str] | None = None) -> None:
+    # The models are small: further threads of NumPy would only wait for each other.
+    os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")
     arguments = _parser().parse_args(words)
     sys.exit(_run(arguments))
 

@@ -118,6 +118,9 @@ def names_only_item(sentence: Sentence, end: int) -> bool:
     at = sum(word.start < end for word in sentence.words)
     if not tokens or tokens[-1] not in _BEFORE_COMMENT or _is_joined(sentence, at):
         return False
+    names = [token for token in tokens if token[0] == "<" and token != "<number>"]
+    if len(set(names)) < len(names) or tokens.count("<number>") > 2:  # "17 out of 20"
+        return False
     # Only points may follow a colon, as in "Ada, hw1: 18 points, well done".
     after_colon = tokens[tokens.index(":") + 1 :] if ":" in tokens else []
     return all(token in _ABOUT_ITEM or token[0] == "<" for token in tokens) and _POINTS.issuperset(

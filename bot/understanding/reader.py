@@ -107,7 +107,7 @@ class _Message:
         offers = [] if halves else await self._offers([whole], besides=reading.intent)
         offers_search = whole.probability_of(QUESTION) >= OFFERED_MIN
         question = await self._question(whole) if self._has_tutor or offers_search else None
-        return replace(reading, others=(*offers, *([question] if question else [])))
+        return replace(reading, others=(*offers, *([question] if question and question.intent else [])))
 
     def _guess(self, text: str) -> Guess:
         sentence = read_sentence(text, self._names, self._model.vocabulary)
@@ -162,7 +162,7 @@ class _Message:
             if min(len(part.split()) for part in parts) < 2:
                 continue
             first, second = map(self._guess, parts)
-            if _sends_text(whole) and (_sends_text(first) or not end_of_address(second.sentence)):
+            if _sends_text(whole) and not _stands_before_text(first, second, whole):
                 continue
             is_different = family(first.intent) != family(second.intent) or (
                 first.is_request and first.sentence.mentions and second.sentence.mentions
@@ -243,7 +243,14 @@ class _Message:
 
 def _sends_text(guessed: Guess) -> bool:
     """Whether its command passes words of the message on."""
-    return not _values_of(intents()[guessed.intent]).isdisjoint(SENT_TEXTS)
+    sent = _values_of(intents()[guessed.intent]) & SENT_TEXTS
+    return bool(sent if ":" in guessed.sentence.text else sent - {"work"})
+
+
+def _stands_before_text(first: Guess, second: Guess, whole: Guess) -> bool:
+    """Whether the first half is a request of its own, and no part of the text for a person."""
+    is_letter = family(whole.intent) == FOR_INSTRUCTORS and not end_of_address(second.sentence)
+    return first.is_request and not (_sends_text(first) or is_letter)
 
 
 def _values_of(intent: Intent) -> set[str]:

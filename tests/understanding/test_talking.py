@@ -10,16 +10,16 @@ from tests.understanding.course import Course, Person, password_of
 NOT_KEPT = "That looks like a password"
 
 
-async def test_a_command_without_a_card_of_its_own_gets_one(course: Course) -> None:
+async def test_a_message_for_the_instructors_needs_a_tap(course: Course) -> None:
     amara = await course.sign_in("amara")
     course.saved.clear()
     card = await amara.say('tell the professor: my "final" PDF is  2 MB, x=1')
-    assert card.startswith('Send to the instructors? my "final" PDF is 2 MB, x=1')
+    assert card.startswith('Send this to the instructors without your name? my "final" PDF is 2 MB, x=1')
     assert amara.state.dialog.words["question"] == 'my "final" PDF is  2 MB, x=1'
     assert (await amara.say("sounds good")).startswith("Please confirm or cancel first.")
     course.restart()
     assert course.saved == []
-    await amara.press("Confirm")
+    await amara.press("Send")
     assert course.saved == ["ask"]
 
 

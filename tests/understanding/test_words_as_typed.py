@@ -91,7 +91,7 @@ async def test_a_person_gets_every_word_but_the_address(course: Course, seed: in
     [
         ("tell the instructor that", "I am late"),
         ("tell the prof", "i want to drop"),
-        ("tell the prof", "that is wrong"),
+        ("", "tell the prof that is wrong"),
         ("ask the teacher", "if we may use python"),
         ("I have a question for the TA:", "is it graded?"),
         ("kannst du dem Prof sagen, dass", "ich krank bin"),
