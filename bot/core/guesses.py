@@ -39,9 +39,8 @@ class Guesses:
         elif reading.sense is Sense.SECRET:
             await self.refuse_password()
         elif reading.sense is Sense.REMARK:
-            await self._runner.send(
-                reading.label, *(self.first_steps() if reading.intent == "greeting" else ())
-            )
+            first_steps = self.first_steps() if reading.intent == "greeting" else ()
+            await self._runner.send(reading.label, *first_steps, *map(self.button, reading.others))
         elif reading.sense is Sense.UNCLEAR:
             await self._runner.send(reading.label, *map(self.button, reading.others))
         elif reading.sense is Sense.QUESTION and (error := self._error_in(reading)):

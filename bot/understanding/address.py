@@ -72,6 +72,7 @@ _ADDRESSES = tuple(
         f"{_SENDING}{_NAMED}{_PARTICLES}(?:: |{_THAT}|(?={_CLAUSE}))",  # "ask Dr. Okonkwo:"
         f"{_WHOM}{_any('fragen sagen ausrichten schreiben mitteilen')}{_LINK}",  # "kannst du dem Prof sagen,"
         f"(?:{_TO}{_WHOM}{_PARTICLES}|{_ARTICLE}*{_STAFF}|{_MESSAGE}): ",  # "for everybody:", "reminder:"
+        f"{_any('tell remind')}{_ARTICLE}*{_CLASS}to ",
         f"{_ANNOUNCE}(?:{_LINK}|(?={_CLAUSE}))",
         f"{_any('send post make')}{_MESSAGE}{_LINK}",
     )
@@ -118,7 +119,7 @@ def names_only_item(sentence: Sentence, end: int) -> bool:
     at = sum(word.start < end for word in sentence.words)
     if not tokens or tokens[-1] not in _BEFORE_COMMENT or _is_joined(sentence, at):
         return False
-    names = [token for token in tokens if token[0] == "<" and token != "<number>"]
+    names = [each for each in tokens if each[0] == "<" and each != "<number>"]
     if len(set(names)) < len(names) or tokens.count("<number>") > 2:  # "17 out of 20"
         return False
     # Only points may follow a colon, as in "Ada, hw1: 18 points, well done".

@@ -37,6 +37,8 @@ OFFERS_MAX = 2
 PERSONAL_MIN = 0.25
 """A message that is for the instructors with this probability may be personal. So the user is asked before it
 is stored as a question for the tutor."""
+REMARK_MIN = 0.5
+"""Thanks and greetings start nothing. Below the floor, their reply offers the tutor."""
 CUTS_MAX = 4
 HALVED_WORDS_MAX = 40
 _LATE_ANSWER = re.compile(r"[-+\d.,/ ]+|[a-j]([ ,]+[a-j])*\)?", re.IGNORECASE)
@@ -95,14 +97,17 @@ class _Message:
         if _LATE_ANSWER.fullmatch(line):
             return None
         halves = self._halves(whole)
-        # Half a message starts a command only if the message is surely about commands.
-        if halves and (whole.is_request or all(each.is_request for each in halves)):
+        requests = [family(each.intent) for each in halves if each.is_request]
+        # One half alone starts its command only if the whole message asks for it too.
+        if len(requests) == 2 or (whole.is_request and family(whole.intent) in requests):
             reading = await self._both(*halves)
         elif whole.is_request and not self._asks_about_missing_work(whole):
             reading = await self._reading(whole, whole.intent, whole.probability)
+        elif intents()[whole.intent].reply and whole.probability >= REMARK_MIN:
+            reading = await self._reading(whole, whole.intent, whole.probability)
         else:
             return await self._unsure(whole, halves)
-        if reading is None or not reading.intent or reading.sense is Sense.REMARK:
+        if reading is None or not reading.intent or (reading.sense is Sense.REMARK and whole.is_request):
             return reading
         offers = [] if halves else await self._offers([whole], besides=reading.intent)
         offers_search = whole.probability_of(QUESTION) >= OFFERED_MIN
