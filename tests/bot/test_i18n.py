@@ -232,6 +232,8 @@ def test_a_lazy_text_shows_itself_in_english_to_programmers() -> None:
 NOT_SHOWN = {
     *("field limit", "end of data", "nobody is signed in", "words alone", "The course says otherwise:"),
     *("today evening ", "jumbled sentence", "img svg math video audio object embed iframe"),
+    *("this week", "next week", "this weekend", "this month"),
+    *("diese woche", "nächste woche", "am wochenende", "diesen monat"),
     "p div li tr ul ol table blockquote h1 h2 h3 h4 h5 h6",
     "(correct|right|richtig|korrekt|lösung|solution|key$|answer key|answers?$|antwort$)",
 }

@@ -61,7 +61,9 @@ class Feed:
         self._changed.set()
 
     async def assignment(self, assignment_id: str) -> Assignment:
-        return Assignment(assignment_id, "Elections", "", 20, NOW, 0, NO_RULES, None)
+        """That of the latest event about one."""
+        told = (each.item for each in reversed(self.events) if isinstance(each.item, Assignment))
+        return next(told, Assignment(assignment_id, "Elections", "", 20, NOW, 0, NO_RULES, None))
 
     def break_with(self, fault: LmsError | None) -> None:
         self.fault = fault

@@ -154,18 +154,18 @@ async def test_a_student_gets_through_a_week_without_a_slash(pipe: Pipe, classro
     week = {
         "sign in as ada": "What is your password?",
         PEOPLE["ada"].password: "Welcome, Ada",
-        "whats due": "2 assignments",
+        "whats due": "Counting votes is due on",
         "open week 1": "Leader election",
         "how is a leader elected": "majority",
         "why?": "",
         "hand in hw1": "Send your work",
-        "They share a server.": "Hand in A1",
-        "yes": "Handed in S1",
+        "They share a server.": "Hand in Counting votes",
+        "yes": "Handed in Counting votes",
         "take the quiz": "Question 1 of 1",
         "2": "1 / 1",
         "my grades": "1 of 1 points",
         "please regrade raft basics: the question is unclear": "Request a regrade?",
-        ":press Confirm": "R1",
+        ":press Confirm": "Requested a regrade of Raft basics",
     }
     ended = await pipe.console("\n".join([*week, ""]), "--strict")
     assert ended.status == 0, ended.replies

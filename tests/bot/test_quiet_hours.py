@@ -156,7 +156,7 @@ async def test_what_reads_the_same_is_told_once(bot: Bot, feed: Feed, clock: Clo
     await heard_all(feed)
     clock.pass_by(hours=8)
     await bot.watches_from("2")
-    assert [told.partition("\n")[0] for told in bot.told] == ["Your question Q1 was answered"]
+    assert [told.partition("\n")[0] for told in bot.told] == ["Your question “Why?” was answered"]
 
 
 async def test_a_reminder_overtakes_the_digest_and_is_not_told_again(
@@ -277,7 +277,7 @@ async def test_an_extension_that_is_due_within_a_day_does_not_wait_for_the_diges
         lms_pb2.EVENT_KIND_EXTENSION_GRANTED, Extension("X1", "A1", "ada", "Ada", due, "grace", clock.now)
     )
     await until(lambda: len(bot.told) == 1)
-    assert bot.told[0].startswith("Your due date for A1 has changed")
+    assert bot.told[0].startswith("Your due date for Elections has changed")
 
 
 async def test_how_far_off_a_date_is_holds_when_it_is_read(bot: Bot, feed: Feed, clock: Clock) -> None:

@@ -43,12 +43,13 @@ def _shapes(language: str) -> list[tuple[str, str]]:
 def _parts(reply: Reply) -> Iterator[str]:
     """But for what is quoted, which others wrote in whatever language."""
     ours = "".join(span.text for span in reply.text.spans if span.style is not Style.QUOTE)
+    ours = re.sub(r"„[^“]*“", "„…“", ours)
     for line in (each.strip().removeprefix(ARGUMENT) for each in ours.splitlines()):
         yield line
         # A bell, a name or an id may stand before a sentence, and a list may hold several.
         yield from (part.strip() for part in re.split(r"^🔔|: |; |, |\(|\)", line) if part.strip())
     for row in reply.buttons:
-        yield from (button.label for button in row)
+        yield from (re.sub(r"„[^“]*“", "„…“", button.label) for button in row)
 
 
 def _shape(sentence: str) -> tuple[str, str] | None:
