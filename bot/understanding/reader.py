@@ -29,6 +29,7 @@ from bot.understanding.values.texts import SENT_TEXTS, text_place
 from protos.names import name_assignments
 
 SECRET = "secret"  # noqa: S105
+ASSIGNMENTS = "assignments"
 CORRECTION = "correction"
 FOR_INSTRUCTORS = "ask_instructor"
 OFFERED_MIN = 0.05
@@ -98,12 +99,11 @@ class _Message:
             return None
         halves = self._halves(whole)
         requests = [family(each.intent) for each in halves if each.is_request]
+        is_remark = bool(intents()[whole.intent].reply) and whole.probability >= REMARK_MIN
         # One half alone starts its command only if the whole message asks for it too.
         if len(requests) == 2 or (whole.is_request and family(whole.intent) in requests):
             reading = await self._both(*halves)
-        elif whole.is_request and not self._asks_about_missing_work(whole):
-            reading = await self._reading(whole, whole.intent, whole.probability)
-        elif intents()[whole.intent].reply and whole.probability >= REMARK_MIN:
+        elif is_remark or (whole.is_request and not self._asks_about_missing_work(whole)):
             reading = await self._reading(whole, whole.intent, whole.probability)
         else:
             return await self._unsure(whole, halves)
@@ -149,8 +149,8 @@ class _Message:
 
     def _asks_about_missing_work(self, whole: Guess) -> bool:
         """ "When is the term paper due?" in a course without one. The syllabus may have it."""
-        intent, sentence = intents()[whole.intent], whole.sentence
-        if intent.saves or not self._has_tutor or _values_of(intent).isdisjoint({"assignment", "quiz"}):
+        sentence = whole.sentence
+        if family(whole.intent) != ASSIGNMENTS or not self._has_tutor:
             return False
         spelling = spelling_of(self._model.vocabulary)
         named = name_assignments(sentence.text, sentence.words, self._names.assignments, spelling)
@@ -248,7 +248,7 @@ class _Message:
 
 def _sends_text(guessed: Guess) -> bool:
     """Whether its command passes words of the message on."""
-    sent = _values_of(intents()[guessed.intent]) & SENT_TEXTS
+    sent = {name for each in intents()[guessed.intent].templates for name in each.value_names} & SENT_TEXTS
     return bool(sent if ":" in guessed.sentence.text else sent - {"work"})
 
 
@@ -256,10 +256,6 @@ def _stands_before_text(first: Guess, second: Guess, whole: Guess) -> bool:
     """Whether the first half is a request of its own, and no part of the text for a person."""
     is_letter = family(whole.intent) == FOR_INSTRUCTORS and not end_of_address(second.sentence)
     return first.is_request and not (_sends_text(first) or is_letter)
-
-
-def _values_of(intent: Intent) -> set[str]:
-    return {name for template in intent.templates for name in template.value_names}
 
 
 def _asks_for_something(half: Guess) -> bool:
