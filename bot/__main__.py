@@ -68,7 +68,7 @@ def _run(arguments: argparse.Namespace) -> int:
         print(f"homeroom: {error}", file=sys.stderr)
         return EXIT_MISUSED
     except LmsError as error:
-        print(f"homeroom: {error.message or error.reason}", file=sys.stderr)
+        print(f"homeroom: {str(error) or error.reason}", file=sys.stderr)
     except TranscriptFailed as failed:
         print(failed, file=sys.stderr)
     return EXIT_FAILED

@@ -459,7 +459,7 @@ class DialogRunner:
             case code if code in _FOR_USERS and str(error.message):
                 await self.refuse(error.message)
             case _:
-                log.error("ref %s: %s: %s", _reference(dialog), error.code, error.message)
+                log.error("ref %s: %s: %s", _reference(dialog), error.code, error)
                 await self._report_bug(dialog)
 
     async def _report_bad_value(self, bad: BadValue, error: AnyText) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from bot.core.i18n import AnyText
+from bot.core.references import plain_titles
 
 UNKNOWN_FIELD = "UNKNOWN_FIELD"
 """The reason if a node of an earlier release does not know a field of the request."""
@@ -32,6 +33,10 @@ class LmsError(Exception):
         self.message = message
         self.violations = violations or {}
         self.retry_after = retry_after
+
+    def __str__(self) -> str:
+        """For logs and the command line. A reply shows `message`, whose references become titles."""
+        return plain_titles(str(self.message))
 
     @property
     def needs_upgrade(self) -> bool:

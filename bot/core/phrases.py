@@ -38,6 +38,12 @@ def item_label(item_id: str, title: str = "") -> str:
     return reference(item_id, beginning(title) if item_id[:1] in _WITHOUT_TITLES else title)
 
 
+def title_among(item_id: str, title: str, titles: Sequence[str]) -> str:
+    """With the id if `titles` has the title twice. For a text that cannot hold an `item_label`, such as a
+    picture or a file."""
+    return f"{title} ({item_id})" if titles.count(title) > 1 else title
+
+
 def item_labels(ids: Sequence[str]) -> str:
     return ", ".join(map(item_label, ids))
 

@@ -6,6 +6,7 @@ from datetime import timedelta
 
 import pytest
 
+from bot.client import AssignmentRules
 from tests.understanding.course import NOW, Course, Person
 
 
@@ -43,9 +44,14 @@ async def first_line(person: Person, message: str) -> str:
             "is hw1 graded yet": "Yes. Clocks on paper is graded: 16 / 20",
             "is hw2 graded yet": "No. A counter that counts once has no grade yet.",
             "am i failing": "16 of 20 points so far (80%)",
+            "/assignments when=2026-11-02": "1 assignment is due on Mon 2 Nov",
+            "/questions about=answered": "Yes. An instructor has answered “Is the exam open book?”.",
         },
         "bilal": {
             "is hw1 graded yet": "No. Clocks on paper has no grade yet.",
+            "/questions about=answered": (
+                "No. “Are handwritten diagrams accepted?” still waits for an instructor."
+            ),
             "how am I doing": "2 of 2 points so far (100%)",
             "what's left to do this week": "Nothing is left to do this week.",
         },
@@ -60,6 +66,10 @@ async def first_line(person: Person, message: str) -> str:
             ),
             "has freya submitted hw1": "No. Freya Jónsdóttir has not handed in Clocks on paper.",
             "what's the average on hw1": "Clocks on paper: mean 14, median 14, of 20",
+            "/stats A1 about=released": "Released grades for Clocks on paper: 2 of 4",
+            "/stats A2 about=released": "No. No grade for A counter that counts once is released.",
+            "/stats A4 about=released": "Yes. Released grades for Replication check: 1 of 1",
+            "/approve request=list": "Nobody waits for approval.",
             "what did bilal get on hw1": "Bilal Hussain: Clocks on paper, 14 / 20, draft",
         },
     }.items(),
@@ -112,6 +122,35 @@ async def test_held_work_waits_for_an_instructor(course: Course) -> None:
     held = "No. Sockets does not count yet: it waits for an instructor."
     assert await first_line(amara, "did my homework arrive") == held
     assert "1 submission was sent earlier" in await okonkwo.say("what do i need to do")
+
+    await okonkwo.say("/extend A7 amara +1d")
+    await okonkwo.press("Confirm")
+    await amara.say("/submit A7 Connected again.")
+    await amara.press("Hand in")
+    assert await first_line(amara, "did my homework arrive") == "Yes. Sockets arrived today at 14:00."
+
+
+async def test_a_draft_without_an_assignment_says_nothing_about_a_quiz(course: Course) -> None:
+    bilal = await course.sign_in("bilal")
+    await bilal.say("/submit My counter counts.")
+    not_yet = "No. What you sent is not handed in yet."
+    assert await first_line(bilal, "/submissions about=arrived latest=homework") == not_yet
+    assert (await bilal.say("/submissions about=arrived latest=quiz")).startswith("Yes. Replication check")
+
+
+async def test_a_question_waits_again_after_a_follow_up(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    await amara.say("/followup Q2 And may we bring notes?")
+    assert (await amara.say("/questions about=answered")).startswith(
+        "No. “Is the exam open book?” still waits"
+    )
+
+
+async def test_nobody_is_told_to_hand_in_an_exam_on_paper(course: Course) -> None:
+    okonkwo, amara = await course.sign_in("okonkwo"), await course.sign_in("amara")
+    lms = course.classroom.client.as_user(okonkwo.state.session.token)
+    await lms.add_assignment("an-exam-on-paper", "Exam", "", 10, NOW, AssignmentRules(on_paper=True))
+    assert await amara.say("/grades A7 about=graded") == "No. Exam has no grade yet. [My grades]"
 
 
 async def test_old_work_is_not_taken_for_the_homework_that_is_due(course: Course) -> None:

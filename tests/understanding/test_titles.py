@@ -2,12 +2,19 @@
 
 from __future__ import annotations
 
+from zoneinfo import ZoneInfo
+
 import pytest
 
+from bot.commands.sync import sync
+from bot.commands.sync.plan_assignments import plan_assignments
+from bot.commands.sync.steps import Plan
 from bot.core import phrases, references
+from bot.core.dates import Calendar
+from bot.core.errors import LmsError
 from bot.core.messages import Button, Reply
 from bot.core.richtext import plain
-from tests.understanding.course import Course
+from tests.understanding.course import NOW, Course
 
 
 def test_only_items_that_look_the_same_get_their_ids() -> None:
@@ -43,6 +50,11 @@ def test_text_of_a_user_is_never_a_reference() -> None:
             ['/weights All 100: "Five logs", A1'],
             "Calculate the course total like this? All, 100%: ",
         ),
+        (
+            "okonkwo",
+            ['/weights Rest 50: A1; "Five logs" 50: "Five logs"'],
+            'Calculate the course total like this? Rest, 50%: Clocks on paper "Five logs", 50%: Five logs',
+        ),
     ],
 )
 async def test_a_title_works_in_the_place_of_an_id(
@@ -51,6 +63,22 @@ async def test_a_title_works_in_the_place_of_an_id(
     person = await course.sign_in(user)
     replies = [await person.say(line) for line in lines]
     assert replies[-1].startswith(expected), replies
+
+
+async def test_a_folder_tells_apart_what_it_would_withdraw(course: Course) -> None:
+    okonkwo = await course.sign_in("okonkwo")
+    await okonkwo.say('/newassignment "Five logs" 5 +7d Again.')
+    await okonkwo.press("Confirm")
+    plan, lms = Plan(), course.classroom.client.as_user(okonkwo.state.session.token)
+    await plan_assignments(plan, [], lms, Calendar(lambda: NOW, ZoneInfo("UTC")))
+    assert {"Clocks on paper", "Five logs (A3)", "Five logs (A7)"} <= {each.name for each in plan.withdrawals}
+
+
+def test_a_refusal_has_no_reference_in_a_log_or_a_file() -> None:
+    refusal = LmsError("FAILED_PRECONDITION", "CLOSED", f"{phrases.item_label('A1')} has closed.")
+    assert str(refusal) == "A1 has closed."
+    (file,) = sync._in_full([str(refusal.message)], [])
+    assert file.content == b"A1 has closed.\n"
 
 
 async def test_a_title_that_two_assignments_have_names_neither(course: Course) -> None:

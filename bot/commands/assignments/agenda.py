@@ -10,7 +10,7 @@ from bot.commands.assignments import assignment_rules
 from bot.commands.assignments.assignment_lines import OwnWork, assignment_line, open_button, own_work
 from bot.commands.assignments.first_lines import due_line
 from bot.commands.assignments.staff_tasks import staff_tasks
-from bot.commands.common.days import Days
+from bot.commands.common.days import Days, day_of
 from bot.commands.common.replies import PAGE_ITEMS, card, menu_button
 from bot.commands.routing import Chat
 from bot.core import phrases
@@ -25,7 +25,7 @@ class _Agenda:
 
     own: OwnWork
     within: Sequence[Assignment]
-    """Due on the days that were asked for, or else from now on."""
+    """Due on the days that were asked for, or else from now on. Past dates only if the days are over."""
     overdue: Sequence[Assignment]
     """What the student has not handed in and still can."""
     following: Sequence[Assignment]
@@ -110,12 +110,17 @@ async def _agenda(
         key=lambda each: each.due,
     )
     upcoming = [each for each in listed if each.due > now]
-    within = [each for each in upcoming if days is None or days.include(each.due, calendar)]
+    are_over = days is not None and days.last < day_of(now, calendar)
+    within = [
+        each
+        for each in (listed if are_over else upcoming)
+        if days is None or days.include(each.due, calendar)
+    ]
     overdue = [
         each
         for each in listed
         if chat.role is Role.STUDENT and each.due <= now and not own.is_done(each)
-        if assignment_rules.is_open(each, now)
+        if assignment_rules.is_open(each, now) and each not in within
     ]
     return _Agenda(own, within, overdue, () if within else upcoming[:1])
 

@@ -109,8 +109,14 @@ def id_of(title: str, items: Iterable[Assignment | Material]) -> str:
 
 
 def with_ids(text: str, items: Sequence[Assignment | Material]) -> str:
-    """The text with ids in the place of titles in quotes."""
-    return _QUOTED.sub(lambda found: id_of(found[1], items) or found[0], text)
+    """The text with ids in the place of titles in quotes. What begins a line or follows a semicolon stays: it
+    is the name of a list, as in `"Final exam" 60: "Final exam"`."""
+
+    def with_id(found: re.Match[str]) -> str:
+        is_name = text[: found.start()].rstrip(" \t")[-1:] in {"", ";", "\n"}
+        return found[0] if is_name else id_of(found[1], items) or found[0]
+
+    return _QUOTED.sub(with_id, text)
 
 
 class CourseTitles:

@@ -378,8 +378,7 @@ def _column_titles(assignments: Sequence[Assignment]) -> list[str]:
     """For the picture. Titles that look the same get their ids."""
     titles = [phrases.shorten(each.title, COLUMN_CHARACTERS) for each in assignments]
     return [
-        f"{title} ({each.id})" if titles.count(title) > 1 else title
-        for title, each in zip(titles, assignments, strict=True)
+        phrases.title_among(each.id, title, titles) for title, each in zip(titles, assignments, strict=True)
     ]
 
 

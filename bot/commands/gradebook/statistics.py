@@ -8,6 +8,7 @@ from dataclasses import replace
 from bot.charts import Bar, as_lines, bars, histogram, ranges
 from bot.client import Progress
 from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment
+from bot.commands.common import arguments
 from bot.commands.common.people import (
     STUDENT,
     all_users,
@@ -23,7 +24,7 @@ from bot.commands.gradebook.course_total import points_so_far, total_and_letter,
 from bot.commands.grading.grades import grade_points
 from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import STAFF, STUDENTS, Arg, Values
+from bot.core.command import MAY_RELEASE, STAFF, STUDENTS, Arg, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply, Role
 from bot.core.richtext import code
@@ -38,6 +39,13 @@ CHART_NAME = "progress.png"
     "/stats A1",
     STAFF,
     replace(ASSIGNMENT, choices=assignment_choices),
+    Arg(
+        "about",
+        N_("What do you want to know? released: whether the students have their grades."),
+        parse=arguments.one_of("released"),
+        required=False,
+        named=True,
+    ),
     SECTION,
 )
 @by_section("stats")
@@ -62,6 +70,13 @@ async def show_statistics(chat: Chat, values: Values) -> Reply:
         *missing,
         button(_("Gradebook"), "gradebook"),
     ]
+    if values["about"]:
+        drafts = found.graded - found.released
+        if drafts and chat.roles & MAY_RELEASE:
+            buttons.insert(0, button(_("Release {assignment}", assignment=title), "release", assignment.id))
+        return card(
+            _released(title, found.released, max(found.graded, found.submitted)), *details, buttons=buttons
+        )
     scores = found.scores_hundredths
     if not scores:
         return card(f"{title}: {details[0]}", *details[1:], _("Nothing is graded yet."), buttons=buttons)
@@ -93,6 +108,19 @@ async def show_statistics(chat: Chat, values: Values) -> Reply:
             _("Students"),
         ),
     )
+
+
+def _released(title: str, released: int, expected: int) -> str:
+    """Without "Yes" or "No" if some of the `expected` grades are released."""
+    if not released:
+        return phrases.yes_or_no(False, _("No grade for {assignment} is released.", assignment=title))
+    sentence = _(
+        "Released grades for {assignment}: {released} of {count}",
+        assignment=title,
+        released=released,
+        count=expected,
+    )
+    return phrases.yes_or_no(True, sentence) if released == expected else sentence
 
 
 @router.command(

@@ -116,12 +116,13 @@ async def _is_graded(chat: Chat, assignment_id: str, grades: Mapping[str, Grade]
     newest = {each.assignment_id: each for each in attempts}
     if not assignment_id:
         return await _what_is_graded(chat, newest, grades)
-    title = phrases.item_label(assignment_id, (await chat.lms.assignment(assignment_id)).title)
+    assignment = await chat.lms.assignment(assignment_id)
+    title = phrases.item_label(assignment_id, assignment.title)
     grade, attempt = grades.get(assignment_id), newest.get(assignment_id)
     if grade is not None and (attempt is None or attempt.graded):
         graded = _("{assignment} is graded: {points}", assignment=title, points=grade_points(grade))
         return card(phrases.yes_or_no(True, graded), *grade_details(grade), buttons=[_open_grade(grade)])
-    details = [] if attempt else [_("You have not handed it in yet.")]
+    details = [] if attempt or assignment.rules.on_paper else [_("You have not handed it in yet.")]
     if grade is not None:
         details.append(
             phrases.capitalize(_("an earlier attempt graded {points}", points=grade_points(grade)))

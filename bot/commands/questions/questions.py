@@ -89,6 +89,13 @@ DRAFT = "draft"
         required=False,
         named=True,
     ),
+    Arg(
+        "about",
+        N_("What do you want to know? answered: whether an instructor has answered your latest question."),
+        parse=arguments.one_of("answered"),
+        required=False,
+        named=True,
+    ),
     aside=True,
     lists=("questions", "faq"),
     label=N_("Questions"),
@@ -114,13 +121,29 @@ async def list_questions(chat: Chat, values: Values) -> Reply:
     )
     if not page.total:
         return card(_("No questions yet."), buttons=[_empty_list_button(chat.role)])
+    latest = next((each for each in page.items if each.own and each.with_instructors), None)
     return card(
-        ngettext("{count} question", "{count} questions", page.total),
+        _is_answered(chat, latest)
+        if values["about"] and latest
+        else ngettext("{count} question", "{count} questions", page.total),
         *(_line(chat, query) for query in page.items),
         *page.place,
         buttons=[_open_button(query) for query in page.items],
         pager=page.pager,
     )
+
+
+def _is_answered(chat: Chat, query: Query) -> str:
+    """Whether an instructor has answered. A request for more time gets its state: "Yes" would read as
+    "granted"."""
+    if query.time_request is not None:
+        return _line(chat, query)
+    label = phrases.item_label(query.id, query.text)
+    if query.state is QueryState.PENDING:
+        return phrases.yes_or_no(False, _("{query} still waits for an instructor.", query=label))
+    if any(not each.by_tutor or each.endorsed_by for each in query.answers):
+        return phrases.yes_or_no(True, _("An instructor has answered {query}.", query=label))
+    return phrases.yes_or_no(False, _("{query} was closed without an instructor's answer.", query=label))
 
 
 def _line(chat: Chat, query: Query) -> str:

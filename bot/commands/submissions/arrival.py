@@ -66,7 +66,8 @@ async def own_arrival(chat: Chat, about: str, assignment_id: str, latest: str | 
         if latest in {None, ANY} or bool(each.questions) == (latest == QUIZ)
     ]
     works = await _works(chat, sorted(assignments, key=lambda each: each.due))
-    if latest and any(each.command == "submit" and not assignment_of(each) for each in chat.drafts):
+    has_loose_draft = any(each.command == "submit" and not assignment_of(each) for each in chat.drafts)
+    if has_loose_draft and latest in {ANY, HOMEWORK}:
         drafts, buttons = await describe_drafts(chat)
         headline = _yes_or_no(about, False, _("What you sent is not handed in yet."))
         return card(headline, *drafts, buttons=[*buttons, menu_button("submissions")])

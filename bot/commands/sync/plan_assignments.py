@@ -28,6 +28,7 @@ from bot.commands.sync.folder_assignments import FolderAssignment
 from bot.commands.sync.steps import Action, Plan, Step, paired
 from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext
+from bot.core.phrases import title_among
 
 Existing = tuple[Assignment, Quiz | None]
 
@@ -45,9 +46,10 @@ async def plan_assignments(
     plan: Plan, wanted: Sequence[FolderAssignment], lms: LmsClient, calendar: Calendar
 ) -> dict[str, str]:
     """Returns the ids by title. That of a new one is empty until its step has run."""
+    existing = await existing_assignments(lms)
     pairs, others = paired(
         wanted,
-        await existing_assignments(lms),
+        existing,
         lambda new: _keys(new.content, new.questions),
         lambda old: _keys(_content(old[0]), old[1].questions if old[1] else ()),
     )
@@ -65,7 +67,8 @@ async def plan_assignments(
         withdraw = partial(lms.withdraw_assignment, assignment_id=each.id)
         work = ngettext("{count} submission", "{count} submissions", each.submissions)
         details = [work] if each.submissions else []
-        plan.withdrawals.append(Step(Action.WITHDRAW, each.title, each.id, withdraw, details))
+        name = title_among(each.id, each.title, [other.title for other, _quiz in existing])
+        plan.withdrawals.append(Step(Action.WITHDRAW, name, each.id, withdraw, details))
     return ids
 
 

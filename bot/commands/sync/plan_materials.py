@@ -17,7 +17,7 @@ from bot.commands.sync.folder_materials import FolderMaterial
 from bot.commands.sync.steps import Action, Plan, Step, paired
 from bot.core.dates import Calendar
 from bot.core.i18n import _
-from bot.core.phrases import quoted
+from bot.core.phrases import quoted, title_among
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,7 +44,7 @@ async def plan_materials(
     pairs, others = paired(wanted, existing, _material_keys, _material_keys)
     plan.changes += filter(None, (_material_step(new, old, lms, calendar) for new, old in pairs))
     for old in others:
-        name = old.content.title
+        name = title_among(old.id, old.content.title, [each.content.title for each in existing])
         if old.at is None:
             withdraw = partial(lms.withdraw_material, material_id=old.id)
             plan.withdrawals.append(Step(Action.WITHDRAW, name, old.id, withdraw))

@@ -20,6 +20,7 @@ from bot.core import phrases
 from bot.core.command import BASIS, INSTRUCTORS, Arg, BadFiles, BadValue, Card, NoCard, Values
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import OutgoingFile, Reply
+from bot.core.references import plain_titles
 
 LINES_SHOWN = 8
 """Of each kind. A file has all of them."""
@@ -103,7 +104,7 @@ def _digest(steps: Sequence[Step]) -> str:
 
 
 def _in_full(everything: Sequence[str], shown: Sequence[str]) -> list[OutgoingFile]:
-    content = "".join(f"{line}\n" for line in everything).encode()
+    content = "".join(f"{plain_titles(line)}\n" for line in everything).encode()
     return [] if everything == shown else [OutgoingFile("changes.txt", "text/plain", content)]
 
 
