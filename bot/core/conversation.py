@@ -77,9 +77,9 @@ class ChatConversation:
         """The latest Reply.next_message."""
         self.last: LastMessage | None = None
         """What is remembered of the chat's previous message."""
-        self.remembered: LastMessage | None = None
+        self.to_remember: LastMessage | None = None
         """What to remember of this one."""
-        self.is_released = False
+        self.was_held = False
         """The message was held, and the user wants it handled as usual."""
         self.dry_run = False
         self.on_reply: dict[str, str] = {}
@@ -204,6 +204,7 @@ class ChatConversation:
 
     def sign_out(self) -> None:
         self.state = replace(self.state, session=None)
+        self.forget_offers(lambda offer: True)
         self._menu = self.roles
 
     @property
@@ -265,6 +266,11 @@ class ChatConversation:
         """A button that runs the dialog's command with the same request id."""
         self._keep_repeatable(dialog)
         return Button(str(label), f"repeat:{dialog.request_id}")
+
+    def forget_offers(self, is_obsolete: Callable[[Dialog], bool]) -> None:
+        """They contain the words of the user."""
+        kept = tuple(each for each in self.state.repeatable if not (each.is_offer and is_obsolete(each)))
+        self.state = replace(self.state, repeatable=kept)
 
     def _keep_repeatable(self, dialog: Dialog) -> None:
         others = [other for other in self.state.repeatable if other.request_id != dialog.request_id]

@@ -93,6 +93,11 @@ class DialogRunner:
         """Cancels only this one: another dialog can wait behind a /login."""
         self.expect_secrets(0.0)
         self._drafts.discard(dialog)
+        args = self._registry.commands[dialog.command].args
+        texts = [dialog.words[arg.name] for arg in args if arg.rest and dialog.words.get(arg.name)]
+        self._conversation.forget_offers(
+            lambda offer: any(text in word for text in texts for word in offer.words.values())
+        )
         state = self._conversation.state
         if state.dialog == dialog:
             self._conversation.state = replace(state, dialog=None)

@@ -32,6 +32,8 @@ _TRANSLATED_COMMANDS = {
 }
 """Users type these commands in their language, as in `/hilfe`."""
 ID_CHARACTERS_MAX = 16
+OFFER_SECONDS = 24 * 3600.0
+"""For so long a button offers another meaning of a message."""
 
 _DIALOG_BUTTONS = frozenset({"pick", "done", "remove", "confirm", "cancel"})
 
@@ -115,10 +117,9 @@ class Dispatcher:
         known = call is not None and call.name in self._commands
         late = (asked_secret and expired is not None) or self._may_be_secret()
         may_be_secret = (asked_secret or late) and not known and not (late and self._on_reply)
-        if may_be_secret and not self._conversation.is_released:
+        if may_be_secret and not self._conversation.was_held:
             await self._conversation.delete_incoming()
-        is_reply = bool(self._on_reply or self._conversation.expected)
-        if await distress.holds(self._conversation, call, is_answer=is_reply, may_be_secret=may_be_secret):
+        if await distress.holds(self._conversation, call, self._on_reply, may_be_secret=may_be_secret):
             await self._starter.ask_secret_again()
             return
         if may_be_secret and late:  # It can still be a password, so no part of it may be repeated.
@@ -193,7 +194,7 @@ class Dispatcher:
             await self._start_linked(Call(distress.PERSONAL, ""), expired)
         elif kind == distress.WRITE:
             await self._starter.start_reading(
-                distress.personal_message(self._conversation.last, data), expired
+                distress.personal_message(self._conversation.last, tag), expired
             )
         elif kind not in _DIALOG_BUTTONS:
             call = parser.parse_button(data, self._starter.arg_names(data))
@@ -278,6 +279,7 @@ class Dispatcher:
         if dialog is not None and self._sent_at >= dialog.expires_at:
             dialog = None
         self._conversation.state = replace(state, dialog=dialog, waiting=waiting)
+        self._conversation.forget_offers(lambda offer: self._now > offer.expires_at + OFFER_SECONDS)
         is_lost = state.dialog is not None and state.dialog not in Drafts(self._conversation)
         return state.dialog if dialog is None and is_lost else None
 

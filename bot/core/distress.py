@@ -6,6 +6,7 @@ is never held. It gets the same reply, and is then handled as usual.
 
 from __future__ import annotations
 
+from contextlib import suppress
 from dataclasses import replace
 
 from bot.core import dialog as steps
@@ -13,10 +14,11 @@ from bot.core import parser
 from bot.core.command import Command
 from bot.core.conversation import ChatConversation
 from bot.core.i18n import ENGLISH, _, current_language, using_language
-from bot.core.last_message import HeldMessage, LastMessage
+from bot.core.last_message import Distress, LastMessage
 from bot.core.messages import Button, Incoming, Role
 from bot.core.parser import BadLine, Call
 from bot.core.understanding import Reading, Sense
+from bot.core.vocabulary import is_short
 
 WRITE = "confide"
 """The kind of the button that writes to the instructors."""
@@ -26,92 +28,104 @@ INTENT = "distress"
 """Of the dialog that the first button begins."""
 PERSONAL = "personal"
 _STAFF = frozenset({Role.INSTRUCTOR, Role.ADMINISTRATOR})
-CRY_WORDS_MAX = 12
-"""During a hand-in, a longer message counts as work."""
+JOINED_CHARACTERS_MAX = 1_000
 
 
-def released(last: LastMessage | None, press: Incoming) -> Incoming | None:
+def message_to_go_on_with(last: LastMessage | None, press: Incoming) -> Incoming | None:
     """The held message, if its author has pressed the button to go on."""
-    if not isinstance(last, HeldMessage) or press.sender != last.incoming.sender:
+    if not isinstance(last, Distress) or last.held is None or press.sender != last.held.sender:
         return None
-    return last.incoming if press.press == _data(GO_ON, last.incoming) else None
+    return last.held if press.press == f"{GO_ON}:{last.tag}" else None
 
 
-def personal_message(last: LastMessage | None, data: str) -> Reading:
-    """For a press of the button to write. The command asks for the text if the message is no longer held."""
-    text = last.text if isinstance(last, HeldMessage) and data == _data(WRITE, last.incoming) else ""
+def after_press(last: LastMessage | None) -> Distress | None:
+    """What is still remembered after any other button."""
+    return replace(last, held=None) if isinstance(last, Distress) else None
+
+
+def personal_message(last: LastMessage | None, tag: str) -> Reading:
+    """For a press of the button to write. The command asks for the text if that is no longer remembered."""
+    text = last.text if isinstance(last, Distress) and tag == last.tag else ""
     return Reading(Sense.COMMAND, 1.0, INTENT, command=PERSONAL, words={"text": text} if text else {})
 
 
 async def holds(
-    conversation: ChatConversation, call: Call | None, *, is_answer: bool, may_be_secret: bool = False
+    conversation: ChatConversation, call: Call | None, on_reply: str, *, may_be_secret: bool = False
 ) -> bool:
     """Replies if the message shows distress. Returns whether nothing else may be done with it.
 
-    `call` is the command in the message. `is_answer`: it replies to a message of the bot, or one is expected.
+    `call` is the command in the message, `on_reply` that of the bot's message which it replies to.
     """
     registry, incoming, dialog = conversation.registry, conversation.incoming, conversation.state.dialog
-    if registry.understanding is None or registry.reply_to_distress is None or conversation.is_released:
+    if registry.understanding is None or registry.reply_to_distress is None or conversation.was_held:
         return False
-    if conversation.role in _STAFF and (call or dialog or is_answer):
+    if conversation.role in _STAFF and (call or dialog or on_reply or conversation.expected):
         return False  # what they write for students
-    if call is None and dialog is not None and dialog.intent == INTENT:
-        return False
+    if call is None and dialog is not None and dialog.intent == INTENT and dialog.asking:
+        return False  # what the user was asked to write
     command = registry.commands.get(call.name) if call else None
     text = _text_of(call, command) if call else incoming.text.strip()
-    if len(text.split()) < (2 if call or may_be_secret else 1):
+    if len(text.split()) < (2 if may_be_secret else 1):
         return False
     # In a group, the previous message can be from anybody.
-    before = conversation.last if isinstance(conversation.last, HeldMessage) and incoming.private else None
+    before = conversation.last if isinstance(conversation.last, Distress) and incoming.private else None
     language = await registry.understanding.distress_in(text, after_distress=before is not None)
     if language is None:
         return False
-    is_held = not (command.collects or command.takes_any_text if command else _is_work(conversation, text))
+    if command is not None:
+        is_held = not (command.collects or command.takes_any_text)
+    else:
+        is_held = may_be_secret or bool(on_reply) or not await _is_work(conversation, text)
+    noted = Distress(steps.request_id_of(incoming)[:8])
     if is_held:
-        texts = (before.text if before else "", "" if may_be_secret else text)
-        conversation.remembered = HeldMessage(incoming, "\n".join(filter(None, texts)))
+        joined = f"{before.text}\n{text}".strip() if before else text
+        kept = joined if len(joined) <= JOINED_CHARACTERS_MAX else text
+        noted = replace(noted, text="" if may_be_secret else kept, held=incoming)
+    conversation.to_remember = noted
     # English is also the language of chats that have none.
     is_foreign = language != ENGLISH and not conversation.settings.language
     with using_language(language if is_foreign else current_language()):
         reply = await registry.reply_to_distress(conversation, is_held)
-        await conversation.send(replace(reply, buttons=_buttons(conversation, is_held)))
+        await conversation.send(replace(reply, buttons=_buttons(conversation, noted)))
     return is_held
 
 
 def _text_of(call: Call, command: Command | None) -> str:
-    """The command's free text, or else all words after its name."""
+    """The command's free text, or else the words after its name if there are several."""
     args = command.args if command else ()
     if any(arg.secret for arg in args):
         return ""
-    try:
+    with suppress(BadLine):
         words = parser.parse_arguments(call.body, args).words
-    except BadLine:
-        return call.body
-    return next((words[arg.name] for arg in args if arg.rest and arg.name in words), call.body)
+        texts = [words[arg.name] for arg in args if arg.rest and arg.name in words]
+        if texts and command is not None and not command.aside:
+            return texts[0]
+    return call.body if len(call.body.split()) > 1 else ""
 
 
-def _is_work(conversation: ChatConversation, text: str) -> bool:
-    """Whether the message has files, or is the text that the open dialog waits for."""
-    incoming, dialog = conversation.incoming, conversation.state.dialog
-    if not incoming.private or incoming.reply_to:
+async def _is_work(conversation: ChatConversation, text: str) -> bool:
+    """Whether the message has files, hands in its text, or is the text that the open dialog waits for."""
+    registry, incoming, dialog = conversation.registry, conversation.incoming, conversation.state.dialog
+    if conversation.role is not Role.STUDENT:
         return False
+    if incoming.files:
+        return dialog is None or registry.commands[dialog.command].collects
     if dialog is None:
-        return bool(incoming.files) and conversation.role is Role.STUDENT
-    command = conversation.registry.commands[dialog.command]
+        reader = registry.understanding if ":" in text and not conversation.expected else None
+        reading = await reader.read(conversation, text) if reader else None
+        return bool(reading and "text" in reading.words and registry.commands[reading.command].collects)
+    command = registry.commands[dialog.command]
+    asked = next((arg for arg in command.args if arg.name == dialog.asking), None)
     if command.collects:
-        return bool(incoming.files) or len(text.split()) > CRY_WORDS_MAX or "\n" in text
-    return command.takes_any_text and any(arg.rest and arg.name == dialog.asking for arg in command.args)
+        return (asked is None or asked.files) and not is_short(text)
+    return command.takes_any_text and asked is not None and asked.rest
 
 
-def _buttons(conversation: ChatConversation, is_held: bool) -> tuple[tuple[Button, ...], ...]:
-    incoming, buttons = conversation.incoming, []
-    write = _("Write to an instructor, under my name")
+def _buttons(conversation: ChatConversation, noted: Distress) -> tuple[tuple[Button, ...], ...]:
+    buttons = []
     if conversation.role not in _STAFF:
-        buttons.append(Button(write, _data(WRITE, incoming) if incoming.private else PERSONAL))
-    if is_held:
-        buttons.append(Button(_("I am all right, go on with my message"), _data(GO_ON, incoming)))
+        data = f"{WRITE}:{noted.tag}" if conversation.incoming.private else PERSONAL
+        buttons.append(Button(_("Write to an instructor, under my name"), data))
+    if noted.held is not None:
+        buttons.append(Button(_("I am all right, go on with my message"), f"{GO_ON}:{noted.tag}"))
     return tuple((button,) for button in buttons)
-
-
-def _data(kind: str, incoming: Incoming) -> str:
-    return f"{kind}:{steps.request_id_of(incoming)[:8]}"

@@ -102,15 +102,15 @@ class Engine:
             return
         before = replace(before, language=incoming.language or before.language)
         last = self._last_messages.take(chat, self._clock())
-        released = distress.released(last, incoming)
-        incoming = released or incoming
+        held = distress.message_to_go_on_with(last, incoming)
+        incoming = held or incoming
         conversation = ChatConversation(
             self._registry, self._adapter, incoming, before, partial(self._chats.save, chat), self.passwords
         )
         secrets = self._secrets.setdefault(chat, {})
         on_reply = self._chats.on_reply(chat, incoming.reply_to) if incoming.reply_to else ""
         expected = "" if incoming.reply_to else self._chats.on_reply(chat, NEXT_MESSAGE)
-        conversation.expected, conversation.last, conversation.is_released = expected, last, bool(released)
+        conversation.expected, conversation.last, conversation.was_held = expected, last, held is not None
         past_term, reads = PAST_TERM.set(before.past_term), SHARED_READS.set({})
         try:
             with using_locale(before):
@@ -134,8 +134,12 @@ class Engine:
             if conversation.state.dialog is None:
                 self._secrets.pop(chat, None)
         after = conversation.state
-        if conversation.remembered is not None:
-            self._last_messages.keep(chat, conversation.remembered, self._clock())
+        is_press_of_same_user = bool(incoming.press) and after.session == before.session
+        if (
+            kept := (distress.after_press(last) if is_press_of_same_user else None)
+            or conversation.to_remember
+        ):
+            self._last_messages.keep(chat, kept, self._clock())
         self._save(conversation, before, request_ids)
         if after.session != before.session or after.settings != before.settings:
             self._on_session(chat, after.session)

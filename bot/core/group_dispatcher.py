@@ -59,7 +59,7 @@ class GroupDispatcher:
             await self._remove_secret(line)
             return
         is_for_bot = call.name in self._commands if call else bool(self._incoming.addressed or self._on_reply)
-        if is_for_bot and await distress.holds(self._conversation, call, is_answer=False):
+        if is_for_bot and await distress.holds(self._conversation, call, self._on_reply):
             return
         if call is not None:
             parser.clean_line(line)

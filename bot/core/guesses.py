@@ -12,6 +12,7 @@ from bot.core.chat_state import Dialog
 from bot.core.command import BadValue, Command
 from bot.core.conversation import ChatConversation
 from bot.core.dialog_runner import DialogRunner, buttons_for
+from bot.core.drafts import item_of
 from bot.core.i18n import N_, _
 from bot.core.messages import PERMISSIONS, Button
 from bot.core.phrases import shorten
@@ -48,8 +49,10 @@ class Guesses:
             await self._runner.refuse(error)
         else:
             has_dialog = await self._start(reading, expired)
-            if reading.rest is not None:
-                await self._continue_with(reading.rest, can_start=not has_dialog)
+            rest, suffix = reading.rest, "/rest"
+            while rest is not None:
+                has_dialog = await self._continue_with(rest, suffix, has_dialog)
+                rest, suffix = rest.rest, f"{suffix}/rest"
 
     async def _start(self, reading: Reading, expired: Dialog | None, suffix: str = "") -> bool:
         """Returns whether the command waits for the user."""
@@ -63,29 +66,40 @@ class Guesses:
         self._runner.offers = []
         after = conversation.state.dialog
         if after is None and reading.sense is Sense.COMMAND and reading.intent:
-            conversation.remembered = replace(reading, rest=None)
+            conversation.to_remember = replace(reading, rest=None)
         return after is not None and (before is None or after.request_id != before.request_id)
 
-    async def _continue_with(self, rest: Reading, *, can_start: bool) -> None:
-        """The second half of a message."""
+    async def _continue_with(self, rest: Reading, suffix: str, has_dialog: bool) -> bool:
+        """A later part of a message. Returns whether a command waits for the user now."""
         self._conversation.running = None
-        if can_start and rest.sense is Sense.COMMAND:
-            await self._start(rest, None, "/rest")
-        else:
-            text = _("You also wrote “{words}”. For that, tap the button.", words=shorten(rest.part))
-            await self._runner.send(
-                text, self._conversation.repeat_button(rest.label, self._dialog(rest, "/rest"))
-            )
+        if rest.sense is Sense.COMMAND and not has_dialog:
+            return await self._start(rest, None, suffix)
+        text = _("You also wrote “{words}”. For that, tap the button.", words=shorten(rest.part))
+        await self._runner.send(
+            text, self._conversation.repeat_button(rest.label, self._dialog(rest, suffix))
+        )
+        return has_dialog
 
-    async def ask_whether_work(
-        self, collector: Command, item: Mapping[str, str], text: str, reading: Reading | None
-    ) -> None:
-        """For code, or files with a caption. `collector` takes work for the `item`; `reading` is that of the
-        text."""
-        incoming, text_arg = self._conversation.incoming, steps.text_arg(collector)
+    def offer_help(self, reading: Reading | None) -> None:
+        """Below the next reply."""
+        if reading is not None and reading.question is not None:
+            self._runner.offers = [self.button(replace(reading.question, label=_("Get help")))]
+
+    def offer_as_work(self, label: str, hand_in: Dialog, text: str) -> None:
+        """Below the next reply: a button that adds the text to the draft after all."""
+        collector = self._registry.commands[hand_in.command]
+        work = self._work(collector, item_of(collector, hand_in), text)
+        self._runner.offers = [self._conversation.repeat_button(label, work)]
+
+    def _work(self, collector: Command, item: Mapping[str, str], text: str) -> Dialog:
+        text_arg = steps.text_arg(collector)
         words = {**item, text_arg.name: text} if text and text_arg else item
-        work = self._dialog(Reading(Sense.COMMAND, 1.0, collector.name, command=collector.name, words=words))
-        work, left_out = with_sent_files(self._conversation, collector, work)
+        return self._dialog(Reading(Sense.COMMAND, 1.0, collector.name, command=collector.name, words=words))
+
+    async def ask_whether_work(self, collector: Command, text: str, reading: Reading | None) -> None:
+        """For code, or files with a caption. `collector` takes work; `reading` is that of the text."""
+        incoming = self._conversation.incoming
+        work, left_out = with_sent_files(self._conversation, collector, self._work(collector, {}, text))
         question = (reading and reading.question) or _ASK_TUTOR
         buttons = [
             self._conversation.repeat_button(_("Hand in"), steps.with_time(work, incoming)),
@@ -94,7 +108,11 @@ class Guesses:
         if reading is not None and reading.sense is not Sense.QUESTION:
             meant = [reading] if reading.command else reading.others
             buttons += [self.button(each) for each in meant if each.sense is Sense.COMMAND]
-        only_text = _("For help I can pass on only what you type, not files.") if incoming.files else ""
+        only_text = (
+            _("Files can only be handed in. The tutor and the instructors get only what you type.")
+            if incoming.files
+            else ""
+        )
         lines = (left_out, _("Hand in, or get help?"), only_text)
         await self._runner.send("\n".join(filter(None, lines)), *buttons)
 

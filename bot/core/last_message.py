@@ -13,15 +13,19 @@ CHATS_MAX = 2_000
 
 
 @dataclass(frozen=True, slots=True)
-class HeldMessage:
-    """It showed distress, so the bot has done nothing with it."""
+class Distress:
+    """The last message showed distress."""
 
-    incoming: Incoming
-    text: str
-    """For the instructors, with the held messages directly before it. Empty if it may be a password."""
+    tag: str
+    """In the data of the buttons below the reply."""
+    text: str = ""
+    """For the instructors, with such messages directly before it. Empty for work, and for what may be a
+    password."""
+    held: Incoming | None = None
+    """The message, as long as the bot has done nothing with it and nothing else has happened in the chat."""
 
 
-LastMessage = HeldMessage | Reading
+LastMessage = Distress | Reading
 """A reading is that of a plain message whose command has shown something."""
 
 

@@ -11,14 +11,12 @@ from bot.core.chat_state import Dialog
 from bot.core.command import Arg, Command, MayBeAnswer
 from bot.core.conversation import ChatConversation
 from bot.core.dialog_runner import DialogRunner, buttons_for
-from bot.core.drafts import item_of
 from bot.core.guesses import Guesses
 from bot.core.i18n import N_, _
 from bot.core.parser import Call
 from bot.core.starter import CommandStarter
 from bot.core.understanding import Reading, Sense
-from bot.core.vocabulary import is_button_word
-from protos.typed_text import has_code
+from bot.core.vocabulary import is_button_word, is_short
 
 EXPIRED = N_("Your last command expired after ten minutes. Please start again.")
 
@@ -26,7 +24,6 @@ SURE = 0.7
 """A reading needs this probability to interrupt a dialog or a quiz."""
 VERY_SURE = 0.9
 """And this one if the message may be a part of the user's work."""
-ASIDE_WORDS_MAX = 12
 LATE_ANSWER_SECONDS = 3600.0
 """For so long after a dialog expired, a text without a question mark may be meant for it."""
 _CORRECTIONS = frozenset({Sense.WRONG_ITEM, Sense.WRONG_COMMAND})
@@ -77,8 +74,8 @@ class PlainMessages:
         collector = next((each for each in self._file_takers() if each.collects), None)
         if refusal and not (reading and self._stands_alone(reading, line, takes_text)):
             await self._runner.refuse(refusal)
-        elif collector and reading and reading.sense is Sense.QUESTION and has_code(line):
-            await self.guesses.ask_whether_work(collector, {}, line, reading)
+        elif collector and reading and reading.is_code:
+            await self.guesses.ask_whether_work(collector, line, reading)
         else:
             await self.guesses.follow(reading, expired)
 
@@ -94,10 +91,9 @@ class PlainMessages:
             return reading
         if reading.sense is Sense.WRONG_COMMAND:
             return last.question
-        if reading.words:
-            return replace(last, words={**last.words, **reading.words})
-        kept = {name: word for name, word in last.words.items() if name != command.args[0].name}
-        return replace(last, words=kept) if kept != last.words else None
+        return replace(
+            last, words={name: word for name, word in {**last.words, **reading.words}.items() if word}
+        )
 
     async def _ask_whether_answer(self, doubt: MayBeAnswer, line: str) -> None:
         """With a second button if the line could be a request or a question."""
@@ -114,8 +110,8 @@ class PlainMessages:
         then, as it does after another command."""
         command = self._registry.commands[dialog.command]
         asked = next((arg for arg in command.args if arg.name == dialog.asking), None)
-        if self._incoming.files and command.collects and await self._asks_about_files(dialog, line):
-            return
+        if self._incoming.files and command.collects and self._is_question(line):
+            self.guesses.offer_help(await self.read(line))
         is_plain = not (self._incoming.files or dialog.doubtful or is_button_word(line))
         best = await self.read(line, dialog) if is_plain and not (asked and asked.secret) else None
         if best is None:
@@ -126,14 +122,17 @@ class PlainMessages:
         may_interpret = not is_taken or bool(dialog.intent)
         if best.sense is Sense.CANCEL and best.probability >= VERY_SURE and may_interpret:
             await self._runner.cancel(dialog)
-        elif best.sense in _CORRECTIONS and _is_short(line) and (command.collects or not is_taken):
-            await self._correct(dialog, best)
+        elif best.sense in _CORRECTIONS and is_short(line) and (command.collects or not is_taken):
+            await self._correct(dialog, best, line)
         elif command.collects and (asked is None or asked.files):
             await self._while_collecting(dialog, line, best)
         elif best.sense is Sense.ANSWER and asked is None:
             await self._answers.fill(command, steps.without_basis(dialog), dict(best.words))
         elif best.sense is Sense.ANSWER and asked and asked.name in best.words and may_interpret:
             await self._runner.answer(dialog, asked, best.words[asked.name])
+        elif is_taken and asked and asked.rest and self._belongs_elsewhere(dialog, best):
+            self._conversation.state = replace(self._conversation.state, dialog=None)
+            await self.guesses.follow(best)
         elif is_taken or best.command == command.name or best.sense is Sense.REMARK:
             await self._answers.handle(dialog, line)
         elif self._stands_alone(best, line, steps.missing_text(command, dialog) is not None):
@@ -141,14 +140,22 @@ class PlainMessages:
         else:
             await self._answers.handle(dialog, line)
 
-    async def _correct(self, dialog: Dialog, correction: Reading) -> None:
+    def _belongs_elsewhere(self, dialog: Dialog, reading: Reading) -> bool:
+        """Whether the text for a dialog asks for a variant of its intent with another command, as a personal
+        matter does after "I have a question for the instructor"."""
+        return reading.intent.startswith(f"{dialog.intent}.") and reading.command != dialog.command
+
+    async def _correct(self, dialog: Dialog, correction: Reading, line: str) -> None:
         """The texts and files of the dialog are kept: for the right item, or as a draft."""
         command = self._registry.commands[dialog.command]
+        if command.collects:
+            self.guesses.offer_as_work(_("That was a part of my work"), dialog, line)
         if correction.sense is Sense.WRONG_ITEM:
-            named = [arg for arg in command.args if arg.required and not (arg.rest or arg.files)]
-            for arg in () if correction.words else named:
-                dialog = steps.without(dialog, arg)
-            await self._answers.fill(command, steps.without_basis(dialog), dict(correction.words))
+            for arg in command.args:
+                if correction.words.get(arg.name) == "":
+                    dialog = steps.without(dialog, arg)
+            right = {name: word for name, word in correction.words.items() if word}
+            await self._answers.fill(command, steps.without_basis(dialog), right)
         elif correction.command:
             self._conversation.state = replace(self._conversation.state, dialog=None)
             await self._starter.start_reading(correction, None)
@@ -168,7 +175,7 @@ class PlainMessages:
             is_aside = reading.probability >= VERY_SURE and " " in line and not line.endswith(".")
         else:
             is_aside = reading.sense is Sense.REMARK and reading.probability >= VERY_SURE
-        if not (_is_short(line) and is_aside):
+        if not (is_short(line) and is_aside):
             await self._answers.handle(dialog, line)
         elif reading.command == dialog.command and reading.words.items() <= dialog.words.items():
             # "Hand it in" shows the button for that.
@@ -198,7 +205,7 @@ class PlainMessages:
         if reading and any(each.name == reading.command for each in takers):
             await self._starter.start_reading(reading, expired)
         elif len(takers) == 1 and takers[0].collects and self._may_want_help(takers[0], caption, reading):
-            await self.guesses.ask_whether_work(takers[0], {}, caption, reading)
+            await self.guesses.ask_whether_work(takers[0], caption, reading)
         elif len(takers) == 1:
             await self._starter.start(_call_with_caption(takers[0], caption), expired)
         elif expired:
@@ -214,19 +221,6 @@ class PlainMessages:
             is_spoken = any(file.media_type.startswith("audio/") for file in self._incoming.files)
             return is_spoken and self._registry.understanding is not None
         return bool(reading and reading.question) and not collector.args[0].takes(caption)
-
-    async def _asks_about_files(self, dialog: Dialog, caption: str) -> bool:
-        """During a hand-in, only a caption with a question mark leads to the question."""
-        reading = await self.read(caption) if self._is_question(caption) else None
-        if reading is None or reading.sense is not Sense.QUESTION:
-            return False
-        command = self._registry.commands[dialog.command]
-        await self.guesses.ask_whether_work(command, item_of(command, dialog), caption, reading)
-        return True
-
-
-def _is_short(line: str) -> bool:
-    return len(line.split()) <= ASIDE_WORDS_MAX and "\n" not in line
 
 
 def _call_with_caption(command: Command, caption: str) -> Call:

@@ -23,7 +23,8 @@ class Sense(Enum):
     ANSWER = auto()
     """Values for the open dialog."""
     WRONG_ITEM = auto()
-    """The dialog is about the wrong assignment or person: "no, the other one"."""
+    """The dialog is about the wrong assignment or person: "no, the other one". It asks again for the
+    arguments whose words are empty."""
     WRONG_COMMAND = auto()
     """The user wanted an answer instead of the dialog: "no, I just want help with it"."""
     REMARK = auto()
@@ -48,9 +49,11 @@ class Reading:
     others: Sequence[Reading] = ()
     """Other meanings of the same words, which the reply offers as buttons."""
     rest: Reading | None = None
-    """The other half of a message that asks for two things."""
+    """The next part of a message that asks for several things."""
     part: str = ""
-    """For such a half: its words."""
+    """For such a part: its words."""
+    is_code: bool = False
+    """The message has source code, which may be work."""
 
     @property
     def question(self) -> Reading | None:

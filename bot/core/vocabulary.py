@@ -7,6 +7,7 @@ from bot.core.i18n import N_, words_in_all_languages
 CONFIRM_WORDS = words_in_all_languages(N_("confirm yes y ok"))
 CANCEL_WORDS = words_in_all_languages(N_("cancel no n"))
 DONE_WORDS = words_in_all_languages(N_("done"))
+SHORT_WORDS_MAX = 12
 
 
 def is_button_word(line: str) -> bool:
@@ -15,3 +16,8 @@ def is_button_word(line: str) -> bool:
 
 def cancels(line: str) -> bool:
     return line.lower() in CANCEL_WORDS
+
+
+def is_short(line: str) -> bool:
+    """During a hand-in, a longer message is always a part of the work."""
+    return len(line.split()) <= SHORT_WORDS_MAX and "\n" not in line

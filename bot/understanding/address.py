@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from itertools import dropwhile
 
 from bot.understanding.sentence import Sentence
 from protos.words import words_of
@@ -37,7 +38,6 @@ _CLASS = _any("""
     alle allen kurs klasse studierenden studenten studis
 """)
 _ARTICLE = _any("the my our a an all whole course dem den der die meinem meiner meinen meine unserem unserer")
-_TITLE = _any("dr prof professor mr mrs ms frau herr herrn")
 _MANNER = _any("privately anonymously private anonymous confidential privat anonym anonyme vertraulich")
 _COURTESY = _any("hi hey hello ok okay so also and please pls plz kindly , hallo bitte mal und auch")
 _TO = _any("to for an fuer")
@@ -59,7 +59,6 @@ _START = f"{_COURTESY}*(?:{_REQUEST})?{_COURTESY}*{_MANNER}?"
 _MESSAGE = f"{_any('a an this quick new eine')}*{_MANNER}?{_NOUN}"
 _SENDING = f"(?:{_VERB}{_COURTESY}*(?:{_MESSAGE}|{_any('this on along das')}*){_TO}?|{_MESSAGE}{_TO})"
 _WHOM = rf"{_ARTICLE}*(?:{_STAFF}|{_CLASS}|{_any('section gruppe uebungsgruppe')}(?:\w|\d+) )"
-_NAMED = rf"(?:{_TITLE}(?:\. )?){{1,2}}(?!{_CLAUSE}|{_any('know that bitte')})[^\W\d]+ "
 _PARTICLES = f"(?:{_any('know please pls bitte mal aus mit bescheid weiter')}|{_MANNER}|{_MESSAGE})*"
 _THAT = f"(?:that (?!{_any('is was isnt wasnt would will should could does doesnt one')})|dass )"
 """In "tell the prof that is wrong", the word belongs to the text."""
@@ -69,7 +68,6 @@ _ADDRESSES = tuple(
     re.compile(_START + pattern)
     for pattern in (
         f"{_SENDING}{_WHOM}{_PARTICLES}(?:{_LINK}|(?={_CLAUSE}))",  # "let the prof know that"
-        f"{_SENDING}{_NAMED}{_PARTICLES}(?:: |{_THAT}|(?={_CLAUSE}))",  # "ask Dr. Okonkwo:"
         f"{_WHOM}{_any('fragen sagen ausrichten schreiben mitteilen')}{_LINK}",  # "kannst du dem Prof sagen,"
         f"(?:{_TO}{_WHOM}{_PARTICLES}|{_ARTICLE}*{_STAFF}|{_MESSAGE}): ",  # "for everybody:", "reminder:"
         f"{_any('tell remind')}{_ARTICLE}*{_CLASS}to ",
@@ -78,20 +76,21 @@ _ADDRESSES = tuple(
     )
 )
 
+_BEFORE_VERB = words_of("hi hey ok please pls can could you i want need to would like bitte ,")
 _ABOUT_ITEM = words_of("""
-    hi hey ok please pls can could you i want need to would like
     give gets get earns scored receives grade mark score award enter record set change tell write say send
     answer reply respond response re regarding add leave feedback comment remark note question work submission
     one student essay lab homework assignment points point pts marks out of a an the his her on for in as at
     about with and him them that saying : , - . / "
-    bitte gib vergib bekommt kriegt erhaelt bewerte benote trag trage ein schreib sag beantworte antworte
+    to gib vergib bekommt kriegt erhaelt bewerte benote trag trage ein schreib sag beantworte antworte
     antwort frage kommentar kommentiere rueckmeldung anmerkung punkte punkten von fuer auf bei zu mit als die
     der den das aufgabe dass
 """)
-_BEFORE_COMMENT = words_of(
-    ": , - . that saying say with points pts punkte punkten dass mit <number> <question>"
+_MARKS = words_of(": , - .")
+_INTRODUCING = words_of(
+    "that saying say tell them him her and with the feedback comment remark note dass mit"
 )
-_POINTS = words_of("<number> points pts punkte , - . :")
+_POINTS = words_of("<number> points point pts marks out of / punkte punkten von")
 _SUBJECT = re.compile(r"\b(?:question (?:about|on)|frage (?:zu|nach|ueber)) (?:\S+ ){1,3}:$")
 
 
@@ -112,20 +111,34 @@ def _is_joined(sentence: Sentence, at: int) -> bool:
     return mark.end == word.start and (mark.text == "-" or not word.text.isalnum()) and word.text != '"'
 
 
-def names_only_item(sentence: Sentence, end: int) -> bool:
+def names_only_item(sentence: Sentence, end: int, *, has_points: bool) -> bool:
     """Whether the first `end` characters only say what a comment is about, and end clearly: "give Ada 18 for
     hw1," or "answer the question about scans:"."""
-    tokens = _without_subject([token.text for token in sentence.tokens if token.start < end])
-    at = sum(word.start < end for word in sentence.words)
-    if not tokens or tokens[-1] not in _BEFORE_COMMENT or _is_joined(sentence, at):
-        return False
+    before = [token.text for token in sentence.tokens if token.start < end]
+    tokens = list(dropwhile(_BEFORE_VERB.__contains__, _without_subject(before)))
     names = [each for each in tokens if each[0] == "<" and each != "<number>"]
-    if len(set(names)) < len(names) or tokens.count("<number>") > 2:  # "17 out of 20"
+    if (
+        not tokens or len(set(names)) < len(names) or tokens.count("<number>") > 2 * has_points
+    ):  # "17 out of 20"
         return False
-    # Only points may follow a colon, as in "Ada, hw1: 18 points, well done".
-    after_colon = tokens[tokens.index(":") + 1 :] if ":" in tokens else []
-    return all(token in _ABOUT_ITEM or token[0] == "<" for token in tokens) and _POINTS.issuperset(
-        after_colon
+    # After the last name or the first colon, any other word may belong to the comment.
+    last_name = max((at for at, each in enumerate(tokens) if each in names), default=len(tokens))
+    ending = tokens[min(last_name + 1, tokens.index(":") if ":" in tokens else len(tokens)) :]
+    return (
+        all(each in _ABOUT_ITEM or each[0] == "<" for each in tokens)
+        and (_MARKS | _INTRODUCING | (_POINTS if has_points else set())).issuperset(ending)
+        and _ends_clearly(tokens)
+        and not _is_joined(sentence, sum(word.start < end for word in sentence.words))
+    )
+
+
+def _ends_clearly(tokens: Sequence[str]) -> bool:
+    """With a mark, a word such as "saying", the points, or the id of the question. In "answer Q1: that," the
+    last word belongs to the comment."""
+    if tokens[-1] in _MARKS:
+        return tokens[-1] == ":" or _INTRODUCING.isdisjoint(tokens[-2:-1])
+    return ":" not in tokens and tokens[-1] in words_of(
+        "saying say with dass mit points punkte <number> <question>"
     )
 
 

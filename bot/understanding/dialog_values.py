@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.core.chat_state import Dialog
-from bot.understanding.intents import Intent, intents
+from bot.understanding.intents import Intent, intents, value_names
 from bot.understanding.sentence import Sentence
 from bot.understanding.values import find_values
 from bot.understanding.values.source import Source
@@ -17,11 +17,26 @@ _AROUND_VALUES = words_of(
     "bitte mehr spaeter aufgabe punkte , . ! +"
 )
 """The words of an answer such as "no, until friday please"."""
+_ITEMS = words_of("assignment homework quiz material student person submission work_of graded question")
 _NOT = words_of("not nicht statt instead")
 
 
-async def answered_values(source: Source, dialog: Dialog, likely_intent: str) -> dict[str, str]:
-    """The new values in a message that has nothing else, or that has the dialog's own intent."""
+async def answered_values(source: Source, dialog: Dialog, likely_intent: str) -> dict[str, str] | None:
+    """The new values in a message that has nothing else, or that has the dialog's own intent. None if it is
+    no answer; empty if the command has to read it itself."""
+    is_value = bool(dialog.asking and source.sentence.mentions) and _has_only_values(source.sentence)
+    return await _values(source, dialog, likely_intent) or ({} if is_value else None)
+
+
+async def corrected_values(source: Source, dialog: Dialog) -> dict[str, str]:
+    """The new values of "no, hw3". After "no, the other one", empty words for the items and people."""
+    intent = _intent_of(dialog)
+    named = intent.templates[0].words.items() if intent else ()
+    unset = {arg: "" for arg, word in named if arg in dialog.words and _ITEMS.intersection(value_names(word))}
+    return await _new_values(source, dialog) or unset
+
+
+async def _values(source: Source, dialog: Dialog, likely_intent: str) -> dict[str, str]:
     intent = _intent_of(dialog)
     if intent is None:
         return {}
@@ -31,10 +46,10 @@ async def answered_values(source: Source, dialog: Dialog, likely_intent: str) ->
     # The command itself reads "8+1" and "17/20".
     if dialog.asking and not any(character.isalpha() for character in source.sentence.text):
         return {}
-    return await new_values(source, dialog)
+    return await _new_values(source, dialog)
 
 
-async def new_values(source: Source, dialog: Dialog) -> dict[str, str]:
+async def _new_values(source: Source, dialog: Dialog) -> dict[str, str]:
     """Those that differ from the dialog's. In "not hw2, hw3" the first name is no value."""
     intent = _intent_of(dialog)
     if intent is None:

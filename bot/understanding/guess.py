@@ -9,7 +9,7 @@ from bot.understanding.intents import NONE, QUESTION, family
 from bot.understanding.model import Model
 from bot.understanding.sentence import Sentence
 
-FLOOR = 0.78
+FLOOR = 0.77
 """A less likely command is only offered. `python -m tests.understanding.floor` calibrates it."""
 
 

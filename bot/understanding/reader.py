@@ -16,7 +16,7 @@ from bot.core.understanding import Reading, Sense
 from bot.understanding.address import end_of_address
 from bot.understanding.cards import plain_card
 from bot.understanding.course import Course, read_course
-from bot.understanding.dialog_values import answered_values, new_values
+from bot.understanding.dialog_values import answered_values, corrected_values
 from bot.understanding.guess import FLOOR, Guess, guess
 from bot.understanding.intents import QUESTION, Intent, Template, family, intents
 from bot.understanding.model import Model, load_model
@@ -27,11 +27,14 @@ from bot.understanding.values import find_values
 from bot.understanding.values.source import Source
 from bot.understanding.values.texts import SENT_TEXTS, text_place
 from protos.names import name_assignments
+from protos.typed_text import has_code
 
 SECRET = "secret"  # noqa: S105
 ASSIGNMENTS = "assignments"
 CORRECTION = "correction"
 FOR_INSTRUCTORS = "ask_instructor"
+ANONYMOUSLY = "ask_instructor.private"
+WITH_PASSWORDS = ("login", "password")
 OFFERED_MIN = 0.05
 """A less likely command is not offered."""
 OFFERS_MAX = 2
@@ -49,6 +52,7 @@ _CUT = re.compile(
     re.IGNORECASE,
 )
 """Between two requests."""
+_WITHOUT_NAME = re.compile(r"\banonym|\bwithout my name|\bohne (meinen )?namen", re.IGNORECASE)
 _SENSES = {QUESTION: Sense.QUESTION, "cancel": Sense.CANCEL}
 
 
@@ -97,19 +101,19 @@ class _Message:
             return Reading(Sense.SECRET, 1.0)
         if _LATE_ANSWER.fullmatch(line):
             return None
-        halves = self._halves(whole)
-        requests = [family(each.intent) for each in halves if each.is_request]
+        parts = self._parts(whole)
+        requests = [family(each.intent) for each in parts if each.is_request]
         is_remark = bool(intents()[whole.intent].reply) and whole.probability >= REMARK_MIN
-        # One half alone starts its command only if the whole message asks for it too.
-        if len(requests) == 2 or (whole.is_request and family(whole.intent) in requests):
-            reading = await self._both(*halves)
+        # One part alone starts its command only if the whole message asks for it too.
+        if len(requests) > 1 or (whole.is_request and family(whole.intent) in requests):
+            reading = await self._all(parts, whole)
         elif is_remark or (whole.is_request and not self._asks_about_missing_work(whole)):
             reading = await self._reading(whole, whole.intent, whole.probability)
         else:
-            return await self._unsure(whole, halves)
+            return await self._unsure(whole, parts)
         if reading is None or not reading.intent or (reading.sense is Sense.REMARK and whole.is_request):
             return reading
-        offers = [] if halves else await self._offers([whole], besides=reading.intent)
+        offers = [] if parts else await self._offers([whole], besides=reading.intent)
         offers_search = whole.probability_of(QUESTION) >= OFFERED_MIN
         question = await self._question(whole) if self._has_tutor or offers_search else None
         return replace(reading, others=(*offers, *([question] if question and question.intent else [])))
@@ -134,9 +138,12 @@ class _Message:
                 {"to": "tutor"},
             )
         if whole.intent == CORRECTION and whole.is_request:
-            return Reading(Sense.WRONG_ITEM, whole.probability, words=await new_values(source, dialog))
+            corrected = await corrected_values(source, dialog)
+            return Reading(
+                Sense.WRONG_ITEM if corrected else Sense.ANSWER, whole.probability, words=corrected
+            )
         words = await answered_values(source, dialog, whole.intent if whole.probability > 0.5 else "")
-        return Reading(Sense.ANSWER, 1.0, words=words) if words else None
+        return None if words is None else Reading(Sense.ANSWER, 1.0, words=words)
 
     async def _is_password(self, whole: Guess) -> bool:
         chat = self._chat
@@ -156,51 +163,60 @@ class _Message:
         named = name_assignments(sentence.text, sentence.words, self._names.assignments, spelling)
         return bool(named) and not any(each.ids for each in named)
 
-    def _halves(self, whole: Guess) -> tuple[Guess, ...]:
-        """Of a message with two requests, or with a request and a question. Empty for any other message, and
-        if a person gets all of its words."""
+    def _parts(self, whole: Guess) -> tuple[Guess, ...]:
+        """Of a message with several requests, or with a request and a question. Empty for any other message,
+        and if a person gets all of its words."""
         text = whole.sentence.text
         if len(text.split()) > HALVED_WORDS_MAX or end_of_address(whole.sentence):
             return ()
         for cut in islice(_CUT.finditer(text), CUTS_MAX):
-            parts = text[: cut.start()].rstrip(",; "), text[cut.end() :]
-            if min(len(part.split()) for part in parts) < 2:
+            halves = text[: cut.start()].rstrip(",; "), text[cut.end() :]
+            if min(len(half.split()) for half in halves) < 2:
                 continue
-            first, second = map(self._guess, parts)
+            first, second = map(self._guess, halves)
             if _sends_text(whole) and not _stands_before_text(first, second, whole):
                 continue
             is_different = family(first.intent) != family(second.intent) or (
                 first.is_request and first.sentence.mentions and second.sentence.mentions
             )
             if is_different and _asks_for_something(first) and _asks_for_something(second):
-                return first, second
+                return first, *(self._parts(second) or (second,))
         return ()
 
-    async def _both(self, first: Guess, second: Guess) -> Reading | None:
+    async def _all(self, parts: Sequence[Guess], whole: Guess) -> Reading | None:
         """What only shows something comes first, because it leaves no dialog open."""
-        ordered = sorted(
-            (first, second), key=lambda each: (not each.is_request, intents()[each.intent].saves)
-        )
-        readings = [await self._half(each) for each in ordered]
-        reading, rest = (*filter(None, readings), None, None)[:2]
-        is_same = reading and rest and (reading.command, reading.words) == (rest.command, rest.words)
-        return replace(reading, rest=rest) if reading and rest and rest.intent and not is_same else reading
+        readings: list[Reading] = []
+        for part in sorted(parts, key=lambda each: (not each.is_request, intents()[each.intent].saves)):
+            reading = await self._part(part, whole)
+            if reading and all(
+                (each.command, each.words) != (reading.command, reading.words) for each in readings
+            ):
+                readings.append(reading)
+        chain = None
+        for reading in reversed(readings):
+            chain = replace(reading, rest=chain)
+        return chain
 
-    async def _half(self, half: Guess) -> Reading | None:
-        reading = await self._reading(half, half.intent if half.is_request else QUESTION, half.probability)
-        return reading and replace(reading, part=half.sentence.text)
+    async def _part(self, part: Guess, whole: Guess) -> Reading | None:
+        """Instructors get the whole message of a student: the other parts may be the reason for this one."""
+        intent = part.intent if part.is_request else QUESTION
+        is_for_staff = self._has_tutor and part.is_request and _sends_text(part) and intent != "submit"
+        reading = await self._reading(whole if is_for_staff else part, intent, part.probability)
+        return reading and replace(reading, part=part.sentence.text)
 
-    async def _unsure(self, whole: Guess, halves: tuple[Guess, ...]) -> Reading | None:
+    async def _unsure(self, whole: Guess, parts: Sequence[Guess]) -> Reading | None:
         """The tutor answers, and the likely commands are buttons."""
-        offers = await self._offers([*(each for each in halves if each.is_request), whole])
+        offers = await self._offers([*(each for each in parts if each.is_request), whole])
         question = await self._question(whole)
         choices = (*offers, *([question] if question else []))
         if self._chat.role is Role.STUDENT and whole.probability_of(FOR_INSTRUCTORS) >= PERSONAL_MIN:
             likelihood = whole.probability_of(FOR_INSTRUCTORS) + whole.probability_of(QUESTION)
             return Reading(Sense.UNCLEAR, likelihood, label=_("Who is this for?"), others=choices)
-        if offers and not (self._has_tutor or (question and family(whole.intent) == QUESTION)):
+        may_have_password = max(map(whole.probability_of, WITH_PASSWORDS)) >= PERSONAL_MIN
+        is_question = self._has_tutor or (question and family(whole.intent) == QUESTION)
+        if offers and (may_have_password or not is_question):
             return Reading(Sense.UNCLEAR, whole.probability, label=_("What do you mean?"), others=choices)
-        return question and replace(question, others=offers)
+        return question and replace(question, others=offers, is_code=has_code(whole.sentence.text))
 
     async def _offers(self, guesses: Sequence[Guess], besides: str = "") -> list[Reading]:
         """The likely commands, each once."""
@@ -218,6 +234,8 @@ class _Message:
         return await self._reading(whole, QUESTION, whole.probability_of(QUESTION))
 
     async def _reading(self, guessed: Guess, name: str, probability: float) -> Reading | None:
+        if family(name) == FOR_INSTRUCTORS and _WITHOUT_NAME.search(guessed.sentence.text):
+            name = ANONYMOUSLY  # however personal the matter is
         chat, intent = self._chat, intents()[name]
         if not intent.templates:
             if chat.role is Role.ANYONE and intent.name == "greeting":
@@ -238,7 +256,7 @@ class _Message:
             return None
         label = _("Search the materials") if is_search else _(intent.label)
         return Reading(
-            _SENSES.get(intent.name, Sense.COMMAND), probability, intent.name, label, command.name, words
+            _SENSES.get(family(name), Sense.COMMAND), probability, intent.name, label, command.name, words
         )
 
     async def _values(self, guessed: Guess, intent: Intent, template: Template) -> dict[str, str]:
@@ -261,5 +279,5 @@ def _stands_before_text(first: Guess, second: Guess, whole: Guess) -> bool:
 def _asks_for_something(half: Guess) -> bool:
     """A command, or a whole question for the tutor. Not a greeting or a remark."""
     if half.is_request:
-        return bool(intents()[half.intent].templates) and half.intent != "cancel"
+        return bool(intents()[half.intent].templates) and family(half.intent) != "cancel"
     return half.probability_of(QUESTION) >= FLOOR and len(half.sentence.words) > 2

@@ -95,6 +95,9 @@ def _messages(variation: Variation) -> Iterator[_Message]:
                 tokens = read_sentence(line, Names(), variation.vocabulary).tokens
                 text = [at for at, token in enumerate(tokens) if token.start in place]
                 yield _Message(intent, [token.text for token in tokens], text)
+                if copy == 1 and (refusal := variation.negated(intent, line)):
+                    tokens = read_sentence(refusal, Names(), variation.vocabulary).tokens
+                    yield _Message(variation.intents[NONE], [token.text for token in tokens], ())
 
 
 def _intent_weights(

@@ -7,6 +7,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from random import Random
 
+from bot.core.messages import Role
 from bot.understanding.intents import NONE, QUESTION, Intent, family
 from bot.understanding.vocabulary import Vocabulary
 from protos.words import folded
@@ -56,6 +57,7 @@ _BEFORE = (
     "hey|hi|hi,|ok|so|um|pls|please|yo|hello,|sorry,|btw|quick q,|also|and|thanks,|hallo,|bitte|sag mal,"
 )
 _AFTER = "pls|please|plz|thx|, thanks|?|?|??|!|.|lol|again|now|🙏|bitte|danke"
+_NEGATIONS = "don't|don't|do not|please don't|never|no need to|let's not|bitte nicht|noch nicht"
 _TITLES = ("<topic>",) * 20 + ("<either>", "<title>") * 8 + ("<assignment>",)
 
 
@@ -95,6 +97,13 @@ class Variation:
             if (after or not text) and self.random.random() < 0.2:
                 after = f"{after} {self.random.choice(_AFTER.split('|'))}"
         return before + text + after, range(len(before), len(before) + len(text))
+
+    def negated(self, intent: Intent, message: str) -> str:
+        """For some requests of staff that save something: "don't release the grades" asks for no command."""
+        is_declining = intent.name == "decline"
+        if Role.STUDENT in intent.roles or not intent.saves or is_declining or self.random.random() < 0.6:
+            return ""
+        return f"{self.random.choice(_NEGATIONS.split('|'))} {message}"
 
     def _other_text(self, intent: Intent) -> str:
         """Where the texts are sentences, any sentence can be one, also one that looks like a command."""

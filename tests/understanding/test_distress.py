@@ -33,6 +33,8 @@ def test_the_model_was_trained_on_the_current_examples() -> None:
         ((), f"/followup Q2 {CRY}"),
         ((), f"/help {CRY}"),
         ((), f"/nosuchcommand {CRY}"),
+        ((), "/ask instructor suicidal"),
+        (("/submit",), f"what is the point of any of this when nobody cares and {CRY}?"),
         (("/ask tutor",), CRY),
         (("/regrade A1",), CRY),
         (("/submit A3",), CRY),
@@ -73,6 +75,19 @@ async def test_two_taps_send_it_under_the_students_name(course: Course) -> None:
     assert "Amara Diallo" in await okonkwo.say("/inbox")
 
 
+async def test_it_is_still_heard_at_the_card_and_after_cancelling(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    await amara.say(CRY)
+    await amara.press(WRITE)
+    card = amara.replies
+    assert HELPLINES in await amara.say("i am going to end my life tonight")
+    amara.replies = card
+    await amara.press("Cancel")
+    assert HELPLINES in await amara.say("please help me")
+    assert course.asked == []
+    assert CRY not in repr(amara.state)
+
+
 async def test_after_a_restart_the_button_asks_for_the_text(course: Course) -> None:
     amara = await course.sign_in("amara")
     await amara.say(CRY)
@@ -100,7 +115,9 @@ async def test_a_held_message_never_answers_a_later_question(course: Course) -> 
     assert "no longer works" in await amara.press(GO_ON)
 
 
-@pytest.mark.parametrize("messages", [(f"/submit A3 {ESSAY}",), ("/submit A3", ESSAY)])
+@pytest.mark.parametrize(
+    "messages", [(f"/submit A3 {ESSAY}",), ("/submit A3", ESSAY), (f"hand in hw3: {ESSAY}",)]
+)
 async def test_work_gets_the_reply_and_is_handed_in_unchanged(
     course: Course, messages: tuple[str, ...]
 ) -> None:

@@ -106,21 +106,19 @@ async def test_a_quiz_can_be_left(course: Course, message: str) -> None:
     assert "Question 2 of 2" in await amara.press("Continue")
 
 
-@pytest.mark.parametrize("before", [(), ("/submit A3",)])
-async def test_a_file_with_a_question_is_work_only_after_a_tap(
-    course: Course, before: tuple[str, ...]
-) -> None:
-    amara = await course.sign_in("amara")
-    for line in before:
-        await amara.say(line)
-    assert (await amara.say("why does my code crash?", "main.py")).startswith("Hand in, or get help?")
-    asked = amara.replies
+async def test_a_file_with_a_question_is_work_only_after_a_tap(course: Course) -> None:
+    amara, question = await course.sign_in("amara"), "why does my code crash?"
+    assert (await amara.say(question, "main.py")).startswith("Hand in, or get help?")
     assert (course.asked, amara.state.drafts) == ([], ())
     await amara.press("Get help")
-    assert course.asked == ["why does my code crash?"]
-    amara.replies = asked
+    assert course.asked == [question]
+    await amara.say(question, "main.py")
     await amara.press("Hand in")
-    assert [file.name for file in amara.state.dialog.files] == ["main.py"]
+    await amara.say("A3")
+    assert "[Hand in]" in await amara.say(question, "test.py")
+    await amara.press("Get help")
+    assert [file.name for file in amara.state.dialog.files] == ["main.py", "test.py"]
+    assert len(course.asked) == 2
 
 
 async def test_code_and_voice_notes_are_asked_about(course: Course) -> None:
@@ -157,7 +155,10 @@ async def test_what_was_shown_can_be_corrected(course: Course) -> None:
 async def test_both_halves_of_a_message_are_handled(course: Course) -> None:
     amara = await course.sign_in("amara")
     assert "16 / 20" in await amara.say("show my grades and tell the prof that I will be late")
-    assert amara.state.dialog.words["text"] == "I will be late"
+    assert amara.state.dialog.words["text"] == "show my grades and tell the prof that I will be late"
+    await amara.say("/cancel")
+    reply = await amara.say("show my grades and show the announcements and what is due this week")
+    assert all(part in reply for part in ("16 / 20", "Office hours move", "Replication check"))
     await amara.say("/cancel")
     reply = await amara.say("I want to hand in five logs and please regrade clocks on paper")
     assert "You also wrote “please regrade clocks on paper”" in reply
@@ -182,3 +183,44 @@ async def test_requests_of_instructors(course: Course) -> None:
         await okonkwo.say(message)
         assert okonkwo.state.dialog.command == command
         await okonkwo.say("/cancel")
+
+
+async def test_a_correction_that_was_an_answer_is_one_tap_away(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    await amara.say("/submit A3 Part one.")
+    await amara.say("no, the other one")
+    await amara.press("That was a part of my work")
+    words = amara.state.dialog.words
+    assert (words["assignment"], words["text"]) == ("A3", "Part one.\n\nno, the other one")
+
+
+async def test_a_personal_matter_has_the_name_unless_the_student_says_otherwise(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    await amara.say("I have a question for the instructor")
+    assert "instructors under your name?" in await amara.say("I have cancer and will miss the exam")
+    await amara.say("/cancel")
+    assert "cancer" not in repr(amara.state)
+    assert "without your name?" in await amara.say("tell the instructor anonymously that I am ill")
+
+
+@pytest.mark.parametrize(
+    "message",
+    ["don't release the grades for hw1 yet", "don't give amara more time for hw3", "do not withdraw hw2"],
+)
+async def test_a_negated_request_does_not_begin_its_opposite(course: Course, message: str) -> None:
+    okonkwo = await course.sign_in("okonkwo")
+    course.begun.clear()
+    await okonkwo.say(message)
+    begun = {each.command for each in (okonkwo.state.dialog, *course.begun) if each}
+    assert begun.isdisjoint({"release", "extend", "withdrawassignment"})
+
+
+async def test_a_request_for_more_time_is_decided_in_words(course: Course) -> None:
+    amara, okonkwo = await course.sign_in("amara"), await course.sign_in("okonkwo")
+    await amara.say("/moretime A3 2026-11-20")
+    await amara.press("Send")
+    await okonkwo.say("/decide Q4")
+    await okonkwo.say("2 more days")
+    assert okonkwo.state.dialog.command == "decide"
+    await okonkwo.say("/cancel")
+    assert (await okonkwo.say("reject amara's extension request")).startswith("Decline this request?")

@@ -11,7 +11,7 @@ import pytest
 
 from bot.core.messages import Role
 from bot.generate import full_registry
-from bot.understanding.intents import QUESTION, intents, value_names
+from bot.understanding.intents import NONE, QUESTION, intents, value_names
 from bot.understanding.model import load_model
 from bot.understanding.training import digest, train
 from bot.understanding.values.source import VALUES
@@ -54,7 +54,7 @@ def test_every_intent_fits_its_command() -> None:
 def test_the_same_examples_give_the_same_model() -> None:
     few = {
         name: replace(intents()[name], examples=intents()[name].examples[-9:])
-        for name in ("announce", QUESTION)
+        for name in ("announce", NONE, QUESTION)
     }
     first, second = train(few), train(few)
     assert first.intent_weights.any()

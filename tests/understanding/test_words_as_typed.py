@@ -27,10 +27,18 @@ ADDRESSES = {
             "please ask the prof: ",
             "Can you let my teacher know that ",
         ),
-        *("message to the lecturer - ", "sag der Dozentin, dass ", "tell Dr. Okonkwo that ", "regrade hw1: "),
+        *("message to the lecturer - ", "sag der Dozentin, dass ", "tell prof ", "regrade hw1: "),
     ),
     "okonkwo": (
-        *("", "tell everybody that ", "announce: ", "remind the class, ", "sag allen, dass ", "answer Q1: "),
+        *(
+            "",
+            "tell everybody that ",
+            "announce: ",
+            "remind the class, ",
+            "sag allen, dass ",
+            "answer Q1: ",
+            "answer Q1 ",
+        ),
         *("give dmitri 12 points for hw1, ", "feedback for dmitri on hw1: "),
     ),
 }
@@ -46,7 +54,15 @@ OPENINGS = (
         "I am not sure if ",
     ),
     *("Sorry, but ", "Don't tell the class that ", "Ich glaube nicht, dass ", "Unless I say so, ", "hw2: "),
-    *("I want to say that ", "Nobody said ", "3 of us think ", "The professor said that ", "-5 means "),
+    *(
+        "I want to say that ",
+        "Nobody said ",
+        "3 of us think ",
+        "The professor said that ",
+        "-5 means ",
+        "you can, but ",
+        "12, and ",
+    ),
 )
 CLAUSES = (
     "I will be able to finish homework 2",
@@ -100,6 +116,8 @@ async def test_a_person_gets_every_word_but_the_address(course: Course, seed: in
         ("tell the prof", '"no"'),
         ("", "I doubt that I will be able to finish"),
         ("", "don't tell the prof that I am late"),
+        ("", "tell professor nobody i know can open the link"),
+        ("", "sag prof nicht dass ich krank bin"),
         ("", "I told the prof that I am late"),
         ("", "I will tell the prof that I am late"),
         ("", "tell the prof hw2 is too long"),
@@ -120,6 +138,9 @@ def test_only_a_plain_address_is_one(address: str, text: str) -> None:
         ("give S2 18 points,", True),
         ("answer the question about scans:", True),
         ("answer Q1: no,", False),
+        ("answer Q1 ok,", False),
+        ("answer Q1 a,", False),
+        ("answer Q1 12,", False),
         ("answer Q1: you can,", False),
         ("give S2 18 points, not bad,", False),
         ("feedback for S2 the", False),
@@ -127,4 +148,4 @@ def test_only_a_plain_address_is_one(address: str, text: str) -> None:
 )
 def test_only_what_names_the_item_is_left_out_of_a_comment(beginning: str, is_address: bool) -> None:
     sentence = read_sentence(f"{beginning} more words", Names(), load_model().vocabulary)
-    assert names_only_item(sentence, len(beginning)) == is_address
+    assert names_only_item(sentence, len(beginning), has_points="give" in beginning) == is_address

@@ -51,7 +51,8 @@ def find_comment(source: Source) -> str:
     sentence, start = source.sentence, source.text.start
     if sentence.text[:start].rstrip().endswith(tuple(_QUOTES[:-1])):
         start = len(sentence.text[:start].rstrip()) - 1
-    return _from(sentence, start) if source.text and names_only_item(sentence, start) else find_text(source)
+    is_clear = source.text and names_only_item(sentence, start, has_points="points" in source.words)
+    return _from(sentence, start) if is_clear else find_text(source)
 
 
 def _from(sentence: Sentence, start: int) -> str:

@@ -133,6 +133,19 @@ def find_question(source: Source) -> str:
 
 
 @value
+async def find_request(source: Source) -> str:
+    """The only waiting request for more time that fits the student and the assignment."""
+    student, assignment = find_student(source), find_assignment(source)
+    fitting = [
+        each.id
+        for each in (await source.chat.lms.waiting_queries(Part(0, ITEMS_READ))).items
+        if each.time_request and student in {"", each.student}
+        if assignment in {"", each.time_request.assignment_id}
+    ]
+    return fitting[0] if len(fitting) == 1 else ""
+
+
+@value
 async def find_last_question(source: Source) -> str:
     found = await source.chat.lms.queries_part(Part(0, 1, newest_first=True))
     return found.items[0].id if found.items else ""
