@@ -7,7 +7,7 @@ or several. The caller then asks, says that there is none, or answers for all of
 from __future__ import annotations
 
 import re
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from enum import Enum, auto
@@ -115,10 +115,11 @@ def name_assignments(
     numbered = [
         each for each in numbered if texts[each.start] not in {"task", "exercise", "aufgabe"}
     ] or numbered
+    numbered_at = _by_place(numbered)
     titles = [
         each
         for each in find_titles(words, items, spelling)
-        if all(each.places > other.places or each.places.isdisjoint(other.places) for other in numbered)
+        if all(each.places > other for at in each.places for other in numbered_at[at])
         if each.end - each.start > 1 or texts[each.start] not in KINDS
     ]
     phrases = [
@@ -129,9 +130,22 @@ def name_assignments(
         or any(item.id in each.ids and _is_of_kind(item, kind) for item in items)
     ]
     if numbered or phrases:
-        whole = [each for each in numbered if not any(each.places < other.places for other in phrases)]
+        phrases_at = _by_place(phrases)
+        whole = [
+            each for each in numbered if not any(each.places < other for other in phrases_at[each.start])
+        ]
         return whole + _best(phrases, items)
     return _described(texts, titles, items, spelling, implied)
+
+
+def _by_place(names: Sequence[Name]) -> defaultdict[int, set[frozenset[int]]]:
+    """For each word, the places of the names that have it. Comparing all names with each other would take
+    seconds for a long message."""
+    found: defaultdict[int, set[frozenset[int]]] = defaultdict(set)
+    for each in names:
+        for at in each.places:
+            found[at].add(each.places)
+    return found
 
 
 def _described(

@@ -188,12 +188,14 @@ def random_name(random: Random) -> str:
 async def test_the_bot_and_the_nodes_name_the_same_assignment(seed: int, tmp_path: Path) -> None:
     random = Random(seed)
     works = [random_work(random, days) for days in random.sample(range(-9, 30, 2), random.randint(5, 9))]
-    compared = []
+    compared, existing = [], 0
     async with student_in(works, tmp_path) as ada:
         for message in (question(random_name(random)) for _ in range(40)):
-            if (picked := await by_bot(ada, message)) is not None:
-                cited = by_nodes(ada, message)
+            picked, cited = await by_bot(ada, message), by_nodes(ada, message)
+            existing += bool(cited)
+            if picked is not None:
                 assert picked == ("" if " " in cited else cited), (message, works)
                 compared.append(picked)
-    assert len(compared) >= 30
+    # The bot leaves most names that fit nothing to the tutor.
+    assert len(compared) >= 0.75 * existing
     assert any(compared)

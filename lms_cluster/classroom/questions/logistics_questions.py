@@ -11,7 +11,7 @@ import re
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from enum import Enum
-from itertools import pairwise, product
+from itertools import pairwise
 
 from protos.names import Form, Item, Name, Spelling, name_assignments
 from protos.names_nouns import KINDS, NOUNS
@@ -213,9 +213,11 @@ def named_in(
     )
     names = name_assignments(text, words, items, spelling)
     explained = {stem(words[at].text) for each in names for at in each.places}
-    for name, item in product(names, items):
-        if item.id in name.ids:
-            explained |= stems(folded(f"{item.title} {item.instructions if name.form is Form.TERM else ''}"))
+    forms = {id_: each.form for each in names for id_ in each.ids}
+    for item in items:
+        if item.id in forms:
+            instructions = item.instructions if forms[item.id] is Form.TERM else ""
+            explained |= stems(folded(f"{item.title} {instructions}"))
     others = (word for word in typed if word.isalpha() and stem(word) not in explained)
     return names, [typed[word][0] for word in others if not spelling.is_common(word)]
 

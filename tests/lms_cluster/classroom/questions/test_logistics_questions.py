@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import time
 from pathlib import Path
 
 import pytest
@@ -215,3 +216,13 @@ def test_no_question_that_the_tutor_learned_from_is_mistaken() -> None:
     questions = [line.partition("\t")[2] for line in lines[::4] if "\t" in line]
     assert len(questions) > 5_000
     assert [question for question in questions if asked(question)] == []
+
+
+@pytest.mark.parametrize("name", ["hw1 ", "homework 1 raft "])
+def test_the_longest_question_full_of_names_does_not_stall_the_node(name: str) -> None:
+    course = [Item(f"A{count}", f"Homework {count}: Raft logs") for count in range(1, 41)]
+    started = time.thread_time()
+    found = asked(f"when due {name * (1_990 // len(name))}", *course)
+    assert time.thread_time() - started < 3
+    assert found is not None
+    assert found.assignments == ("A1",)
