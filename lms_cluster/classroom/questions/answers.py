@@ -25,7 +25,6 @@ from lms_cluster.classroom.questions.questions import (
     Thread,
     faq_item,
     question_item,
-    refresh_logistics,
     thread_of,
     threads_of,
 )
@@ -477,7 +476,7 @@ def find_faq(search: Search) -> list[lms.Item]:
     as_asked = among(Query.number, [row.query_id for row in rows]) & (Query.wording == "")
     corrected = dict(tuples(Query.select(Query.number, Query.corrected).where(as_asked)))
     for row, item in zip(rows, items, strict=True):
-        refresh_logistics(item, corrected.get(row.query_id, ""), from_classroom)
+        from_classroom.refresh(item, corrected.get(row.query_id) or row.question)
     return items
 
 

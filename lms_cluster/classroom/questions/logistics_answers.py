@@ -157,17 +157,18 @@ class LogisticsAnswers:
         announced = map(_cited, find_announced(question, statements) if is_exam else ())
         return _answer([*given, *islice(chain(changes, announced), CHANGES_MAX)])
 
-    def refresh(self, item: lms.Item) -> None:
-        """Recomputes a logistics answer. One that found no assignment keeps its text."""
+    def refresh(self, item: lms.Item, question: str) -> None:
+        """Recomputes a logistics answer from the `question` as the tutor read it. One that found no
+        assignment keeps its text."""
         for answer in item.query.answers:
             if answer.model != LOGISTICS_MODEL or answer.hint:
                 continue
             if answer.abstained:
-                asked = parse_question(item.query.text, self._candidates, _in_materials)
+                asked = parse_question(question, self._candidates, _in_materials)
                 nothing = None if asked is None else self._nothing_found(asked)
                 if nothing is not None and nothing.text == answer.text:
                     answer.no_assignment.CopyFrom(nothing.no_assignment)
-            elif (current := self.answer(item.query.text, item.id)) is not None:
+            elif (current := self.answer(question, item.id)) is not None:
                 del answer.citations[:]
                 answer.outdated = lms.OUTDATED_UNSPECIFIED
                 answer.MergeFrom(current)
@@ -178,9 +179,7 @@ class LogisticsAnswers:
         if not _ASKS_WHEN.search(asked) or _ASKS_WHERE.search(asked):
             return None
         names, others = named_in(
-            question,
-            self._candidates,
-            lambda word: word in _SMALL_TALK or word in NOUNS,
+            question, self._candidates, lambda word: word in _SMALL_TALK or word in NOUNS
         )
         named = tuple(id_ for each in names for id_ in each.ids)
         exams = tuple(each.id for each in self._candidates if each.on_paper and each.id in named)
@@ -191,17 +190,13 @@ class LogisticsAnswers:
     def _meant(self, asked: AssignmentQuestion) -> list[AssignmentFacts]:
         """The named assignments, or those that are due next, or those that will open."""
         named = [each for each in self._facts if each.id in (asked.assignments or ())]
-        if (
-            asked.assignments is not None
-            and asked.form is not Form.ID
-            and len(named) < len(set(asked.assignments))
-        ):
-            return []  # the name may mean a withdrawn one
-        if asked.assignments is not None and (asked.form is not Form.KIND or len(named) <= NEXT_MAX):
-            return named
-        ahead = [each for each in named or self._facts if each.dates.due_ms >= self._now_ms] or named[
-            -NEXT_MAX:
-        ]
+        if asked.assignments is not None:
+            if asked.form is not Form.ID and len(named) < len(set(asked.assignments)):
+                return []  # the name may mean a withdrawn one
+            if asked.form is not Form.KIND or len(named) <= NEXT_MAX:
+                return named
+        ahead = [each for each in named or self._facts if each.dates.due_ms >= self._now_ms]
+        ahead = ahead or named[-NEXT_MAX:]
         to_open = asked.only_next and Fact.OPEN in asked.facts
         found = [each for each in ahead if each.has_opened != to_open] or ahead
         return sorted(found, key=lambda each: each.dates.due_ms)[: 1 if asked.only_next else NEXT_MAX]

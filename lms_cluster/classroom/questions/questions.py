@@ -373,7 +373,7 @@ def resolve(data: lms.NewResolution, context: ApplyContext) -> lms.PostResponse:
         raise lms_error("TIME_REQUEST_WAITS")
     if by_instructor and request is None and not _is_answered(query):
         raise lms_error("NOT_ANSWERED", question=id_)
-    if request is not None:
+    if request is not None and request.state == WAITING:
         close_request(query.number, lms.TIME_REQUEST_STATE_WITHDRAWN)
     query.resolved = True
     query.save()
@@ -550,19 +550,11 @@ def find_questions(search: Search) -> list[lms.Item]:
         for past_term in {row.past_term for row in rows}
     }
     for row, item in zip(rows, items, strict=True):
-        refresh_logistics(item, row.corrected, from_classroom[row.past_term])
+        from_classroom[row.past_term].refresh(item, row.text_for_tutor)
     if search.keys is not None:
         for row, item in zip(rows, items, strict=True):
             _add_details(item, row, search)
     return items
-
-
-def refresh_logistics(item: lms.Item, corrected: str, answers: LogisticsAnswers) -> None:
-    """Recomputes an answer about dates from the words that the tutor read: `corrected`, if there are any."""
-    typed = item.query.text
-    item.query.text = corrected or typed
-    answers.refresh(item)
-    item.query.text = typed
 
 
 def _readable(search: Search) -> Expression:

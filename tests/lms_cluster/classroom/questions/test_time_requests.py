@@ -114,7 +114,8 @@ def test_a_request_is_for_a_future_date_after_the_own_one(asked: Course, now: in
 def test_any_extension_of_that_length_closes_it(
     asked: Course, command: str, until: int, waiting: list[str]
 ) -> None:
-    asked.accepted("alan", **{command: {"assignment_id": "A1", "student": "ann", "due": day(until)}})
+    extension: dict[str, Any] = {command: {"assignment_id": "A1", "student": "ann", "due": day(until)}}
+    asked.accepted("alan", **extension)
     assert inbox(asked) == waiting
     assert request_of(asked).decided_by == ("" if waiting else "Alan")
     assert len(news(asked)) == 1
@@ -166,7 +167,7 @@ def test_after_a_withdrawal_of_the_assignment_only_the_words_wait(asked: Course)
         == "WITHDRAWN"
     )
     asked.accepted("grace", resolve={"query_id": "Q1"})
-    assert inbox(asked) == []
+    assert (request_of(asked).state, inbox(asked)) == (lms.TIME_REQUEST_STATE_LAPSED, [])
 
 
 def test_a_request_stays_with_its_term(asked: Course) -> None:
@@ -174,3 +175,13 @@ def test_a_request_stays_with_its_term(asked: Course) -> None:
     assert asked.accepted("grace", start_term=term).term_effects.unanswered == 1
     assert (request_of(asked).state, inbox(asked)) == (lms.TIME_REQUEST_STATE_LAPSED, [])
     assert asked.refused("grace", decide_time_request={"query_id": "Q1", "grant": True}).reason == "PAST_TERM"
+
+
+def test_the_audit_log_does_not_tell_a_granted_request_from_a_declined_one(asked: Course) -> None:
+    records = []
+    for id_, grant in (("Q1", True), (ask(asked, 3, "bob"), False)):
+        asked.accepted("grace", decide_time_request={"query_id": id_, "grant": grant})
+        about = asked.get("root", lms.KIND_AUDIT, filter={"object": id_}).items
+        (record,) = (each.audit for each in about if each.audit.username == "grace")
+        records.append((record.deed, record.command, record.detail))
+    assert records[0] == records[1]
