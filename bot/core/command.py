@@ -343,6 +343,8 @@ class Arg:
     """Takes the rest of the line."""
     goes_on: Callable[[str, str], bool] | None = None
     """Whether the second text continues the first, as in the dates `fri 18:00` and `fri at 6 pm`."""
+    quoted_before_text: bool = False
+    """A text follows the value only if the value is in quotes: "Friday is too soon" is a text, not a date."""
     named: bool = False
     """Given as `name=value` only, before or after the rest of the line."""
     replaces_message: bool = False

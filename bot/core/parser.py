@@ -175,6 +175,8 @@ def parse_arguments(body: str, args: Sequence[Arg]) -> Arguments:
             free = [arg for arg in places if not arg.named and arg.name not in words]
             if not free:
                 return Arguments(words, body[at:])
+            if any(arg.rest for arg in free):
+                free = [arg for arg in free if not arg.quoted_before_text or _stands_apart(arg, body, at)]
             arg = free[0] if free[0].rest else _arg_of(_word(body, at)[0], free)
         if arg.rest:
             options = {arg.name: arg for arg in places if arg.named and arg.name not in words}
@@ -184,6 +186,11 @@ def parse_arguments(body: str, args: Sequence[Arg]) -> Arguments:
             words[arg.name], at = _whole_word(arg, body, at, names)
         at = _skip(body, at)
     return Arguments(words)
+
+
+def _stands_apart(arg: Arg, body: str, at: int) -> bool:
+    """Whether a value of `arg` is in quotes at `at`, or is the whole rest of the line."""
+    return arg.takes(_word(body, at)[0] if body[at] in _CLOSING else body[at:].strip())
 
 
 def _end_of_text(body: str, at: int, options: Mapping[str, Arg]) -> int:

@@ -6,18 +6,17 @@ from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta
-from functools import partial
 
 from bot.client import Assignment, TimeRequest
 from bot.commands.assignments.assignments import find_assignment
 from bot.commands.common import arguments
 from bot.commands.common.replies import all_pages, card
 from bot.commands.questions import router
-from bot.commands.questions.personal import TEXT, preview_personal, send_personal, sent_card
+from bot.commands.questions.personal import TEXT, sent_card
 from bot.commands.questions.personal_threads import readers
 from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import STUDENTS, Arg, BadValue, Choice, NotThisArgument, Part, Values
+from bot.core.command import STUDENTS, Arg, BadValue, Choice, NotThisArgument, Values
 from bot.core.dates import Calendar, continues_date
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _, ngettext
@@ -26,8 +25,6 @@ from bot.core.questions import CHOICES_MAX
 from bot.core.richtext import quote
 
 OFFERED_DAYS = (1, 3, 7)
-_NOTHING = "-"
-"""The assignment and the date in a course without assignments, where the text is a personal message."""
 _ASSIGNMENT_ID = arguments.item_id("A")
 
 
@@ -36,10 +33,6 @@ async def _assignments(chat: Chat) -> list[Assignment]:
     found = await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
     now = chat.calendar.now()
     return sorted((each for each in found if not each.withdrawn), key=lambda each: abs(each.due - now))
-
-
-async def _nothing_to_choose(chat: Chat) -> str | None:
-    return None if await _assignments(chat) else _NOTHING
 
 
 async def _assignment_choices(chat: Chat, values: Values) -> list[Choice]:
@@ -53,11 +46,14 @@ async def _assignment_choices(chat: Chat, values: Values) -> list[Choice]:
 
 
 def _assignment_id(word: str) -> str:
-    return word if word == _NOTHING else _ASSIGNMENT_ID(word)
+    """Any other word begins the text, also a number: "2 exams this week"."""
+    try:
+        return _ASSIGNMENT_ID(word)
+    except BadValue as bad:
+        raise NotThisArgument(str(bad)) from bad
 
 
 async def _require_assignment(chat: Chat, assignment_id: str) -> None:
-    _require_value(assignment_id)
     assignment = await find_assignment(chat, assignment_id)
     title = phrases.quoted(assignment.title)
     if assignment.past_term:
@@ -66,33 +62,11 @@ async def _require_assignment(chat: Chat, assignment_id: str) -> None:
         raise BadValue(_("{assignment} was withdrawn.", assignment=title))
 
 
-async def _require_date(chat: Chat, due: datetime | str) -> None:
-    _require_value(due)
-
-
-def _require_value(typed: datetime | str) -> None:
-    if typed == _NOTHING:
-        raise BadValue(phrases.not_a_choice(_NOTHING))
-
-
-def _date(calendar: Calendar, words: str) -> datetime | str:
-    """A word that cannot begin a date begins the text, so that the text loses no word."""
-    if words == _NOTHING:
-        return words
-    try:
-        return calendar.parse_any(words)
-    except BadValue as bad:
-        # "nov 30" and "next friday" are dates, "May I …" is a sentence.
-        may_go_on = words.islower() and any(continues_date(words, more) for more in ("15", "friday"))
-        if may_go_on or any(map(str.isdigit, words)):
-            raise
-        raise NotThisArgument(str(bad)) from bad
-
-
 def later_dates(calendar: Calendar, due: datetime) -> list[Choice]:
     """One day, three days and a week after the due date, at the same time of day. If it has passed, they are
     counted from today."""
-    passed = max(0, (calendar.now() - due).days)
+    local = due.astimezone(calendar.zone)
+    passed = max(0, (calendar.now().astimezone(calendar.zone).date() - local.date()).days)
     return [
         Choice(
             calendar.canonical(later),
@@ -101,25 +75,17 @@ def later_dates(calendar: Calendar, due: datetime) -> list[Choice]:
             ),
         )
         for days in (passed + each for each in OFFERED_DAYS)
-        for later in [due.astimezone(calendar.zone) + timedelta(days=days)]
+        for later in [local + timedelta(days=days)]
     ]
 
 
 async def _date_choices(chat: Chat, values: Values) -> list[Choice]:
-    if values["assignment"] == _NOTHING:
-        return []
     return later_dates(chat.calendar, (await find_assignment(chat, values["assignment"])).due)
 
 
 def _as_personal_message(chat: Chat, values: Values) -> Sequence[Button]:
     words = {"text": values["text"]} if values["text"] else {}
     return [chat.instead(_("Just send a personal message"), "personal", words)]
-
-
-async def _text_of_message(chat: Chat, values: Values) -> Part | None:
-    """A request needs no text, but a personal message does."""
-    is_missing = values["assignment"] == _NOTHING and not values["text"]
-    return Part(TEXT.prompt, str, whole=True) if is_missing else None
 
 
 async def _waiting_request(chat: Chat, assignment_id: str) -> TimeRequest | None:
@@ -129,8 +95,6 @@ async def _waiting_request(chat: Chat, assignment_id: str) -> TimeRequest | None
 
 
 async def preview_request(chat: Chat, values: Values) -> Reply:
-    if values["assignment"] == _NOTHING:
-        return await preview_personal(chat, values)
     assignment, due = await find_assignment(chat, values["assignment"]), values["due"]
     title, shown = phrases.quoted(assignment.title), chat.calendar.absolute
     if due <= chat.calendar.now():
@@ -160,7 +124,6 @@ async def preview_request(chat: Chat, values: Values) -> Reply:
         "assignment",
         N_("For which assignment do you need more time?"),
         parse=_assignment_id,
-        known=_nothing_to_choose,
         choices=_assignment_choices,
         check=_require_assignment,
         other_ways=_as_personal_message,
@@ -168,29 +131,20 @@ async def preview_request(chat: Chat, values: Values) -> Reply:
     lambda calendar: Arg(
         "due",
         N_("Until when? Choose a date, or type one such as fri 18:00."),
-        parse=partial(_date, calendar),
-        canonical=lambda due: due if due == _NOTHING else calendar.canonical(due),
+        parse=calendar.parse_any,
+        canonical=calendar.canonical,
         goes_on=continues_date,
-        known=_nothing_to_choose,
+        quoted_before_text=True,
         choices=_date_choices,
-        check=_require_date,
         other_ways=_as_personal_message,
     ),
-    replace(
-        TEXT,
-        prompt=N_("What do you want to add, such as the reason?"),
-        required=False,
-        parts=_text_of_message,
-        after_files=True,
-    ),
+    replace(TEXT, prompt=N_("What do you want to add, such as the reason?"), required=False),
     confirm=preview_request,
     confirm_label=N_("Send"),
     takes_any_text=True,
     label=N_("Ask for more time"),
 )
 async def request_time(chat: Chat, values: Values) -> Reply:
-    if values["assignment"] == _NOTHING:
-        return await send_personal(chat, values)
     text = values["text"] or ""
     return sent_card(
         chat, await chat.lms.request_time(chat.request_id, values["assignment"], values["due"], text)

@@ -132,14 +132,19 @@ def _open_button(query: Query) -> Button:
     return button(personal_threads.list_label(query), "questions", query.id)
 
 
+async def _latest(chat: Chat) -> list[Query]:
+    return list((await chat.lms.queries_part(Part(0, CHOICES_MAX, newest_first=True))).items)
+
+
 async def latest_questions(chat: Chat, values: Values) -> list[Choice]:
-    return _choices(list((await chat.lms.queries_part(Part(0, CHOICES_MAX, newest_first=True))).items))
+    """Without personal messages."""
+    return _choices([query for query in await _latest(chat) if not query.is_personal])
 
 
 async def _open_items(chat: Chat, values: Values) -> list[Choice]:
     """For staff, the regrade requests come first."""
     regrades = await open_regrades(chat) if chat.role is Role.INSTRUCTOR else []
-    return [*regrades, *await latest_questions(chat, values)][:CHOICES_MAX]
+    return [*regrades, *_choices(await _latest(chat))][:CHOICES_MAX]
 
 
 async def _own_choices(chat: Chat, values: Values) -> list[Choice]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Awaitable, Callable
 from datetime import UTC, datetime, timedelta
+from typing import Any, cast
 
 import pytest
 
@@ -44,24 +45,33 @@ async def test_a_question_that_began_as_a_plain_message_says_that_it_has_no_name
 @pytest.mark.parametrize(
     ("line", "words"),
     [
-        ("A1 fri 18:00 I am ill", {"assignment": "A1", "due": "fri 18:00", "text": "I am ill"}),
+        ('A1 "fri 18:00" I am ill', {"assignment": "A1", "due": "fri 18:00", "text": "I am ill"}),
         ("A1 nov 30", {"assignment": "A1", "due": "nov 30"}),
         ("A1 30 nov", {"assignment": "A1", "due": "30 nov"}),
         ("A1 May I have a week?", {"assignment": "A1", "text": "May I have a week?"}),
         ("A1 not well at all", {"assignment": "A1", "text": "not well at all"}),
         ("I am ill", {"text": "I am ill"}),
+        ("A1 next friday at 6 pm", {"assignment": "A1", "due": "next friday at 6 pm"}),
+        ('A1 "I am ill"', {"assignment": "A1", "text": "I am ill"}),
+        ("Friday is too soon", {"text": "Friday is too soon"}),
+        ("2 exams this week", {"text": "2 exams this week"}),
+        ("A1 30 nov is too soon", {"assignment": "A1", "text": "30 nov is too soon"}),
+        ("A1 may i have a week", {"assignment": "A1", "text": "may i have a week"}),
+        ("A1 this is too much", {"assignment": "A1", "text": "this is too much"}),
+        ("A1 2 exams this week", {"assignment": "A1", "text": "2 exams this week"}),
     ],
 )
-async def test_a_text_without_a_date_keeps_its_first_word(
+async def test_a_text_loses_no_word_to_the_assignment_or_the_date(
     chat: ChatOf, line: str, words: dict[str, str]
 ) -> None:
     assert parse_arguments(line, (await chat("ada")).command("moretime").args).words == words
 
 
-def test_offered_dates_are_in_the_future_and_keep_the_time_of_day(calendar: Calendar) -> None:
-    in_summer_time = datetime(2026, 10, 23, 16, 0, tzinfo=UTC)
+@pytest.mark.parametrize("hour", [0, 11, 18, 23])
+def test_offered_dates_are_counted_from_today_and_keep_the_time_of_day(calendar: Calendar, hour: int) -> None:
+    in_summer_time = datetime(2026, 10, 23, hour, tzinfo=calendar.zone).astimezone(UTC)
     offered = [choice.value for choice in later_dates(calendar, in_summer_time)]
-    assert offered == ["2026-11-03 18:00", "2026-11-05 18:00", "2026-11-09 18:00"]
+    assert offered == [f"2026-11-{day} {hour:02}:00" for day in ("04", "06", "10")]
 
 
 async def test_granting_needs_a_second_tap_only_if_it_may_not_help(chat: ChatOf, clock: Clock) -> None:
@@ -92,6 +102,16 @@ async def test_a_typed_sentence_decides_nothing_without_a_card(chat: ChatOf, clo
     grace.began_plainly = True
     card = await grace.card("decide", request="Q1", decision="decline")
     assert card.text.plain.startswith("Decline this request?\nAda asks for more time for “Clocks”")
+
+
+@pytest.mark.parametrize("name", ["publish", "endorse", "correct", "rephrase"])
+async def test_a_command_that_refuses_personal_messages_offers_none(chat: ChatOf, name: str) -> None:
+    grace, ada = await chat("grace"), await chat("ada")
+    await ada.run("personal", text="I am ill.")
+    await ada.lms.ask("question-1", "Why?", Recipient.INSTRUCTOR)
+    choices = grace.command(name).args[0].choices
+    assert choices is not None
+    assert [each.value for each in await choices(cast("Any", grace), {})] == ["Q2"]
 
 
 async def test_during_an_upgrade_nothing_personal_is_sent_and_questions_stay_as_typed(
