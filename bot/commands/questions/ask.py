@@ -230,14 +230,15 @@ async def _is_off(chat: Chat) -> bool:
 
 
 async def preview_question(chat: Chat, values: Values) -> Card | NoCard:
-    """For the instructors: a card if the student has not typed the command, or if similar questions have
-    answers. None for the tutor, which quotes the FAQ itself. The basis is the corrected question."""
+    """For the instructors: a card if the student has not typed the command, if similar questions have
+    answers, or if the matter sounds personal. None for the tutor, which quotes the FAQ itself. The basis is
+    the corrected question."""
     read = await spelling.corrected(chat.lms, values["question"])
     basis = spelling.as_basis(read)
     if values["to"] is Recipient.TUTOR:
         return NoCard(basis)
     found = await _find(chat, read.text)
-    if not (found or chat.began_plainly):
+    if not (found or chat.began_plainly or await _sounds_personal(chat, values)):
         return NoCard(basis)
     similar = [f"{phrases.shorten(each.question)}\n    {each.answer}" for each in found]
     buttons = [button(phrases.shorten(each.question), each.opened_by, each.query_id) for each in found]
@@ -252,6 +253,13 @@ async def preview_question(chat: Chat, values: Values) -> Card | NoCard:
         buttons=buttons,
     )
     return Card(shown, basis)
+
+
+async def _sounds_personal(chat: Chat, values: Values) -> bool:
+    """Nobody could help without knowing who asks. With `anon`, the student has chosen."""
+    reader = chat.registry.understanding
+    reading = await reader.read(chat, values["question"]) if reader and not values["anon"] else None
+    return reading is not None and reading.command in {"personal", "moretime"}
 
 
 async def _known_recipient(chat: Chat) -> str | None:
@@ -290,7 +298,8 @@ def _anon(word: str) -> bool:
     Arg("question", N_("What is your question?"), parse=_QUESTION, rest=True),
     confirm=preview_question,
     confirms=N_(
-        "Asks for confirmation before an instructor is asked, if similar questions have been answered."
+        "Asks for confirmation before an instructor is asked, if similar questions have been answered or the "
+        "matter sounds personal."
     ),
     confirm_label=N_("Send"),
     begun_by_question=True,
