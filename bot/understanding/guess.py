@@ -5,12 +5,15 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
+from bot.understanding.address import end_of_address
 from bot.understanding.intents import NONE, QUESTION, family
 from bot.understanding.model import Model
 from bot.understanding.sentence import Sentence
 
 FLOOR = 0.77
 """A less likely command is only offered. `python -m tests.understanding.floor` calibrates it."""
+FOR_INSTRUCTORS = "ask_instructor"
+_TO_PEOPLE = frozenset({FOR_INSTRUCTORS, "announce"})
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,6 +34,8 @@ class Guess:
     @property
     def is_request(self) -> bool:
         """Whether it is surely something else than a question for the tutor."""
+        if family(self.intent) in _TO_PEOPLE and end_of_address(self.sentence):
+            return True  # "tell the professor:" is no guess, whatever follows
         return family(self.intent) not in {QUESTION, NONE} and self.probability >= FLOOR
 
     def probability_of(self, name: str) -> float:

@@ -17,7 +17,7 @@ from bot.understanding.address import end_of_address
 from bot.understanding.cards import plain_card
 from bot.understanding.course import Course, read_course
 from bot.understanding.dialog_values import answered_values, corrected_values
-from bot.understanding.guess import FLOOR, Guess, guess
+from bot.understanding.guess import FLOOR, FOR_INSTRUCTORS, Guess, guess
 from bot.understanding.intents import QUESTION, Intent, Template, family, intents
 from bot.understanding.model import Model, load_model
 from bot.understanding.names import spelling_of
@@ -32,7 +32,6 @@ from protos.typed_text import has_code
 SECRET = "secret"  # noqa: S105
 ASSIGNMENTS = "assignments"
 CORRECTION = "correction"
-FOR_INSTRUCTORS = "ask_instructor"
 ANONYMOUSLY = "ask_instructor.private"
 WITH_PASSWORDS = ("login", "password")
 OFFERED_MIN = 0.05

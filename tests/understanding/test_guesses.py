@@ -43,9 +43,9 @@ async def test_below_the_floor_the_command_is_a_button(
     # It may be personal, so it is not stored as a question.
     assert (await amara.say("I am ill and will miss the lecture")).startswith("Who is this for?")
     assert len(course.asked) == 1
-    assert (await okonkwo.say("tell everybody that we start late")).startswith("What do you mean?")
+    assert (await okonkwo.say("release the grades for hw1")).startswith("What do you mean?")
     course.saved.clear()
-    assert "we start late" in await okonkwo.press("Send an announcement")
+    assert "Release 1 grade" in await okonkwo.press("Release grades")
     assert course.saved == []
 
 
@@ -140,7 +140,7 @@ async def test_a_correction_during_a_hand_in_is_no_part_of_the_work(course: Cour
     await amara.say("A6")
     await amara.say("not the essay, five logs")
     assert (amara.state.dialog.words["assignment"], amara.state.dialog.words["text"]) == ("A3", work)
-    assert await amara.say("no i just want help with it") == "What is your question?"
+    assert (await amara.say("no i just want help with it")).startswith("What is your question?")
     assert [draft.words["text"] for draft in amara.state.drafts] == [work]
 
 
