@@ -111,6 +111,17 @@ def _is_joined(sentence: Sentence, at: int) -> bool:
     return mark.end == word.start and (mark.text == "-" or not word.text.isalnum()) and word.text != '"'
 
 
+def start_of_comment(sentence: Sentence, latest: int, *, has_points: bool) -> int:
+    """The character at which a comment on an item begins: at `latest`, or else after an earlier mark. 0 if
+    the words before it are no address."""
+    after_marks = [
+        token.end for token in reversed(sentence.tokens) if token.text in _MARKS and token.end < latest
+    ]
+    return next(
+        (end for end in (latest, *after_marks) if names_only_item(sentence, end, has_points=has_points)), 0
+    )
+
+
 def names_only_item(sentence: Sentence, end: int, *, has_points: bool) -> bool:
     """Whether the first `end` characters only say what a comment is about, and end clearly: "give Ada 18 for
     hw1," or "answer the question about scans:"."""
@@ -127,17 +138,18 @@ def names_only_item(sentence: Sentence, end: int, *, has_points: bool) -> bool:
     return (
         all(each in _ABOUT_ITEM or each[0] == "<" for each in tokens)
         and (_MARKS | _INTRODUCING | (_POINTS if has_points else set())).issuperset(ending)
-        and _ends_clearly(tokens)
+        and _ends_clearly(tokens, ending)
         and not _is_joined(sentence, sum(word.start < end for word in sentence.words))
     )
 
 
-def _ends_clearly(tokens: Sequence[str]) -> bool:
-    """With a mark, a word such as "saying", the points, or the id of the question. In "answer Q1: that," the
-    last word belongs to the comment."""
+def _ends_clearly(tokens: Sequence[str], ending: Sequence[str]) -> bool:
+    """With a mark, the points, the id of the question, or a word such as "saying". After a mark, such a word
+    belongs to the comment: "14 points for hw1, say why"."""
     if tokens[-1] in _MARKS:
         return tokens[-1] == ":" or _INTRODUCING.isdisjoint(tokens[-2:-1])
-    return ":" not in tokens and tokens[-1] in words_of(
+    is_marked = ":" in tokens or not _MARKS.isdisjoint(ending)
+    return not is_marked and tokens[-1] in words_of(
         "saying say with dass mit points punkte <number> <question>"
     )
 

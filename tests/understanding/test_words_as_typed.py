@@ -143,6 +143,7 @@ def test_only_a_plain_address_is_one(address: str, text: str) -> None:
         ("answer Q1 12,", False),
         ("answer Q1: you can,", False),
         ("give S2 18 points, not bad,", False),
+        ("give S2 18 points, say", False),
         ("feedback for S2 the", False),
     ],
 )

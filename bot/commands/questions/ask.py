@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import logging
+import re
 import time
 from collections.abc import AsyncIterator, Collection, Sequence
 from dataclasses import dataclass, replace
@@ -57,6 +58,7 @@ PAUSE_SECONDS_MAX = 1.0
 ASKS_ON = "ask"
 """A reply to the tutor's answer starts another question."""
 _RECIPIENTS = {"tutor": N_("The tutor"), "instructor": N_("An instructor")}
+_ONESELF = re.compile(r"\b(?:i|im|my|me|ich|mein\w*|mir|mich)\b", re.IGNORECASE)
 _ANON_WORDS = words_in_all_languages(N_("anon"))
 
 SIMILAR_MAX = 3
@@ -257,8 +259,10 @@ async def preview_question(chat: Chat, values: Values) -> Card | NoCard:
 
 async def _sounds_personal(chat: Chat, values: Values) -> bool:
     """Nobody could help without knowing who asks. With `anon`, the student has chosen."""
-    reader = chat.registry.understanding
-    reading = await reader.read(chat, values["question"]) if reader and not values["anon"] else None
+    reader, text = chat.registry.understanding, values["question"]
+    reading = (
+        await reader.read(chat, text) if reader and _ONESELF.search(text) and not values["anon"] else None
+    )
     return reading is not None and reading.command in {"personal", "moretime"}
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 
-from bot.understanding.address import end_of_address, names_only_item
+from bot.understanding.address import end_of_address, start_of_comment
 from bot.understanding.intents import Template
 from bot.understanding.mentions import Kind
 from bot.understanding.model import Model
@@ -48,11 +48,10 @@ def find_text(source: Source) -> str:
 @value
 def find_comment(source: Source) -> str:
     """As a text. The words that say what it is about, and with how many points, count as its address."""
-    sentence, start = source.sentence, source.text.start
-    if sentence.text[:start].rstrip().endswith(tuple(_QUOTES[:-1])):
-        start = len(sentence.text[:start].rstrip()) - 1
-    is_clear = source.text and names_only_item(sentence, start, has_points="points" in source.words)
-    return _from(sentence, start) if is_clear else find_text(source)
+    sentence, before = source.sentence, source.sentence.text[: source.text.start].rstrip()
+    latest = len(before.rstrip(_QUOTES[:-1]))
+    start = start_of_comment(sentence, latest, has_points="points" in source.words) if source.text else 0
+    return _from(sentence, start) if start else find_text(source)
 
 
 def _from(sentence: Sentence, start: int) -> str:
