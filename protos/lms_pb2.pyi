@@ -363,6 +363,34 @@ JOIN_MATCH_UNKNOWN: JoinMatch.ValueType  # 7
 """It names nobody on the roster."""
 Global___JoinMatch: _TypeAlias = JoinMatch  # noqa: Y015
 
+class _Duty:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _DutyEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Duty.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    DUTY_UNSPECIFIED: _Duty.ValueType  # 0
+    """From a node of an earlier release."""
+    DUTY_NONE: _Duty.ValueType  # 1
+    """It is withdrawn, on paper, a practice quiz or extra credit; or the student has handed in, is excused, or has points for it."""
+    DUTY_OPEN: _Duty.ValueType  # 2
+    """The student's due date has not passed."""
+    DUTY_MISSING: _Duty.ValueType  # 3
+    """The student's due date has passed. Work with a grade of 0 stays missing."""
+
+class Duty(_Duty, metaclass=_DutyEnumTypeWrapper):
+    """Whether a student still has to hand in an assignment."""
+
+DUTY_UNSPECIFIED: Duty.ValueType  # 0
+"""From a node of an earlier release."""
+DUTY_NONE: Duty.ValueType  # 1
+"""It is withdrawn, on paper, a practice quiz or extra credit; or the student has handed in, is excused, or has points for it."""
+DUTY_OPEN: Duty.ValueType  # 2
+"""The student's due date has not passed."""
+DUTY_MISSING: Duty.ValueType  # 3
+"""The student's due date has passed. Work with a grade of 0 stays missing."""
+Global___Duty: _TypeAlias = Duty  # noqa: Y015
+
 class _Outdated:
     ValueType = _typing.NewType("ValueType", _builtins.int)
     V: _TypeAlias = ValueType  # noqa: Y015
@@ -494,6 +522,8 @@ class _EventKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_EventKind.V
     """An instructor has accepted the time at which the receiver's work was sent."""
     EVENT_KIND_TOTALS_CORRECTED: _EventKind.ValueType  # 39
     """For instructors, once after an upgrade."""
+    EVENT_KIND_GRADES_OUTDATED: _EventKind.ValueType  # 450
+    """For instructors, after an upgrade: what NewGradeCorrection would change. The item has `score_changes`."""
     EVENT_KIND_SECTION_DUE_CHANGED: _EventKind.ValueType  # 120
     """The receiver's section has got another due date. The item is the assignment."""
     EVENT_KIND_ACCOUNT_CHANGED: _EventKind.ValueType  # 121
@@ -566,6 +596,8 @@ EVENT_KIND_SENT_TIME_ACCEPTED: EventKind.ValueType  # 38
 """An instructor has accepted the time at which the receiver's work was sent."""
 EVENT_KIND_TOTALS_CORRECTED: EventKind.ValueType  # 39
 """For instructors, once after an upgrade."""
+EVENT_KIND_GRADES_OUTDATED: EventKind.ValueType  # 450
+"""For instructors, after an upgrade: what NewGradeCorrection would change. The item has `score_changes`."""
 EVENT_KIND_SECTION_DUE_CHANGED: EventKind.ValueType  # 120
 """The receiver's section has got another due date. The item is the assignment."""
 EVENT_KIND_ACCOUNT_CHANGED: EventKind.ValueType  # 121
@@ -1418,6 +1450,7 @@ class Assignment(_message.Message):
     LATE_DAYS_MAX_FIELD_NUMBER: _builtins.int
     EXTRA_CREDIT_FIELD_NUMBER: _builtins.int
     LATE_DAYS_USABLE_FIELD_NUMBER: _builtins.int
+    DUTY_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     instructions: _builtins.str
     points: _builtins.int
@@ -1451,6 +1484,8 @@ class Assignment(_message.Message):
     """It is in a group for extra credit, so nobody has to do it."""
     late_days_usable: _builtins.int
     """For a student, if they can spend late days on it: how many at most, with those that it has taken already. Not in lists and events."""
+    duty: Global___Duty.ValueType
+    """For a student: whether they still have to hand it in."""
     @_builtins.property
     def due(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -1537,10 +1572,11 @@ class Assignment(_message.Message):
         late_days_max: _builtins.int | None = ...,
         extra_credit: _builtins.bool = ...,
         late_days_usable: _builtins.int | None = ...,
+        duty: Global___Duty.ValueType = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "created_at", b"created_at", "cutoff", b"cutoff", "due", b"due", "extended_due", b"extended_due", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "lateness", b"lateness", "lateness_since", b"lateness_since", "opens", b"opens"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "attempts_max", b"attempts_max", "best_attempt", b"best_attempt", "changes", b"changes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "due_section", b"due_section", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "extra_credit", b"extra_credit", "files", b"files", "graded", b"graded", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "lateness", b"lateness", "lateness_since", b"lateness_since", "on_paper", b"on_paper", "opens", b"opens", "past_term", b"past_term", "points", b"points", "questions", b"questions", "rubric", b"rubric", "section_dues", b"section_dues", "submissions", b"submissions", "team_max", b"team_max", "title", b"title", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "attempts_max", b"attempts_max", "best_attempt", b"best_attempt", "changes", b"changes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "due_section", b"due_section", "duty", b"duty", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "extra_credit", b"extra_credit", "files", b"files", "graded", b"graded", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "lateness", b"lateness", "lateness_since", b"lateness_since", "on_paper", b"on_paper", "opens", b"opens", "past_term", b"past_term", "points", b"points", "questions", b"questions", "rubric", b"rubric", "section_dues", b"section_dues", "submissions", b"submissions", "team_max", b"team_max", "title", b"title", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__late_days_max: _TypeAlias = _typing.Literal["late_days_max"]  # noqa: Y015
     _WhichOneofArgType__late_days_max: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max"]  # noqa: Y015
@@ -3693,6 +3729,7 @@ class Item(_message.Message):
     INVITATION_FIELD_NUMBER: _builtins.int
     JOIN_REQUEST_FIELD_NUMBER: _builtins.int
     CORRECTED_TOTALS_FIELD_NUMBER: _builtins.int
+    SCORE_CHANGES_FIELD_NUMBER: _builtins.int
     COURSE_RULES_FIELD_NUMBER: _builtins.int
     LATE_DAYS_FIELD_NUMBER: _builtins.int
     BEHIND_FIELD_NUMBER: _builtins.int
@@ -3753,6 +3790,8 @@ class Item(_message.Message):
         """Only in events."""
 
     @_builtins.property
+    def score_changes(self) -> Global___ScoreChanges: ...
+    @_builtins.property
     def course_rules(self) -> Global___CourseRules: ...
     @_builtins.property
     def late_days(self) -> Global___LateDays: ...
@@ -3791,6 +3830,7 @@ class Item(_message.Message):
         invitation: Global___Invitation | None = ...,
         join_request: Global___JoinRequest | None = ...,
         corrected_totals: Global___CorrectedTotals | None = ...,
+        score_changes: Global___ScoreChanges | None = ...,
         course_rules: Global___CourseRules | None = ...,
         late_days: Global___LateDays | None = ...,
         behind: Global___Behind | None = ...,
@@ -3798,11 +3838,11 @@ class Item(_message.Message):
         division: Global___Division | None = ...,
         comment: Global___Comment | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "material", b"material", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "scheduled", b"scheduled", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "material", b"material", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "id", b"id", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "material", b"material", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "scheduled", b"scheduled", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "id", b"id", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "material", b"material", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "section", "erasure", "invitation", "join_request", "corrected_totals", "course_rules", "late_days", "behind", "scheduled", "division", "comment"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "section", "erasure", "invitation", "join_request", "corrected_totals", "score_changes", "course_rules", "late_days", "behind", "scheduled", "division", "comment"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_data) -> _WhichOneofReturnType_data | None: ...
 
@@ -6247,10 +6287,14 @@ class PostRequest(_message.Message):
     PERSONAL_MESSAGE_FIELD_NUMBER: _builtins.int
     TIME_DECISION_FIELD_NUMBER: _builtins.int
     SUPPORT_CONTACT_FIELD_NUMBER: _builtins.int
+    GRADE_CORRECTION_FIELD_NUMBER: _builtins.int
     FIRST_SENT_FIELD_NUMBER: _builtins.int
     MADE_AT_FIELD_NUMBER: _builtins.int
+    PREVIEW_FIELD_NUMBER: _builtins.int
     request_id: _builtins.str
     """8 to 64 characters, the same for every attempt. A repeated post changes nothing and returns the first response."""
+    preview: _builtins.bool
+    """Returns the response that the request would get now, and changes nothing. Not for materials, new users, passwords and sign-in links."""
     @_builtins.property
     def material(self) -> Global___NewMaterial: ...
     @_builtins.property
@@ -6398,6 +6442,8 @@ class PostRequest(_message.Message):
     @_builtins.property
     def support_contact(self) -> Global___NewSupportContact: ...
     @_builtins.property
+    def grade_correction(self) -> Global___NewGradeCorrection: ...
+    @_builtins.property
     def first_sent(self) -> _timestamp_pb2.Timestamp:
         """For a retry long after the first attempt: when that was. Outcomes are not kept for ever, and without this time the retry of a
         request whose outcome is deleted would have a second effect. With it, the retry is refused with REQUEST_TOO_OLD.
@@ -6481,14 +6527,16 @@ class PostRequest(_message.Message):
         personal_message: Global___NewPersonalMessage | None = ...,
         time_decision: Global___NewTimeDecision | None = ...,
         support_contact: Global___NewSupportContact | None = ...,
+        grade_correction: Global___NewGradeCorrection | None = ...,
         first_sent: _timestamp_pb2.Timestamp | None = ...,
         made_at: _timestamp_pb2.Timestamp | None = ...,
+        preview: _builtins.bool = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "claim", b"claim", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "rating", b"rating", "reading", b"reading", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "support_contact", b"support_contact", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "time_decision", b"time_decision", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "claim", b"claim", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "rating", b"rating", "reading", b"reading", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "support_contact", b"support_contact", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "time_decision", b"time_decision", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "claim", b"claim", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "rating", b"rating", "reading", b"reading", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "request_id", b"request_id", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "support_contact", b"support_contact", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "time_decision", b"time_decision", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "claim", b"claim", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "preview", b"preview", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "rating", b"rating", "reading", b"reading", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "request_id", b"request_id", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "support_contact", b"support_contact", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "time_decision", b"time_decision", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "grade_import", "regrade", "regrade_reply", "follow_up", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "team_submission", "team_grade", "team_membership", "teams", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "group", "sent_time_acceptance", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "scheduled_material", "scheduled_announcement", "schedule_change", "invitation", "join_decisions", "claim", "piece_grade", "division", "personal_message", "time_decision", "support_contact"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "grade_import", "regrade", "regrade_reply", "follow_up", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "team_submission", "team_grade", "team_membership", "teams", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "group", "sent_time_acceptance", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "scheduled_material", "scheduled_announcement", "schedule_change", "invitation", "join_decisions", "claim", "piece_grade", "division", "personal_message", "time_decision", "support_contact", "grade_correction"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_data) -> _WhichOneofReturnType_data | None: ...
 
@@ -6514,6 +6562,7 @@ class PostResponse(_message.Message):
     SKIPPED_FILES_FIELD_NUMBER: _builtins.int
     SKIPPED_COUNT_FIELD_NUMBER: _builtins.int
     PIECE_FIELD_NUMBER: _builtins.int
+    SCORE_CHANGES_FIELD_NUMBER: _builtins.int
     index: _builtins.int
     """The log entry of the post. A dry run has none, and names the last entry that it has seen."""
     term: _builtins.int
@@ -6560,6 +6609,12 @@ class PostResponse(_message.Message):
     def piece(self) -> Global___Piece:
         """For a claim, and for the grade of a piece: the piece that the grader has now."""
 
+    @_builtins.property
+    def score_changes(self) -> Global___ScoreChanges:
+        """For every request, also in a preview: the scores that change as a consequence. Staff get all, a student their own released ones,
+        and others none.
+        """
+
     def __init__(
         self,
         *,
@@ -6579,14 +6634,110 @@ class PostResponse(_message.Message):
         skipped_files: _abc.Iterable[_builtins.str] | None = ...,
         skipped_count: _builtins.int = ...,
         piece: Global___Piece | None = ...,
+        score_changes: Global___ScoreChanges | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["effects", b"effects", "item", b"item", "piece", b"piece", "term_effects", b"term_effects"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["effects", b"effects", "item", b"item", "piece", b"piece", "score_changes", b"score_changes", "term_effects", b"term_effects"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["added", b"added", "changed", b"changed", "changes", b"changes", "effects", b"effects", "index", b"index", "item", b"item", "items", b"items", "link_codes", b"link_codes", "missing_files", b"missing_files", "piece", b"piece", "released", b"released", "skipped_count", b"skipped_count", "skipped_files", b"skipped_files", "term", b"term", "term_effects", b"term_effects", "unchanged", b"unchanged"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["added", b"added", "changed", b"changed", "changes", b"changes", "effects", b"effects", "index", b"index", "item", b"item", "items", b"items", "link_codes", b"link_codes", "missing_files", b"missing_files", "piece", b"piece", "released", b"released", "score_changes", b"score_changes", "skipped_count", b"skipped_count", "skipped_files", b"skipped_files", "term", b"term", "term_effects", b"term_effects", "unchanged", b"unchanged"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___PostResponse: _TypeAlias = PostResponse  # noqa: Y015
+
+@_typing.final
+class ScoreChanges(_message.Message):
+    """Changes of the scores that count. They leave out a grade that the request itself gives or releases, unless it also changes the
+    assignment's due date, points or rules.
+    """
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CHANGES_FIELD_NUMBER: _builtins.int
+    RELEASED_FIELD_NUMBER: _builtins.int
+    DRAFTS_FIELD_NUMBER: _builtins.int
+    released: _builtins.int
+    """How many there are. The students are notified of the released ones."""
+    drafts: _builtins.int
+    @_builtins.property
+    def changes(self) -> _containers.RepeatedCompositeFieldContainer[Global___ScoreChange]:
+        """The first 20, by assignment and username, a released score before a draft."""
+
+    def __init__(
+        self,
+        *,
+        changes: _abc.Iterable[Global___ScoreChange] | None = ...,
+        released: _builtins.int = ...,
+        drafts: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["changes", b"changes", "drafts", b"drafts", "released", b"released"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ScoreChanges: _TypeAlias = ScoreChanges  # noqa: Y015
+
+@_typing.final
+class ScoreChange(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    STUDENT_FIELD_NUMBER: _builtins.int
+    STUDENT_NAME_FIELD_NUMBER: _builtins.int
+    ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    ASSIGNMENT_TITLE_FIELD_NUMBER: _builtins.int
+    RELEASED_FIELD_NUMBER: _builtins.int
+    SCORE_BEFORE_FIELD_NUMBER: _builtins.int
+    MAXIMUM_BEFORE_FIELD_NUMBER: _builtins.int
+    SCORE_FIELD_NUMBER: _builtins.int
+    MAXIMUM_FIELD_NUMBER: _builtins.int
+    student: _builtins.str
+    student_name: _builtins.str
+    assignment_id: _builtins.str
+    assignment_title: _builtins.str
+    released: _builtins.bool
+    """True: the score that the student sees. False: the one that staff see, if that is a draft."""
+    score_before: _builtins.int
+    """In hundredths of a point. The scores are after the late penalty."""
+    maximum_before: _builtins.int
+    score: _builtins.int
+    maximum: _builtins.int
+    def __init__(
+        self,
+        *,
+        student: _builtins.str = ...,
+        student_name: _builtins.str = ...,
+        assignment_id: _builtins.str = ...,
+        assignment_title: _builtins.str = ...,
+        released: _builtins.bool = ...,
+        score_before: _builtins.int = ...,
+        maximum_before: _builtins.int = ...,
+        score: _builtins.int = ...,
+        maximum: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "assignment_title", b"assignment_title", "maximum", b"maximum", "maximum_before", b"maximum_before", "released", b"released", "score", b"score", "score_before", b"score_before", "student", b"student", "student_name", b"student_name"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ScoreChange: _TypeAlias = ScoreChange  # noqa: Y015
+
+@_typing.final
+class NewGradeCorrection(_message.Message):
+    """Recalculates all grades that an earlier release stored with another late penalty than the rules give."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    def __init__(
+        self,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewGradeCorrection: _TypeAlias = NewGradeCorrection  # noqa: Y015
 
 @_typing.final
 class TermEffects(_message.Message):
