@@ -93,3 +93,6 @@ LOW_TOTAL_PERCENT = 60
 """Unless staff ask otherwise, a student with a total below this is falling behind."""
 QUIET_DAYS = 14
 """The same for days without activity."""
+
+SCORE_CHANGES_MAX = 20
+"""Those that a response lists."""

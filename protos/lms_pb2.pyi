@@ -1704,6 +1704,8 @@ class Quiz(_message.Message):
     FINISHED_FIELD_NUMBER: _builtins.int
     SUBMISSION_ID_FIELD_NUMBER: _builtins.int
     RESULTS_FIELD_NUMBER: _builtins.int
+    MARKS_WAIT_FIELD_NUMBER: _builtins.int
+    ANSWERS_SHOWN_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     right_answers: _builtins.bool
     """For students: true in a practice quiz, and after the quiz has closed for everybody."""
@@ -1714,6 +1716,10 @@ class Quiz(_message.Message):
     finished: _builtins.bool
     submission_id: _builtins.str
     """If finished: the submission of the attempt."""
+    marks_wait: _builtins.bool
+    """For a student: their answers are not marked yet, because a section with a later date can still answer."""
+    answers_shown: _builtins.bool
+    """For staff: it has closed for the whole class, so students can read the right answers."""
     @_builtins.property
     def questions(self) -> _containers.RepeatedCompositeFieldContainer[Global___QuizQuestion]:
         """Students get them when the quiz opens. `right`, `number`, `tolerance`, `texts` and `explanation` are empty as
@@ -1740,10 +1746,12 @@ class Quiz(_message.Message):
         finished: _builtins.bool = ...,
         submission_id: _builtins.str = ...,
         results: _abc.Iterable[Global___QuestionResults] | None = ...,
+        marks_wait: _builtins.bool = ...,
+        answers_shown: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "attempt", b"attempt", "finished", b"finished", "practice", b"practice", "questions", b"questions", "results", b"results", "right_answers", b"right_answers", "submission_id", b"submission_id", "title", b"title"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "answers_shown", b"answers_shown", "attempt", b"attempt", "finished", b"finished", "marks_wait", b"marks_wait", "practice", b"practice", "questions", b"questions", "results", b"results", "right_answers", b"right_answers", "submission_id", b"submission_id", "title", b"title"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2353,7 +2361,7 @@ class Statistics(_message.Message):
     submitted: _builtins.int
     late: _builtins.int
     missing: _builtins.int
-    """Due, but neither submitted nor graded otherwise."""
+    """Students with DUTY_MISSING, drafts included."""
     graded: _builtins.int
     released: _builtins.int
     mean_hundredths: _builtins.int
@@ -5141,7 +5149,9 @@ class ImportedGrade(_message.Message):
     feedback: _builtins.str
     """If empty, the existing feedback is kept. The same is true if it equals the existing feedback after a conversion to Windows-1252."""
     submission_id: _builtins.str
-    """The attempt to which `version` belongs. Only the newest can be graded, which is also the default."""
+    """The attempt to which `version` belongs. Only the newest can be graded, unless the best one counts. Without it, the grade is
+    for the student: it goes to the newest attempt, and the grades of earlier ones no longer count.
+    """
     hundredths: _builtins.int
     """Since the field `exact_grade_import` of PostRequest, as in NewGrade:"""
     bonus: _builtins.bool
@@ -6567,7 +6577,7 @@ class PostResponse(_message.Message):
     """The log entry of the post. A dry run has none, and names the last entry that it has seen."""
     term: _builtins.int
     released: _builtins.int
-    """For a release: the number of released grades."""
+    """For a release: the number of released grades. Those of one student count as one."""
     added: _builtins.int
     """For an import: the number of rows that were new, changed something, or changed nothing."""
     changed: _builtins.int

@@ -39,6 +39,7 @@ ACTIONS = {
     "claim": "claim work to grade",
     "close_quiz": "grade unfinished quizzes",
     "correct": "correct answers",
+    "correct_grades": "correct the late penalties of earlier releases",
     "create_assignment": "set assignments",
     "create_link_codes": "make sign-in links",
     "create_session": "log in",

@@ -34,6 +34,7 @@ SEEN_TOKENS_MAX = 10_000
 HOUR_MS = 3_600_000
 
 NOTHING_EXTRACTED = Extracted([], [], 0)
+_WITH_TEXT = ("material", "material_version", "scheduled_material")
 
 
 class Writes:
@@ -61,6 +62,8 @@ class Writes:
     ) -> lms.PostResponse:
         """Returns when the command is durable on a majority and applied here. Raises LmsError."""
         kind = _checked_kind(request)
+        if request.preview and kind in {*self._accounts.kinds, *_WITH_TEXT}:
+            raise invalid_field("preview", "NO_PREVIEW")
         if kind in self._accounts.kinds:
             return await self._accounts.kinds[kind](request, token_sha256, deadline)
         command = self._proposer.command_for(request, token_sha256)
@@ -91,9 +94,7 @@ class Writes:
                 data.ClearField(declared.optional)
         await self._proposer.require_nodes_for(declared, request)
         getattr(command, declared.name).CopyFrom(data)
-        if declared.lateness and self._proposer.all_nodes_know_the_rules():
-            command.utc_offset_changes.extend(self._reader.utc_offset_changes())
-        if getattr(data, "dry_run", False):
+        if request.preview or getattr(data, "dry_run", False):
             return await self._previews.run(command, deadline)
         if self._has_hourly_limit(kind, request):
             with self._below_limit(request.request_id, command.token_sha256):

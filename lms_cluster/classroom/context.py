@@ -44,6 +44,8 @@ MADE_TIME_VERSION: Final = 9
 """The first version of the rules in which work counts at the time of the student's press."""
 ARRIVALS_VERSION: Final = 9
 """The first version of the rules that records who has signed in."""
+STANDING_VERSION: Final = 10
+"""The first version of the rules in which the state machine recalculates grades after every command."""
 
 
 @dataclass(slots=True)

@@ -66,8 +66,6 @@ class CommandType:
     once: bool
     fingerprint: Callable[[Any], Message] | None
     prepare: Preparation | None
-    lateness: bool
-    moves_late_days: bool
     since: int
     new_fields: Mapping[str, int]
     optional: str
@@ -161,8 +159,6 @@ def command(
     once: bool = True,
     fingerprint: Callable[[Any], Message] | None = None,
     prepare: Preparation | None = None,
-    lateness: bool = False,
-    moves_late_days: bool = False,
     since: int = FIRST_RULES_VERSION,
     new_fields: Mapping[str, int] = MappingProxyType({}),
     optional: str = "",
@@ -182,9 +178,6 @@ def command(
     fingerprint  Returns the client's request, if the node adds values to it that differ in a retry.
     prepare      Runs on the accepting node, and completes the message with what depends on the course's time
                  zone. A retry must get the same message. Returns what is added to the response.
-    lateness     Whether it calculates late penalties, and so needs the course's UTC offsets.
-    moves_late_days  Whether it can change a student's due date or excuse them. Afterwards, grades follow
-                 the late days that this has freed or taken. Implies `lateness`.
     since        The version of the rules that added the command. It is refused while a node has older ones.
     new_fields   The same for fields that were added later, as {"NewAnswer.wording": 9}.
     optional     One of the new fields of the message, which is left out instead. A retry is the same request
@@ -204,8 +197,6 @@ def command(
             once,
             fingerprint,
             prepare,
-            lateness or moves_late_days,
-            moves_late_days,
             since,
             new_fields,
             optional,

@@ -6,18 +6,21 @@ import hashlib
 
 from google.protobuf.message import Message
 
-from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.context import STANDING_VERSION, ApplyContext
 from lms_cluster.classroom.course.audit import record_action
-from lms_cluster.classroom.grading.grade_recalculation import follow_late_days
 from lms_cluster.classroom.names import names_by_rules
 from lms_cluster.classroom.operations import COMMANDS, AuditPolicy, CommandType
 from lms_cluster.classroom.permissions import principal_of
+from lms_cluster.classroom.standing.before_rules_10 import run_by_earlier_rules
+from lms_cluster.classroom.standing.kept_grades import review_grades_once
+from lms_cluster.classroom.standing.recalculation import follow_facts
 from lms_cluster.classroom.times import utc_offset_changes
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import LmsError, lms_error
 from protos.command_pb2 import Command, Outcome
 from storage.state.connection import undo_entry_changes
 from storage.state.idempotency import find_outcome, last_expired_ms, store_outcome
+from storage.state.touched import recording
 
 
 def apply_command(command: Command, index: int, term: int) -> Outcome:
@@ -78,9 +81,13 @@ def _run(command: Command, declared: CommandType, context: ApplyContext) -> Outc
         declared.require_in_class(context.signed_in)
     data = getattr(command, declared.name)
     try:
-        accepted = declared.handler(data, context)
-        if declared.moves_late_days:
-            follow_late_days(accepted, context)
+        if context.version < STANDING_VERSION:
+            accepted = run_by_earlier_rules(declared, data, context)
+        else:
+            review_grades_once(context)
+            with recording() as touched:
+                accepted = declared.handler(data, context)
+            follow_facts(touched, accepted, context)
     except LmsError:
         undo_entry_changes()
         raise

@@ -364,7 +364,7 @@ class Services:
                 versions_file=versions,
             )
         self.reader = Reader(raft_node, classroom, clocks.now if clocks else clock, time_zone)
-        proposer = Proposer(raft_node, disk, clocks)
+        proposer = Proposer(raft_node, disk, clocks, time_zone)
         check = PasswordCheck(passwords)
         self._passwords = passwords
         self._extractor = Extractor()

@@ -50,8 +50,15 @@ def new_command(request_id: str, token_sha256: bytes) -> Command:
 
 
 class Proposer:
-    def __init__(self, raft_node: RaftNode, disk: DiskMonitor, clocks: ClockMonitor | None = None) -> None:
-        """Without `clocks`, this node's clock is not checked."""
+    def __init__(
+        self,
+        raft_node: RaftNode,
+        disk: DiskMonitor,
+        clocks: ClockMonitor | None = None,
+        time_zone: ZoneInfo | None = None,
+    ) -> None:
+        """Without `clocks`, this node's clock is not checked. `time_zone` is that of the course."""
+        self._time_zone = time_zone
         self._raft_node = raft_node
         self._disk = disk
         self._clocks = clocks
@@ -100,12 +107,15 @@ class Proposer:
         return command
 
     async def check(self, command: Command, deadline: Deadline) -> None:
-        """Sets the version of the rules. Raises LmsError NODES_OUTDATED, DISK_ALMOST_FULL, CLOCK_WRONG and
-        NO_QUORUM."""
+        """Sets the version of the rules and the UTC offsets. Raises LmsError NODES_OUTDATED,
+        DISK_ALMOST_FULL, CLOCK_WRONG and NO_QUORUM."""
         if kind := command.WhichOneof("data"):
             await self.require_nodes_for(COMMANDS[kind], command)
         # Responses can depend on the rules, and all nodes must compute the same history hash.
         command.version = min(command.version, self.rules_version())
+        if self._time_zone and command.version >= SECOND_RULES_VERSION and not command.utc_offset_changes:
+            # Any command can lead to new late penalties.
+            command.utc_offset_changes.extend(changes_in(self._time_zone, command.time_ms))
         self._disk.require_room()
         if self._clocks:
             await self._clocks.require_right(command.time_ms, deadline)

@@ -65,8 +65,6 @@ class ReminderScheduler:
         kind = str(scheduled.WhichOneof("data"))
         if self._proposer.rules_version() < COMMANDS[kind].since:
             return
-        if COMMANDS[kind].lateness:
-            command.utc_offset_changes.extend(self._reader.utc_offset_changes())
         log = _log.bind(kind=kind, assignment_id=getattr(getattr(scheduled, kind), "assignment_id", ""))
         try:
             await self._proposer.propose(command, Deadline.after(PROPOSE_SECONDS))

@@ -44,6 +44,7 @@ FIELD_ERRORS = {
     "NOT_SHA256": "must be 64 lower-case hexadecimal digits",
     "UNKNOWN_FIELD": "is unknown in {message}",
     "UNKNOWN_POST": "must be one of the kinds of post this release knows",
+    "NO_PREVIEW": "is not possible for this kind of post",
     "UNKNOWN_CONSISTENCY": "must be linearizable or stale",
     "UNKNOWN_FILTER": "does not apply to this kind",
     "UNKNOWN_CURSOR": "must come from an earlier watch",

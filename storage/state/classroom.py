@@ -31,6 +31,7 @@ from storage.state.connection import (
 from storage.state.history import Progress, keep_history_hash, next_history_hash, save_progress, state_hash
 from storage.state.idempotency import delete_expired_outcomes
 from storage.state.schema import SCHEMA
+from storage.state.touched import watch_tables
 
 ApplyCommand = Callable[[Command, int, int], Outcome]
 """Takes a command, its index and its term. `time_ms` never decreases from one command to the next, except by
@@ -292,6 +293,7 @@ class Classroom:
             if not SCHEMA.matches(writer):
                 raise StateCorrupted(f"{self._path}: wrong tables")
             SCHEMA.migrate(writer)
+            watch_tables(writer)
             with bound_to(writer):
                 self._progress = load_verified_progress()
             self._visible = self._progress.as_snapshot()

@@ -29,7 +29,6 @@ from lms_cluster.classroom.assignments.assignments import (
 from lms_cluster.classroom.assignments.due_dates import Extensions
 from lms_cluster.classroom.context import FAIR_POINTS_VERSION, ApplyContext
 from lms_cluster.classroom.files import all_attached
-from lms_cluster.classroom.grading.grade_recalculation import recalculate_grades
 from lms_cluster.classroom.grading.grade_versions import is_newest
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import class_list
@@ -77,7 +76,6 @@ def _move_cutoff(data: lms.NewAssignmentChange, zone: ZoneInfo) -> lms.PostRespo
     action="change assignments",
     label="{author} changes {assignment_id}",
     prepare=_move_cutoff,
-    moves_late_days=True,
     since=8,
     new_fields={
         "NewAssignmentChange.move_cutoff": 9,
@@ -93,7 +91,6 @@ def _move_cutoff(data: lms.NewAssignmentChange, zone: ZoneInfo) -> lms.PostRespo
     },
 )
 def change_assignment(data: lms.NewAssignmentChange, context: ApplyContext) -> lms.PostResponse:
-    """Lateness and late penalties are recalculated for everybody without an extension of their own."""
     assignment = existing_assignment(data.assignment_id)
     require_changeable(assignment)
     id_, version = ids.ASSIGNMENT.id(assignment.number), count_changes(assignment)
@@ -113,7 +110,6 @@ def change_assignment(data: lms.NewAssignmentChange, context: ApplyContext) -> l
         moves = context.version >= FAIR_POINTS_VERSION
         old_quiz = move_answers(assignment, before.quiz, after.quiz) if moves else before.quiz
         quiz_grades = regrade_quiz(assignment, old_quiz, context)
-    released, drafts = recalculate_grades(old, assignment, context)
     context.detail = ", ".join(fields)
     attempts = _newest_attempts(assignment)
     maybe_late = _submitted_after(attempts, min(old.due_ms, assignment.due_ms)) if "due" in fields else []
@@ -130,8 +126,6 @@ def change_assignment(data: lms.NewAssignmentChange, context: ApplyContext) -> l
     response = context.accepted(item)
     response.effects.no_longer_late = len(was_late - is_late)
     response.effects.newly_late = len(is_late - was_late)
-    response.effects.released_grades = released
-    response.effects.draft_grades = drafts
     response.effects.notified = notified
     response.effects.quiz_grades = quiz_grades
     return response
@@ -144,7 +138,6 @@ def change_assignment(data: lms.NewAssignmentChange, context: ApplyContext) -> l
     assistants=lms.PERMISSION_ASSIGNMENTS,
     action="withdraw assignments",
     label="{author} withdraws {assignment_id}",
-    moves_late_days=True,
     since=8,
 )
 def withdraw_assignment(data: lms.NewAssignmentWithdrawal, context: ApplyContext) -> lms.PostResponse:

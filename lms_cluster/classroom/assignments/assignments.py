@@ -30,7 +30,8 @@ from lms_cluster.classroom.people.accounts import class_list, is_enrolled
 from lms_cluster.classroom.permissions import INSTRUCTOR, READERS, STAFF, STUDENT, Principal
 from lms_cluster.classroom.questions.time_requests import grant_fulfilled_request
 from lms_cluster.classroom.quizzes.quiz_questions import check_quiz, put_quiz, quizzes_of
-from lms_cluster.classroom.syllabus.late_days import LateDays
+from lms_cluster.classroom.standing.late_days import load_late_days
+from lms_cluster.classroom.standing.missing_work import Duties
 from lms_cluster.classroom.times import instant_ms, timestamp, utc
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
@@ -69,7 +70,7 @@ def _describe_section(item: lms.Assignment, dates: DueDates) -> None:
 def _describe_lateness(item: lms.Assignment, assignment: Assignment, dates: DueDates, search: Search) -> None:
     """Adds the lateness of work that the student hands in now."""
     student, now_ms = search.principal.username, search.now_ms
-    days = LateDays(assignment.past_term, [student])
+    days = load_late_days(assignment.past_term, [student])
     if days.limit(assignment) != 0:
         item.late_days_usable = days.usable(assignment, student)
     lateness = days.lateness(assignment, student, dates, now_ms)
@@ -364,6 +365,8 @@ def find_assignments(search: Search) -> list[lms.Item]:
     optional = {
         number for term in {row.past_term for row in rows} for number in extra_credit_assignments(term)
     }
+    reader, is_student = search.principal.username, search.principal.role == lms.ROLE_STUDENT
+    duties = Duties(rows, [reader], with_drafts=False) if is_student else None
     found = []
     for row in rows:
         extended_ms = None
@@ -385,6 +388,8 @@ def find_assignments(search: Search) -> list[lms.Item]:
         item.assignment.section_dues.extend(due_messages(row, dues))
         if extensions is not None:
             _describe_section(item.assignment, dates)
+        if duties is not None:
+            item.assignment.duty = duties.of(row.number, reader, dates.due_ms, search.now_ms)
         if extensions is not None and search.in_full:
             _describe_lateness(item.assignment, row, dates, search)
         counts = grades.get(row.number, GradeCounts())

@@ -1,8 +1,7 @@
 """The due date of each student, and what lateness costs.
 
 A student has the latest of three dates: the assignment's, their section's, and their newest extension.
-Whether work is late depends on the current due date, so an extension can excuse work that was late. A grade
-keeps the deduction of the time when it was given, until the assignment or the date of a section changes.
+Whether work is late depends on the current due date, so an extension can excuse work that was late.
 """
 
 from __future__ import annotations
@@ -14,10 +13,13 @@ from typing import Any, NamedTuple
 from peewee import IntegerField
 
 from lms_cluster.classroom.assignments.section_dues import cutoff_with, dues_by_student
+from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.times import DAY_MS, days_between_ms
 from protos import lms_pb2 as lms
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment, Extension, ExtraAttempt
+from storage.state.models.people import User
+from storage.state.sets import among, values
 
 
 class LatePolicy(NamedTuple):
@@ -119,16 +121,11 @@ class Extensions:
         """(assignment, username)."""
         return self._section_dues.keys()
 
-    def closes_ms(self, assignment: Assignment) -> int | None:
-        """When the last student can no longer hand in work; None: never."""
-        if assignment.cutoff_ms is None:
-            return None
-        students = [
-            name for number, name in (*self._due_ms, *self._section_dues) if number == assignment.number
-        ]
-        return int(
-            max([assignment.cutoff_ms, *(self.dates(assignment, name).cutoff_ms or 0 for name in students)])
-        )
+    def of_class(self, assignment: Assignment) -> list[DueDates]:
+        """The dates of everybody else, and those of each member of the class who has a later one."""
+        later = {name for number, name in (*self._due_ms, *self._section_dues) if number == assignment.number}
+        members = values(class_list(assignment.past_term).where(among(User.username, later))) if later else []
+        return [self.dates(assignment, name) for name in ("", *members)]
 
 
 def extended_dates(assignments: list[int], student: str | None = None) -> dict[tuple[int, str], int]:

@@ -33,7 +33,6 @@ from storage.state.models.assignments import Assignment, ExtraAttempt
     assistants=lms.PERMISSION_EXTENSIONS,
     action="grant extensions",
     label="an extension is granted",
-    moves_late_days=True,
 )
 def grant_extension(data: lms.NewExtension, context: ApplyContext) -> lms.PostResponse:
     """A date in the past excuses late work. The assignment's own date revokes an extension. The other members
@@ -64,7 +63,6 @@ def grant_extension(data: lms.NewExtension, context: ApplyContext) -> lms.PostRe
     assistants=lms.PERMISSION_EXTENSIONS,
     action="allow another attempt",
     label="another attempt is allowed",
-    moves_late_days=True,
     since=8,
 )
 def allow_attempt(data: lms.NewExtraAttempt, context: ApplyContext) -> lms.PostResponse:

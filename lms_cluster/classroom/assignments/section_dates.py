@@ -16,7 +16,6 @@ from lms_cluster.classroom.assignments.assignments import (
 from lms_cluster.classroom.assignments.due_dates import Extensions, extended_dates
 from lms_cluster.classroom.assignments.section_dues import due_messages, partner_groups, section_dues
 from lms_cluster.classroom.context import ApplyContext
-from lms_cluster.classroom.grading.grade_recalculation import recalculate_grades_since
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.people.section_members import SectionNames, sections_by_user
@@ -59,7 +58,6 @@ def _without_cutoff(data: lms.NewSectionDue) -> lms.NewSectionDue:
     label="a section gets its own due date for {assignment_id}",
     fingerprint=_without_cutoff,
     prepare=_move_cutoff,
-    moves_late_days=True,
     since=9,
 )
 def set_section_due(data: lms.NewSectionDue, context: ApplyContext) -> lms.PostResponse:
@@ -89,9 +87,7 @@ def set_section_due(data: lms.NewSectionDue, context: ApplyContext) -> lms.PostR
     response.changed = len(moved)
     if assignment.announced_ms is not None:
         context.notify_each(lms.EVENT_KIND_SECTION_DUE_CHANGED, [(response.item.id, each) for each in moved])
-    effects = response.effects
-    effects.released_grades, effects.draft_grades = recalculate_grades_since(assignment, before, context)
-    effects.notified = assignment.announced_ms is not None
+    response.effects.notified = assignment.announced_ms is not None
     context.detail = ", ".join(sections)
     return response
 

@@ -11,7 +11,7 @@ from peewee import JOIN, ModelSelect, fn
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.assignments.due_dates import Extensions, due_ms_for
-from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.context import STANDING_VERSION, ApplyContext, Search
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.people.accounts import class_list, is_in_class
@@ -19,6 +19,7 @@ from lms_cluster.classroom.people.groups import linked_groups
 from lms_cluster.classroom.people.section_members import SectionNames, members, sections_of
 from lms_cluster.classroom.permissions import CLUSTER, READERS, STAFF, Principal, require_allowed
 from lms_cluster.classroom.questions.outdated_answers import mark_replaced
+from lms_cluster.classroom.standing.missing_work import Duties
 from lms_cluster.classroom.text_versions import ITEM, changed_words, describe_edits, edits_of, replace_text
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields
@@ -167,33 +168,36 @@ def announce_opening(data: AnnounceOpening, context: ApplyContext) -> lms.PostRe
     once=False,
 )
 def remind_of_due(data: RemindOfDue, context: ApplyContext) -> lms.PostResponse:
-    """Notifies each student who has handed in nothing, and was not graded or excused either."""
+    """Notifies each student who has handed in nothing, is not excused and has no points."""
     assignment = existing_assignment(data.assignment_id)
     due_ms = due_ms_for(assignment, data.student)
     soon = context.now_ms < due_ms <= context.now_ms + REMIND_AHEAD_MS and assignment.withdrawn_ms is None
     if not soon or assignment.past_term or is_reminded(assignment.number, data.student, due_ms):
         raise lms_error("NO_REMINDER", assignment=data.assignment_id)
     Reminder.create(assignment=assignment, student=data.student, due_ms=due_ms, reminded_ms=context.now_ms)
-    reminded = [*_students_to_remind(assignment, data.student), *([] if data.student else linked_groups())]
+    reminded = [
+        *_students_to_remind(assignment, data.student, context.version),
+        *([] if data.student else linked_groups()),
+    ]
     context.notify_each(lms.EVENT_KIND_DUE_SOON, [(data.assignment_id, each) for each in reminded])
     return context.accepted()
 
 
-def _students_to_remind(assignment: Assignment, student: str) -> Sequence[str]:
+def _students_to_remind(assignment: Assignment, student: str, version: int) -> Sequence[str]:
     """Usernames, sorted."""
-    handed_in = Submission.select(Submission.student).where(Submission.assignment == assignment)
-    students = (
-        User.select(User.username)
-        .where(is_in_class() & User.username.not_in(handed_in))
-        .order_by(User.username)
-    )
+    students = User.select(User.username).where(is_in_class()).order_by(User.username)
+    if version < STANDING_VERSION:
+        handed_in = Submission.select(Submission.student).where(Submission.assignment == assignment)
+        students = students.where(User.username.not_in(handed_in))
     if student:
         students = students.where(User.username == student)
     else:
         extended = Extension.select(Extension.student).where(Extension.assignment == assignment)
         students = students.where(User.username.not_in(extended))
     dates = Extensions([assignment.number], student or None)
-    return [name for name in values(students) if student or not dates.dates(assignment, name).section]
+    names = [name for name in values(students) if student or not dates.dates(assignment, name).section]
+    settled = Duties([assignment], names, with_drafts=True).settled
+    return [name for name in names if (assignment.number, name) not in settled]
 
 
 @command(

@@ -40,6 +40,7 @@ class Result(NamedTuple):
     deducted: int
     maximum: int
     excused: bool
+    for_student: bool = False
 
     @property
     def score(self) -> int:

@@ -13,10 +13,9 @@ from typing import NamedTuple
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import require_not_withdrawn
 from lms_cluster.classroom.assignments.due_dates import late_policy
-from lms_cluster.classroom.context import EXACT_GRADES_VERSION, ApplyContext
+from lms_cluster.classroom.context import EXACT_GRADES_VERSION, STANDING_VERSION, ApplyContext
 from lms_cluster.classroom.gradebook.imported_scores import ImportedScores
-from lms_cluster.classroom.grading.grade_versions import is_newest
-from lms_cluster.classroom.grading.penalties import Penalties
+from lms_cluster.classroom.grading.grade_versions import counting, is_newest
 from lms_cluster.classroom.grading.stored_grades import (
     Marks,
     NewVersion,
@@ -27,6 +26,7 @@ from lms_cluster.classroom.grading.stored_grades import (
 )
 from lms_cluster.classroom.people.accounts import enrolled_among
 from lms_cluster.classroom.points import hundredths_of, points_text
+from lms_cluster.classroom.standing.penalties import Penalties
 from lms_cluster.classroom.submissions.stored_work import Attempt, NewWork, add_work, load_attempts
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import Value, Violation, lms_error, violation
@@ -144,7 +144,9 @@ class _Check:
             grade = _without_feedback(grade)
         grade = self._scores.settled(grade, exported)
         scores = self._scores.checked(place, grade, assignment)
-        for known in (newest, exported):
+        for_student = not grade.submission_id and self._context.version >= STANDING_VERSION
+        is_outdone = for_student and assignment.best_attempt and submission.number in self._outdone
+        for known in () if is_outdone else (newest, exported):
             if known is not None and _is_unchanged(grade, known) and self._scores.keep(scores, known):
                 return None
         if attempt != submission:
@@ -162,6 +164,8 @@ class _Check:
         feedback = grade.feedback or ("" if newest is None else newest.feedback)
         # Without new scores of the rubric, the earlier ones stay if the points do.
         scores_from = version if newest is not None and not scores and marks == newest.marks else 0
+        if is_outdone or (for_student and (newest is None or marks != newest.marks)):
+            marks = marks._replace(for_student=True)
         written = NewVersion(
             submission.number, version + 1, marks, feedback, scores, (), scores_from, version
         )
@@ -191,6 +195,14 @@ class _Check:
         if newest is not None and newest.version == grade.version:
             return newest
         return self._earlier_grades.get((attempt.number, grade.version))
+
+    @cached_property
+    def _outdone(self) -> set[int]:
+        """The numbers of the graded attempts that are not a student's best."""
+        by_work: dict[Key, list[StoredGrade]] = {}
+        for grade in self._grades.values():
+            by_work.setdefault((grade.assignment, grade.student), []).append(grade)
+        return self._grades.keys() - {counting(each, best=True).submission for each in by_work.values()}
 
     @cached_property
     def _earlier_grades(self) -> dict[tuple[int, int], StoredGrade]:

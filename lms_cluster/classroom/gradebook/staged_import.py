@@ -34,7 +34,6 @@ STAGED_FEEDBACK_MAX = 5_000
     roles=STAFF,
     action="import grades",
     label="grades are imported",
-    lateness=True,
     new_fields={
         "PostRequest.exact_grade_import": 8,
         "ImportedGrade.hundredths": 8,

@@ -23,6 +23,7 @@ from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection
 from lms_cluster.classroom.people.accounts import counted_in_statistics, is_in_class
 from lms_cluster.classroom.permissions import STAFF, STUDENT
+from lms_cluster.classroom.standing.missing_work import Duties
 from lms_cluster.classroom.submissions.stored_work import load_attempts
 from lms_cluster.classroom.syllabus.letters import letter_for
 from lms_cluster.classroom.syllabus.stored_rules import course_rules
@@ -72,12 +73,8 @@ def _statistics(assignment: Assignment, search: Search) -> lms.Item:
     current = [row for row in _grades_that_count(assignment) if row.student in students]
     grades = [row for row in current if not row.excused]
     scores = sorted(row.score for row in grades)
-    settled = newest.keys() | {row.student for row in current}
-    extensions = Extensions([assignment.number])
-    due = {student: extensions.dates(assignment, student) for student in students}
-    expects_work = not assignment.on_paper and assignment.number not in extra_credit_assignments(
-        assignment.past_term
-    )
+    extensions, duties = Extensions([assignment.number]), Duties([assignment], students, with_drafts=True)
+    due = {student: extensions.due_ms(assignment, student) for student in students}
     data = lms.Statistics(
         assignment_id=ids.ASSIGNMENT.id(assignment.number),
         assignment_title=assignment.title,
@@ -85,10 +82,8 @@ def _statistics(assignment: Assignment, search: Search) -> lms.Item:
         hundredths_max=assignment.hundredths,
         students=len(students),
         submitted=len(newest),
-        late=sum(due[student].is_late(row.submitted_ms) for student, row in newest.items()),
-        missing=sum(search.now_ms > due[student].due_ms for student in students - settled)
-        if expects_work
-        else 0,
+        late=sum(row.submitted_ms > due[student] for student, row in newest.items()),
+        missing=sum(duties.is_missing(assignment.number, *each, search.now_ms) for each in due.items()),
         graded=len(scores),
         released=sum(row.released_ms is not None for row in grades),
         scores_hundredths=scores,
@@ -209,6 +204,7 @@ def results_of(
             GradeVersion.deducted_hundredths,
             100 * Assignment.points + Assignment.hundredths,
             GradeVersion.excused,
+            GradeVersion.for_student,
         )
         .join(Submission)
         .join(Assignment)

@@ -50,6 +50,8 @@ class Scored(Protocol):
     def score(self) -> int: ...
     @property
     def excused(self) -> bool: ...
+    @property
+    def for_student(self) -> bool: ...
 
 
 _Scored = TypeVar("_Scored", bound=Scored)
@@ -57,10 +59,12 @@ _Scored = TypeVar("_Scored", bound=Scored)
 
 def counting(attempts: Sequence[_Scored], *, best: bool) -> _Scored:
     """The one that counts of a student's graded attempts, which are in their order. Of equal scores, the
-    newest is the best. An excuse counts if no later attempt is graded."""
+    newest is the best. An excuse counts if no later attempt is graded. A grade for the student replaces
+    those of earlier attempts."""
     if not best or attempts[-1].excused:
         return attempts[-1]
-    return max((each for each in reversed(attempts) if not each.excused), key=lambda each: each.score)
+    first = max((place for place, each in enumerate(attempts) if each.for_student), default=0)
+    return max((each for each in reversed(attempts[first:]) if not each.excused), key=lambda each: each.score)
 
 
 def grades_by_work(condition: Expression, *, released: bool = False) -> list[list[GradeVersion]]:

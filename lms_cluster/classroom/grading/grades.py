@@ -13,10 +13,9 @@ from lms_cluster.classroom.assignments.assignments import (
     existing_assignment,
     existing_student,
 )
-from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.context import STANDING_VERSION, ApplyContext, Search
 from lms_cluster.classroom.files import all_attached, file_message
 from lms_cluster.classroom.grading.grade_versions import is_newest, is_superseded, outdone_attempts
-from lms_cluster.classroom.grading.penalties import Penalties
 from lms_cluster.classroom.grading.stored_grades import Marks, NewVersion, write_versions
 from lms_cluster.classroom.names import shown_name, shown_names
 from lms_cluster.classroom.operations import collection, command
@@ -24,6 +23,7 @@ from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.people.section_members import SectionNames, members
 from lms_cluster.classroom.permissions import INSTRUCTOR, STAFF, STUDENT, require_allowed
 from lms_cluster.classroom.points import checked_points, hundredths_of, points_text
+from lms_cluster.classroom.standing.penalties import Penalties
 from lms_cluster.classroom.submissions.submissions import (
     newest_submission,
     of_students,
@@ -41,7 +41,7 @@ from storage.state.models.files import StoredFile
 from storage.state.models.grading import FeedbackFile, GradeVersion, RubricScore
 from storage.state.models.people import User
 from storage.state.models.submissions import Submission
-from storage.state.sets import among, tuples, update_rows
+from storage.state.sets import among, tuples, update_rows, values
 
 _submission = CompiledSelect(Submission.select().where(Submission.number == PARAMETER))
 _newest = CompiledSelect(
@@ -165,6 +165,7 @@ def _marks_of(version: GradeVersion) -> Marks:
         version.deducted_hundredths,
         version.late_days,
         version.excused,
+        version.for_student,
     )
 
 
@@ -219,7 +220,6 @@ def _release_draft(draft: GradeVersion, submission: Submission, context: ApplyCo
     roles=STAFF,
     action="grade",
     label="a submission is graded",
-    moves_late_days=True,
     new_fields={
         "PostRequest.exact_grade": 8,
         "RubricScore.hundredths": 8,
@@ -340,7 +340,6 @@ def _joined_feedback(old: Feedback, new: Feedback) -> Feedback:
     assistants=lms.PERMISSION_RELEASE,
     action="release grades",
     label="grades are released",
-    moves_late_days=True,
     new_fields={"NewRelease.team": 9, "NewRelease.sections": 9},
 )
 def release(data: lms.NewRelease, context: ApplyContext) -> lms.PostResponse:
@@ -362,12 +361,19 @@ def release(data: lms.NewRelease, context: ApplyContext) -> lms.PostResponse:
         fields = Fields()
         sections = SectionNames(assignment.past_term).existing(fields, "sections", data.sections)
         fields.done()
-        waiting &= Submission.student.in_(members(sections, assignment.past_term))
+        is_member = Submission.student.in_(members(sections, assignment.past_term))
+        work = fn.COALESCE(Submission.team_submission, Submission.number)
+        if context.version >= STANDING_VERSION:
+            # A team gets its grade together.
+            of_members = Submission.select(work).where((Submission.assignment == assignment) & is_member)
+            is_member = among(work, values(of_members))
+        waiting &= is_member
     rows = GradeVersion.select(Submission.number, GradeVersion.version, Submission.student).join(Submission)
     drafts = sorted(tuples(rows.where(waiting)))
     _release(drafts, context)
-    context.detail = f"{len(drafts)} released"
-    return context.accepted(assignment_item(assignment, _student_count(assignment)), released=len(drafts))
+    count = len({student for *_, student in drafts} if context.version >= STANDING_VERSION else drafts)
+    context.detail = f"{count} released"
+    return context.accepted(assignment_item(assignment, _student_count(assignment)), released=count)
 
 
 def _release_one(data: lms.NewRelease, context: ApplyContext) -> lms.PostResponse:

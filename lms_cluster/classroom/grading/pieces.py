@@ -144,7 +144,6 @@ def _change(data: lms.NewClaim, piece: int, assignment: Assignment, queue: _Queu
     roles=STAFF,
     action="grade in a row",
     label="a submission is graded",
-    moves_late_days=True,
     since=9,
 )
 def grade_piece(data: lms.NewPieceGrade, context: ApplyContext) -> lms.PostResponse:

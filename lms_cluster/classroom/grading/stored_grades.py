@@ -16,7 +16,7 @@ from storage.state.sets import among, insert_rows, tuples
 
 
 class Marks(NamedTuple):
-    """The points, and the late penalty at the time of grading."""
+    """The points and the late penalty."""
 
     earned: int
     """Before the late penalty, in hundredths of a point."""
@@ -28,6 +28,7 @@ class Marks(NamedTuple):
     late_days: int = 0
     excused: bool = False
     """There are neither points nor a penalty."""
+    for_student: bool = False
 
 
 class StoredGrade(NamedTuple):
@@ -40,6 +41,7 @@ class StoredGrade(NamedTuple):
     deducted_hundredths: int
     late_days: int
     excused: bool
+    for_student: bool
     submission: int
     version: int
     feedback: str
@@ -80,6 +82,7 @@ _MARKS = (
     GradeVersion.deducted_hundredths,
     GradeVersion.late_days,
     GradeVersion.excused,
+    GradeVersion.for_student,
 )
 """After `earned`."""
 _VERSION = (GradeVersion.submission, GradeVersion.version, GradeVersion.feedback, GradeVersion.released_ms)

@@ -93,7 +93,6 @@ def _rename_account(data: lms.NewName, context: ApplyContext) -> str:
     roles=ADMINISTRATOR,
     action="import users",
     label="users are imported",
-    moves_late_days=True,
     new_fields={"NewRoster.renames": 9, "RosterRow.sections": 9, "RosterRow.email": 9},
 )
 def rename_and_import(data: lms.NewRoster, context: ApplyContext) -> lms.PostResponse:

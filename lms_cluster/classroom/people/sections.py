@@ -40,7 +40,6 @@ def put_into_sections(wanted: Mapping[str, list[str]], context: ApplyContext) ->
     roles=INSTRUCTOR | ADMINISTRATOR,
     action="put people into sections",
     label="sections are set",
-    moves_late_days=True,
     since=9,
 )
 def set_sections(data: lms.NewSections, context: ApplyContext) -> lms.PostResponse:

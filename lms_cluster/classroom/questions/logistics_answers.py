@@ -26,7 +26,7 @@ from lms_cluster.classroom.questions.logistics_questions import (
     parse_question,
 )
 from lms_cluster.classroom.questions.tutoring import LOGISTICS_MODEL, logistics_faq, tutor_policy
-from lms_cluster.classroom.syllabus.late_days import LateDays
+from lms_cluster.classroom.standing.late_days import LateDays, load_late_days
 from lms_cluster.classroom.times import utc, written
 from lms_cluster.errors import translatable
 from protos import lms_pb2 as lms
@@ -224,7 +224,7 @@ class LogisticsAnswers:
             handed_in = Submission.select(Submission.assignment)
             handed_in = handed_in.where((Submission.student == self._student) & (Submission.attempt > 0))
             attempts = Counter(number for (number,) in handed_in.tuples().iterator())
-        late_days = LateDays(self._past_term, [] if self._student is None else [self._student])
+        late_days = load_late_days(self._past_term, [] if self._student is None else [self._student])
         return [
             AssignmentFacts(
                 row,

@@ -91,7 +91,6 @@ def _add_request(query: Query, data: lms.NewPersonalMessage, context: ApplyConte
     assistants=lms.PERMISSION_EXTENSIONS,
     action="decide requests for more time",
     label="a request for more time is decided",
-    moves_late_days=True,
     since=10,
 )
 def decide_time_request(data: lms.NewTimeDecision, context: ApplyContext) -> lms.PostResponse:

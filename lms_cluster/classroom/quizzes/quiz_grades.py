@@ -14,12 +14,12 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.assignments.due_dates import Extensions
 from lms_cluster.classroom.context import FAIR_POINTS_VERSION, ApplyContext, without_index
-from lms_cluster.classroom.grading.penalties import Penalties
 from lms_cluster.classroom.grading.stored_grades import Marks, NewVersion, newest_grades, write_versions
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import CLUSTER
 from lms_cluster.classroom.points import hundredths_of, points_text
 from lms_cluster.classroom.quizzes.quiz_questions import answer_key, answer_line, points_for, quiz_of
+from lms_cluster.classroom.standing.penalties import Penalties
 from lms_cluster.classroom.submissions.stored_work import NewWork, add_receipts, add_work, load_attempts
 from lms_cluster.classroom.submissions.submissions import submission_digest
 from lms_cluster.errors import invalid_field, lms_error
@@ -207,7 +207,6 @@ def _closed_for(assignment: Assignment, students: Sequence[str], now_ms: int) ->
     action="grade unfinished quizzes",
     label="{assignment_id} closes",
     once=False,
-    lateness=True,
 )
 def close_quiz(data: CloseQuiz, context: ApplyContext) -> lms.PostResponse:
     """Grades unfinished attempts with what was answered, or discards them."""

@@ -8,14 +8,14 @@ were begun, unless the student already has as good a grade.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 
 from peewee import fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignment_versions import earlier_version
 from lms_cluster.classroom.assignments.assignments import existing_assignment, require_changeable
-from lms_cluster.classroom.assignments.due_dates import Extensions, due_dates
+from lms_cluster.classroom.assignments.due_dates import DueDates, Extensions, due_dates
 from lms_cluster.classroom.context import ApplyContext, Search, without_index
 from lms_cluster.classroom.course.audit import record_action
 from lms_cluster.classroom.names import shown_name
@@ -74,7 +74,6 @@ _receipt = CompiledSelect(
     action="answer quizzes",
     label="a student answers a question of {assignment_id}",
     audit=AuditPolicy.NOT,
-    lateness=True,
     since=8,
     new_fields={"NewQuizAnswer.version": 9, "NewQuizAnswer.text": 9},
     optional="version",
@@ -164,7 +163,7 @@ def find_quizzes(search: Search) -> list[lms.Item]:
             id=ids.ASSIGNMENT.id(row.assignment_id),
             quiz=_for_student(row.assignment, quizzes[row.assignment_id], student, search.now_ms)
             if student
-            else _for_instructors(row.assignment, quizzes[row.assignment_id]),
+            else _for_instructors(row.assignment, quizzes[row.assignment_id], search.now_ms),
         )
         for row in rows
     ]
@@ -175,9 +174,9 @@ def _for_student(assignment: Assignment, quiz: lms.NewQuiz, student: str, now_ms
     data = lms.Quiz(title=assignment.title, practice=quiz.practice, attempt=attempt)
     if now_ms < (assignment.opens_ms or 0):
         return data
-    closes_ms = Extensions([assignment.number]).closes_ms(assignment)
-    # Until then an answer can still count.
-    data.right_answers = quiz.practice or (closes_ms is not None and now_ms > closes_ms + ANSWER_DELAY_MAX_MS)
+    extensions = Extensions([assignment.number])
+    of_class = extensions.of_class(assignment)
+    data.right_answers = quiz.practice or _has_closed(of_class, now_ms)
     data.questions.extend(
         question if data.right_answers else without_right_answers(question) for question in quiz.questions
     )
@@ -187,11 +186,21 @@ def _for_student(assignment: Assignment, quiz: lms.NewQuiz, student: str, now_ms
         if answers:
             data.finished = True
             data.submission_id = ids.SUBMISSION.id(int(answers[0].submission_id or 0))
-    graded = data.finished or data.right_answers
+    own_ms = extensions.due_ms(assignment, student)
+    data.marks_wait = not data.right_answers and any(
+        each.section and each.due_ms > own_ms and now_ms <= (each.cutoff_ms or each.due_ms)
+        for each in of_class
+    )
+    graded = data.right_answers or (data.finished and not data.marks_wait)
     for row in sorted(answers, key=lambda row: row.question):
         question = quiz.questions[row.question]
         data.answers.append(answer_message(row.question, question, row.given, graded=graded))
     return data
+
+
+def _has_closed(dates: Sequence[DueDates], now_ms: int) -> bool:
+    """Whether no answer can count any more, not even one that is on its way."""
+    return all(each.is_closed(now_ms - ANSWER_DELAY_MAX_MS) for each in dates)
 
 
 def _newest_finished(assignment: Assignment, student: str) -> list[QuizAnswer]:
@@ -200,7 +209,7 @@ def _newest_finished(assignment: Assignment, student: str) -> list[QuizAnswer]:
     return [row for row in rows if row.submission_id == rows[0].submission_id]
 
 
-def _for_instructors(assignment: Assignment, quiz: lms.NewQuiz) -> lms.Quiz:
+def _for_instructors(assignment: Assignment, quiz: lms.NewQuiz, now_ms: int) -> lms.Quiz:
     newest = QuizAnswer.select(fn.MAX(QuizAnswer.number)).group_by(QuizAnswer.student, QuizAnswer.question)
     newest = newest.where(QuizAnswer.assignment == assignment.number)
     newest = newest.where(without_index(QuizAnswer.student).in_(counted_in_statistics(assignment)))
@@ -214,6 +223,7 @@ def _for_instructors(assignment: Assignment, quiz: lms.NewQuiz) -> lms.Quiz:
         title=assignment.title,
         practice=quiz.practice,
         right_answers=True,
+        answers_shown=_has_closed(Extensions([assignment.number]).of_class(assignment), now_ms),
         questions=quiz.questions,
         results=[_results(question, answers.get(place, {})) for place, question in enumerate(quiz.questions)],
     )

@@ -8,10 +8,10 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import require_not_withdrawn
 from lms_cluster.classroom.assignments.due_dates import due_dates
 from lms_cluster.classroom.context import ApplyContext, Search
-from lms_cluster.classroom.grading.grade_recalculation import recalculate_grades_of
 from lms_cluster.classroom.grading.grades import existing_submission
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR
+from lms_cluster.classroom.standing.late_days import load_late_days
 from lms_cluster.classroom.submissions.submissions import (
     attempt_from_held,
     find_submissions,
@@ -19,7 +19,6 @@ from lms_cluster.classroom.submissions.submissions import (
     later_attempt,
     with_same_work,
 )
-from lms_cluster.classroom.syllabus.late_days import LateDays
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from storage.state.events import Audience
@@ -33,7 +32,6 @@ from storage.state.models.submissions import Submission
     assistants=lms.PERMISSION_EXTENSIONS,
     action="accept the time at which work was sent",
     label="the time at which work was sent is accepted",
-    moves_late_days=True,
     since=9,
 )
 def accept_sent_time(data: lms.NewSentTimeAcceptance, context: ApplyContext) -> lms.PostResponse:
@@ -41,7 +39,7 @@ def accept_sent_time(data: lms.NewSentTimeAcceptance, context: ApplyContext) -> 
     named = existing_submission(data.submission_id)
     require_not_withdrawn(named.assignment)
     team = [row for row in with_same_work(named) if row.sent_ms and not row.arrived_ms]
-    days = LateDays(named.assignment.past_term, [row.student_id for row in team])
+    days = load_late_days(named.assignment.past_term, [row.student_id for row in team])
     if named not in team or all(
         if_accepted(row, due_dates(row.assignment, row.student_id), days) is None for row in team
     ):
@@ -53,12 +51,9 @@ def accept_sent_time(data: lms.NewSentTimeAcceptance, context: ApplyContext) -> 
     for row in accepted:
         id_ = ids.SUBMISSION.id(row.number)
         context.notify(lms.EVENT_KIND_SENT_TIME_ACCEPTED, id_, Audience.PERSON, row.student_id)
-    released, drafts = recalculate_grades_of(accepted, context)
     own = tuple(row.number for row in accepted if row.student_id == named.student_id)
     (item,) = find_submissions(Search(context.author, own=False, now_ms=context.now_ms, keys=own))
-    response = context.accepted(item)
-    response.effects.released_grades, response.effects.draft_grades = released, drafts
-    return response
+    return context.accepted(item)
 
 
 def _accept(team: Sequence[Submission]) -> list[Submission]:

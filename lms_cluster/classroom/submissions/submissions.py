@@ -30,9 +30,9 @@ from lms_cluster.classroom.operations import COLLECTIONS, ItemFiles, collection
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.permissions import STAFF, STUDENT
 from lms_cluster.classroom.quizzes.quiz_questions import quizzes_of
+from lms_cluster.classroom.standing.late_days import LateDays, LateDaysByTerm, load_late_days
 from lms_cluster.classroom.submissions.counted_time import counted_ms
 from lms_cluster.classroom.submissions.stored_work import NewWork, add_copies
-from lms_cluster.classroom.syllabus.late_days import LateDays, LateDaysByTerm
 from lms_cluster.classroom.times import instant_ms, timestamp, utc
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import LmsError, lms_error
@@ -130,7 +130,7 @@ def submit(data: lms.NewSubmission, context: ApplyContext) -> lms.PostResponse:
     sent_ms = _sent_ms(data, assignment, time_ms)
     held = bool(sent_ms) and not dates.is_closed(sent_ms) and dates.is_closed(time_ms)
     require_open(assignment, dates, attempt, sent_ms if held else time_ms)
-    days = LateDays(assignment.past_term, [student])
+    days = load_late_days(assignment.past_term, [student])
     lateness = days.lateness(assignment, student, dates, time_ms)
     if held:
         attempt = _next_held(assignment, student)

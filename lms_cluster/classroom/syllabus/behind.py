@@ -20,7 +20,7 @@ from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection
 from lms_cluster.classroom.people.accounts import is_in_class
 from lms_cluster.classroom.permissions import STAFF
-from lms_cluster.classroom.quizzes.quiz_questions import quizzes_of
+from lms_cluster.classroom.standing.missing_work import Duties
 from lms_cluster.classroom.times import DAY_MS, timestamp
 from protos import lms_pb2 as lms
 from protos.limits import LOW_TOTAL_PERCENT, QUIET_DAYS
@@ -59,7 +59,7 @@ def _behind(students: Sequence[User], search: Search) -> list[lms.Item]:
     quiet_since_ms = search.now_ms - (search.filter.quiet_days or QUIET_DAYS) * DAY_MS
     results = results_of(usernames, search.past_term, with_drafts=True)
     groups, optional = grade_groups(search.past_term), extra_credit_assignments(search.past_term)
-    missing, active = _missing(results, optional, search), _last_active_ms(usernames)
+    missing, active = _missing(usernames, search), _last_active_ms(usernames)
     items = []
     for student in students:
         name = student.username
@@ -87,31 +87,21 @@ def _percent(
     return total.percent_hundredths if total.HasField("percent_hundredths") else None
 
 
-def _missing(
-    results: Mapping[str, Mapping[int, Result]], optional: Mapping[int, int], search: Search
-) -> dict[str, list[str]]:
-    """Titles by username, for the students of `results`. Work with a recorded 0 stays missing."""
+def _missing(usernames: Sequence[str], search: Search) -> dict[str, list[str]]:
+    """Titles by username."""
     past = Assignment.select().where(
-        (Assignment.past_term == search.past_term)
-        & Assignment.withdrawn_ms.is_null()
-        & ~Assignment.on_paper
-        & (Assignment.due_ms < search.now_ms)
+        Assignment.past_term == search.past_term, Assignment.due_ms < search.now_ms
     )
-    assignments = {row.number: row for row in past.order_by(Assignment.due_ms, Assignment.number)}
-    practice = {number for number, quiz in quizzes_of(list(assignments)).items() if quiz.practice}
-    work = Submission.select(Submission.assignment, Submission.student)
-    work = work.where(Submission.student.in_(list(results)) & (Submission.attempt > 0))
-    handed_in, extensions = set(work.tuples().iterator()), Extensions(assignments)
-
-    def is_missing(row: Assignment, student: str) -> bool:
-        result = results[student].get(row.number)
-        is_settled = (row.number, student) in handed_in or (result and (result.excused or result.earned))
-        return not is_settled and extensions.dates(row, student).is_late(search.now_ms)
-
-    required = [
-        row for number, row in assignments.items() if number not in practice and number not in optional
-    ]
-    return {student: [row.title for row in required if is_missing(row, student)] for student in results}
+    rows = list(past.order_by(Assignment.due_ms, Assignment.number))
+    duties, dates = Duties(rows, usernames, with_drafts=True), Extensions(row.number for row in rows)
+    return {
+        name: [
+            row.title
+            for row in rows
+            if duties.is_missing(row.number, name, dates.due_ms(row, name), search.now_ms)
+        ]
+        for name in usernames
+    }
 
 
 def _last_active_ms(usernames: Sequence[str]) -> dict[str, int]:

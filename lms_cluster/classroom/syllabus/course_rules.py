@@ -7,12 +7,11 @@ from collections.abc import Sequence
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import existing_student
 from lms_cluster.classroom.context import ApplyContext, Search
-from lms_cluster.classroom.grading.grade_recalculation import follow_late_days
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection, command, event_items
 from lms_cluster.classroom.people.accounts import is_in_class
 from lms_cluster.classroom.permissions import EVERYONE, INSTRUCTOR, STAFF, STUDENT
-from lms_cluster.classroom.syllabus.late_days import LateDays
+from lms_cluster.classroom.standing.late_days import load_late_days
 from lms_cluster.classroom.syllabus.letters import check_scale
 from lms_cluster.classroom.syllabus.stored_rules import course_rules, store_rules
 from lms_cluster.classroom.validation import Fields
@@ -35,7 +34,6 @@ RULES_ID = "rules"
     assistants=lms.PERMISSION_ASSIGNMENTS,
     action="set late days and letter grades",
     label="the rules of the course are set",
-    lateness=True,
     since=9,
 )
 def set_course_rules(data: lms.NewCourseRules, context: ApplyContext) -> lms.PostResponse:
@@ -58,7 +56,6 @@ def set_course_rules(data: lms.NewCourseRules, context: ApplyContext) -> lms.Pos
         context.notify(lms.EVENT_KIND_LETTERS_CHANGED, RULES_ID, Audience.STUDENTS, author)
     if rules.late_days != before.late_days:
         context.notify(lms.EVENT_KIND_LATE_DAYS_CHANGED, RULES_ID, Audience.STUDENTS, author)
-        follow_late_days(response, context, had_budget=True)
     response.effects.notified = rules != before
     return response
 
@@ -84,7 +81,6 @@ def find_course_rules(search: Search) -> list[lms.Item]:
     assistants=lms.PERMISSION_EXTENSIONS,
     action="give extra late days",
     label="a student gets extra late days",
-    moves_late_days=True,
     since=9,
 )
 def grant_late_days(data: lms.NewExtraLateDays, context: ApplyContext) -> lms.PostResponse:
@@ -132,7 +128,7 @@ def find_own_late_days(search: Search) -> list[lms.Item]:
 
 def _items(students: Sequence[User], past_term: int) -> list[lms.Item]:
     """Empty if the term has no budget."""
-    days = LateDays(past_term, [student.username for student in students])
+    days = load_late_days(past_term, [student.username for student in students])
     if not days.budget.days:
         return []
     given = Assignment.select(Assignment.number, Assignment.title).where(Assignment.past_term == past_term)

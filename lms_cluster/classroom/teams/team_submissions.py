@@ -89,7 +89,6 @@ def gets_new_work(assignment: Assignment, member: str, author: str, time_ms: int
     roles=STUDENT,
     action="submit",
     label="{author} hands in {assignment_id}",
-    lateness=True,
     new_fields={
         "PostRequest.team_submission": 8,
         "NewSubmission.members": 8,
@@ -177,7 +176,6 @@ def share_earlier_work(
     roles=STAFF,
     action="grade teams",
     label="a team is graded",
-    moves_late_days=True,
     since=8,
 )
 def grade_team(data: lms.NewTeamGrade, context: ApplyContext) -> lms.PostResponse:

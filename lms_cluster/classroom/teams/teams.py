@@ -54,7 +54,6 @@ TEAMS_MAX = 500
     roles=STUDENT,
     action="change their team",
     label="a student changes a team",
-    moves_late_days=True,
     since=8,
 )
 def change_membership(data: lms.NewTeamMembership, context: ApplyContext) -> lms.PostResponse:
@@ -148,7 +147,6 @@ def _leave(team: Team, context: ApplyContext) -> lms.PostResponse:
     assistants=lms.PERMISSION_ASSIGNMENTS,
     action="set teams",
     label="teams are set",
-    moves_late_days=True,
     since=8,
 )
 def set_teams(data: lms.NewTeams, context: ApplyContext) -> lms.PostResponse:

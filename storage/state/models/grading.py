@@ -35,6 +35,8 @@ class GradeVersion(BaseModel):
     """There are no points."""
     late_days = since(8, IntegerField(default=0))
     """The free late days with which the late penalty was calculated."""
+    for_student = since(9, BooleanField(default=False))
+    """Given to the student, not to an attempt: the grades of earlier attempts no longer count."""
 
     @property
     def earned(self) -> int:
@@ -50,6 +52,34 @@ class GradeVersion(BaseModel):
         table_name = "grade_version"
         primary_key = CompositeKey("submission", "version")
         personal = Owned("submission", Fate.EMPTIED)
+
+
+class KeptPenalty(BaseModel):
+    """An earlier release stored this grade with another late penalty than the rules give. The row has what
+    they gave at the upgrade."""
+
+    submission = ForeignKeyField(Submission, column_name="submission")
+    earned = IntegerField()
+    """In hundredths of a point. A draft can have other points than the released version."""
+    late_percent = IntegerField()
+    deducted_hundredths = IntegerField()
+    late_days = IntegerField()
+
+    class Meta:
+        since = 9
+        table_name = "kept_penalty"
+        primary_key = CompositeKey("submission", "earned")
+        personal = Owned("submission", Fate.KEPT)
+
+
+class GradeReview(BaseModel):
+    """One row if the grades were compared with the rules after the last entry of an earlier release."""
+
+    id = IntegerField(primary_key=True)
+
+    class Meta:
+        since = 9
+        table_name = "grade_review"
 
 
 class RubricScore(BaseModel):

@@ -6,7 +6,8 @@ from collections.abc import Collection, Iterable
 from typing import NamedTuple
 
 from lms_cluster.classroom.assignments.due_dates import Extensions, late_policy
-from lms_cluster.classroom.syllabus.late_days import LateDays, LateDaysByTerm
+from lms_cluster.classroom.grading.stored_grades import StoredGrade
+from lms_cluster.classroom.standing.late_days import LateDaysByTerm
 from storage.state.models.assignments import Assignment
 
 
@@ -18,6 +19,10 @@ class Penalty(NamedTuple):
     deducted_hundredths: int = 0
     late_days: int = 0
 
+    @classmethod
+    def stored(cls, grade: StoredGrade) -> Penalty:
+        return cls(grade.late_percent, grade.deducted_hundredths, grade.late_days)
+
 
 NO_PENALTY = Penalty()
 
@@ -26,17 +31,16 @@ class Penalties:
     """For these assignments, and for these students or all. Late days are read when work is first late, so
     change no submissions and grades while this is in use."""
 
-    def __init__(
-        self,
-        assignments: Iterable[int],
-        students: Collection[str] | None = None,
-        late_days: LateDays | None = None,
-    ) -> None:
-        """`late_days`: those of the current term, if they are read already."""
+    def __init__(self, assignments: Iterable[int], students: Collection[str] | None = None) -> None:
         self.extensions = Extensions.of(assignments, students)
         self._late_days = LateDaysByTerm(students)
-        if late_days is not None:
-            self._late_days[0] = late_days
+
+    def of_grade(self, assignment: Assignment, grade: StoredGrade) -> Penalty:
+        return (
+            NO_PENALTY
+            if grade.excused
+            else self.of(assignment, grade.student, grade.submitted_ms, grade.earned)
+        )
 
     def of(self, assignment: Assignment, student: str, submitted_ms: int, earned: int) -> Penalty:
         """`earned` is in hundredths of a point."""

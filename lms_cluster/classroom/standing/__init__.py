@@ -1,0 +1,1 @@
+"""A student's standing follows from the facts: late penalties, the scores that count, and missing work."""

@@ -1,0 +1,162 @@
+"""Which work spends which of a student's free late days.
+
+Nothing of this is stored. For each assignment, only the attempt that counts spends days, and these attempts
+spend them in the order in which they were handed in. So new work never takes days from earlier work.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections import defaultdict
+from collections.abc import Collection, Mapping
+from contextvars import ContextVar
+from functools import partial
+from math import inf
+
+from peewee import JOIN, Expression, Function, fn
+
+from lms_cluster.classroom.assignments.due_dates import DueDates, Extensions, late_policy
+from lms_cluster.classroom.context import without_index
+from lms_cluster.classroom.grading.grade_versions import is_newest
+from lms_cluster.classroom.syllabus.stored_rules import course_rules
+from protos import lms_pb2 as lms
+from storage.state.models.assignments import Assignment
+from storage.state.models.grading import GradeVersion
+from storage.state.models.submissions import Submission
+from storage.state.models.syllabus import ExtraLateDays
+from storage.state.sets import among, tuples
+
+
+def has_late_attempt() -> Function:
+    """A condition on Submission joined with Assignment: the student has an attempt after everybody's date."""
+    own = Submission.alias()
+    same = (own.assignment == Submission.assignment) & (own.student == Submission.student)
+    return fn.EXISTS(own.select(own.number).where(same, without_index(own.submitted_ms) > Assignment.due_ms))
+
+
+class LateDays:
+    """The late days of one term, of these students or of all. Get them from `load_late_days`."""
+
+    def __init__(self, past_term: int, students: Collection[str] | None = None) -> None:
+        self.budget = course_rules(past_term).late_days
+        self._extra: dict[str, int] = {}
+        self._spenders: dict[str, dict[int, tuple[int, int, Assignment]]] = defaultdict(dict)
+        """By student and assignment: the time of the attempt that counts, and its due date. In that order."""
+        if self.budget.days:
+            extra = ExtraLateDays.select(ExtraLateDays.student, ExtraLateDays.days)
+            wanted = without_index(Assignment.past_term) == past_term
+            if students is not None:
+                extra = extra.where(among(ExtraLateDays.student, students))
+                wanted &= among(Submission.student, students)
+            self._extra = dict(tuples(extra.where(ExtraLateDays.past_term == past_term)))
+            self._load(wanted, students)
+
+    def extra_of(self, student: str) -> int:
+        return self._extra.get(student, 0)
+
+    def left(self, student: str) -> int:
+        return self.budget.days + self.extra_of(student) - sum(self.spent(student).values())
+
+    def spent(self, student: str, without: int = 0, before_ms: float = inf) -> Mapping[int, int]:
+        """By assignment number, in the order of spending. With `without`, only the days that other
+        assignments spend before an attempt at that one."""
+        spent, left = {}, self.budget.days + self.extra_of(student)
+        for number, (time_ms, due_ms, assignment) in self._spenders[student].items():
+            if number != without and (time_ms, number) < (before_ms, without):
+                _, days = _cost(assignment, due_ms, time_ms, self._within_limit(assignment, left))
+                if days:
+                    spent[number], left = days, left - days
+        return spent
+
+    def limit(self, assignment: Assignment) -> int | None:
+        """The most days that anybody can spend on it. None: all that they have."""
+        if not self.budget.days or not assignment.late_percent or assignment.withdrawn_ms is not None:
+            return 0
+        if assignment.late_days_max is None:
+            return self.budget.per_assignment or None
+        return int(assignment.late_days_max)
+
+    def usable(self, assignment: Assignment, student: str, time_ms: float = inf) -> int:
+        """The days that an attempt at this time can spend, in place of the student's other attempts."""
+        spent = sum(self.spent(student, assignment.number, time_ms).values())
+        return self._within_limit(assignment, self.budget.days + self.extra_of(student) - spent)
+
+    def lateness(self, assignment: Assignment, student: str, dates: DueDates, time_ms: int) -> lms.Lateness:
+        """Of an attempt at this time, whether it exists or not."""
+        percent, days = self.cost(assignment, student, dates.due_ms, time_ms)
+        return lms.Lateness(late=dates.is_late(time_ms), percent=percent, late_days=days)
+
+    def cost(self, assignment: Assignment, student: str, due_ms: int, time_ms: int) -> tuple[int, int]:
+        """The penalty in percent and the late days of an attempt, if it counts."""
+        usable = self.usable(assignment, student, time_ms) if time_ms > due_ms else 0
+        return _cost(assignment, due_ms, time_ms, usable)
+
+    def _within_limit(self, assignment: Assignment, days: int) -> int:
+        limit = self.limit(assignment)
+        return days if limit is None else min(days, limit)
+
+    def _load(self, wanted: Expression, students: Collection[str] | None) -> None:
+        """Reads only released grades: a draft must not show in the days that a student has left."""
+        work = Submission.submitted_ms, Submission.assignment, Submission.attempt, Submission.student
+        grade = (
+            100 * GradeVersion.points + GradeVersion.hundredths,
+            GradeVersion.excused,
+            GradeVersion.for_student,
+        )
+        is_released = (GradeVersion.submission == Submission.number) & is_newest(released=True)
+        query = Submission.select(*work, *grade).join(Assignment)
+        query = query.join(GradeVersion, JOIN.LEFT_OUTER, on=is_released)
+        attempts = sorted(
+            tuples(query.where(wanted, without_index(Submission.attempt) >= 0, has_late_attempt()))
+        )
+        if not attempts:
+            return
+        numbers = sorted({row[1] for row in attempts})
+        assignments = {row.number: row for row in Assignment.select().where(Assignment.number.in_(numbers))}
+        extensions, newest, is_excused, best = Extensions.of(numbers, students), {}, {}, {}
+        for _, number, attempt, student, earned, excused, _ in sorted(attempts, key=lambda row: row[2]):
+            newest[number, student] = attempt
+            if earned is not None:
+                is_excused[number, student] = excused
+        for time_ms, number, attempt, student, earned, excused, for_student in attempts:
+            key, assignment = (number, student), assignments[number]
+            if is_excused.get(key) or not (assignment.best_attempt or attempt == newest[key]):
+                continue
+            due_ms = extensions.due_ms(assignment, student)
+            if assignment.best_attempt and earned is not None and not excused:
+                percent, _ = self.cost(assignment, student, due_ms, time_ms)
+                score = earned - late_policy(assignment).deducted_hundredths(
+                    earned, assignment.maximum, percent
+                )
+                if score < best.get(key, 0) and not for_student:
+                    continue
+                best[key] = score
+            self._spenders[student].pop(number, None)
+            self._spenders[student][number] = time_ms, due_ms, assignment
+
+
+def _cost(assignment: Assignment, due_ms: int, time_ms: int, usable: int) -> tuple[int, int]:
+    """Work takes as few days as give the lowest penalty: none if all that it can use would not help."""
+    percent_lost = partial(late_policy(assignment).percent_lost, time_ms, due_ms)
+    lowest = percent_lost(usable)
+    return lowest, bisect_left(range(usable), True, key=lambda days: percent_lost(days) == lowest)
+
+
+LATE_DAYS_RULE: ContextVar[type[LateDays]] = ContextVar("late days", default=LateDays)
+"""Entries of earlier rules are applied with another class."""
+
+
+def load_late_days(past_term: int, students: Collection[str] | None = None) -> LateDays:
+    return LATE_DAYS_RULE.get()(past_term, students)
+
+
+class LateDaysByTerm(dict[int, LateDays]):
+    """Loads those of a term when they are first needed."""
+
+    def __init__(self, students: Collection[str] | None) -> None:
+        super().__init__()
+        self._students = students
+
+    def __missing__(self, past_term: int) -> LateDays:
+        self[past_term] = load_late_days(past_term, self._students)
+        return self[past_term]

@@ -1,0 +1,190 @@
+"""Recalculates the grades that a command has touched, and reports the scores that change."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from itertools import groupby
+from operator import attrgetter
+from typing import NamedTuple
+
+from peewee import Expression, fn
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.context import ApplyContext, without_index
+from lms_cluster.classroom.grading.grade_versions import counting
+from lms_cluster.classroom.grading.stored_grades import NewVersion, StoredGrade, stored_grades, write_versions
+from lms_cluster.classroom.names import shown_names
+from lms_cluster.classroom.standing.late_days import has_late_attempt
+from lms_cluster.classroom.standing.penalties import Penalties, Penalty
+from protos import lms_pb2 as lms
+from protos.limits import SCORE_CHANGES_MAX
+from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
+from storage.state.models.assignments import Assignment
+from storage.state.models.grading import GradeVersion, KeptPenalty
+from storage.state.models.submissions import Submission
+from storage.state.sets import among, delete_rows, tuples
+from storage.state.touched import Touched
+
+_graded_work = CompiledSelect(
+    Submission.select(Submission.number)
+    .join(Assignment)
+    .where(Submission.student.in_(LIST_PARAMETER), without_index(Assignment.past_term) == PARAMETER)
+    .where(without_index(Submission.assignment).in_(LIST_PARAMETER) | has_late_attempt())
+    .where(fn.EXISTS(GradeVersion.select().where(GradeVersion.submission == Submission.number)))
+)
+KEPT_COLUMNS = (
+    KeptPenalty.submission,
+    KeptPenalty.earned,
+    KeptPenalty.late_percent,
+    KeptPenalty.deducted_hundredths,
+    KeptPenalty.late_days,
+)
+
+
+class ScoreChange(NamedTuple):
+    assignment: Assignment
+    is_released: bool
+    score_before: int
+    maximum_before: int
+    grade: StoredGrade
+    """The one that counts now."""
+
+
+class Recalculation:
+    """Compares stored grades with the rules. Those of withdrawn assignments stay as they are."""
+
+    def __init__(self, work: Expression) -> None:
+        """`work`: a condition on Submission, which holds for all or none of a student's attempts."""
+        stored = stored_grades(work)
+        rows = Assignment.select().where(among(Assignment.number, {grade.assignment for grade in stored}))
+        self._assignments = {row.number: row for row in rows if row.withdrawn_ms is None}
+        self._versions = [grade for grade in stored if grade.assignment in self._assignments]
+        visible = {*_newest(self._versions, released=True), *_newest(self._versions, released=False)}
+        self.grades = [grade for grade in self._versions if grade in visible]
+        """Of each submission, the newest released version and a newer draft."""
+        penalties = Penalties(self._assignments, {grade.student for grade in self.grades})
+        self.penalties = {
+            grade: penalties.of_grade(self._assignments[grade.assignment], grade) for grade in self.grades
+        }
+        """What the rules give."""
+
+    def spare_kept_grades(self) -> None:
+        """A penalty of an earlier release stays as long as the rules give what they gave at the upgrade."""
+        rows = KeptPenalty.select(*KEPT_COLUMNS)
+        rows = rows.where(among(KeptPenalty.submission, (grade.submission for grade in self.grades)))
+        kept, affected = {row[:2]: row[2:] for row in tuples(rows)}, []
+        for grade in self.grades:
+            if kept.get(key := (grade.submission, grade.earned)) == self.penalties[grade]:
+                self.penalties[grade] = Penalty.stored(grade)
+            elif key in kept and not grade.excused:
+                affected.append(key)
+        delete_rows(KEPT_COLUMNS[:2], affected)
+
+    def changes(self, touched: Touched) -> Iterator[ScoreChange]:
+        """In the order of lms.ScoreChanges."""
+        work = attrgetter("assignment", "student")
+        for (number, _), group in groupby(sorted(self._versions, key=work), work):
+            row, versions = self._assignments[number], list(group)
+            earlier = [each for each in versions if (each.submission, each.version) not in touched.released]
+            if len(earlier) < len(versions) and number not in touched.scoring:
+                continue
+            maximum, best = touched.scoring.get(number, (row.maximum, row.best_attempt))
+            for released in (True, False):
+                if not (before := _newest(earlier, released=released)):
+                    continue
+                after = [
+                    with_penalty(each, self.penalties[each]) for each in _newest(versions, released=released)
+                ]
+                old, new = counting(before, best=best), counting(after, best=row.best_attempt)
+                is_shown = (released or None in (old.released_ms, new.released_ms)) and not new.excused
+                if is_shown and (old.score, maximum) != (new.score, row.maximum):
+                    yield ScoreChange(row, released, old.score, maximum, new)
+
+
+def _newest(versions: Iterable[StoredGrade], *, released: bool) -> list[StoredGrade]:
+    """The newest version of each submission, or its newest released one."""
+    shown = (grade for grade in versions if not released or grade.released_ms is not None)
+    return list({grade.submission: grade for grade in shown}.values())
+
+
+def with_penalty(grade: StoredGrade, penalty: Penalty) -> StoredGrade:
+    percent, deducted, days = penalty
+    return grade._replace(late_percent=percent, deducted_hundredths=deducted, late_days=days)
+
+
+def follow_facts(touched: Touched, response: lms.PostResponse, context: ApplyContext) -> None:
+    """Stores the new penalties, notifies the students, and adds the changes that the author may see."""
+    numbers = [
+        number
+        for term, students in touched.students.items()
+        for (number,) in _graded_work.tuples(sorted(students), term, sorted(touched.assignments))
+    ]
+    if not numbers:
+        return
+    found = Recalculation(among(Submission.number, numbers))
+    found.spare_kept_grades()
+    outdated = {grade for grade, penalty in found.penalties.items() if penalty != Penalty.stored(grade)}
+    rewritten = write_penalties(found.penalties, outdated, context)
+    changes = list(found.changes(touched))
+    events = [
+        (ids.SUBMISSION.id(grade.submission), grade.student)
+        for _, is_released, _, _, grade in changes
+        if is_released and (grade.submission, grade.version) not in touched.released
+    ]
+    context.notify_each(lms.EVENT_KIND_GRADE_RECALCULATED, events)
+    if (author := context.signed_in) is None:
+        return
+    if author.is_staff:
+        count_effects(rewritten, response)
+    else:
+        changes = [each for each in changes if each.is_released and each.grade.student == author.username]
+    if changes:
+        response.score_changes.CopyFrom(changes_message(changes))
+
+
+def write_penalties(
+    penalties: Mapping[StoredGrade, Penalty], outdated: set[StoredGrade], context: ApplyContext
+) -> list[StoredGrade]:
+    """Writes new versions of the outdated grades, and returns the grades whose deduction changes.
+    `penalties` is sorted by submission and version."""
+    written, changed = [], []
+    for submission, group in groupby(penalties, attrgetter("submission")):
+        grades = list(group)
+        version = grades[-1].version
+        for grade in grades:
+            # A draft stays the newest version, so it is written again after the released one.
+            if grade in outdated or grades[0] in outdated:
+                version, new = version + 1, with_penalty(grade, penalties[grade])
+                released_ms = None if grade.released_ms is None else context.now_ms
+                copied = (), (), grade.version, grade.version
+                written.append(
+                    NewVersion(submission, version, new.marks, grade.feedback, *copied, released_ms)
+                )
+                changed += [grade] if new.score != grade.score else []
+    write_versions(written)
+    return changed
+
+
+def count_effects(changed: Iterable[StoredGrade], response: lms.PostResponse) -> None:
+    for grade in changed:
+        response.effects.released_grades += grade.released_ms is not None
+        response.effects.draft_grades += grade.released_ms is None
+
+
+def changes_message(changes: Sequence[ScoreChange]) -> lms.ScoreChanges:
+    released, shown = sum(each.is_released for each in changes), changes[:SCORE_CHANGES_MAX]
+    message = lms.ScoreChanges(released=released, drafts=len(changes) - released)
+    names = shown_names(each.grade.student for each in shown)
+    for assignment, is_released, score_before, maximum_before, grade in shown:
+        message.changes.add(
+            student=grade.student,
+            student_name=names[grade.student],
+            assignment_id=ids.ASSIGNMENT.id(assignment.number),
+            assignment_title=assignment.title,
+            released=is_released,
+            score_before=score_before,
+            maximum_before=maximum_before,
+            score=grade.score,
+            maximum=assignment.maximum,
+        )
+    return message

@@ -1,0 +1,155 @@
+"""Records whose grades the statements of a command may affect, so that no command has to say it.
+
+Temporary triggers on the writing connection watch every table that a late penalty or a score depends on.
+They are in no file and change no row.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
+from dataclasses import dataclass, field
+from typing import Final, NamedTuple
+
+from peewee import SqliteDatabase
+
+
+@dataclass(slots=True)
+class Touched:
+    students: dict[int, set[str]] = field(default_factory=dict)
+    """By term: the usernames of those whose late work may cost something else now."""
+    assignments: set[int] = field(default_factory=set)
+    """For these, the students' work that is not late may be affected as well."""
+    released: set[tuple[int, int]] = field(default_factory=set)
+    """The submission and version of each grade that was released."""
+    scoring: dict[int, tuple[int, bool]] = field(default_factory=dict)
+    """For each changed assignment: its earlier maximum, and whether the best attempt counted."""
+
+
+class _Watch(NamedTuple):
+    table: str
+    events: tuple[str, ...]
+    statements: str
+    """{row} is the row before the change, and the one after it."""
+    when: str = "1"
+
+
+_ANY: Final = ("INSERT", "UPDATE", "DELETE")
+_ROWS: Final = {"INSERT": ("NEW",), "UPDATE": ("OLD", "NEW"), "DELETE": ("OLD",)}
+_SCORING: Final = [
+    "due_ms",
+    "points",
+    "hundredths",
+    "late_percent",
+    "late_interval_ms",
+    "late_minimum_percent",
+    "late_days_max",
+    "best_attempt",
+    "withdrawn_ms",
+]
+_OF_WORK: Final = "FROM submission s JOIN assignment a ON a.number = s.assignment"
+_OF_ROW: Final = "FROM assignment WHERE number = {row}.assignment"
+_HAS_SECTION_DUES: Final = "EXISTS (SELECT 1 FROM section_due)"
+
+_WATCHES: Final = (
+    _Watch(
+        "assignment",
+        ("UPDATE",),
+        "SELECT touch_scoring(OLD.number, 100 * OLD.points + OLD.hundredths, OLD.best_attempt);"
+        "SELECT touch({row}.past_term, student, assignment) FROM submission WHERE assignment = {row}.number;",
+        when=" OR ".join(f"OLD.{column} IS NOT NEW.{column}" for column in _SCORING),
+    ),
+    _Watch("submission", ("INSERT", "DELETE"), f"SELECT touch(past_term, {{row}}.student, 0) {_OF_ROW};"),
+    _Watch(
+        "submission",
+        ("UPDATE OF submitted_ms, attempt, team_submission",),
+        f"SELECT touch(past_term, {{row}}.student, number) {_OF_ROW};",
+    ),
+    # A draft takes no late days.
+    _Watch(
+        "grade_version",
+        ("INSERT", "UPDATE OF released_ms"),
+        "SELECT touch_released(NEW.submission, NEW.version), touch(a.past_term, s.student, 0) "
+        f"{_OF_WORK} WHERE s.number = NEW.submission;",
+        when="NEW.released_ms IS NOT NULL",
+    ),
+    _Watch(
+        "kept_penalty",
+        ("DELETE",),
+        f"SELECT touch(a.past_term, s.student, a.number) {_OF_WORK} WHERE s.number = OLD.submission;",
+    ),
+    _Watch("extension", _ANY, f"SELECT touch(past_term, {{row}}.student, 0) {_OF_ROW};"),
+    _Watch("extra_late_days", _ANY, "SELECT touch({row}.past_term, {row}.student, 0);"),
+    _Watch("course_rules", _ANY, "SELECT touch({row}.past_term, username, 0) FROM user;"),
+    _Watch(
+        "section_due",
+        _ANY,
+        f"SELECT touch(a.past_term, s.student, 0) {_OF_WORK} "
+        "WHERE a.number = {row}.assignment AND s.submitted_ms > a.due_ms;",
+    ),
+    # Those who are in one team or have the same work share the dates of their sections.
+    _Watch(
+        "team_member",
+        _ANY,
+        "SELECT touch(0, {row}.student, 0);"
+        "SELECT touch(0, student, 0) FROM team_member WHERE team = {row}.team;",
+        when=_HAS_SECTION_DUES,
+    ),
+    _Watch(
+        "section_member",
+        _ANY,
+        "SELECT touch(0, {row}.username, 0);"
+        "SELECT touch(0, other.student, 0) FROM team_member own JOIN team_member other USING (team) "
+        "WHERE own.student = {row}.username;"
+        "SELECT touch(0, other.student, 0) FROM submission own JOIN submission other "
+        "ON other.number = own.team_submission "
+        "OR other.team_submission = coalesce(own.team_submission, own.number) "
+        "WHERE own.student = {row}.username;",
+        when=_HAS_SECTION_DUES,
+    ),
+)
+
+_touched: ContextVar[Touched | None] = ContextVar("touched", default=None)
+
+
+@contextmanager
+def recording() -> Iterator[Touched]:
+    """Collects what the statements inside touch, even if they are rolled back."""
+    touched = Touched()
+    token = _touched.set(touched)
+    try:
+        yield touched
+    finally:
+        _touched.reset(token)
+
+
+def _touch(past_term: int, student: str, assignment: int) -> None:
+    if (touched := _touched.get()) is not None:
+        touched.students.setdefault(past_term, set()).add(student)
+        if assignment:
+            touched.assignments.add(assignment)
+
+
+def _touch_released(submission: int, version: int) -> None:
+    if (touched := _touched.get()) is not None:
+        touched.released.add((submission, version))
+
+
+def _touch_scoring(assignment: int, maximum: int, best_attempt: int) -> None:
+    if (touched := _touched.get()) is not None:
+        touched.scoring.setdefault(assignment, (maximum, bool(best_attempt)))
+
+
+def watch_tables(database: SqliteDatabase) -> None:
+    """Call it once for the writing connection, when the schema is up to date."""
+    for function in (_touch, _touch_released, _touch_scoring):
+        database.connection().create_function(function.__name__.removeprefix("_"), -1, function)
+    for place, (table, events, statements, when) in enumerate(_WATCHES):
+        for event in events:
+            kind = event.split()[0]
+            body = "".join(dict.fromkeys(statements.format(row=row) for row in _ROWS[kind]))
+            database.execute_sql(
+                f"CREATE TEMP TRIGGER touch_{place}_{kind} AFTER {event} ON main.{table} "
+                f"WHEN {when} BEGIN {body} END"
+            )
