@@ -111,6 +111,7 @@ def _grading(course: LocalCourse, size: Size) -> None:
     # Only the totals of earlier rules are reviewed.
     course.send(INSTRUCTOR, version=8, set_grade_weights=lms.NewGradeWeights(groups=[essays]))
     course.send(CLUSTER, review_totals=log.ReviewTotals())
+    course.send(INSTRUCTOR, correct_grades=lms.NewGradeCorrection())
     course.send(INSTRUCTOR, grade=lms.NewGrade(submission_id="S3", points=8, version=1))
     course.send(INSTRUCTOR, "one grade", release=lms.NewRelease(submission_id="S3"))
     regrade = course.send(student, request_regrade=lms.NewRegrade(assignment_id=RELEASED, reason="Page 2."))

@@ -23,6 +23,7 @@ from bot.client.types import FETCHED_PAGES_MAX, Page, Part, Receipt, Window, fro
 from bot.core.command import FIRST_SENT, MADE_AT, PAST_TERM, SECTIONS, SHARED_READS
 from bot.core.errors import UNKNOWN_FIELD, LmsError
 from bot.core.i18n import _
+from bot.core.score_changes import ScoreChanges, collect
 from protos import lms_pb2
 from protos.errors import ERRORS, FIELD_ERRORS
 from protos.keepalive import KEEPALIVE_OPTIONS
@@ -306,12 +307,20 @@ class Calls:
     def __init__(self, nodes: Mapping[str, str], certificate: Certificate | None = None) -> None:
         self._nodes = Nodes(nodes, Random(), certificate)  # noqa: S311 -- load balancing and jitter, no secrets
         self._token = ""
+        self._previews = False
 
     def as_user(self, token: str) -> Self:
         """The client for calls with this session. It shares the connections."""
         signed_in = copy.copy(self)
         signed_in._token = token
         return signed_in
+
+    @property
+    def previewing(self) -> Self:
+        """The client whose writes return what they would do, and change nothing."""
+        client = copy.copy(self)
+        client._previews = True
+        return client
 
     @property
     def _bearer(self) -> tuple[tuple[str, str], ...]:
@@ -401,11 +410,15 @@ class Calls:
         return await self._send(request, try_seconds)
 
     async def _send(self, request: lms_pb2.PostRequest, try_seconds: float | None) -> lms_pb2.PostResponse:
-        return await self._nodes.call(
+        request.preview = self._previews
+        response: lms_pb2.PostResponse = await self._nodes.call(
             lambda stub, seconds: stub.Post(request, timeout=seconds, metadata=self._bearer),
             try_seconds or WRITE_SECONDS,
-            writes=True,
+            writes=not self._previews,
         )
+        if response.HasField("score_changes"):
+            collect(from_message(ScoreChanges, response.score_changes))
+        return response
 
     async def _post_with_optional(self, request: lms_pb2.PostRequest, field: str) -> lms_pb2.PostResponse:
         """Leaves the field of the request's data out if a node of an earlier release refuses it."""

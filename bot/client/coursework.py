@@ -159,6 +159,19 @@ class Assignment:
     """The section whose date `extended_due` is; empty for an extension."""
     section_dues: tuple[SectionDue, ...] = ()
     """Not for students."""
+    duty: str = ""
+    """For a student: "none", "open" or "missing". Empty from nodes of earlier releases."""
+
+    @property
+    def is_owed(self) -> bool:
+        """Whether the student still has to hand it in."""
+        if self.duty:
+            return self.duty != "none"
+        return not (self.submissions or self.withdrawn or self.rules.on_paper or self.extra_credit)
+
+    def is_missing(self, now: datetime) -> bool:
+        """`now` matters only with nodes of earlier releases."""
+        return self.duty == "missing" if self.duty else self.is_owed and self.due < now
 
     @property
     def maximum(self) -> int:

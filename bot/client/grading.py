@@ -19,8 +19,11 @@ from bot.client.types import (
     to_file,
 )
 from bot.core.command import SECTIONS
+from bot.core.score_changes import ScoreChanges
 from protos import lms_pb2
 from protos.lms_pb2 import PostRequest
+
+event_item(ScoreChanges)
 
 STAGED_SECONDS = 60.0
 """The nodes need seconds to apply a large import."""
@@ -330,6 +333,13 @@ class GradingCalls(Calls):
         new = lms_pb2.NewRelease(assignment_id=assignment_id, sections=SECTIONS.get())
         response = await self._post(PostRequest(request_id=request_id, release=new))
         return Receipt(response.released, response.index, response.term)
+
+    async def correct_grades(self, request_id: str) -> Receipt[int]:
+        """Recalculates the late penalties of earlier releases. Returns the number of scores that change."""
+        request = PostRequest(request_id=request_id, grade_correction=lms_pb2.NewGradeCorrection())
+        response = await self._post(request)
+        changes = response.score_changes
+        return Receipt(changes.released + changes.drafts, response.index, response.term)
 
     async def release_grade(
         self, request_id: str, submission_id: str, version: int = 0, *, team: bool = False

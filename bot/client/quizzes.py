@@ -91,6 +91,10 @@ class Quiz:
     """Of the finished attempt."""
     results: tuple[QuestionResults, ...] = field(default=())
     """For instructors: one for each question."""
+    marks_wait: bool = False
+    """The student's answers are not marked yet, because a later section can still answer."""
+    answers_shown: bool = False
+    """For staff: it has closed for everybody, so students can read the right answers."""
 
     @property
     def next_question(self) -> int | None:

@@ -35,6 +35,7 @@ from bot.core.messages import Button, FileUnavailable, Reply, Role
 from bot.core.phrases import shorten
 from bot.core.questions import Questions, keep_part
 from bot.core.richtext import lines, plain
+from bot.core.score_changes import collecting, with_score_changes
 from bot.core.suspended_dialog import SuspendedDialog
 
 log = logging.getLogger(__name__)
@@ -272,7 +273,8 @@ class DialogRunner:
             # The bot stopped while it ran the command, and the message was delivered again.
             await self.advance(saved[0], error)
             return
-        card, label = await self._own_card(command, dialog), command.confirm_label
+        with collecting() as changes:
+            card, label = await self._own_card(command, dialog), command.confirm_label
         # A plain message saves nothing without a card.
         reader = self._registry.understanding if dialog.intent else None
         if (
@@ -292,9 +294,8 @@ class DialogRunner:
         if card is None or isinstance(card, NoCard):
             await self.advance(replace(dialog, confirmed=True), error)
         else:
-            await self._show_card(
-                command, card.reply if isinstance(card, Card) else card, dialog, error, label
-            )
+            reply = with_score_changes(card.reply if isinstance(card, Card) else card, changes)
+            await self._show_card(command, reply, dialog, error, label)
 
     async def _own_card(self, command: Command, dialog: Dialog) -> Reply | Card | NoCard | None:
         if command.confirm is None:
@@ -351,7 +352,8 @@ class DialogRunner:
         SHARED_READS.set(None)
         first_sent, made_at = FIRST_SENT.set(dialog.first_sent), MADE_AT.set(self._sent(dialog).made_at)
         try:
-            reply = await command.run(self._conversation, values)
+            with collecting() as changes:
+                reply = await command.run(self._conversation, values)
         finally:
             FIRST_SENT.reset(first_sent)
             MADE_AT.reset(made_at)
@@ -369,7 +371,7 @@ class DialogRunner:
         reply = with_term(reply, self._conversation.state)
         self._drafts.discard(dialog)
         if isinstance(reply, Reply):
-            await self._show(dialog, reply)
+            await self._show(dialog, with_score_changes(reply, changes))
         else:
             await self._conversation.send(reply)
         if not was_signed_in:

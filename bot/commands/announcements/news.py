@@ -104,8 +104,11 @@ def _assignments(chat: Chat, found: Sequence[Assignment], since: datetime) -> di
     for each in sorted((each for each in found if not each.withdrawn), key=lambda each: abs(each.due - now)):
         entry = _entry("assignments", each.id, each.title, _("due {when}", when=chat.calendar.due(each.due)))
         opened = each.rules.opens or each.created_at
-        if chat.role is Role.STUDENT and not each.submissions and each.due <= now + LATELY:
-            (missed if each.due < now else soon).append(entry)
+        is_offered = (each.extra_credit or each.rules.on_paper) and not each.submissions
+        if chat.role is Role.STUDENT and each.is_missing(now):
+            missed.append(entry)
+        elif chat.role is Role.STUDENT and (each.is_owed or is_offered) and now <= each.due <= now + LATELY:
+            soon.append(entry)
         elif opened is not None and since <= opened <= now:
             new.append(entry)
     return {_("Overdue"): missed, _("Due soon"): soon, _("New assignments"): new}

@@ -51,12 +51,7 @@ async def what_is_due(chat: Chat, assignments: Sequence[Assignment], days: Days 
 async def what_is_overdue(chat: Chat, assignments: Sequence[Assignment]) -> Reply:
     """For a student. Also names what can no longer be handed in."""
     agenda = await _agenda(chat, assignments, None, with_done=False)
-    missed = [
-        each
-        for each in assignments
-        if each.due <= chat.calendar.now() and not agenda.own.is_done(each)
-        if not (each.withdrawn or each.rules.on_paper or each.extra_credit)
-    ]
+    missed = [each for each in assignments if each.is_missing(chat.calendar.now())]
     count = ngettext("{count} assignment is overdue", "{count} assignments are overdue", len(missed))
     shown = _Agenda(agenda.own, missed, (), () if missed else agenda.within[:1])
     return _agenda_card(chat, count if missed else _("Nothing is overdue."), shown)
@@ -105,17 +100,14 @@ async def _agenda(
     chat: Chat, assignments: Sequence[Assignment], days: Days | None, *, with_done: bool
 ) -> _Agenda:
     own, calendar, now = await own_work(chat), chat.calendar, chat.calendar.now()
-    listed = sorted(
-        (each for each in assignments if not each.withdrawn and (with_done or not own.is_done(each))),
-        key=lambda each: each.due,
-    )
+    given = sorted((each for each in assignments if not each.withdrawn), key=lambda each: each.due)
+    listed = [each for each in given if with_done or not own.is_done(each)]
     upcoming = [each for each in listed if each.due > now]
     within = [each for each in upcoming if days is None or days.include(each.due, calendar)]
     overdue = [
         each
         for each in listed
-        if chat.role is Role.STUDENT and each.due <= now and not own.is_done(each)
-        if assignment_rules.is_open(each, now)
+        if chat.role is Role.STUDENT and each.is_missing(now) and assignment_rules.is_open(each, now)
     ]
     return _Agenda(own, within, overdue, () if within else upcoming[:1])
 

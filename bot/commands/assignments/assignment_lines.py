@@ -30,7 +30,8 @@ class OwnWork:
 
     def is_done(self, assignment: Assignment) -> bool:
         """Handed in, or graded or excused without that."""
-        return assignment.id in self.newest or assignment.id in self.grades
+        is_settled = assignment.id in self.newest or assignment.id in self.grades
+        return is_settled and not (assignment.duty and assignment.is_owed)
 
 
 async def own_work(chat: Chat, assignment_id: str = "") -> OwnWork:

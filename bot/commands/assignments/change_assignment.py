@@ -29,7 +29,7 @@ from bot.commands.assignments.assignments import (
 )
 from bot.commands.assignments.differences import describe_change
 from bot.commands.common import arguments
-from bot.commands.common.replies import card, menu_button, saved_card, upload_files
+from bot.commands.common.replies import card, menu_button, previewed, saved_card, upload_files
 from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
@@ -187,6 +187,7 @@ async def change_assignment(chat: Chat, values: Values) -> Reply:
 async def preview_withdrawal(chat: Chat, values: Values) -> Reply:
     assignment = await _assignment(chat, values["assignment"])
     opens = assignment_rules.opens_later(assignment.rules, chat.calendar.now())
+    await previewed(chat.lms.previewing.withdraw_assignment(chat.request_id, assignment.id))
     return card(
         _("Withdraw {assignment}?", assignment=phrases.item_label(assignment.id, assignment.title)),
         _("Students no longer see it in their list and cannot hand in work."),
@@ -369,22 +370,6 @@ def describe_effects(effects: AssignmentEffects) -> list[str]:
         lines.append(
             ngettext(
                 "{count} submission is now late.", "{count} submissions are now late.", effects.newly_late
-            )
-        )
-    if effects.released_grades:
-        lines.append(
-            ngettext(
-                "The late penalty of {count} released grade changes.",
-                "The late penalty of {count} released grades changes.",
-                effects.released_grades,
-            )
-        )
-    if effects.draft_grades:
-        lines.append(
-            ngettext(
-                "The late penalty of {count} draft grade changes.",
-                "The late penalty of {count} draft grades changes.",
-                effects.draft_grades,
             )
         )
     return lines

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 
-from bot.client import Assignment, Extension, Grade, LmsError, Submission
+from bot.client import Assignment, Extension, LmsError, Submission
 from bot.client import Part as ListPart
 from bot.commands.assignments import router
 from bot.commands.assignments.assignment_lines import open_button
@@ -18,12 +18,10 @@ from bot.commands.assignments.assignments import (
     require_not_withdrawn,
     with_dates_of,
 )
-from bot.commands.assignments.section_dates import extend_for, preview_for, section_called
+from bot.commands.assignments.section_dates import answers_warning, extend_for, preview_for, section_called
 from bot.commands.common import arguments, people
-from bot.commands.common.replies import button, card, saved_card
-from bot.commands.grading.grades import grade_points
+from bot.commands.common.replies import card, previewed, saved_card
 from bot.commands.routing import Chat
-from bot.commands.submissions.submissions import grade_of
 from bot.core import phrases
 from bot.core.command import MAY_EXTEND, Arg, BadValue, Choice, Part, Values
 from bot.core.dates import continues_date
@@ -96,8 +94,11 @@ async def preview_extension(chat: Chat, values: Values) -> Reply:
     if values["due"] < assignment.everybodys_due:
         raise _before_everybodys(chat, assignment, values["due"])
     if section := await section_called(chat, values["student"]):
-        return preview_for(chat, assignment, section, values["due"])
+        return await preview_for(chat, assignment, section, values["due"])
     student = await _student_name(chat, values["student"])
+    await previewed(
+        chat.lms.previewing.extend(chat.request_id, assignment.id, values["student"], values["due"])
+    )
     active = await active_extensions(chat, assignment)
     earlier = active.get(values["student"])
     team = await _with_team(chat, assignment.id, values["student"], student)
@@ -129,6 +130,7 @@ async def preview_extension(chat: Chat, values: Values) -> Reply:
             )
             for each in later
         ),
+        *await answers_warning(chat, assignment, values["due"]),
     )
 
 
@@ -186,25 +188,15 @@ async def extend(chat: Chat, values: Values) -> Reply:
 
 
 async def extension_effects(chat: Chat, extension: Extension) -> tuple[list[str], list[Button]]:
-    """The lines and buttons after an extension: who is notified, and a late penalty that stays."""
+    """The lines and buttons after an extension: who is notified, and the assignment."""
     assignment = await _read_assignment(chat, extension.assignment_id)
-    reduced = await _reduced_grade(chat, extension)
     partners = await _partners_with(chat, assignment, extension) if assignment else []
     details = [
         _("So do the others in the team: {names}. The team is notified.", names=names_together(partners))
         if partners
         else _("{student} is notified.", student=extension.student_name)
     ]
-    buttons = []
-    if reduced:
-        details.append(
-            _(
-                "The late penalty stays until you grade the work again: {points}",
-                points=grade_points(reduced),
-            )
-        )
-        buttons.append(button(_("Change the grade"), "grade", reduced.id))
-    return details, [*buttons, *([open_button(assignment)] if assignment else [])]
+    return details, [open_button(assignment)] if assignment else []
 
 
 async def preview_attempt(chat: Chat, values: Values) -> Reply:
@@ -225,6 +217,9 @@ async def preview_attempt(chat: Chat, values: Values) -> Reply:
     if due and due < assignment.everybodys_due:
         raise _before_everybodys(chat, assignment, values["due"])
     names = [*(await _with_team(chat, assignment.id, values["student"], student)).values()]
+    await previewed(
+        chat.lms.previewing.allow_attempt(chat.request_id, assignment.id, values["student"], due or None)
+    )
     is_late = not due and standing.due < now
     when = chat.calendar.due(due or standing.due)
     return card(
@@ -235,6 +230,7 @@ async def preview_attempt(chat: Chat, values: Values) -> Reply:
         ),
         ngettext("Handed in {count} time so far", "Handed in {count} times so far", standing.used),
         _("Due {when}: it will be late", when=when) if is_late else _("Due {when}", when=when),
+        *(await answers_warning(chat, assignment, due) if due else []),
     )
 
 
@@ -361,19 +357,6 @@ async def _read_assignment(chat: Chat, assignment_id: str) -> Assignment | None:
         return await chat.lms.assignment(assignment_id)
     except LmsError:
         return None
-
-
-async def _reduced_grade(chat: Chat, extension: Extension) -> Grade | None:
-    """The grade of the newest attempt, if its late penalty is higher than it would be now. None if that
-    is unknown."""
-    try:
-        newest = await _newest_attempt(chat, extension.assignment_id, extension.student)
-        grade = newest and await grade_of(chat, newest.id)
-    except LmsError:
-        return None
-    if not (newest and grade and grade.deducted_hundredths):
-        return None
-    return grade if newest.late_percent < grade.late_percent else None
 
 
 async def _student_name(chat: Chat, username: str) -> str:

@@ -6,7 +6,7 @@ from datetime import datetime
 
 from bot.client import Assignment, Section
 from bot.commands.common import people
-from bot.commands.common.replies import button, card, saved_card
+from bot.commands.common.replies import button, card, previewed, saved_card
 from bot.commands.common.sections import all_sections, find_section, sections_called
 from bot.commands.routing import Chat
 from bot.core import phrases
@@ -22,7 +22,17 @@ async def section_called(chat: Chat, words: str) -> Section | None:
     return sections[find_section(words, sections)] if sections_called(words, sections) else None
 
 
-def preview_for(chat: Chat, assignment: Assignment, section: Section, due: datetime) -> Reply:
+async def answers_warning(chat: Chat, assignment: Assignment, due: datetime) -> list[str]:
+    """For a new date that opens a quiz again."""
+    if not assignment.questions or due <= chat.calendar.now():
+        return []
+    quiz = await chat.lms.quiz(assignment.id)
+    warning = _("Careful: this quiz has closed, and students could already read the right answers.")
+    return [warning] if quiz.answers_shown and not quiz.practice else []
+
+
+async def preview_for(chat: Chat, assignment: Assignment, section: Section, due: datetime) -> Reply:
+    await previewed(chat.lms.previewing.set_section_due(chat.request_id, assignment.id, section.id, due))
     return card(
         _(
             "Give {section} its own due date for {assignment}? It will be due {when}",
@@ -34,24 +44,16 @@ def preview_for(chat: Chat, assignment: Assignment, section: Section, due: datet
         _("Due date for everyone else: {when}", when=chat.calendar.absolute(assignment.everybodys_due)),
         *([_("The cut-off moves with it.")] if assignment.closes else []),
         _("Later extensions stay. A team has the latest date of its members' sections."),
+        *await answers_warning(chat, assignment, due),
     )
 
 
 async def extend_for(chat: Chat, assignment_id: str, section: Section, due: datetime) -> Reply:
     receipt = await chat.lms.set_section_due(chat.request_id, assignment_id, section.id, due)
     students, effects = receipt.item.changed, receipt.item.effects
-    grades = effects.released_grades + effects.draft_grades
     details = []
     if effects.notified:
         details.append(ngettext("{count} student is notified.", "{count} students are notified.", students))
-    if grades:
-        details.append(
-            ngettext(
-                "The late penalty of {count} grade has changed.",
-                "The late penalties of {count} grades have changed.",
-                grades,
-            )
-        )
     return saved_card(
         receipt,
         _(

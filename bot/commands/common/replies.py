@@ -54,6 +54,17 @@ def saved_card(
     return as_saved(card(headline, *details, buttons=buttons), receipt)
 
 
+async def previewed(write: Awaitable[T]) -> T | None:
+    """Awaits a write of `chat.lms.previewing`, so that the card lists the scores that will change. None if it
+    is refused: the write itself reports why, and nodes of earlier releases have no previews."""
+    try:
+        return await write
+    except LmsError as error:
+        if error.code in {"UNAVAILABLE", "UNAUTHENTICATED"}:
+            raise
+        return None
+
+
 def as_saved(reply: Reply, receipt: Receipt[Any]) -> Reply:
     return replace(reply, saved=True, entry=receipt.index)
 

@@ -13,7 +13,7 @@ from bot.commands.gradebook.gradebook import Gradebook
 from bot.core.i18n import _
 from bot.core.richtext import without_control_characters
 
-_CHOSEN = re.compile(r"(\d+)-(S\d+|)-(\d+)(f?)", re.ASCII)
+_CHOSEN = re.compile(r"(\d+)-(S\d+|)-(\d+)(f?)(s?)", re.ASCII)
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,9 +28,12 @@ class SelectedGrade:
     """Empty if the student has handed in nothing."""
     version: int
     with_feedback: bool
+    for_student: bool = False
+    """It replaces the grades of all attempts. `submission` is the newest."""
 
     def __str__(self) -> str:
-        return f"{self.place}-{self.submission}-{self.version}{'f' if self.with_feedback else ''}"
+        flags = "f" * self.with_feedback + "s" * self.for_student
+        return f"{self.place}-{self.submission}-{self.version}{flags}"
 
     def row(self, found: Sequence[FoundGrade]) -> ImportedGrade:
         grade = found[self.place]
@@ -41,7 +44,7 @@ class SelectedGrade:
             grade.earned,
             grade.score_hundredths,
             grade.feedback if self.with_feedback else "",
-            self.submission,
+            "" if self.for_student else self.submission,
             bonus=grade.bonus,
             excused=grade.excused,
             recorded=not self.submission,
@@ -54,7 +57,7 @@ def parse_selected(words: str) -> SelectedGrade:
     match = _CHOSEN.fullmatch(words)
     if match is None:
         raise ValueError(words)
-    return SelectedGrade(int(match[1]), match[2], int(match[3]), bool(match[4]))
+    return SelectedGrade(int(match[1]), match[2], int(match[3]), bool(match[4]), bool(match[5]))
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,6 +72,8 @@ class Change:
     """All submissions of the student for the assignment."""
     any_attempt: bool
     """The best attempt counts, so each can be graded."""
+    rival: Grade | None = None
+    """The best grade of another attempt, if that can count instead."""
 
     def skip_reason(self, submission: str) -> Problem | None:
         """The reason to skip the row: the student has a newer attempt than `submission`."""
@@ -104,15 +109,36 @@ async def find_changes(lms: LmsClient, found: Sequence[FoundGrade], book: Gradeb
         submission = known[-1] if known else ""
         meant = _attempt_for(grade, submission, book)
         before = book.attempts.get(meant)
-        version = 0 if before is None else before.version
+        rival = _best_of({*known} - {meant}, book) if grade.assignment_id in best else None
+        # Otherwise the other attempt would count. An attempt that nobody has read gets no grade.
+        for_student = not grade.submission and submission in book.attempts and _is_below(grade, before, rival)
+        if for_student:
+            meant, rival = submission, None
+        version = book.attempts[meant].version if meant in book.attempts else 0
         if grade.version is not None:
             version = grade.version
         with_feedback = bool(grade.feedback) and (
             before is None or not _is_same_feedback(grade.feedback, before.feedback)
         )
-        chosen = SelectedGrade(place, meant, version, with_feedback)
-        changes.append(Change(grade, chosen, before, submission, known, grade.assignment_id in best))
+        chosen = SelectedGrade(place, meant, version, with_feedback, for_student)
+        changes.append(Change(grade, chosen, before, submission, known, grade.assignment_id in best, rival))
     return changes
+
+
+def _best_of(submissions: Collection[str], book: Gradebook) -> Grade | None:
+    grades = (book.attempts[each] for each in sorted(submissions) if each in book.attempts)
+    return max(grades, key=lambda each: each.score_hundredths, default=None)
+
+
+def _is_below(found: FoundGrade, before: Grade | None, rival: Grade | None) -> bool:
+    """Whether the row, in place of `before`, loses to the grade of another attempt."""
+    if before is None or rival is None:
+        return False
+    if found.excused:
+        return True
+    if found.score_hundredths is not None:
+        return found.score_hundredths < rival.score_hundredths
+    return (found.earned or 0) - before.deducted_hundredths < rival.score_hundredths
 
 
 def _attempt_for(found: FoundGrade, newest: str, book: Gradebook) -> str:

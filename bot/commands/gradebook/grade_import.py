@@ -317,6 +317,9 @@ def _describe(chat: Chat, change: Change, outcome: ImportedChange, book: Gradebo
         line = f"{name}, {title}: {grade_points(before)} ({before.grader}, {when}) → {points}"
     if found.rubric and sum(each.earned for each in found.rubric) == outcome.earned:
         line += f" ({' + '.join(phrases.format_points(each.earned) for each in found.rubric)})"
+    rival = change.rival
+    if rival and not found.excused and rival.score_hundredths > outcome.earned - outcome.deducted_hundredths:
+        line += "; " + _("another attempt has {points}, and the best one counts", points=grade_points(rival))
     if not outcome.new_feedback:
         return line
     return _with_feedback(line, found.feedback, _replaced_text(change, outcome))

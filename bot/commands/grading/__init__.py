@@ -5,7 +5,7 @@ from bot.core.i18n import N_
 
 _COMMANDS = (
     *("grades", "progress", "pending", "grade", "feedback", "release", "regrade", "regrades", "gradebook"),
-    *("importgrades", "importfeedback", "weights", "letters", "stats"),
+    *("importgrades", "importfeedback", "weights", "letters", "stats", "correctgrades"),
 )
 TOPIC = Topic(4, "grades", N_("Grades"), _COMMANDS)
 router = Router(TOPIC)

@@ -22,6 +22,7 @@ from bot.commands.common.replies import (
 from bot.commands.common.sections import SECTION, by_section
 from bot.commands.common.titles import submission_label, work_label
 from bot.commands.grading import router
+from bot.commands.grading.deductions import has_outdated_deductions, without_deductions
 from bot.commands.grading.graded_work import grade_of_work, resolve_work, work_arg
 from bot.commands.grading.grades import grade_details, grade_points, release_one_button, version_word
 from bot.commands.grading.rubric_input import points_arg, put_grade, scored
@@ -91,6 +92,9 @@ async def after_grading(chat: Chat, grade: Grade, everybody: str) -> list[Button
     """The buttons after a grade was saved. They carry its version, so that they never apply to a later grade.
     Buttons whose data cannot be read now are left out. `everybody`: the names of those who have handed in."""
     steps = []
+    if has_outdated_deductions(grade):
+        options = f"replaces={version_word(grade)}", "deductions=no"
+        steps.append(button(_("Remove the deductions from the feedback"), "feedback", grade.id, *options))
     if not grade.released:
         steps.append(release_one_button(grade, everybody))
     if not (grade.feedback or grade.files):
@@ -246,10 +250,19 @@ _VERSION_FOR_FEEDBACK = VersionArgument(
         rest=True,
     ),
     Arg("files", FEEDBACK_OR_FILES_PROMPT, required=False, files=True),
+    Arg(
+        "deductions",
+        N_("Keep deductions such as “(proof −3)” in the feedback?"),
+        parse=arguments.yes_or_no,
+        required=False,
+        named=True,
+    ),
     lists=("submissions",),
     label=N_("Add feedback"),
 )
 async def give_feedback(chat: Chat, values: Values) -> Reply:
+    if values.get("deductions") is False and (current := await grade_of(chat, values["submission"])):
+        values = {**values, "text": without_deductions(values["text"] or current.feedback)}
     if not values["text"] and not values["files"]:
         raise BadFiles(_("Please send your feedback as text or files."))
     files = await upload_files(chat, values["files"])

@@ -41,7 +41,7 @@ def recalculated(event: Event, grade: Grade, calendar: Calendar) -> Notice:
         points=phrases.format_points(grade.score_hundredths),
         points_max=phrases.format_points(grade.maximum),
     )
-    details = _("The late penalty was recalculated.")
+    details = _("It was recalculated because a date or a rule has changed.")
     return Notice(headline, details, Button(_("Grades"), f"grades:{grade.assignment_id}"))
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.client import LmsError
 from bot.commands.assignments.assignments import find_assignment
 from bot.commands.common import arguments
-from bot.commands.common.replies import all_pages, card, menu_button, saved_card
+from bot.commands.common.replies import all_pages, card, menu_button, previewed, saved_card
 from bot.commands.common.sections import SECTION, by_section
 from bot.commands.grading import router
 from bot.commands.grading.grades import grade_details, grade_points
@@ -42,7 +42,8 @@ async def preview_release(chat: Chat, values: Values) -> Reply | None:
     if item.startswith("S"):
         return None
     assignment = await find_assignment(chat, item)
-    count = await _count_drafts(chat, item)
+    tried = await previewed(chat.lms.previewing.release(chat.request_id, assignment.id))
+    count = await _count_drafts(chat, item) if tried is None else tried.item
     if count in {0, values["count"]}:
         return None
     _next, ungraded = await next_ungraded(chat, item)
@@ -59,6 +60,7 @@ async def preview_release(chat: Chat, values: Values) -> Reply | None:
 
 
 async def _count_drafts(chat: Chat, assignment_id: str) -> int:
+    """For nodes without previews."""
     if not SECTIONS.get():
         return (await count_drafts(chat, assignment_id)).get(assignment_id, 0)
     grades = await all_pages(lambda page: chat.lms.grades(assignment_id, page=page))

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from bot.client import ChangedRules, LateDayBudget, LateDays, Receipt
-from bot.commands.assignments.change_assignment import describe_effects
 from bot.commands.common import arguments
 from bot.commands.common.people import (
     STUDENT,
@@ -12,7 +11,7 @@ from bot.commands.common.people import (
     student_names,
     unknown_student,
 )
-from bot.commands.common.replies import PAGE, all_pages, card, menu_button, paginate, saved_card
+from bot.commands.common.replies import PAGE, all_pages, card, menu_button, paginate, previewed, saved_card
 from bot.commands.common.sections import SECTION, by_section
 from bot.commands.routing import Chat
 from bot.commands.syllabus import router
@@ -43,7 +42,6 @@ async def preview(chat: Chat, values: Values) -> Reply | None:
     return card(
         _("Give every student free late days?") if budget.days else _("Remove the free late days?"),
         *([*budget_lines(budget), *await _without_penalty(chat)] if budget.days else []),
-        *describe_effects(changed.effects),
         *([_("The students are notified.")] if changed.effects.notified else []),
     )
 
@@ -87,7 +85,6 @@ async def late_days(chat: Chat, values: Values) -> Reply:
     return saved_card(
         receipt,
         budget_lines(budget)[0] if budget.days else _("Removed the free late days"),
-        *describe_effects(receipt.item.effects),
         buttons=buttons,
     )
 
@@ -114,6 +111,7 @@ async def _preview_extra(chat: Chat, values: Values) -> Reply:
     if values["max"] is not None:
         raise BadValue(_("max= is the same for all students."))
     days = await _of_student(chat, values)
+    await previewed(chat.lms.previewing.grant_late_days(chat.request_id, days.student, values["days"]))
     return card(
         ngettext(
             "Give {student} {count} late day more than the others?",

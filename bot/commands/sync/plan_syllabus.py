@@ -8,7 +8,6 @@ from dataclasses import replace
 from functools import partial
 
 from bot.client import GradeGroup, LmsClient, weights_change
-from bot.commands.assignments.change_assignment import describe_effects
 from bot.commands.gradebook.course_total import exact_percent
 from bot.commands.syllabus.late_day_lines import budget_lines
 from bot.commands.syllabus.letter_scales import scale_text
@@ -24,8 +23,8 @@ async def plan_rules(plan: Plan, wanted: FolderSyllabus, lms: LmsClient) -> None
     old = await lms.course_rules()
     if (budget := wanted.late_days) is not None and budget != old.late_days:
         run = partial(lms.set_course_rules, late_days=budget)
-        effects = (await run(secrets.token_hex(16), dry_run=True)).item.effects
-        details = [*(budget_lines(budget) if budget.days else [_("none")]), *describe_effects(effects)]
+        await run(secrets.token_hex(16), dry_run=True)
+        details = budget_lines(budget) if budget.days else [_("none")]
         action = Action.CHANGE if old.late_days.days else Action.PUBLISH
         plan.changes.append(Step(action, _("Late days"), "course.toml, late_days", run, details))
     if (scale := wanted.letters) is not None and scale != old.letters:

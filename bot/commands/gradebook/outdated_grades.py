@@ -1,0 +1,56 @@
+"""/correctgrades: late penalties that an earlier release did not recalculate."""
+
+from __future__ import annotations
+
+from bot.client import Event
+from bot.commands.common import arguments
+from bot.commands.common.replies import button, card, saved_card
+from bot.commands.gradebook import router
+from bot.commands.routing import Chat, Notice
+from bot.core.command import INSTRUCTORS, Arg, Values
+from bot.core.dates import Calendar
+from bot.core.i18n import N_, _, ngettext
+from bot.core.messages import Reply
+from bot.core.richtext import lines
+from bot.core.score_changes import ScoreChanges, change_lines
+from protos import lms_pb2 as lms
+
+
+@router.notification(ScoreChanges, lms.EVENT_KIND_GRADES_OUTDATED, muted_with="")
+def grades_outdated(event: Event, outdated: ScoreChanges, calendar: Calendar) -> Notice | None:
+    if not outdated.count:
+        return None
+    headline = ngettext(
+        "{count} score differs from the rules", "{count} scores differ from the rules", outdated.count
+    )
+    why = _("Earlier releases did not always recalculate late penalties. Nothing was changed. By the rules:")
+    correct = button(_("Correct all"), "correctgrades", f"count={outdated.count}")
+    return Notice(headline, lines(why, *change_lines([outdated])), correct)
+
+
+async def preview_correction(chat: Chat, values: Values) -> Reply | None:
+    """None if the user has seen the list, or if it is empty."""
+    count = (await chat.lms.previewing.correct_grades(chat.request_id)).item
+    return None if count in {0, values["count"]} else card(_("Correct the late penalties?"))
+
+
+@router.command(
+    "correctgrades",
+    N_("correct late penalties from before an upgrade"),
+    "/correctgrades",
+    INSTRUCTORS,
+    Arg(
+        "count",
+        N_("How many scores do you expect to change?"),
+        parse=arguments.whole_number(0, 10**arguments.DIGITS_MAX - 1),
+        required=False,
+        named=True,
+    ),
+    confirm=preview_correction,
+    confirms=N_("Asks for confirmation if scores change."),
+    confirm_label=N_("Correct all"),
+)
+async def correct_grades(chat: Chat, values: Values) -> Reply:
+    receipt = await chat.lms.correct_grades(chat.request_id)
+    headline = _("Corrected the late penalties") if receipt.item else _("All scores follow the rules.")
+    return saved_card(receipt, headline, buttons=[button(_("Gradebook"), "gradebook")])

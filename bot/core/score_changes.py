@@ -1,0 +1,86 @@
+"""The scores that a command changes. The client collects them from every response, and they are added to the
+card and the reply of any command."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from contextvars import ContextVar
+from dataclasses import dataclass, replace
+
+from bot.core import phrases
+from bot.core.i18n import _, ngettext
+from bot.core.messages import Reply
+from bot.core.richtext import lines
+
+CHANGES_SHOWN = 20
+
+
+@dataclass(frozen=True, slots=True)
+class ScoreChange:
+    """The numbers are in hundredths of a point."""
+
+    student_name: str
+    assignment_id: str
+    assignment_title: str
+    released: bool
+    score_before: int
+    maximum_before: int
+    score: int
+    maximum: int
+
+
+@dataclass(frozen=True, slots=True)
+class ScoreChanges:
+    changes: tuple[ScoreChange, ...]
+    """The first ones."""
+    released: int
+    drafts: int
+
+    @property
+    def count(self) -> int:
+        return self.released + self.drafts
+
+
+_collected: ContextVar[list[ScoreChanges] | None] = ContextVar("score_changes", default=None)
+
+
+@contextmanager
+def collecting() -> Iterator[list[ScoreChanges]]:
+    """The list gets the changes of the writes and previews inside."""
+    found: list[ScoreChanges] = []
+    token = _collected.set(found)
+    try:
+        yield found
+    finally:
+        _collected.reset(token)
+
+
+def collect(changes: ScoreChanges) -> None:
+    if (found := _collected.get()) is not None:
+        found.append(changes)
+
+
+def with_score_changes(reply: Reply, found: Sequence[ScoreChanges]) -> Reply:
+    count = sum(each.count for each in found)
+    if not count:
+        return reply
+    heading = ngettext("{count} score changes:", "{count} scores change:", count)
+    released = any(each.released for each in found)
+    notified = [_("Students are notified of new scores that are released.")] if released else []
+    return replace(reply, text=lines(reply.text, heading, *change_lines(found), *notified), brief=None)
+
+
+def change_lines(found: Sequence[ScoreChanges]) -> list[str]:
+    shown = [change for each in found for change in each.changes][:CHANGES_SHOWN]
+    return [*map(_line, shown), *phrases.and_more(sum(each.count for each in found) - len(shown))]
+
+
+def _line(change: ScoreChange) -> str:
+    points = phrases.format_points
+    line = (
+        f"{change.student_name}, {phrases.item_label(change.assignment_id, change.assignment_title)}: "
+        f"{points(change.score_before)} / {points(change.maximum_before)} → "
+        f"{points(change.score)} / {points(change.maximum)}"
+    )
+    return line if change.released else f"{line} ({_('draft')})"
