@@ -234,9 +234,6 @@ class AssignmentEffects:
 
     no_longer_late: int
     newly_late: int
-    released_grades: int
-    """Those whose late penalty changes."""
-    draft_grades: int
     notified: bool
     """False if students do not know the assignment, because it has not opened."""
     quiz_grades: int = 0

@@ -29,6 +29,7 @@ from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.phrases import names_together
+from bot.core.richtext import bold, lines
 
 
 @dataclass(frozen=True, slots=True)
@@ -89,6 +90,12 @@ _STUDENT = Arg(
 
 
 async def preview_extension(chat: Chat, values: Values) -> Reply:
+    shown = await extension_card(chat, values)
+    warnings = await answers_warning(chat, await find_assignment(chat, values["assignment"]), values["due"])
+    return replace(shown, text=lines(shown.text, *map(bold, warnings)))
+
+
+async def extension_card(chat: Chat, values: Values) -> Reply:
     assignment = await find_assignment(chat, values["assignment"])
     everybodys = chat.calendar.absolute(assignment.everybodys_due)
     if values["due"] < assignment.everybodys_due:
@@ -130,7 +137,6 @@ async def preview_extension(chat: Chat, values: Values) -> Reply:
             )
             for each in later
         ),
-        *await answers_warning(chat, assignment, values["due"]),
     )
 
 

@@ -27,7 +27,7 @@ async def answers_warning(chat: Chat, assignment: Assignment, due: datetime) -> 
     if not assignment.questions or due <= chat.calendar.now():
         return []
     quiz = await chat.lms.quiz(assignment.id)
-    warning = _("Careful: this quiz has closed, and students could already read the right answers.")
+    warning = _("The quiz has closed, so the class may have seen the right answers.")
     return [warning] if quiz.answers_shown and not quiz.practice else []
 
 
@@ -44,7 +44,6 @@ async def preview_for(chat: Chat, assignment: Assignment, section: Section, due:
         _("Due date for everyone else: {when}", when=chat.calendar.absolute(assignment.everybodys_due)),
         *([_("The cut-off moves with it.")] if assignment.closes else []),
         _("Later extensions stay. A team has the latest date of its members' sections."),
-        *await answers_warning(chat, assignment, due),
     )
 
 

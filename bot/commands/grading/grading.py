@@ -46,7 +46,7 @@ from bot.commands.submissions.submissions import (
     submission_line,
 )
 from bot.core import phrases
-from bot.core.command import STAFF, Arg, BadFiles, BadValue, Choice, Values
+from bot.core.command import BASIS, STAFF, Arg, BadFiles, BadValue, Choice, Values
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyText, _, ngettext
 from bot.core.messages import Button, Reply
@@ -92,9 +92,6 @@ async def after_grading(chat: Chat, grade: Grade, everybody: str) -> list[Button
     """The buttons after a grade was saved. They carry its version, so that they never apply to a later grade.
     Buttons whose data cannot be read now are left out. `everybody`: the names of those who have handed in."""
     steps = []
-    if has_outdated_deductions(grade):
-        options = f"replaces={version_word(grade)}", "deductions=no"
-        steps.append(button(_("Remove the deductions from the feedback"), "feedback", grade.id, *options))
     if not grade.released:
         steps.append(release_one_button(grade, everybody))
     if not (grade.feedback or grade.files):
@@ -250,19 +247,10 @@ _VERSION_FOR_FEEDBACK = VersionArgument(
         rest=True,
     ),
     Arg("files", FEEDBACK_OR_FILES_PROMPT, required=False, files=True),
-    Arg(
-        "deductions",
-        N_("Keep deductions such as “(proof −3)” in the feedback?"),
-        parse=arguments.yes_or_no,
-        required=False,
-        named=True,
-    ),
     lists=("submissions",),
     label=N_("Add feedback"),
 )
 async def give_feedback(chat: Chat, values: Values) -> Reply:
-    if values.get("deductions") is False and (current := await grade_of(chat, values["submission"])):
-        values = {**values, "text": without_deductions(values["text"] or current.feedback)}
     if not values["text"] and not values["files"]:
         raise BadFiles(_("Please send your feedback as text or files."))
     files = await upload_files(chat, values["files"])
@@ -277,13 +265,17 @@ async def give_feedback(chat: Chat, values: Values) -> Reply:
             missing = {"points": error.message}
             raise LmsError("INVALID_ARGUMENT", error.reason, error.message, missing) from error
         raise await _VERSION_FOR_FEEDBACK.conflict(error, chat, values) from error
+    return await _feedback_card(chat, receipt, with_points=values["points"] is not None)
+
+
+async def _feedback_card(chat: Chat, receipt: Receipt[Grade], *, with_points: bool) -> Reply:
     grade = receipt.item
     to = await recipients(chat, grade)
     return saved_card(
         receipt,
-        _("Saved feedback on {work}", work=graded_label(grade, to.names))
-        if values["points"] is None
-        else grade_saved(grade, to.names),
+        grade_saved(grade, to.names)
+        if with_points
+        else _("Saved feedback on {work}", work=graded_label(grade, to.names)),
         *to.others,
         *grade_details(grade),
         NOT_YET_RELEASED,
@@ -404,6 +396,8 @@ async def _ungraded(chat: Chat, values: Values) -> list[Choice]:
     lists=("pending",),
 )
 async def give_grade(chat: Chat, values: Values) -> Reply:
+    if values.get(BASIS):
+        return await _remove_deductions(chat, *values[BASIS].split())
     work = await resolve_work(chat, values["submission"])
     given = await scored(chat, work, values["points"], values["feedback"] or "")
     files = await upload_files(chat, values["files"])
@@ -418,6 +412,9 @@ async def give_grade(chat: Chat, values: Values) -> Reply:
         raise await _VERSION_TO_OVERWRITE.conflict(error, chat, values) from error
     grade = receipt.item
     to = await recipients(chat, grade)
+    offers = []
+    if has_outdated_deductions(grade):
+        offers.append(chat.again(_("Remove the deductions from the feedback"), f"{grade.id} {grade.version}"))
     return saved_card(
         receipt,
         grade_saved(grade, to.names),
@@ -425,8 +422,25 @@ async def give_grade(chat: Chat, values: Values) -> Reply:
         *grade_details(grade),
         *([_("It was not handed in here.")] if grade.recorded else []),
         NOT_YET_RELEASED,
-        buttons=await after_grading(chat, grade, to.everybody),
+        buttons=[*offers, *await after_grading(chat, grade, to.everybody)],
     )
+
+
+async def _remove_deductions(chat: Chat, submission_id: str, seen: str) -> Reply:
+    """Also for the members of the team who have the same grade. `seen`: the version of the grade."""
+    grade = await chat.lms.grade(submission_id)
+    if grade.version != int(seen):
+        raise BadValue(_("The grade has changed since. Use /feedback to change its feedback."))
+    alike = {
+        each.member.submission_id: each.version
+        for each in await team_grades(chat, submission_id)
+        if each.grade and (each.grade.earned, each.grade.feedback) == (grade.earned, grade.feedback)
+    }
+    text = without_deductions(grade.feedback)
+    receipt = await chat.lms.put_feedback(
+        chat.request_id, submission_id, text, (), 0 if alike else grade.version, alike or None
+    )
+    return await _feedback_card(chat, receipt, with_points=False)
 
 
 def _drafts_waiting(drafts: Mapping[str, int]) -> list[str]:

@@ -7,7 +7,8 @@ from datetime import datetime
 from functools import partial
 
 from bot.client import Query, TimeRequest
-from bot.commands.assignments.extensions import extension_effects, has_attempts_left, preview_extension
+from bot.commands.assignments.extensions import extension_card, extension_effects, has_attempts_left
+from bot.commands.assignments.section_dates import answers_warning
 from bot.commands.common.replies import all_pages, card, menu_button, saved_card
 from bot.commands.questions import router
 from bot.commands.questions.more_time import later_dates
@@ -78,9 +79,7 @@ async def _warnings(chat: Chat, query: Query, request: TimeRequest, due: datetim
         found.append(
             _("{student} has no attempts left. /allowattempt gives another one.", student=query.pseudonym)
         )
-    if assignment.questions and assignment.closes is not None and assignment.closes < now:
-        found.append(_("The quiz has closed, so the class may have seen the right answers."))
-    return found
+    return [*found, *await answers_warning(chat, assignment, due)]
 
 
 async def preview_decision(chat: Chat, values: Values) -> Reply | NoCard:
@@ -101,7 +100,7 @@ async def preview_decision(chat: Chat, values: Values) -> Reply | NoCard:
     if not extends:
         question = _("Decline this request?") if decision == DECLINE else _("Grant this request?")
         return card(question, headline(query), *message_lines(query, chat.calendar))
-    shown = await preview_extension(
+    shown = await extension_card(
         chat, {"assignment": request.assignment_id, "student": query.student, "due": due}
     )
     return replace(

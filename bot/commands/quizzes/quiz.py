@@ -266,7 +266,7 @@ async def _result(
         # An instructor may have changed it.
         grade = await chat.lms.grade(quiz.submission_id)
         headline = f"{headline}, {grade_points(grade)}"
-    shown = quiz.finished or quiz.right_answers
+    shown = (quiz.finished and not quiz.marks_wait) or quiz.right_answers
     reviewed = [
         _review(place, question, answers.get(place)) for place, question in enumerate(quiz.questions) if shown
     ]

@@ -106,7 +106,7 @@ def test_what_lateness_takes_is_kept_with_the_grade(course: Course) -> None:
     assert (graded.points, graded.deducted_hundredths, graded.late_percent) == (18, 400, 20)
 
 
-def test_an_extension_granted_since_counts_when_the_work_is_graded_again(course: Course) -> None:
+def test_an_extension_lifts_the_penalty_of_graded_work(course: Course) -> None:
     late = LatePolicy(percent=10, interval_seconds=DAY_MS // 1000)
     a1 = assignment(course, late=late)
     course.now_ms += HOUR_MS + 1
@@ -114,8 +114,7 @@ def test_an_extension_granted_since_counts_when_the_work_is_graded_again(course:
     assert grade(course, submission, points=18).deducted_hundredths == 200
     extension = NewExtension(assignment_id=a1, student="ann", due=at(course.now_ms + DAY_MS))
     course.accepted("grace", grant_extension=extension)
-    assert seen(course, "grace", submission).deducted_hundredths == 200
-    assert grade(course, submission, points=18, version=1).deducted_hundredths == 0
+    assert seen(course, "grace", submission).deducted_hundredths == 0
 
 
 # --- feedback ---
@@ -236,8 +235,6 @@ def test_who_adds_feedback_does_not_become_the_grader_of_the_points(course: Cour
     course.now_ms += HOUR_MS + 1
     submission = course.submission("ann", a1)
     before = grade(course, submission, points=18)
-    extension = NewExtension(assignment_id=a1, student="ann", due=at(course.now_ms + DAY_MS))
-    course.accepted("grace", grant_extension=extension)
     course.now_ms += HOUR_MS
     said = NewGrade(submission_id=submission, feedback="Well argued.", feedback_only=True)
     after = course.accepted("alan", grade=said).item.grade

@@ -1,21 +1,15 @@
-"""Free late days: random terms are compared with a model that shares no code with the classroom."""
+"""Free late days. Random terms are compared with a model in `standing_model`."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
-from random import Random
 from typing import Any
 from zoneinfo import ZoneInfo
-
-import pytest
 
 from lms_cluster.classroom.times import DAY_MS, HOUR_MS, changes_in
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.assignments.test_summer_time import SUMMER_ENDS_MS
 from tests.lms_cluster.course import Course, at
-from tests.seeds import seeds
 
-STUDENTS = ("ann", "bob")
 POINTS = 100
 
 
@@ -38,173 +32,6 @@ def set_budget(course: Course, days: int, per_assignment: int = 0, **more: Any) 
 
 def days_of(course: Course, student: str = "ann") -> lms.LateDays:
     return course.one(student, lms.KIND_LATE_DAYS, student).late_days
-
-
-@dataclass
-class Task:
-    due_ms: int
-    percent: int
-    limit: int | None
-    best: bool
-    version: int = 0
-    withdrawn: bool = False
-
-    def message(self) -> lms.NewAssignment:
-        return homework(self.due_ms, self.percent, late_days_max=self.limit, best_attempt=self.best)
-
-
-@dataclass
-class Attempt:
-    id: str
-    task: str
-    student: str
-    time_ms: int
-    points: int | None = None
-    excused: bool = False
-
-
-@dataclass
-class Term:
-    course: Course
-    random: Random
-    days: int = 0
-    per_assignment: int = 0
-    extra: dict[str, int] = field(default_factory=dict)
-    tasks: dict[str, Task] = field(default_factory=dict)
-    extensions: dict[tuple[str, str], int] = field(default_factory=dict)
-    attempts: list[Attempt] = field(default_factory=list)
-
-    # --- what follows ---
-
-    def graded(self, task: str, student: str) -> list[Attempt]:
-        return [
-            each
-            for each in self.attempts
-            if (each.task, each.student) == (task, student) and each.points is not None
-        ]
-
-    def is_excused(self, task: str, student: str) -> bool:
-        return any(each.excused for each in self.graded(task, student)[-1:])
-
-    def outcome(self, student: str) -> tuple[dict[str, int], dict[str, int]]:
-        """The days by task, and the penalty by attempt. Days are handed out one by one."""
-        left = self.days and self.days + self.extra.get(student, 0)
-        spent: dict[str, int] = {}
-        penalties = {}
-        for attempt in (each for each in self.attempts if each.student == student):
-            task, has = self.tasks[attempt.task], spent.get(attempt.task, 0)
-            due_ms = max(task.due_ms, self.extensions.get((attempt.task, student), 0))
-            late = max(0, -((due_ms - attempt.time_ms) // DAY_MS))
-            limit = task.limit if task.limit is not None else self.per_assignment or 1_000
-            if task.withdrawn or not task.percent or self.is_excused(attempt.task, student):
-                limit = 0
-            takes = max(0, min(late, limit, has + left) - has)
-            if takes and (late - has - takes) * task.percent < 100:
-                spent[attempt.task], left = has + takes, left - takes
-            penalties[attempt.id] = min(100, max(0, late - spent.get(attempt.task, 0)) * task.percent)
-        return spent, penalties
-
-    # --- what people do ---
-
-    def set_budget(self) -> None:
-        self.days, self.per_assignment = self.random.choice((0, 2, 3, 5)), self.random.choice((0, 0, 2))
-        set_budget(self.course, self.days, self.per_assignment)
-
-    def publish(self) -> None:
-        choice = self.random.choice
-        due_ms = self.course.now_ms + choice((1, 5, 20)) * HOUR_MS
-        task = Task(
-            due_ms, choice((10, 10, 25, 100, 0)), choice((None, None, None, 0, 1)), choice((True, False))
-        )
-        self.tasks[self.course.accepted("grace", create_assignment=task.message()).item.id] = task
-
-    def hand_in(self) -> None:
-        """The student is shown what it costs, and earlier work costs what it did."""
-        self.course.now_ms += self.random.choice((1, 4, 12, 24)) * HOUR_MS + self.random.choice((0, 1))
-        task, student = self._task(), self.random.choice(STUDENTS)
-        before = self.outcome(student)[1]
-        shown = self.course.one(student, lms.KIND_ASSIGNMENT, task).assignment.lateness
-        new = lms.NewSubmission(assignment_id=task, text="Mine.", shown=shown)
-        item = self.course.accepted(student, submit=new).item
-        self.attempts.append(Attempt(item.id, task, student, self.course.now_ms))
-        assert (item.submission.late_percent, item.submission.late_days) == (shown.percent, shown.late_days)
-        assert self.outcome(student)[1] == {**before, item.id: shown.percent}
-        if self.random.random() < 0.8:
-            self._grade(self.attempts[-1])
-
-    def _grade(self, attempt: Attempt) -> None:
-        attempt.excused = self.random.random() < 0.1
-        attempt.points = 0 if attempt.excused else self.random.randint(40, POINTS)
-        new = lms.NewGrade(
-            submission_id=attempt.id, points=attempt.points, excused=attempt.excused, release=True
-        )
-        self.course.accepted("grace", grade=new)
-
-    def change(self) -> None:
-        id_ = self._task()
-        task = self.tasks[id_]
-        task.due_ms += self.random.choice((-30, 7, 24, 50)) * HOUR_MS
-        task.limit = self.random.choice((task.limit, None, 1))
-        change = lms.NewAssignmentChange(assignment_id=id_, version=task.version, assignment=task.message())
-        self.course.accepted("grace", change_assignment=change)
-        task.version += 1
-
-    def extend(self) -> None:
-        """Not for graded work, which keeps its penalty until somebody grades it again."""
-        task, student = self._task(), self.random.choice(STUDENTS)
-        if not self.graded(task, student):
-            due_ms = self.extensions[task, student] = (
-                self.tasks[task].due_ms + self.random.choice((1, 2)) * DAY_MS
-            )
-            extension = lms.NewExtension(assignment_id=task, student=student, due=at(due_ms))
-            self.course.accepted("grace", grant_extension=extension)
-
-    def grant(self) -> None:
-        if self.days:
-            student = self.random.choice(STUDENTS)
-            self.extra[student] = self.random.randint(0, 2)
-            self.course.accepted("grace", grant_late_days={"student": student, "days": self.extra[student]})
-
-    def withdraw(self) -> None:
-        task = self._task()
-        self.course.accepted("grace", withdraw_assignment={"assignment_id": task})
-        self.tasks[task].withdrawn = True
-        self.publish()
-
-    def _task(self) -> str:
-        return self.random.choice([id_ for id_, task in self.tasks.items() if not task.withdrawn][-3:])
-
-    def check(self, student: str) -> None:
-        spent, penalties = self.outcome(student)
-        found = self.course.get(student, lms.KIND_LATE_DAYS).items
-        assert {each.assignment_id: each.days for item in found for each in item.late_days.spent} == spent
-        assert all(item.late_days.left == item.late_days.days - sum(spent.values()) for item in found)
-        grades = {item.id: item.grade for item in self.course.get(student, lms.KIND_GRADE).items}
-        total = 0
-        for id_, task in self.tasks.items():
-            graded = [] if task.withdrawn else self.graded(id_, student)
-            scores = [max(0, (each.points or 0) - penalties[each.id]) for each in graded if not each.excused]
-            shown = [grades[each.id] for each in graded if not each.excused]
-            assert [each.points - each.deducted_hundredths // 100 for each in shown] == scores
-            if scores and not self.is_excused(id_, student):
-                counts = max(scores) if task.best else scores[-1]
-                assert [score for score, each in zip(scores, shown, strict=True) if not each.outdone][
-                    -1
-                ] == counts
-                total += counts
-        assert self.course.one(student, lms.KIND_PROGRESS, student).progress.score_hundredths == 100 * total
-
-
-@pytest.mark.parametrize("seed", seeds(30, in_every_run=2))
-def test_days_and_scores_equal_the_model_after_every_change(course: Course, seed: int) -> None:
-    term = Term(course, Random(seed))
-    term.set_budget()
-    term.publish()
-    others = [term.publish, term.publish, term.change, term.change, term.extend, term.grant, term.withdraw]
-    for act in term.random.choices([*[term.hand_in] * 8, term.set_budget, *others], k=40):
-        act()
-        for student in STUDENTS:
-            term.check(student)
 
 
 def test_an_extension_gives_days_back_to_later_work_whose_student_is_told(course: Course) -> None:
