@@ -1,0 +1,115 @@
+"""The commands that cannot touch a standing, each with an example that the classroom accepts."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterator
+from typing import Any
+
+from protos import lms_pb2 as lms
+from tests.lms_cluster.classroom.standing_model.facts import DAY, HOUR
+from tests.lms_cluster.classroom.standing_model.run import Run
+from tests.lms_cluster.course import HASH, TUTOR, at, token
+
+WITHOUT_EXAMPLE = {
+    "add_first_administrator": "Only a classroom without users accepts it.",
+    "review_totals": "It only notifies instructors of totals that an earlier release has calculated.",
+}
+Example = tuple[str, str, dict[str, Any]]
+"""The author, the command and its fields."""
+
+
+def examples(run: Run) -> Iterator[Example]:
+    """For a run in which Ann has a released grade for A1, and Bob's work S2 has no grade. A2 opens in an hour
+    and is due in 12. Each example is applied before the next is taken."""
+    for part in (_grading, _publications, _questions, _accounts):
+        yield from part(run)
+
+
+def _grading(run: Run) -> Iterator[Example]:
+    yield "ann", "request_regrade", {"assignment_id": "A1", "reason": "See page 2."}
+    yield "grace", "reply_regrade", {"regrade_id": "R1", "text": "It stays.", "resolve": True}
+    yield "grace", "divide_grading", {"assignment_id": "A1", "evenly": True}
+    comment = {"text": "No tests.", "deductions": [{"amount": 100}]}
+    yield "grace", "claim", {"submission_id": "S2", "new_comment": comment}
+    yield "ann", "send_personal_message", {"assignment_id": "A1", "due": at(run.facts.now + DAY)}
+    run.course.now_ms = run.facts.now = run.facts.now + 2 * HOUR
+    yield "", "announce_opening", {"assignment_id": "A2"}
+    yield "", "remind_of_due", {"assignment_id": "A2"}
+
+
+def _publications(run: Run) -> Iterator[Example]:
+    def upload(text: bytes) -> Iterator[Example]:
+        digest = hashlib.sha256(text)
+        yield "", "put_chunk", {"data": text}
+        file = {"sha256": digest.hexdigest(), "size": len(text), "chunk_sha256": [digest.digest()]}
+        yield "grace", "put_file", file
+
+    def version(title: str) -> dict[str, Any]:
+        file = run.course.upload("grace", title.encode())
+        return {"material": {"title": title, "file": file}, "sections": [{"place": "page 1", "text": title}]}
+
+    yield from upload(b"Unused")
+    yield "", "delete_uploads", {"files": [hashlib.sha256(b"Unused").hexdigest()]}
+    yield "grace", "publish_material", version("Paxos")
+    yield "grace", "replace_material", {"material_id": "M1", "version": version("Raft")}
+    yield "", "reextract_material", {"material_id": "M1", "version": 2, "extraction": 99}
+    yield "ann", "read_material", {"material_id": "M1"}
+    yield "grace", "announce", {"text": "The lab is at ten."}
+    yield "grace", "edit_announcement", {"announcement_id": "N1", "text": "The lab is at nine."}
+    soon = at(run.facts.now + HOUR)
+    yield "grace", "schedule_announcement", {"at": soon, "announcement": {"text": "No lab today."}}
+    yield "grace", "change_schedule", {"scheduled_id": "P1"}
+    yield "grace", "schedule_material", {"at": soon, "version": version("Clocks")}
+    run.course.now_ms = run.facts.now = run.facts.now + HOUR
+    yield "", "publish_scheduled", {"scheduled_id": run.course.ids("grace", lms.KIND_SCHEDULED)[0]}
+    yield "grace", "withdraw_material", {"material_id": "M2"}
+
+
+def _questions(run: Run) -> Iterator[Example]:
+    answer = {"text": "Raft", "citations": [{"material_id": "M1", "quote": "Raft"}]}
+    first, second = {"query_id": "Q2"}, {"query_id": "Q3"}
+    yield "grace", "set_tutoring", {"policy": lms.TUTOR_POLICY_QUOTE}
+    yield "grace", "set_support_contact", {"text": "Counselling, room 12"}
+    for question in (first, second):
+        yield "ann", "ask", {"text": "Who votes?", "recipient": TUTOR}
+        yield "", "report_tutor_delay", question
+        yield "", "record_tutor_answer", {**question, "answer": answer, "slots": [{}]}
+        yield "", "record_short_answers", {**question, "short_answers": ["Nodes."]}
+    yield "grace", "correct", {**second, "text": "Voters."}
+    yield "ann", "rate", {**first, "rating": lms.RATING_HELPFUL}
+    yield "grace", "endorse", first
+    yield "ann", "follow_up", {**first, "text": "And learners?"}
+    yield "grace", "answer", {**first, "text": "They do not.", "publish": True}
+    yield "grace", "edit_answer", {**first, "answer": 1, "text": "They never do."}
+    yield "grace", "reword_question", {**first, "text": "Do learners vote?"}
+    yield "grace", "withdraw", first
+    yield "ann", "resolve", first
+    yield "root", "reveal", {**first, "reason": "The dean asked."}
+
+
+def _accounts(run: Run) -> Iterator[Example]:
+    def code(username: str, why: str) -> dict[str, Any]:
+        return {"username": username, "code_sha256": token(why)}
+
+    def sign_in(username: str) -> Example:
+        return "", "create_session", {"username": username, "token_sha256": token(username)}
+
+    yield "grace", "set_invitation", {}
+    invitation = run.course.one("grace", lms.KIND_INVITATION, "invitation").invitation
+    guest = {"introduction": "Guest", "display_name": "Guest", "username": "guest"}
+    run.course.accepted("", ask_to_join={"code": invitation.code, "token_sha256": token("guest"), **guest})
+    yield "", "withdraw_join_request", {"token_sha256": token("guest")}
+    yield "grace", "link_group", {"title": "The class", "token_sha256": token("group")}
+    yield "root", "change_staff", {"username": "alan", "role": lms.ROLE_ASSISTANT}
+    yield "root", "start_teaching", {}
+    yield "root", "record_backup", {"node_id": "n1"}
+    yield "root", "record_transfer", {"node_id": "n1"}
+    yield "root", "create_link_codes", {"codes": [code("ann", "link")], "lifetime_ms": HOUR}
+    yield "ann", "set_password", {"password_hash": HASH}
+    yield "ann", "replace_password", {"code": code("ann", "replaced"), "lifetime_ms": HOUR}
+    yield "root", "reset_password", {"code": code("ann", "reset"), "lifetime_ms": HOUR}
+    yield "", "reset_administrator", {"code": code("root", "operator"), "lifetime_ms": HOUR}
+    yield sign_in("ann")
+    yield "ann", "end_session", {}
+    yield sign_in("ann")

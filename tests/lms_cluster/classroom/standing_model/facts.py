@@ -1,0 +1,127 @@
+"""What people have decided and done. Nothing here is calculated.
+
+Times are in milliseconds, points in hundredths. Assignments are named by their title, and students by their
+first username.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+MINUTE = 60_000
+HOUR = 60 * MINUTE
+DAY = 24 * HOUR
+
+
+class Penalty(NamedTuple):
+    percent: int
+    hours: int = 24
+    minimum: int = 0
+
+
+@dataclass
+class Task:
+    """An assignment, quiz or exam."""
+
+    title: str
+    due: int
+    points: int = 10
+    """Whole points."""
+    penalty: Penalty | None = None
+    late_days: int | None = None
+    best: bool = False
+    paper: bool = False
+    attempts: int = 0
+    grace_hours: int | None = None
+    """From the due date to the cut-off."""
+    key: tuple[int, ...] = ()
+    """The right choice for each question of a quiz. All questions have the same points."""
+    practice: bool = False
+    id: str = ""
+    version: int = 0
+    withdrawn: bool = False
+    extensions: dict[str, int] = field(default_factory=dict)
+    section_dates: dict[str, int] = field(default_factory=dict)
+    teams: list[set[str]] = field(default_factory=list)
+    unfinished: dict[str, tuple[int, ...]] = field(default_factory=dict)
+    """The choices so far in each student's unfinished attempt at a quiz."""
+
+
+class Grade(NamedTuple):
+    points: int | None
+    """None excuses the student."""
+    for_student: bool = False
+    """Imported without naming an attempt."""
+
+
+@dataclass
+class Work:
+    student: str
+    title: str
+    attempt: int
+    """0 for work that was not handed in here."""
+    time: int = 0
+    sent: int | None = None
+    origin: str = ""
+    """The same for all members of a team who have this work."""
+    choices: tuple[int, ...] | None = None
+    """The answers to a quiz, as long as they decide the grade."""
+    released: Grade | None = None
+    draft: Grade | None = None
+
+    def grade(self, drafts: bool) -> Grade | None:
+        return self.draft if drafts and self.draft else self.released
+
+
+class Group(NamedTuple):
+    weight: int
+    titles: tuple[str, ...]
+    drop: int = 0
+    extra_credit: bool = False
+
+
+@dataclass
+class Term:
+    number: int = 0
+    """0 until the term has ended."""
+    sections: dict[str, set[str]] = field(default_factory=dict)
+    """The students of the term, each with their sections."""
+    tasks: dict[str, Task] = field(default_factory=dict)
+    works: list[Work] = field(default_factory=list)
+    late_days: int = 0
+    late_days_per_task: int = 0
+    extra_days: dict[str, int] = field(default_factory=dict)
+    groups: tuple[Group, ...] = ()
+    letters: tuple[tuple[str, int], ...] = ()
+    """Each letter with the lowest percentage that gets it, the highest first."""
+    rounded: bool = False
+
+    def attempts(self, student: str, title: str) -> list[Work]:
+        """The oldest first."""
+        own = [work for work in self.works if (work.student, work.title) == (student, title)]
+        return sorted(own, key=lambda work: work.attempt)
+
+    def work(self, student: str, title: str, attempt: int) -> Work | None:
+        return next((work for work in self.attempts(student, title) if work.attempt == attempt), None)
+
+
+@dataclass
+class Facts:
+    now: int
+    terms: list[Term]
+    usernames: dict[str, str]
+    """The current username of each student who is not erased."""
+    disabled: set[str] = field(default_factory=set)
+
+    @property
+    def term(self) -> Term:
+        """The current term."""
+        return self.terms[-1]
+
+    def students(self, term: Term) -> list[str]:
+        """The students of the term who are neither disabled nor erased."""
+        return [each for each in term.sections if each in self.usernames and each not in self.disabled]
+
+    def student(self, username: str) -> str | None:
+        return next((each for each, name in self.usernames.items() if name == username), None)

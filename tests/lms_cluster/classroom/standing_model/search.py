@@ -1,0 +1,78 @@
+"""Draws a run from a seed, and shortens one that fails."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from random import Random
+
+from tests.lms_cluster.classroom.standing_model.run import Fault, Run, Step, new_run, play_drawn
+from tests.lms_cluster.classroom.standing_model.steps import KINDS
+from tests.lms_cluster.classroom.standing_model.steps.course import (
+    Clock,
+    LateDays,
+    Publish,
+    StartTerm,
+    Weights,
+)
+from tests.lms_cluster.classroom.standing_model.steps.grading import Give, Release
+from tests.lms_cluster.classroom.standing_model.steps.people import Erase, Join, Roster
+from tests.lms_cluster.classroom.standing_model.steps.work import HandIn
+
+TRIES = 12
+"""How often a kind of step is drawn again if the classroom has refused it."""
+REPLAYS_MAX = 250
+NEXT_TERM = (StartTerm, Roster, Clock, HandIn, Give, LateDays, Weights, Give, Release)
+
+
+def play_seed(seed: int, run: Run) -> None:
+    """Plays every kind of step by its weight, in a random order, and then a short second term. Raises
+    Fault."""
+    random = Random(seed)
+    for title in ("essay", "lab"):
+        run.play(Publish.of_kind(title, random, run))
+    play_drawn(LateDays, random, run)
+    deck = [kind for kind in KINDS for _ in range(kind.weight)]
+    random.shuffle(deck)
+    for kind in deck:
+        play_drawn(kind, random, run)
+    for kind in sorted(KINDS, key=lambda kind: kind in (Erase, Join)):
+        for _ in range(TRIES):
+            if kind is not StartTerm and not run.succeeded.issuperset(kind.commands):
+                play_drawn(kind, random, run)
+    run.check(thorough=True)
+    for kind in NEXT_TERM:
+        play_drawn(kind, random, run)
+    run.check(thorough=True)
+
+
+def fault_of(steps: Sequence[Step]) -> Fault | None:
+    """Plays the steps in a new classroom."""
+    with new_run() as run:
+        try:
+            for step in steps:
+                run.play(step)
+            run.check(thorough=True)
+        except Fault as fault:
+            return fault
+    return None
+
+
+def shorten(steps: Sequence[Step], fault: Fault) -> tuple[list[Step], Fault]:
+    """Leaves out ever smaller parts, as long as the rest still fails."""
+    kept, size, replays = list(steps), max(1, len(steps) // 2), 0
+    while size and replays < REPLAYS_MAX:
+        before = len(kept)
+        for end in range(len(kept), 0, -size):
+            fewer = kept[: max(0, end - size)] + kept[end:]
+            replays += 1
+            if replays <= REPLAYS_MAX and (found := fault_of(fewer)):
+                kept, fault = fewer, found
+        if size > 1 or len(kept) == before:
+            size //= 2
+    return kept, fault
+
+
+def report(seed: int, steps: Sequence[Step], fault: Fault) -> str:
+    steps, fault = shorten(steps, fault)
+    listed = "".join(f"    {step},\n" for step in steps)
+    return f"Seed {seed} fails. To repeat it:\nfault_of([\n{listed}])\n{fault}"

@@ -1,0 +1,50 @@
+"""Draws the students, assignments and dates of steps. There are few of each, so that steps meet."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from random import Random
+from typing import TypeVar
+
+from tests.lms_cluster.classroom.standing_model.facts import HOUR, Task
+from tests.lms_cluster.classroom.standing_model.run import Run, Skipped
+from tests.lms_cluster.course import START_MS
+
+SECTIONS = ("Red", "Blue")
+T = TypeVar("T")
+
+
+def one_of(random: Random, options: Iterable[T]) -> T:
+    """Raises Skipped if there is none."""
+    listed = list(options)
+    if not listed:
+        raise Skipped
+    return random.choice(listed)
+
+
+def a_student(random: Random, run: Run) -> str:
+    """The first students are drawn more often."""
+    students = run.facts.students(run.term)
+    return one_of(random, students + students[:2] + students[:1])
+
+
+def a_task(random: Random, run: Run, suits: Callable[[Task], object] = lambda task: True) -> Task:
+    return one_of(random, (task for task in run.term.tasks.values() if not task.withdrawn and suits(task)))
+
+
+def is_written(task: Task) -> bool:
+    return not task.paper and not task.key
+
+
+def hour_of(time: int) -> int:
+    return (time - START_MS) // HOUR
+
+
+def a_later_hour(random: Random, task: Task) -> int:
+    return hour_of(task.due) + random.choice((0, 12, 24, 48, 72, 120))
+
+
+def some_points(random: Random, task: Task) -> float | None:
+    """Sometimes an excuse, a bonus or a fraction."""
+    full = task.points
+    return random.choice((None, 0, 3, 6.25, 8, 8, full - 1, full, full, full + 2))

@@ -1,0 +1,262 @@
+"""Steps that give, import and release grades. Points of None excuse the student."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from random import Random
+from typing import Any
+
+from protos import lms_pb2 as lms
+from tests.lms_cluster.classroom.standing_model.facts import Grade, Task, Term, Work
+from tests.lms_cluster.classroom.standing_model.run import Run, Skipped, Step
+from tests.lms_cluster.classroom.standing_model.shown import Place
+from tests.lms_cluster.classroom.standing_model.steps.choices import (
+    a_student,
+    a_task,
+    is_written,
+    one_of,
+    some_points,
+)
+from tests.lms_cluster.classroom.standing_model.steps.teams import SetTeam
+from tests.lms_cluster.classroom.standing_model.steps.work import HandIn
+
+
+def _hundredths(points: float | None) -> int | None:
+    return None if points is None else round(100 * points)
+
+
+def _fields(points: float | None, task: Task) -> dict[str, Any]:
+    """The fields of NewGrade and ImportedGrade."""
+    whole, rest = divmod(_hundredths(points) or 0, 100)
+    return {"points": whole, "hundredths": rest, "excused": points is None, "bonus": whole > task.points}
+
+
+def _work(run: Run, term: Term, student: str, title: str, attempt: int | None = None) -> Work:
+    """By default the newest attempt, or new work that was not handed in here."""
+    run.username(student, term)
+    attempts = term.attempts(student, title) or [Work(student, title, 0)]
+    work = attempts[-1] if attempt is None else term.work(student, title, attempt)
+    if work is None:
+        raise Skipped
+    return work
+
+
+def _version(run: Run, term: Term, work: Work) -> int:
+    return run.shown.versions.get(run.submission_id(work, term), 0)
+
+
+def _give(run: Run, term: Term, work: Work, grade: Grade, release: bool = False) -> None:
+    if work not in term.works:
+        term.works.append(work)
+    work.draft, work.choices = grade, None
+    run.graded.add(Place(term.tasks[work.title].id, work.student))
+    if release:
+        _release(run, term, work)
+
+
+def _release(run: Run, term: Term, work: Work) -> None:
+    if work.draft:
+        work.released, work.draft = work.draft, None
+        run.graded.add(Place(term.tasks[work.title].id, work.student))
+
+
+def _team(term: Term, work: Work) -> list[Work]:
+    """The same work of all members who can be graded for it."""
+    same = [each for each in term.works if work.origin and each.origin == work.origin] or [work]
+    best = term.tasks[work.title].best
+    return [each for each in same if best or each is term.attempts(each.student, each.title)[-1]]
+
+
+def _some_work(random: Random, run: Run, term: Term) -> Work:
+    """Mostly one that waits for a grade."""
+    works = [
+        work
+        for work in term.works
+        if work.student in run.facts.students(term)
+        and not term.tasks[work.title].withdrawn
+        and work in _team(term, work)
+    ]
+    return one_of(random, works + 5 * [work for work in works if not work.grade(drafts=True)])
+
+
+@dataclass(repr=False)
+class Give(Step):
+    student: str
+    title: str
+    points: float | None
+    attempt: int | None = None
+    """None names the student instead of a submission."""
+    release: bool = False
+    past: bool = False
+    """In the first term."""
+    commands = ("grade",)
+    weight = 9
+
+    @classmethod
+    def draw(cls, random: Random, run: Run) -> Iterator[Step]:
+        release, term = random.random() < 0.7, random.choice(run.facts.terms)
+        if random.random() < 0.2 or not term.works:
+            task = a_task(random, run)
+            yield cls(a_student(random, run), task.title, some_points(random, task), release=release)
+        else:
+            work = _some_work(random, run, term)
+            points = some_points(random, term.tasks[work.title])
+            yield cls(work.student, work.title, points, work.attempt, release, past=bool(term.number))
+
+    def play(self, run: Run) -> None:
+        term = run.facts.terms[0 if self.past else -1]
+        task, work = run.task(self.title, term), _work(run, term, self.student, self.title, self.attempt)
+        new = lms.NewGrade(
+            version=_version(run, term, work), release=self.release, **_fields(self.points, task)
+        )
+        if self.attempt is None:
+            new.assignment_id, new.student = task.id, run.username(self.student, term)
+        else:
+            new.submission_id = run.submission_id(work, term)
+        run.post("grace", grade=new)
+        _give(run, term, work, Grade(_hundredths(self.points)), self.release)
+
+
+@dataclass(repr=False)
+class Feedback(Step):
+    student: str
+    title: str
+    commands = ("grade",)
+
+    @classmethod
+    def draw(cls, random: Random, run: Run) -> Iterator[Step]:
+        work = one_of(random, (work for work in run.term.works if work.grade(drafts=True)))
+        yield cls(work.student, work.title)
+
+    def play(self, run: Run) -> None:
+        work = _work(run, run.term, self.student, self.title)
+        new = {"submission_id": run.submission_id(work), "version": _version(run, run.term, work)}
+        run.post("grace", grade={**new, "feedback_only": True, "feedback": f"Note {len(run.course.log)}"})
+        work.draft = work.grade(drafts=True)
+
+
+@dataclass(repr=False)
+class GiveTeam(Step):
+    student: str
+    title: str
+    points: float | None
+    release: bool = False
+    commands = ("grade_team",)
+    weight = 2
+
+    @classmethod
+    def draw(cls, random: Random, run: Run) -> Iterator[Step]:
+        task = a_task(random, run, is_written)
+        if not any(len(team) > 1 for team in task.teams):
+            yield SetTeam(task.title, tuple(run.facts.students(run.term)[:2]))
+        student = one_of(random, sorted(each for team in task.teams for each in team))
+        yield HandIn(student, task.title)
+        yield cls(student, task.title, some_points(random, task), release=random.random() < 0.7)
+
+    def play(self, run: Run) -> None:
+        task, work = run.task(self.title), _work(run, run.term, self.student, self.title)
+        team = [each for each in _team(run.term, work) if each.student in run.facts.students(run.term)]
+        grade = {
+            "submission_id": run.submission_id(work),
+            "release": self.release,
+            **_fields(self.points, task),
+        }
+        replaces = [
+            {"submission_id": run.submission_id(w), "version": _version(run, run.term, w)} for w in team
+        ]
+        run.post("grace", grade_team={"grade": grade, "replaces": replaces})
+        for each in team:
+            _give(run, run.term, each, Grade(_hundredths(self.points)), self.release)
+
+
+@dataclass(repr=False)
+class GivePiece(Step):
+    """Claims ungraded work, and grades it as in a row."""
+
+    student: str
+    title: str
+    points: float | None
+    commands = ("grade_piece",)
+
+    @classmethod
+    def draw(cls, random: Random, run: Run) -> Iterator[Step]:
+        student, task = a_student(random, run), a_task(random, run, is_written)
+        yield HandIn(student, task.title)
+        yield cls(student, task.title, some_points(random, task))
+
+    def play(self, run: Run) -> None:
+        task, work = run.task(self.title), _work(run, run.term, self.student, self.title)
+        piece = run.post("grace", claim={"submission_id": run.submission_id(work)}).piece
+        new = {"submission_id": piece.submission_id, "grade": _fields(self.points, task)}
+        response = run.post("grace", grade_piece=new)
+        graded = {run.facts.student(item.grade.student) for item in (response.item, *response.items)}
+        for each in _team(run.term, work):
+            if each.student in graded:
+                _give(run, run.term, each, Grade(_hundredths(self.points)))
+
+
+@dataclass(repr=False)
+class Import(Step):
+    title: str
+    points: dict[str, float | None]
+    names_attempts: bool = False
+    commands = ("import_grades",)
+    weight = 3
+
+    @classmethod
+    def draw(cls, random: Random, run: Run) -> Iterator[Step]:
+        task = a_task(random, run)
+        points = {a_student(random, run): some_points(random, task) for _ in range(2)}
+        yield cls(task.title, points, names_attempts=random.random() < 0.3)
+
+    def play(self, run: Run) -> None:
+        task, term = run.task(self.title), run.term
+        works = [_work(run, term, student, self.title) for student in self.points]
+        rows = [
+            lms.ImportedGrade(
+                assignment_id=task.id,
+                student=run.username(work.student),
+                submission_id=run.submission_id(work) if self.names_attempts else "",
+                version=_version(run, term, work),
+                recorded=work not in term.works,
+                **_fields(self.points[work.student], task),
+            )
+            for work in works
+        ]
+        run.post("grace", import_grades={"grades": rows})
+        for work, row in zip(works, rows, strict=True):
+            old, points = work.grade(drafts=True), _hundredths(self.points[work.student])
+            if old is None or old.points != points:
+                _give(run, term, work, Grade(points, for_student=not row.submission_id))
+
+
+@dataclass(repr=False)
+class Release(Step):
+    """Releases the grades of an assignment, or the newest one of a student."""
+
+    title: str
+    student: str = ""
+    past: bool = False
+    commands = ("release",)
+    weight = 4
+
+    @classmethod
+    def draw(cls, random: Random, run: Run) -> Iterator[Step]:
+        term = random.choice(run.facts.terms)
+        work = one_of(random, (work for work in term.works if work.draft))
+        yield cls(work.title, random.choice(("", work.student)), past=bool(term.number))
+
+    def play(self, run: Run) -> None:
+        term = run.facts.terms[0 if self.past else -1]
+        task = run.task(self.title, term)
+        if self.student:
+            work = _work(run, term, self.student, self.title)
+            run.post("grace", release={"submission_id": run.submission_id(work, term)})
+            _release(run, term, work)
+            return
+        run.post("grace", release={"assignment_id": task.id})
+        for student in term.sections:
+            graded = [work for work in term.attempts(student, self.title) if work.grade(drafts=True)]
+            for work in graded if task.best else graded[-1:]:
+                _release(run, term, work)

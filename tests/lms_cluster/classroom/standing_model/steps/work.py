@@ -1,0 +1,121 @@
+"""Steps by which work arrives: handing in, and quizzes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from random import Random
+
+from protos import lms_pb2 as lms
+from tests.lms_cluster.classroom.standing_model.facts import HOUR, MINUTE, Grade, Task, Work
+from tests.lms_cluster.classroom.standing_model.model import due_date, quiz_points
+from tests.lms_cluster.classroom.standing_model.run import Run, Step, time_of
+from tests.lms_cluster.classroom.standing_model.shown import Place
+from tests.lms_cluster.classroom.standing_model.steps.choices import (
+    a_student,
+    a_task,
+    hour_of,
+    is_written,
+    one_of,
+)
+from tests.lms_cluster.classroom.standing_model.steps.course import Clock, Publish
+from tests.lms_cluster.course import at
+
+
+@dataclass(repr=False)
+class HandIn(Step):
+    student: str
+    title: str
+    sent: int | None = None
+    """The hour at which the client says that it was sent."""
+    waited: bool = False
+    """The student pressed the button two minutes ago."""
+    commands = ("submit",)
+    weight = 9
+
+    @classmethod
+    def draw(cls, random: Random, run: Run) -> Iterator[Step]:
+        yield cls(a_student(random, run), a_task(random, run, is_written).title, waited=random.random() < 0.2)
+
+    def play(self, run: Run) -> None:
+        task, time = run.task(self.title), run.facts.now
+        run.username(self.student)
+        made = time - 2 * MINUTE if self.waited else 0
+        if made and time > due_date(run.term, task, self.student):
+            time = made
+        sent = None if self.sent is None else at(time_of(self.sent))
+        new = {"assignment_id": task.id, "text": f"Work {len(run.course.log)}", "sent_at": sent}
+        run.post(self.student, submit=new, made_ms=made)
+        run.learn_work(task, time)
+
+
+def _grade_quiz(run: Run, task: Task, works: list[Work]) -> None:
+    for work in works:
+        work.origin, work.choices = "", task.unfinished.pop(work.student)
+        work.released = Grade(quiz_points(task, work.choices))
+        run.graded.add(Place(task.id, work.student))
+
+
+def _an_open_quiz(random: Random, run: Run) -> Iterator[Step]:
+    if not any(_is_open_quiz(run, task) for task in run.term.tasks.values()):
+        yield Publish.of_kind("quiz", random, run)
+
+
+def _is_open_quiz(run: Run, task: Task) -> bool:
+    closes = task.due + (task.grace_hours or 0) * HOUR
+    return bool(task.key) and not task.withdrawn and run.facts.now < closes
+
+
+@dataclass(repr=False)
+class Answer(Step):
+    """Answers the next questions of a quiz."""
+
+    student: str
+    title: str
+    choices: tuple[int, ...]
+    commands = ("answer_quiz",)
+    weight = 3
+
+    @classmethod
+    def draw(cls, random: Random, run: Run) -> Iterator[Step]:
+        yield from _an_open_quiz(random, run)
+        task = a_task(random, run, lambda task: _is_open_quiz(run, task))
+        yield cls(a_student(random, run), task.title, (random.randint(0, 1), random.randint(0, 1)))
+
+    def play(self, run: Run) -> None:
+        task = run.task(self.title)
+        run.username(self.student)
+        attempt = run.course.one(self.student, lms.KIND_QUIZ, task.id).quiz.attempt
+        for choice in self.choices:
+            given = task.unfinished.get(self.student, ())
+            new = {"assignment_id": task.id, "attempt": attempt, "question": len(given), "choices": [choice]}
+            run.post(self.student, answer_quiz=new)
+            task.unfinished[self.student] = (*given, choice)
+            if len(given) + 1 == len(task.key):
+                _grade_quiz(run, task, run.learn_work(task, run.facts.now))
+                return
+
+
+@dataclass(repr=False)
+class CloseQuiz(Step):
+    title: str
+    commands = ("close_quiz",)
+
+    @classmethod
+    def draw(cls, random: Random, run: Run) -> Iterator[Step]:
+        yield from _an_open_quiz(random, run)
+        student, task = a_student(random, run), a_task(random, run, lambda task: _is_open_quiz(run, task))
+        yield Answer(student, task.title, (one_of(random, (0, 1)),))
+        yield Clock(hour_of(due_date(run.term, task, student)) + (task.grace_hours or 0) + 12)
+        yield cls(task.title)
+
+    def play(self, run: Run) -> None:
+        task = run.task(self.title)
+        run.post("", close_quiz={"assignment_id": task.id})
+        _grade_quiz(run, task, run.learn_work(task))
+        for student in run.facts.students(run.term):
+            quiz = (
+                run.course.one(student, lms.KIND_QUIZ, task.id).quiz if student in task.unfinished else None
+            )
+            if quiz and (quiz.finished or not quiz.answers):
+                del task.unfinished[student]
