@@ -138,11 +138,14 @@ def responses_name_the_changes(
 
 
 def student_is_notified(
-    student: str, before: Shown, after: Shown, events: list[lms.WatchResponse]
+    student: str, before: Shown, after: Shown, events: list[lms.WatchResponse], posts: list[Post]
 ) -> Iterator[str]:
-    """`before` is what the student saw last, and `events` are those since then."""
+    """`before` is what the student saw last, and `events` are those since then. The grade of a quiz
+    needs none, if the student has just finished it."""
     told = {event.item.grade.assignment_id for event in events if event.kind in GRADE_EVENTS}
     told |= {event.item.id for event in events if event.kind == lms.EVENT_KIND_ASSIGNMENT_WITHDRAWN}
+    answers = [post for post in posts if (post.command, post.author) == ("answer_quiz", student)]
+    told |= {post.response.item.submission.assignment_id for post in answers}
     old, new = before.counting[False], after.counting[False]
     for place in sorted(old.keys() | new.keys()):
         if place.student == student and old.get(place) != new.get(place) and place.assignment_id not in told:

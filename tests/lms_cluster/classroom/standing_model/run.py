@@ -100,11 +100,11 @@ class Run:
             *checks.previews_equal_the_responses(self._posts),
             *checks.responses_name_the_changes(self._posts, before, self.shown, self.graded, self.facts),
         ]
-        self._posts = []
+        posts, self._posts = self._posts, []
         for student in sorted(self.shown.students):
             seen, cursor = self._seen.get(student, (Shown(), "0.0"))
             events = self.course.events(student, cursor)
-            faults += checks.student_is_notified(student, seen, self.shown, events)
+            faults += checks.student_is_notified(student, seen, self.shown, events, posts)
             self._seen[student] = self.shown, events[-1].cursor if events else cursor
         if faults:
             raise Fault("\n".join(faults))

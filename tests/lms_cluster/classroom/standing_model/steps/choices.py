@@ -7,6 +7,7 @@ from random import Random
 from typing import TypeVar
 
 from tests.lms_cluster.classroom.standing_model.facts import HOUR, Task
+from tests.lms_cluster.classroom.standing_model.model import due_date
 from tests.lms_cluster.classroom.standing_model.run import Run, Skipped
 from tests.lms_cluster.course import START_MS
 
@@ -30,6 +31,23 @@ def a_student(random: Random, run: Run) -> str:
 
 def a_task(random: Random, run: Run, suits: Callable[[Task], object] = lambda task: True) -> Task:
     return one_of(random, (task for task in run.term.tasks.values() if not task.withdrawn and suits(task)))
+
+
+def a_place(
+    random: Random, run: Run, suits: Callable[[Task], object] = lambda task: True
+) -> tuple[str, Task]:
+    """A student and an assignment, mostly with a grade for late work."""
+    term = run.term
+    places = [(work, term.tasks[work.title]) for work in term.works if work.grade(drafts=True)]
+    late = [
+        (work.student, task)
+        for work, task in places
+        if work.student in run.facts.students(term) and not task.withdrawn and suits(task)
+        if work.time > due_date(term, task, work.student)
+    ]
+    if late and random.random() < 0.6:
+        return random.choice(late)
+    return a_student(random, run), a_task(random, run, suits)
 
 
 def is_written(task: Task) -> bool:

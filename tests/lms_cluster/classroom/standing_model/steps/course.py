@@ -12,10 +12,25 @@ from tests.lms_cluster.classroom.standing_model.facts import DAY, HOUR, Grade, G
 from tests.lms_cluster.classroom.standing_model.model import quiz_points
 from tests.lms_cluster.classroom.standing_model.run import Run, Skipped, Step, time_of
 from tests.lms_cluster.classroom.standing_model.shown import Place
-from tests.lms_cluster.classroom.standing_model.steps.choices import a_student, a_task, hour_of, one_of
+from tests.lms_cluster.classroom.standing_model.steps.choices import (
+    a_place,
+    a_student,
+    a_task,
+    hour_of,
+    is_written,
+    one_of,
+)
 from tests.lms_cluster.course import at
 
-PENALTIES = (Penalty(10), Penalty(10), Penalty(25, minimum=40), Penalty(100), Penalty(5, hours=12), None)
+PENALTIES = (
+    Penalty(10),
+    Penalty(10),
+    Penalty(25, minimum=40),
+    Penalty(100),
+    Penalty(100),
+    Penalty(5, hours=12),
+    None,
+)
 KINDS_OF_TASKS = ("essay", "lab", "quiz", "exam", "drill")
 
 
@@ -88,7 +103,6 @@ class Publish(Step):
     key: tuple[int, ...] = ()
     practice: bool = False
     commands = ("create_assignment",)
-    weight = 2
 
     @classmethod
     def draw(cls, random: Random, run: Run) -> Iterator[Step]:
@@ -123,7 +137,7 @@ class Change(Step):
 
     @classmethod
     def draw(cls, random: Random, run: Run) -> Iterator[Step]:
-        task = a_task(random, run)
+        _, task = a_place(random, run)
         due = ("due", hour_of(task.due) + random.choice((-48, -24, -12, 12, 24, 48)))
         changes: list[tuple[str, Any]] = [due, due, ("points", random.choice((10, 20, 30)))]
         if not task.paper:
@@ -156,7 +170,8 @@ class Withdraw(Step):
     @classmethod
     def draw(cls, random: Random, run: Run) -> Iterator[Step]:
         yield cls(a_task(random, run).title)
-        yield Publish.of_kind("essay", random, run)
+        if not any(is_written(task) and not task.withdrawn for task in run.term.tasks.values()):
+            yield Publish.of_kind("essay", random, run)
 
     def play(self, run: Run) -> None:
         task = run.task(self.title)

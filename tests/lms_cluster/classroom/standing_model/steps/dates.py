@@ -14,6 +14,7 @@ from tests.lms_cluster.classroom.standing_model.run import Run, Skipped, Step, t
 from tests.lms_cluster.classroom.standing_model.steps.choices import (
     SECTIONS,
     a_later_hour,
+    a_place,
     a_student,
     a_task,
     hour_of,
@@ -23,6 +24,7 @@ from tests.lms_cluster.classroom.standing_model.steps.choices import (
 from tests.lms_cluster.classroom.standing_model.steps.course import Change, Clock
 from tests.lms_cluster.classroom.standing_model.steps.grading import Give
 from tests.lms_cluster.classroom.standing_model.steps.people import Move
+from tests.lms_cluster.classroom.standing_model.steps.teams import SetTeam
 from tests.lms_cluster.classroom.standing_model.steps.work import HandIn
 from tests.lms_cluster.course import at
 
@@ -45,8 +47,8 @@ class Extend(Step):
 
     @classmethod
     def draw(cls, random: Random, run: Run) -> Iterator[Step]:
-        task = a_task(random, run)
-        yield cls(a_student(random, run), task.title, a_later_hour(random, task))
+        student, task = a_place(random, run)
+        yield cls(student, task.title, a_later_hour(random, task))
 
     def play(self, run: Run) -> None:
         task = run.task(self.title)
@@ -116,7 +118,7 @@ class RequestTime(Step):
 
     @classmethod
     def draw(cls, random: Random, run: Run) -> Iterator[Step]:
-        student, task = a_student(random, run), a_task(random, run)
+        student, task = a_place(random, run)
         hour = max(run.hour, hour_of(due_date(run.term, task, student))) + random.choice((12, 48))
         yield cls(student, task.title, hour, grant=random.random() < 0.8)
 
@@ -136,14 +138,18 @@ class SectionDate(Step):
     title: str
     due: int
     commands = ("set_section_due",)
-    weight = 4
+    weight = 3
 
     @classmethod
     def draw(cls, random: Random, run: Run) -> Iterator[Step]:
-        section, task = random.choice(SECTIONS), a_task(random, run)
-        if not any(section in sections for sections in run.term.sections.values()):
-            yield Move(random.choice(run.facts.students(run.term) or ["ann"]), (section,))
+        section, (student, task) = random.choice(SECTIONS), a_place(random, run)
+        members = [each for each in run.facts.students(run.term) if section in run.term.sections[each]]
+        member = one_of(random, members or run.facts.students(run.term))
+        if not members:
+            yield Move(member, (section,))
         yield cls(section, task.title, a_later_hour(random, task))
+        if student not in (member, *members):
+            yield random.choice((Move(student, (section,)), SetTeam(task.title, (student, member))))
 
     def play(self, run: Run) -> None:
         task, due = run.task(self.title), time_of(self.due)

@@ -96,7 +96,11 @@ class Give(Step):
     @classmethod
     def draw(cls, random: Random, run: Run) -> Iterator[Step]:
         release, term = random.random() < 0.7, random.choice(run.facts.terms)
-        if random.random() < 0.2 or not term.works:
+        if not term.number and random.random() < 0.5:
+            student, task = a_student(random, run), a_task(random, run, is_written)
+            yield HandIn(student, task.title)
+            yield cls(student, task.title, some_points(random, task), release=release)
+        elif random.random() < 0.3 or not term.works:
             task = a_task(random, run)
             yield cls(a_student(random, run), task.title, some_points(random, task), release=release)
         else:
@@ -256,7 +260,7 @@ class Release(Step):
             _release(run, term, work)
             return
         run.post("grace", release={"assignment_id": task.id})
-        for student in term.sections:
+        for student in run.facts.students(term):
             graded = [work for work in term.attempts(student, self.title) if work.grade(drafts=True)]
             for work in graded if task.best else graded[-1:]:
                 _release(run, term, work)

@@ -31,22 +31,23 @@ class HandIn(Step):
     waited: bool = False
     """The student pressed the button two minutes ago."""
     commands = ("submit",)
-    weight = 9
+    weight = 5
 
     @classmethod
     def draw(cls, random: Random, run: Run) -> Iterator[Step]:
         yield cls(a_student(random, run), a_task(random, run, is_written).title, waited=random.random() < 0.2)
 
     def play(self, run: Run) -> None:
-        task, time = run.task(self.title), run.facts.now
+        task, now = run.task(self.title), run.facts.now
         run.username(self.student)
-        made = time - 2 * MINUTE if self.waited else 0
-        if made and time > due_date(run.term, task, self.student):
-            time = made
+        made = now - 2 * MINUTE if self.waited else 0
+        overdue = {each for each in run.term.sections if now > due_date(run.term, task, each)}
         sent = None if self.sent is None else at(time_of(self.sent))
         new = {"assignment_id": task.id, "text": f"Work {len(run.course.log)}", "sent_at": sent}
         run.post(self.student, submit=new, made_ms=made)
-        run.learn_work(task, time)
+        for work in run.learn_work(task, now):
+            if made and work.student in overdue:
+                work.time = made
 
 
 def _grade_quiz(run: Run, task: Task, works: list[Work]) -> None:
