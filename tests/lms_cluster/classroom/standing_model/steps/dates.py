@@ -30,10 +30,11 @@ from tests.lms_cluster.course import at
 
 
 def _extend(run: Run, task: Task, student: str, hour: int) -> None:
-    """The student's team gets the date too, except members who have a later one."""
-    due = time_of(hour)
+    """The student's team gets the date too, except members who have a later one of their own."""
+    due, shared = time_of(hour), task.extensions.get(student, 0)
     for member in {student}.union(*(team for team in task.teams if student in team)):
-        if member == student or (member not in run.facts.disabled and task.extensions.get(member, 0) < due):
+        own = task.extensions.get(member, 0)
+        if member not in run.facts.disabled and (own == shared or own < due):
             task.extensions[member] = due
 
 
