@@ -82,8 +82,7 @@ class Tasks:
         for student in task.with_habit(Habit.EXTENDED):
             username = self._course.people[student].username
             await self._course.instructors[1].do(f'/extend {id_} {username} "{self._course.typed(due)}"')
-            self._model.extensions[id_, student] = self._course.moment(due)
-            self._model.notify({student}, ("extended", id_))
+            self._model.extended(id_, self._course.moment(due), [student])
 
     async def _move_due_date(self, task: Task) -> None:
         """For everybody. The card shows the new date and what happens to late work."""

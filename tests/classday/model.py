@@ -7,7 +7,7 @@ stays the same if they are renamed.
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 from fractions import Fraction
@@ -127,12 +127,27 @@ class Model:
         before = self.scores()
         self.assignments[assignment_id].due = due
         self.notify(self.students, ("changed", assignment_id))
+        self._notify_of_changes(before)
+
+    def extended(
+        self, assignment_id: str, due: datetime, students: Iterable[str], kind: str = "extended"
+    ) -> None:
+        """Also lifts the late penalty of graded work."""
+        before = self.scores()
+        for student in students:
+            self.extensions[assignment_id, student] = due
+            self.notify({student}, (kind, assignment_id))
+        self._notify_of_changes(before)
+
+    def _notify_of_changes(self, before: Mapping[tuple[str, str], Fraction | None]) -> None:
         for (of, student), score in self.scores().items():
             if score != before[of, student] and self.grades[of, student].released:
                 self.notify({student}, ("recalculated", of))
 
     def withdrawn(self, assignment_id: str) -> None:
+        before = self.scores()
         self.assignments[assignment_id].withdrawn = True
+        self._notify_of_changes(before)
         self.notify(self.students, ("withdrawn", assignment_id))
 
     # --- what follows ---
@@ -173,15 +188,18 @@ class Model:
         }
 
     def late_days_spent(self) -> dict[str, Counter[str]]:
-        """By student and assignment. Work takes them in the order in which it was handed in."""
+        """By student and assignment. The newest attempts take them, in the order in which they were
+        handed in."""
         spent: dict[str, Counter[str]] = defaultdict(Counter)
-        for submission in self.submissions.values():
+        newest = {id_: self.newest_submissions(id_) for id_ in self.assignments}
+        for submission_id, submission in self.submissions.items():
             id_, assignment = submission.assignment, self.assignments[submission.assignment]
             if assignment.percent_a_day and not assignment.withdrawn and submission.at > assignment.due:
                 for student in submission.students:
                     own = spent[student]
                     wanted = min(self._days_late(submission, student), self.late_days_per_assignment)
-                    own[id_] += min(max(0, wanted - own[id_]), self.late_days - own.total())
+                    if newest[id_][student] == submission_id:
+                        own[id_] = min(wanted, self.late_days - own.total())
         return spent
 
     def course_total(self, student: str) -> Fraction | None:

@@ -61,9 +61,7 @@ class Project:
         self._model.notify({first.chat, partner.chat}, ("team", self._id))
         due = self.DUE + DAY
         await instructor.do(f'/extend {self._id} {partner.username} "{self._course.typed(due)}"')
-        for member in self._late:
-            self._model.extensions[self._id, member.chat] = self._course.moment(due)
-            self._model.notify({member.chat}, ("extended", self._id))
+        self._model.extended(self._id, self._course.moment(due), [member.chat for member in self._late])
 
     async def _hand_in(self, team: Sequence[Person]) -> None:
         first, partner = team

@@ -48,9 +48,8 @@ class Labs:
         self._model.notify(self._model.students, ("published", self._id))
         for section in LATER:
             await author.do(f'/extend {self._id} "{section}" "{course.typed(DUE + DAY)}"')
-        for student in self._students(*LATER):
-            self._model.extensions[self._id, student.chat] = course.moment(DUE + DAY)
-            self._model.notify({student.chat}, ("moved for section", self._id))
+        moved = [student.chat for student in self._students(*LATER)]
+        self._model.extended(self._id, course.moment(DUE + DAY), moved, "moved for section")
 
     async def _announce(self) -> None:
         for number, assistant in enumerate(self._course.assistants):

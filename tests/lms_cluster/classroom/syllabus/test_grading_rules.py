@@ -14,7 +14,7 @@ from lms_cluster.classroom.questions.logistics_answers import answer_logistics
 from lms_cluster.classroom.syllabus.letters import letter_for
 from lms_cluster.classroom.times import DAY_MS, HOUR_MS
 from protos import lms_pb2 as lms
-from tests.lms_cluster.classroom.syllabus.test_late_days import publish, set_budget
+from tests.lms_cluster.classroom.standing.test_late_days import publish, set_budget
 from tests.lms_cluster.course import TUTOR, Course, at
 
 
