@@ -114,7 +114,8 @@ OF_TUTOR = Answer("Of old.", "", True, (), "small", False, False)
         (
             lms_pb2.EVENT_KIND_GRADE_RECALCULATED,
             Grade("S1", "A1", "Elections", "ada", "Ada", 18, 20, "Good.", 2, True, "grace", NOW, 150),
-            "🔔 Your score for Elections is now 16.5 of 20 It was recalculated because a date or a rule has changed. [Grades]",
+            "🔔 Your score for Elections is now 16.5 of 20 "
+            "It was recalculated because a date or a rule has changed. [Grades]",
         ),
         (
             lms_pb2.EVENT_KIND_GRADE_RELEASED,

@@ -74,7 +74,7 @@ def test_accepting_the_time_of_sending_gives_the_day_back(course: Course) -> Non
 def test_members_of_a_team_get_the_same_work_and_spend_their_own_days(course: Course) -> None:
     set_budget(course, 1)
     alone, together = publish(course), publish(course)
-    course.accepted("grace", set_teams={"assignment_id": together, "teams": [{"members": STUDENTS}]})
+    course.accepted("grace", set_teams={"assignment_id": together, "teams": [{"members": ["ann", "bob"]}]})
     course.submission("ann", together)
     course.now_ms += 2 * HOUR_MS
     course.submission("bob", alone)
