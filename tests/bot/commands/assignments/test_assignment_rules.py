@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from bot.client import LatePolicy, LmsClient, LmsError, RubricLine
+from bot.client import AssignmentRules, LatePolicy, LmsClient, LmsError, QuizQuestion, RubricLine
 from bot.commands.assignments import assignment_rules
 from bot.commands.grading.rubric_input import Marks
 from bot.core.command import BadValue, Card
@@ -114,25 +114,18 @@ async def test_whoever_was_given_more_time_is_late_from_then_on(
         assert "3 hours late, 10% for every day started: up to 10% of the points off" in shown
 
 
-async def test_an_extension_says_which_grade_it_leaves_reduced_until_the_work_is_graded_again(
+async def test_the_card_of_an_extension_warns_if_the_answers_of_a_quiz_were_shown(
     chat: Chats, clock: Clock
 ) -> None:
-    due = clock() + HOUR
-    assignment = await assign(chat, due, late=LatePolicy(10, DAY))
-    grace = await chat("grace")
-    clock.pass_by(DAY + 2 * HOUR)
-    for number, student in enumerate(("ada", "linus", "edsger"), start=1):
-        await (await chat(student)).run("submit", assignment=assignment, text="Ticks.")
-        if student != "edsger":
-            await grace.run("grade", submission=f"S{number}", points=Marks(900))
-    extended = await grace.run("extend", assignment=assignment, student="ada", due=due + 2 * DAY)
-    assert "stays until you grade the work again: 9 / 10, late (20%) −2 = 7" in (extended.text.plain)
-    assert labels(extended) == ["Change the grade", "Clocks"]
-    for student, more in (("ada", 3 * DAY), ("linus", MINUTE), ("edsger", 2 * DAY)):
-        if student == "ada":
-            await grace.run("grade", submission="S1", points=Marks(900), replaces=1)
-        extended = await grace.run("extend", assignment=assignment, student=student, due=due + more)
-        assert labels(extended) == ["Clocks"]
+    grace, due = await chat("grace"), clock() + HOUR
+    question = QuizQuestion("Who votes?", 1, choices=("servers", "clients"), right=(0,))
+    quiz = await grace.lms.add_quiz(
+        grace.request_id, "Raft", "", due, AssignmentRules(cutoff=due), [question]
+    )
+    for is_shown in (False, True):
+        shown = await grace.card("extend", assignment=quiz.item.id, student="ada", due=due + DAY)
+        assert ("may have seen the right answers" in shown.text.plain) == is_shown
+        clock.pass_by(2 * HOUR)
 
 
 async def test_no_card_says_that_lateness_takes_more_than_it_can(chat: Chats, clock: Clock) -> None:
