@@ -62,7 +62,8 @@ class Work:
     attempt: int
     """0 for work that was not handed in here."""
     time: int = 0
-    sent: int | None = None
+    id: str = ""
+    """Empty for work that was not handed in here."""
     origin: str = ""
     """The same for all members of a team who have this work."""
     choices: tuple[int, ...] | None = None

@@ -98,7 +98,7 @@ class Standing:
             if not handed_in or (released and released[-1].points is None):
                 continue
             if task.best:
-                competing += handed_in
+                competing += attempts
             else:
                 spenders[title] = handed_in[-1]
         best: dict[str, int] = {}
@@ -109,7 +109,8 @@ class Standing:
                 if score < best.get(work.title, 0) and not work.released.for_student:
                     continue
                 best[work.title] = score
-            spenders[work.title] = work
+            if work.attempt:
+                spenders[work.title] = work
         return spenders
 
     # --- scores ---

@@ -101,16 +101,28 @@ class Run:
             *checks.responses_name_the_changes(self._posts, before, self.shown, self.graded, self.facts),
         ]
         posts, self._posts = self._posts, []
-        for student in sorted(self.shown.students):
-            seen, cursor = self._seen.get(student, (Shown(), "0.0"))
-            events = self.course.events(student, cursor)
+        for student, seen, events in self._news():
             faults += checks.student_is_notified(student, seen, self.shown, events, posts)
-            self._seen[student] = self.shown, events[-1].cursor if events else cursor
         if faults:
             raise Fault("\n".join(faults))
 
     def look(self, thorough: bool = False) -> None:
         self.shown = shown.read(self.course, self.facts, thorough)
+
+    def catch_up(self) -> None:
+        """Prepares for checks after steps without them."""
+        self.look()
+        self._news()
+
+    def _news(self) -> list[tuple[str, Shown, list[lms.WatchResponse]]]:
+        """For each student who can sign in: what they saw last, and their events since then."""
+        news = []
+        for student in sorted(self.shown.students):
+            seen, cursor = self._seen.get(student, (Shown(), "0.0"))
+            events = self.course.events(student, cursor)
+            self._seen[student] = self.shown, events[-1].cursor if events else cursor
+            news.append((student, seen, events))
+        return news
 
     # --- for steps ---
 
@@ -156,9 +168,16 @@ class Run:
             raise Skipped
         return self.facts.usernames[student]
 
-    def submission_id(self, work: Work, term: Term | None = None) -> str:
-        """Empty if the classroom has not shown this work yet."""
-        return self.shown.submission_id(Place(self.task(work.title, term).id, work.student), work.attempt)
+    def grade_of(self, work: Work, term: Term | None = None) -> tuple[str, int]:
+        """The id of the submission, and the version of its grade."""
+        wanted = {
+            "assignment_id": self.task(work.title, term).id,
+            "student": self.username(work.student, term),
+        }
+        for item in self.course.get("grace", lms.KIND_GRADE, filter=wanted).items:
+            if item.id == work.id or (item.grade.recorded and not work.attempt):
+                return item.id, item.grade.version
+        return work.id, 0
 
     def learn_work(self, task: Task, time: int | None = None) -> list[Work]:
         """Records the new attempts at the task, and returns them. The model takes from the classroom who
@@ -170,9 +189,7 @@ class Run:
             student = self.facts.student(found.student)
             if student and not self.term.work(student, task.title, found.attempt):
                 work = Work(student, task.title, found.attempt, time or found.submitted_at.ToMilliseconds())
-                work.origin = found.text
-                work.sent = found.sent_at.ToMilliseconds() or None
-                self.shown.attempts[item.id] = Place(task.id, student), found.attempt
+                work.id, work.origin = item.id, found.text
                 self.term.works.append(work)
                 new.append(work)
         return new

@@ -46,11 +46,14 @@ def play_seed(seed: int, run: Run) -> None:
     run.check(thorough=True)
 
 
-def fault_of(steps: Sequence[Step]) -> Fault | None:
-    """Plays the steps in a new classroom."""
+def fault_of(steps: Sequence[Step], unchecked: int = 0) -> Fault | None:
+    """Plays the steps in a new classroom. It is faster to leave the first ones `unchecked`."""
     with new_run() as run:
         try:
-            for step in steps:
+            for step in steps[:unchecked]:
+                run.play(step, check=False)
+            run.catch_up()
+            for step in steps[unchecked:]:
                 run.play(step)
             run.check(thorough=True)
         except Fault as fault:
@@ -66,7 +69,7 @@ def shorten(steps: Sequence[Step], fault: Fault) -> tuple[list[Step], Fault]:
         for end in range(len(kept), 0, -size):
             fewer = kept[: max(0, end - size)] + kept[end:]
             replays += 1
-            if replays <= REPLAYS_MAX and (found := fault_of(fewer)):
+            if fewer and replays <= REPLAYS_MAX and (found := fault_of(fewer, unchecked=len(fewer) - 1)):
                 kept, fault = fewer, found
         if size > 1 or len(kept) == before:
             size //= 2

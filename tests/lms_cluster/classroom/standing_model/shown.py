@@ -46,13 +46,6 @@ class Shown:
     counting: dict[bool, dict[Place, Counting]] = field(default_factory=lambda: {False: {}, True: {}})
     """As the students see it, and with drafts as staff do. Without withdrawn assignments."""
     students: set[str] = field(default_factory=set)
-    attempts: dict[str, tuple[Place, int]] = field(default_factory=dict)
-    """By the id of the submission."""
-    versions: dict[str, int] = field(default_factory=dict)
-    """The version of the grade of each submission."""
-
-    def submission_id(self, place: Place, attempt: int) -> str:
-        return next((id_ for id_, each in self.attempts.items() if each == (place, attempt)), "")
 
 
 def read(course: Course, facts: Facts, thorough: bool) -> Shown:
@@ -71,6 +64,8 @@ class _Reader:
         self.course, self.term, self.shown = course, term, shown
         self.students = {facts.usernames[each]: each for each in facts.students(term)}
         self.titles = {task.id: title for title, task in term.tasks.items()}
+        self.attempts: dict[str, tuple[Place, int]] = {}
+        """By the id of the submission."""
 
     def read(self, thorough: bool) -> None:
         self.shown.students.update(self.students.values())
@@ -103,7 +98,7 @@ class _Reader:
 
     def submissions(self) -> None:
         for id_, student, work in self.of_students("grace", lms.KIND_SUBMISSION, "submission"):
-            self.shown.attempts[id_] = Place(work.assignment_id, student), work.attempt
+            self.attempts[id_] = Place(work.assignment_id, student), work.attempt
             where = student, work.assignment_id, work.attempt
             self.note("handed in", [hour_of(work.submitted_at.ToMilliseconds())], *where)
             if not self.term.tasks[self.titles[work.assignment_id]].withdrawn:
@@ -115,13 +110,11 @@ class _Reader:
         grades = self.of_students(reader, lms.KIND_GRADE, "grade")
         for id_, student, grade in grades:
             if grade.recorded:
-                self.shown.attempts[id_] = Place(grade.assignment_id, student), 0
-            if drafts:
-                self.shown.versions[id_] = grade.version
-        for id_, student, grade in sorted(grades, key=lambda each: self.shown.attempts[each[0]]):
+                self.attempts[id_] = Place(grade.assignment_id, student), 0
+        for id_, student, grade in sorted(grades, key=lambda each: self.attempts[each[0]]):
             if grade.withdrawn:
                 continue
-            place, attempt = self.shown.attempts[id_]
+            place, attempt = self.attempts[id_]
             score = 100 * grade.points + grade.hundredths - grade.deducted_hundredths
             maximum = 100 * grade.points_max + grade.hundredths_max
             text = "excused" if grade.excused else f"{score / 100} of {maximum / 100}"

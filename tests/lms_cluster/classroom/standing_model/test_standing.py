@@ -7,6 +7,7 @@ from random import Random
 import pytest
 
 from lms_cluster.classroom.operations import COMMANDS
+from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.standing_model import bystanders
 from tests.lms_cluster.classroom.standing_model.checks import differences
 from tests.lms_cluster.classroom.standing_model.facts import HOUR, Penalty, Task
@@ -59,11 +60,11 @@ def test_every_other_command_is_known_and_changes_no_standing() -> None:
             "lab", now + 12 * HOUR, id=run.post("grace", create_assignment=lab).item.id
         )
         run.play(Give("ann", "essay", 8, release=True))
-        versions, classified = run.shown.versions, set(bystanders.WITHOUT_EXAMPLE)
+        grades, classified = run.course.get("grace", lms.KIND_GRADE).items, set(bystanders.WITHOUT_EXAMPLE)
         for author, name, fields in bystanders.examples(run):
             assert not run.course.accepted(author, **{name: fields}).score_changes.ByteSize()
             classified.add(name)
         run.check(thorough=True)
-        assert run.shown.versions == versions
+        assert run.course.get("grace", lms.KIND_GRADE).items == grades
     assert classified & TOUCHING == set()
     assert classified | TOUCHING == COMMANDS.keys()

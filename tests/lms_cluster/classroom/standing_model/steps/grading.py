@@ -42,8 +42,10 @@ def _work(run: Run, term: Term, student: str, title: str, attempt: int | None = 
     return work
 
 
-def _version(run: Run, term: Term, work: Work) -> int:
-    return run.shown.versions.get(run.submission_id(work, term), 0)
+def _graded(run: Run, term: Term, work: Work) -> dict[str, Any]:
+    """The fields that name the grade to replace."""
+    id_, version = run.grade_of(work, term)
+    return {"submission_id": id_, "version": version}
 
 
 def _give(run: Run, term: Term, work: Work, grade: Grade, release: bool = False) -> None:
@@ -111,13 +113,9 @@ class Give(Step):
     def play(self, run: Run) -> None:
         term = run.facts.terms[0 if self.past else -1]
         task, work = run.task(self.title, term), _work(run, term, self.student, self.title, self.attempt)
-        new = lms.NewGrade(
-            version=_version(run, term, work), release=self.release, **_fields(self.points, task)
-        )
+        new = lms.NewGrade(release=self.release, **_graded(run, term, work), **_fields(self.points, task))
         if self.attempt is None:
-            new.assignment_id, new.student = task.id, run.username(self.student, term)
-        else:
-            new.submission_id = run.submission_id(work, term)
+            new.submission_id, new.assignment_id, new.student = "", task.id, run.username(self.student, term)
         run.post("grace", grade=new)
         _give(run, term, work, Grade(_hundredths(self.points)), self.release)
 
@@ -135,7 +133,7 @@ class Feedback(Step):
 
     def play(self, run: Run) -> None:
         work = _work(run, run.term, self.student, self.title)
-        new = {"submission_id": run.submission_id(work), "version": _version(run, run.term, work)}
+        new = _graded(run, run.term, work)
         run.post("grace", grade={**new, "feedback_only": True, "feedback": f"Note {len(run.course.log)}"})
         work.draft = work.grade(drafts=True)
 
@@ -162,13 +160,11 @@ class GiveTeam(Step):
         task, work = run.task(self.title), _work(run, run.term, self.student, self.title)
         team = [each for each in _team(run.term, work) if each.student in run.facts.students(run.term)]
         grade = {
-            "submission_id": run.submission_id(work),
+            "submission_id": work.id,
             "release": self.release,
             **_fields(self.points, task),
         }
-        replaces = [
-            {"submission_id": run.submission_id(w), "version": _version(run, run.term, w)} for w in team
-        ]
+        replaces = [_graded(run, run.term, each) for each in team]
         run.post("grace", grade_team={"grade": grade, "replaces": replaces})
         for each in team:
             _give(run, run.term, each, Grade(_hundredths(self.points)), self.release)
@@ -191,7 +187,7 @@ class GivePiece(Step):
 
     def play(self, run: Run) -> None:
         task, work = run.task(self.title), _work(run, run.term, self.student, self.title)
-        piece = run.post("grace", claim={"submission_id": run.submission_id(work)}).piece
+        piece = run.post("grace", claim={"submission_id": work.id}).piece
         new = {"submission_id": piece.submission_id, "grade": _fields(self.points, task)}
         response = run.post("grace", grade_piece=new)
         graded = {run.facts.student(item.grade.student) for item in (response.item, *response.items)}
@@ -221,12 +217,13 @@ class Import(Step):
             lms.ImportedGrade(
                 assignment_id=task.id,
                 student=run.username(work.student),
-                submission_id=run.submission_id(work) if self.names_attempts else "",
-                version=_version(run, term, work),
+                submission_id=id_ if self.names_attempts else "",
+                version=version,
                 recorded=work not in term.works,
                 **_fields(self.points[work.student], task),
             )
             for work in works
+            for id_, version in [run.grade_of(work)]
         ]
         run.post("grace", import_grades={"grades": rows})
         for work, row in zip(works, rows, strict=True):
@@ -256,7 +253,7 @@ class Release(Step):
         task = run.task(self.title, term)
         if self.student:
             work = _work(run, term, self.student, self.title)
-            run.post("grace", release={"submission_id": run.submission_id(work, term)})
+            run.post("grace", release={"submission_id": run.grade_of(work, term)[0]})
             _release(run, term, work)
             return
         run.post("grace", release={"assignment_id": task.id})

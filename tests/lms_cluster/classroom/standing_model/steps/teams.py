@@ -65,6 +65,8 @@ class Invite(Step):
     @classmethod
     def draw(cls, random: Random, run: Run) -> Iterator[Step]:
         task, (student, invited) = a_task(random, run, is_written), _a_pair(random, run)
+        if any(team & {student, invited} for team in task.teams):
+            yield SetTeam(task.title, size=1)
         yield SetTeam(task.title, size=3)
         yield cls(student, task.title, invited)
         if random.random() < 0.7:
