@@ -9,6 +9,7 @@ from typing import Any
 
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.standing_model.facts import Grade, Task, Term, Work
+from tests.lms_cluster.classroom.standing_model.model import Standing
 from tests.lms_cluster.classroom.standing_model.run import Run, Skipped, Step
 from tests.lms_cluster.classroom.standing_model.shown import Place
 from tests.lms_cluster.classroom.standing_model.steps.choices import (
@@ -228,7 +229,10 @@ class Import(Step):
         run.post("grace", import_grades={"grades": rows})
         for work, row in zip(works, rows, strict=True):
             old, points = work.grade(drafts=True), _hundredths(self.points[work.student])
-            if old is None or old.points != points:
+            outdone = (
+                Standing(term, work.student, run.facts.now).counting(self.title, drafts=True) is not work
+            )
+            if old is None or old.points != points or (outdone and not row.submission_id):
                 _give(run, term, work, Grade(points, for_student=not row.submission_id))
 
 
