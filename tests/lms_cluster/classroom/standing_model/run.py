@@ -118,7 +118,7 @@ class Run:
         """For each student who can sign in: what they saw last, and their events since then."""
         news = []
         for student in sorted(self.shown.students):
-            seen, cursor = self._seen.get(student, (Shown(), "0.0"))
+            seen, cursor = self._seen.get(student, (self.shown, "0.0"))
             events = self.course.events(student, cursor)
             self._seen[student] = self.shown, events[-1].cursor if events else cursor
             news.append((student, seen, events))

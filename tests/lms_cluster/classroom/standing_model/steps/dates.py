@@ -29,13 +29,22 @@ from tests.lms_cluster.classroom.standing_model.steps.work import HandIn
 from tests.lms_cluster.course import at
 
 
+def _team_dates(run: Run, task: Task, student: str) -> dict[str, int]:
+    """The due dates of the other members of the student's team."""
+    others = {each for team in task.teams if student in team for each in team} - {
+        student,
+        *run.facts.disabled,
+    }
+    return {each: due_date(run.term, task, each) for each in others}
+
+
 def _extend(run: Run, task: Task, student: str, hour: int) -> None:
-    """The student's team gets the date too, except members who have a later one of their own."""
-    due, shared = time_of(hour), task.extensions.get(student, 0)
-    for member in {student}.union(*(team for team in task.teams if student in team)):
-        own = task.extensions.get(member, 0)
-        if member not in run.facts.disabled and (own == shared or own < due):
+    """The student's team gets the date too, except members who have it already, or a later one of their own."""
+    due, shared = time_of(hour), due_date(run.term, task, student)
+    for member, own in _team_dates(run, task, student).items():
+        if own < due or due != own == shared:
             task.extensions[member] = due
+    task.extensions[student] = due
 
 
 @dataclass(repr=False)
@@ -104,7 +113,11 @@ class AllowAttempt(Step):
         task = run.task(self.title)
         new = {"assignment_id": task.id, "student": run.username(self.student), "due": at(time_of(self.due))}
         run.post("grace", allow_attempt=new)
-        _extend(run, task, self.student, self.due)
+        task.extensions[self.student] = time_of(self.due)
+        due = due_date(run.term, task, self.student)
+        task.extensions |= {
+            each: due for each, own in _team_dates(run, task, self.student).items() if own < due
+        }
 
 
 @dataclass(repr=False)
