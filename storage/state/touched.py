@@ -50,6 +50,10 @@ _SCORING: Final = [
 ]
 _OF_WORK: Final = "FROM submission s JOIN assignment a ON a.number = s.assignment"
 _OF_ROW: Final = "FROM assignment WHERE number = {row}.assignment"
+_RELEASE: Final = (
+    "SELECT touch_released(NEW.submission, NEW.version), touch(a.past_term, s.student, 0) "
+    f"{_OF_WORK} WHERE s.number = NEW.submission;"
+)
 _HAS_SECTION_DUES: Final = "EXISTS (SELECT 1 FROM section_due)"
 
 _WATCHES: Final = (
@@ -67,12 +71,9 @@ _WATCHES: Final = (
         f"SELECT touch(past_term, {{row}}.student, number) {_OF_ROW};",
     ),
     # A draft takes no late days.
+    _Watch("grade_version", ("INSERT",), _RELEASE, when="NEW.released_ms IS NOT NULL"),
     _Watch(
-        "grade_version",
-        ("INSERT", "UPDATE OF released_ms"),
-        "SELECT touch_released(NEW.submission, NEW.version), touch(a.past_term, s.student, 0) "
-        f"{_OF_WORK} WHERE s.number = NEW.submission;",
-        when="NEW.released_ms IS NOT NULL",
+        "grade_version", ("UPDATE",), _RELEASE, when="OLD.released_ms IS NULL AND NEW.released_ms IS NOT NULL"
     ),
     _Watch(
         "kept_penalty",

@@ -32,6 +32,7 @@ from bot.client.coursework import NO_RULES
 from bot.core.dates import Calendar
 from bot.core.messages import Opens
 from bot.core.references import resolved, with_titles
+from bot.core.score_changes import ScoreChange, ScoreChanges
 from bot.group_notices import group_notice
 from bot.notifications import notification
 from protos import lms_pb2
@@ -110,6 +111,12 @@ OF_TUTOR = Answer("Of old.", "", True, (), "small", False, False)
             "🔔 The course total of 1 student is higher now Earlier releases dropped the grades with the "
             "lowest percentage. Now the grades are dropped without which the total is highest. The students "
             "are not notified. Ada: 63.75% → 76% [Gradebook]",
+        ),
+        (
+            lms_pb2.EVENT_KIND_GRADES_OUTDATED,
+            ScoreChanges((ScoreChange("Ada", "A1", "Elections", True, 1_600, 2_000, 1_800, 2_000),), 1, 0),
+            "🔔 1 score differs from the rules Earlier releases did not always recalculate late penalties. "
+            "Nothing was changed. By the rules: Ada, Elections: 16 / 20 → 18 / 20 [Correct all]",
         ),
         (
             lms_pb2.EVENT_KIND_GRADE_RECALCULATED,

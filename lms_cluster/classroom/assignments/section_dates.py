@@ -15,9 +15,9 @@ from lms_cluster.classroom.assignments.assignments import (
 )
 from lms_cluster.classroom.assignments.due_dates import Extensions, extended_dates
 from lms_cluster.classroom.assignments.section_dues import due_messages, partner_groups, section_dues
-from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.context import STANDING_VERSION, ApplyContext
 from lms_cluster.classroom.operations import command
-from lms_cluster.classroom.people.accounts import class_list
+from lms_cluster.classroom.people.accounts import class_list, is_enrolled, is_in_class
 from lms_cluster.classroom.people.section_members import SectionNames, sections_by_user
 from lms_cluster.classroom.permissions import INSTRUCTOR
 from lms_cluster.classroom.times import instant_ms, utc
@@ -117,7 +117,8 @@ def keep_passed_dates(moves: Mapping[str, Sequence[str]], context: ApplyContext)
         & (Assignment.due_ms < context.now_ms)
     )
     assignments = [_PassedDates(row, moves) for row in passed.order_by(Assignment.number)]
-    students = set(values(class_list())) if assignments else set()
+    keeps_date = is_enrolled() if context.version >= STANDING_VERSION else is_in_class()
+    students = set(values(User.select(User.username).where(keeps_date))) if assignments else set()
     insert_rows(
         (Extension.assignment, Extension.student, Extension.due_ms, Extension.author, Extension.granted_ms),
         [

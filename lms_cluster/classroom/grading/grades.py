@@ -271,9 +271,10 @@ def grade(data: lms.NewGrade, context: ApplyContext) -> lms.PostResponse:
         context.detail = f"{data.points} of {assignment.points}{', released' if data.release else ''}"
     name = shown_name(submission.student)
     details = details_of([created])[submission.number]
-    return context.accepted(
-        grade_item(created, submission, assignment, name, shown_name(created.grader), details)
-    )
+    item = grade_item(created, submission, assignment, name, shown_name(created.grader), details)
+    if assignment.best_attempt and context.version >= STANDING_VERSION:
+        item.grade.outdone = submission.number in outdone_attempts([submission], released=False)
+    return context.accepted(item)
 
 
 def existing_submission(submission_id: str) -> Submission:

@@ -1,7 +1,7 @@
 """Which work spends which of a student's free late days.
 
 Nothing of this is stored. For each assignment, only the attempt that counts spends days, and these attempts
-spend them in the order in which they were handed in. So new work never takes days from earlier work.
+spend them in the order in which they were handed in. So new work takes no days from earlier work.
 """
 
 from __future__ import annotations
@@ -113,7 +113,8 @@ class LateDays:
             return
         numbers = sorted({row[1] for row in attempts})
         assignments = {row.number: row for row in Assignment.select().where(Assignment.number.in_(numbers))}
-        extensions, newest, is_excused, best = Extensions.of(numbers, students), {}, {}, {}
+        extensions, newest, is_excused = Extensions.of(numbers, students), {}, {}
+        best: dict[tuple[int, str], tuple[int, int]] = {}
         for _, number, attempt, student, earned, excused, _ in sorted(attempts, key=lambda row: row[2]):
             newest[number, student] = attempt
             if earned is not None:
@@ -124,13 +125,12 @@ class LateDays:
                 continue
             due_ms = extensions.due_ms(assignment, student)
             if assignment.best_attempt and earned is not None and not excused:
-                percent, _ = self.cost(assignment, student, due_ms, time_ms)
-                score = earned - late_policy(assignment).deducted_hundredths(
-                    earned, assignment.maximum, percent
-                )
-                if score < best.get(key, 0) and not for_student:
+                percent, days = self.cost(assignment, student, due_ms, time_ms)
+                deducted = late_policy(assignment).deducted_hundredths(earned, assignment.maximum, percent)
+                # Of equal scores, the one with fewer days spends them.
+                if key in best and (earned - deducted, -days) < best[key] and not for_student:
                     continue
-                best[key] = score
+                best[key] = earned - deducted, -days
             self._spenders[student].pop(number, None)
             self._spenders[student][number] = time_ms, due_ms, assignment
 
