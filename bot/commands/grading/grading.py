@@ -420,6 +420,7 @@ async def give_grade(chat: Chat, values: Values) -> Reply:
         grade_saved(grade, to.names),
         *to.others,
         *grade_details(grade),
+        *([_("Another attempt is better, and that one counts.")] if grade.outdone else []),
         *([_("It was not handed in here.")] if grade.recorded else []),
         NOT_YET_RELEASED,
         buttons=[*offers, *await after_grading(chat, grade, to.everybody)],

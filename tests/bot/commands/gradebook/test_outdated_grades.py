@@ -1,0 +1,34 @@
+"""/correctgrades after an upgrade."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+
+from bot.client import LatePolicy
+from bot.commands.grading.rubric_input import Marks
+from lms_cluster.classroom.rules_versions import THIRD_RULES_VERSION
+from lms_cluster.node.replication import Proposer
+from tests.bot.commands.assignments.test_assignment_rules import Chats, assign
+from tests.bot.commands.conftest import Clock
+
+DAY = timedelta(days=1)
+
+
+async def test_one_tap_corrects_the_penalty_that_an_earlier_release_has_left(
+    chat: Chats, clock: Clock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    due, grace = clock() + DAY, await chat("grace")
+    with monkeypatch.context() as patched:
+        patched.setattr(Proposer, "rules_version", lambda self: THIRD_RULES_VERSION)
+        assignment = await assign(chat, due, late=LatePolicy(10, DAY))
+        clock.pass_by(2 * DAY)
+        await (await chat("ada")).run("submit", assignment=assignment, text="Ticks.")
+        await grace.run("grade", submission="S1", points=Marks(900))
+        await grace.run("extend", assignment=assignment, student="ada", due=due + 2 * DAY)
+    assert "Correct the late penalties?" in (await grace.card("correctgrades")).text.plain
+    assert (await grace.lms.grade("S1")).score_hundredths == 800
+    assert await grace.card("correctgrades", count=1) is None
+    assert "Corrected" in (await grace.run("correctgrades", count=1)).text.plain
+    assert (await grace.lms.grade("S1")).score_hundredths == 900
