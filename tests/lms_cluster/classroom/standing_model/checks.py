@@ -87,14 +87,13 @@ def _lines_of_student(standing: Standing, thorough: bool) -> Lines:
 
 
 def _lines_of_class(facts: Facts, term: Term) -> Lines:
-    """Statistics count the points of erased students, but not those of disabled ones."""
-    present = [Standing(term, student, facts.now) for student in facts.students(term)]
-    erased = [Standing(term, each, facts.now) for each in term.sections if each not in facts.usernames]
-    scores = [each.scores(drafts=True) for each in present + erased if each.student not in facts.disabled]
+    """Statistics count erased students, but not disabled ones."""
+    standings = [Standing(term, each, facts.now) for each in term.sections if each not in facts.disabled]
+    scores = [each.scores(drafts=True) for each in standings]
     lines: Lines = {}
     for title in term.tasks:
         start = prefix(term, "the class", title)
-        lines[f"{start}: missing"] = sum(each.is_missing(title, drafts=True) for each in present)
+        lines[f"{start}: missing"] = sum(each.is_missing(title, drafts=True) for each in standings)
         lines[f"{start}: scores"] = sorted(each[title][0] for each in scores if title in each)
     return lines
 

@@ -33,7 +33,8 @@ class Step(ABC):
     commands: ClassVar[tuple[str, ...]]
     """The commands of the registry that it stands for."""
     weight: ClassVar[int] = 1
-    """How often a run draws it."""
+    """How often a run draws it. With 0 it comes near the end: it adds students, who make every check slower,
+    or takes some away."""
 
     @classmethod
     @abstractmethod

@@ -15,7 +15,7 @@ from tests.lms_cluster.classroom.standing_model.steps.course import (
     Weights,
 )
 from tests.lms_cluster.classroom.standing_model.steps.grading import Give, Release
-from tests.lms_cluster.classroom.standing_model.steps.people import Erase, Join, Roster
+from tests.lms_cluster.classroom.standing_model.steps.people import Roster
 from tests.lms_cluster.classroom.standing_model.steps.work import HandIn
 
 TRIES = 12
@@ -36,7 +36,7 @@ def play_seed(seed: int, run: Run) -> None:
     random.shuffle(deck)
     for kind in deck:
         play_drawn(kind, random, run)
-    for kind in sorted(KINDS, key=lambda kind: kind in (Erase, Join)):
+    for kind in sorted(KINDS, key=lambda kind: not kind.weight):
         for _ in range(TRIES):
             if kind is not StartTerm and not run.succeeded.issuperset(kind.commands):
                 play_drawn(kind, random, run)

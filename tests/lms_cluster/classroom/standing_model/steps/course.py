@@ -63,7 +63,7 @@ class Clock(Step):
     hour: int
     ms: int = 0
     commands = ()
-    weight = 7
+    weight = 6
 
     @classmethod
     def draw(cls, random: Random, run: Run) -> Iterator[Step]:
@@ -133,7 +133,7 @@ class Change(Step):
     what: str
     value: Any
     commands = ("change_assignment",)
-    weight = 6
+    weight = 5
 
     @classmethod
     def draw(cls, random: Random, run: Run) -> Iterator[Step]:
@@ -268,7 +268,6 @@ class Weights(Step):
 class StartTerm(Step):
     commands = ("start_term",)
     weight = 0
-    """A run draws it once, near its end."""
 
     @classmethod
     def draw(cls, random: Random, run: Run) -> Iterator[Step]:

@@ -94,7 +94,7 @@ class Give(Step):
     past: bool = False
     """In the first term."""
     commands = ("grade",)
-    weight = 9
+    weight = 8
 
     @classmethod
     def draw(cls, random: Random, run: Run) -> Iterator[Step]:

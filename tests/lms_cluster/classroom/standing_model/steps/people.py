@@ -76,6 +76,7 @@ class Roster(Step):
 class Add(Step):
     student: str
     commands = ("add_user",)
+    weight = 0
 
     @classmethod
     def draw(cls, random: Random, run: Run) -> Iterator[Step]:
@@ -98,7 +99,6 @@ class Join(Step):
     at_once: bool = False
     commands = ("ask_to_join", "decide_join_requests")
     weight = 0
-    """More students make every check slower, so a run draws it near its end."""
 
     @classmethod
     def draw(cls, random: Random, run: Run) -> Iterator[Step]:
@@ -166,7 +166,6 @@ class Erase(Step):
     student: str
     commands = ("erase",)
     weight = 0
-    """A run draws it near its end."""
 
     @classmethod
     def draw(cls, random: Random, run: Run) -> Iterator[Step]:

@@ -31,7 +31,7 @@ class HandIn(Step):
     waited: bool = False
     """The student pressed the button two minutes ago."""
     commands = ("submit",)
-    weight = 5
+    weight = 4
 
     @classmethod
     def draw(cls, random: Random, run: Run) -> Iterator[Step]:
@@ -47,7 +47,8 @@ class HandIn(Step):
         run.post(self.student, submit=new, made_ms=made)
         for work in run.learn_work(task, now):
             if made and work.student in overdue:
-                work.time = made
+                earlier = run.term.attempts(work.student, self.title)[:-1]
+                work.time = max([made, *(each.time for each in earlier)])
 
 
 def _grade_quiz(run: Run, task: Task, works: list[Work]) -> None:
