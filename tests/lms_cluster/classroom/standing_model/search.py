@@ -18,7 +18,7 @@ from tests.lms_cluster.classroom.standing_model.steps.grading import Give, Relea
 from tests.lms_cluster.classroom.standing_model.steps.people import Roster
 from tests.lms_cluster.classroom.standing_model.steps.work import HandIn
 
-TRIES = 12
+TRIES = 20
 """How often a kind of step is drawn again if the classroom has refused it."""
 REPLAYS_MAX = 250
 NEXT_TERM = (StartTerm, Roster, Clock, HandIn, Give, LateDays, Weights, Give, Release)
@@ -37,9 +37,12 @@ def play_seed(seed: int, run: Run) -> None:
     for kind in deck:
         play_drawn(kind, random, run)
     for kind in sorted(KINDS, key=lambda kind: not kind.weight):
-        for _ in range(TRIES):
-            if kind is not StartTerm and not run.succeeded.issuperset(kind.commands):
-                play_drawn(kind, random, run)
+        for tries in range(TRIES):
+            if kind is StartTerm or run.succeeded.issuperset(kind.commands):
+                break
+            if tries % 4 == 3:  # All assignments may have closed.
+                run.play(Publish.of_kind("essay", random, run))
+            play_drawn(kind, random, run)
     run.check(thorough=True)
     for kind in NEXT_TERM:
         play_drawn(kind, random, run)

@@ -159,6 +159,8 @@ class GiveTeam(Step):
 
     def play(self, run: Run) -> None:
         task, work = run.task(self.title), _work(run, run.term, self.student, self.title)
+        if not work.attempt:
+            raise Skipped
         team = [each for each in _team(run.term, work) if each.student in run.facts.students(run.term)]
         grade = {
             "submission_id": work.id,
@@ -188,6 +190,8 @@ class GivePiece(Step):
 
     def play(self, run: Run) -> None:
         task, work = run.task(self.title), _work(run, run.term, self.student, self.title)
+        if not work.attempt:
+            raise Skipped
         piece = run.post("grace", claim={"submission_id": work.id}).piece
         new = {"submission_id": piece.submission_id, "grade": _fields(self.points, task)}
         response = run.post("grace", grade_piece=new)
