@@ -81,8 +81,16 @@ _WATCHES: Final = (
         f"SELECT touch(a.past_term, s.student, a.number) {_OF_WORK} WHERE s.number = OLD.submission;",
     ),
     _Watch("extension", _ANY, f"SELECT touch(past_term, {{row}}.student, 0) {_OF_ROW};"),
-    _Watch("extra_late_days", _ANY, "SELECT touch({row}.past_term, {row}.student, 0);"),
-    _Watch("course_rules", _ANY, "SELECT touch({row}.past_term, username, 0) FROM user;"),
+    _Watch(
+        "extra_late_days",
+        ("INSERT", "UPDATE OF days", "DELETE"),
+        "SELECT touch({row}.past_term, {row}.student, 0);",
+    ),
+    _Watch(
+        "course_rules",
+        ("INSERT", "UPDATE OF content", "DELETE"),
+        "SELECT touch({row}.past_term, username, 0) FROM user;",
+    ),
     _Watch(
         "section_due",
         _ANY,
@@ -99,7 +107,7 @@ _WATCHES: Final = (
     ),
     _Watch(
         "section_member",
-        _ANY,
+        ("INSERT", "UPDATE OF section", "DELETE"),
         "SELECT touch(0, {row}.username, 0);"
         "SELECT touch(0, other.student, 0) FROM team_member own JOIN team_member other USING (team) "
         "WHERE own.student = {row}.username;"

@@ -97,9 +97,9 @@ def run_by_earlier_rules(declared: CommandType, data: Any, context: ApplyContext
 def _change_dates(declared: CommandType, data: Any, context: ApplyContext) -> lms.PostResponse:
     """Recalculates only the grades whose penalty differs between the old and the new dates."""
     number = ids.ASSIGNMENT.number(data.assignment_id) or 0
-    old, dates = Assignment.get_or_none(Assignment.number == number), Extensions([number])
+    before, dates = list(Assignment.select().where(Assignment.number == number)), Extensions([number])
     response = declared.handler(data, context)
-    new, penalties = Assignment.get_by_id(number), Penalties([number])
+    (old,), new, penalties = before, Assignment.get_by_id(number), Penalties([number])
 
     def earlier(grade: StoredGrade) -> Penalty:
         policy = late_policy(old)

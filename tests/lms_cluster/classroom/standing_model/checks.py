@@ -94,7 +94,13 @@ def _lines_of_class(facts: Facts, term: Term) -> Lines:
     lines: Lines = {}
     for title in term.tasks:
         start = prefix(term, "the class", title)
-        lines[f"{start}: missing"] = sum(each.is_missing(title, drafts=True) for each in present)
+        # An erasure does not change the statistics of what was due by then, or of what the student worked on.
+        counted = present + [
+            each
+            for each in erased
+            if facts.erased[each.student] > term.tasks[title].due or term.attempts(each.student, title)
+        ]
+        lines[f"{start}: missing"] = sum(each.is_missing(title, drafts=True) for each in counted)
         lines[f"{start}: scores"] = sorted(each[title][0] for each in scores if title in each)
     return lines
 

@@ -101,14 +101,14 @@ class Standing:
                 competing += attempts
             else:
                 spenders[title] = handed_in[-1]
-        best: dict[str, int] = {}
+        best: dict[str, tuple[int, int]] = {}
         for work in sorted(competing, key=self._arrival):
             if work.released and work.released.points is not None:
-                percent = self._percent(work, self._days(work, spenders))
-                score = self._after_penalty(work, work.released.points, percent)
-                if score < best.get(work.title, 0) and not work.released.for_student:
+                days = self._days(work, spenders)
+                rank = self._after_penalty(work, work.released.points, self._percent(work, days)), -days
+                if rank < best.get(work.title, rank) and not work.released.for_student:
                     continue
-                best[work.title] = score
+                best[work.title] = rank
             if work.attempt:
                 spenders[work.title] = work
         return spenders

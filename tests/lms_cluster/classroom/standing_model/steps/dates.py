@@ -39,7 +39,7 @@ def _team_dates(run: Run, task: Task, student: str) -> dict[str, int]:
 
 
 def _extend(run: Run, task: Task, student: str, hour: int) -> None:
-    """The student's team gets the date too, except members who have it already, or a later one of their own."""
+    """The student's team gets the date too, except members who have it or a later one of their own."""
     due, shared = time_of(hour), due_date(run.term, task, student)
     for member, own in _team_dates(run, task, student).items():
         if own < due or due != own == shared:
