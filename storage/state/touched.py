@@ -51,8 +51,11 @@ _SCORING: Final = [
 _OF_WORK: Final = "FROM submission s JOIN assignment a ON a.number = s.assignment"
 _OF_ROW: Final = "FROM assignment WHERE number = {row}.assignment"
 _RELEASE: Final = (
-    "SELECT touch_released(NEW.submission, NEW.version), touch(a.past_term, s.student, 0) "
-    f"{_OF_WORK} WHERE s.number = NEW.submission;"
+    "SELECT touch_released(NEW.submission, NEW.version);"
+    f"SELECT touch(a.past_term, s.student, 0) {_OF_WORK} WHERE s.number = NEW.submission "
+    "AND (a.best_attempt OR EXISTS (SELECT 1 FROM submission own CROSS JOIN grade_version g "
+    "ON g.submission = own.number AND +g.excused "
+    "WHERE own.assignment = a.number AND own.student = s.student));"
 )
 _HAS_SECTION_DUES: Final = "EXISTS (SELECT 1 FROM section_due)"
 
@@ -70,7 +73,7 @@ _WATCHES: Final = (
         ("UPDATE OF submitted_ms, attempt, team_submission",),
         f"SELECT touch(past_term, {{row}}.student, number) {_OF_ROW};",
     ),
-    # A draft takes no late days.
+    # Late days depend on a grade only if it is released and the best attempt counts or there is an excuse.
     _Watch("grade_version", ("INSERT",), _RELEASE, when="NEW.released_ms IS NOT NULL"),
     _Watch(
         "grade_version", ("UPDATE",), _RELEASE, when="OLD.released_ms IS NULL AND NEW.released_ms IS NOT NULL"
