@@ -51,8 +51,11 @@ _SCORING: Final = [
 _OF_WORK: Final = "FROM submission s JOIN assignment a ON a.number = s.assignment"
 _OF_ROW: Final = "FROM assignment WHERE number = {row}.assignment"
 _RELEASE: Final = (
-    "SELECT touch_released(NEW.submission, NEW.version), touch(a.past_term, s.student, 0) "
-    f"{_OF_WORK} WHERE s.number = NEW.submission;"
+    "SELECT touch_released(NEW.submission, NEW.version);"
+    f"SELECT touch(a.past_term, s.student, 0) {_OF_WORK} WHERE s.number = NEW.submission "
+    "AND (a.best_attempt OR EXISTS (SELECT 1 FROM submission own CROSS JOIN grade_version g "
+    "ON g.submission = own.number AND +g.excused "
+    "WHERE own.assignment = a.number AND own.student = s.student));"
 )
 _HAS_SECTION_DUES: Final = "EXISTS (SELECT 1 FROM section_due)"
 
@@ -70,7 +73,7 @@ _WATCHES: Final = (
         ("UPDATE OF submitted_ms, attempt, team_submission",),
         f"SELECT touch(past_term, {{row}}.student, number) {_OF_ROW};",
     ),
-    # A draft takes no late days.
+    # Late days depend on a grade only if it is released and the best attempt counts or there is an excuse.
     _Watch("grade_version", ("INSERT",), _RELEASE, when="NEW.released_ms IS NOT NULL"),
     _Watch(
         "grade_version", ("UPDATE",), _RELEASE, when="OLD.released_ms IS NULL AND NEW.released_ms IS NOT NULL"
@@ -81,8 +84,16 @@ _WATCHES: Final = (
         f"SELECT touch(a.past_term, s.student, a.number) {_OF_WORK} WHERE s.number = OLD.submission;",
     ),
     _Watch("extension", _ANY, f"SELECT touch(past_term, {{row}}.student, 0) {_OF_ROW};"),
-    _Watch("extra_late_days", _ANY, "SELECT touch({row}.past_term, {row}.student, 0);"),
-    _Watch("course_rules", _ANY, "SELECT touch({row}.past_term, username, 0) FROM user;"),
+    _Watch(
+        "extra_late_days",
+        ("INSERT", "UPDATE OF days", "DELETE"),
+        "SELECT touch({row}.past_term, {row}.student, 0);",
+    ),
+    _Watch(
+        "course_rules",
+        ("INSERT", "UPDATE OF content", "DELETE"),
+        "SELECT touch({row}.past_term, username, 0) FROM user;",
+    ),
     _Watch(
         "section_due",
         _ANY,
@@ -99,7 +110,7 @@ _WATCHES: Final = (
     ),
     _Watch(
         "section_member",
-        _ANY,
+        ("INSERT", "UPDATE OF section", "DELETE"),
         "SELECT touch(0, {row}.username, 0);"
         "SELECT touch(0, other.student, 0) FROM team_member own JOIN team_member other USING (team) "
         "WHERE own.student = {row}.username;"
