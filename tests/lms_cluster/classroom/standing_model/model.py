@@ -177,9 +177,9 @@ class Standing:
         if not usual:
             return None
         percent = 100 * sum((w * share for w, share in usual), Fraction()) / sum(w for w, _ in usual)
-        percent += sum(
-            group.weight * min(1, share) for group, share in shares if share and group.extra_credit
-        )
+        for group, share in shares:
+            if share and group.extra_credit:
+                percent += group.weight * min(Fraction(1), share)
         return floor(100 * percent + Fraction(1, 2))
 
     def _share(self, group: Group, drafts: bool) -> Fraction | None:

@@ -30,8 +30,8 @@ def play_seed(seed: int, run: Run) -> None:
     random = Random(seed)
     for title in ("essay", "lab"):
         run.play(Publish.of_kind(title, random, run))
-    for kind in (LateDays, Clock):
-        play_drawn(kind, random, run)
+    play_drawn(LateDays, random, run)
+    play_drawn(Clock, random, run)
     deck = [kind for kind in KINDS for _ in range(kind.weight)]
     random.shuffle(deck)
     for kind in deck:

@@ -62,7 +62,7 @@ def test_every_other_command_is_known_and_changes_no_standing() -> None:
         run.play(Give("ann", "essay", 8, release=True))
         grades, classified = run.course.get("grace", lms.KIND_GRADE).items, set(bystanders.WITHOUT_EXAMPLE)
         for author, name, fields in bystanders.examples(run):
-            assert not run.course.accepted(author, **{name: fields}).score_changes.ByteSize()
+            assert not run.course.accepted(author, None, **{name: fields}).score_changes.ByteSize()
             classified.add(name)
         run.check(thorough=True)
         assert run.course.get("grace", lms.KIND_GRADE).items == grades
