@@ -51,7 +51,7 @@ _SCORING: Final = [
 _OF_WORK: Final = "FROM submission s JOIN assignment a ON a.number = s.assignment"
 _OF_ROW: Final = "FROM assignment WHERE number = {row}.assignment"
 _RELEASE: Final = (
-    "SELECT touch_released(NEW.submission, NEW.version);"
+    "SELECT touch_released(NEW.submission, NEW.version);"  # noqa: S608
     f"SELECT touch(a.past_term, s.student, 0) {_OF_WORK} WHERE s.number = NEW.submission "
     "AND (a.best_attempt OR EXISTS (SELECT 1 FROM submission own CROSS JOIN grade_version g "
     "ON g.submission = own.number AND +g.excused "
