@@ -13,8 +13,16 @@ from peewee import Expression, Field, fn
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.assignments.due_dates import Extensions
-from lms_cluster.classroom.context import FAIR_POINTS_VERSION, ApplyContext, without_index
-from lms_cluster.classroom.grading.stored_grades import Marks, NewVersion, newest_grades, write_versions
+from lms_cluster.classroom.context import FAIR_POINTS_VERSION, STANDING_VERSION, ApplyContext, without_index
+from lms_cluster.classroom.grading.grade_versions import is_newest
+from lms_cluster.classroom.grading.stored_grades import (
+    Marks,
+    NewVersion,
+    StoredGrade,
+    newest_grades,
+    stored_grades,
+    write_versions,
+)
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import CLUSTER
 from lms_cluster.classroom.points import hundredths_of, points_text
@@ -129,8 +137,8 @@ def finish(
 
 def regrade_quiz(assignment: Assignment, before: lms.NewQuiz, context: ApplyContext) -> int:
     """Grades all attempts again after the questions have changed, and notifies the students whose points
-    change. Returns the number of changed grades. Grades that an instructor has changed stay. Raises LmsError
-    INVALID_FIELD if one of these exceeds the new maximum."""
+    change. Returns the number of changed grades. A draft stays a draft. Points that an instructor has changed
+    stay. Raises LmsError INVALID_FIELD if they exceed the new maximum."""
     quiz = quiz_of(assignment)
     points_before = sum(map(hundredths_of, before.questions))
     has_lower_maximum = assignment.maximum < points_before
@@ -141,6 +149,10 @@ def regrade_quiz(assignment: Assignment, before: lms.NewQuiz, context: ApplyCont
         newest_grades(Submission.assignment == assignment.number),
         Penalties([assignment.number]),
     )
+    released = grades
+    if context.version >= STANDING_VERSION:
+        of_quiz = (Submission.assignment == assignment.number) & is_newest(released=True)
+        released = {grade.submission: grade for grade in stored_grades(of_quiz)}
     previous: dict[str, tuple[int, int]] = {}
     written, events = [], []
     for number, sheet in _sheets(
@@ -166,20 +178,22 @@ def regrade_quiz(assignment: Assignment, before: lms.NewQuiz, context: ApplyCont
             continue
         penalty = penalties.of(assignment, newest.student, newest.submitted_ms, earned)
         marks = Marks(earned, assignment.author_id, context.now_ms, *penalty)
-        written.append(
-            NewVersion(
-                newest.submission,
-                newest.version + 1,
-                marks,
-                newest.feedback,
-                files_from=newest.version,
-                released_ms=context.now_ms,
-            )
-        )
-        events.append((id_, newest.student))
+        version, shown = newest.version, released.get(newest.submission)
+        if shown is not None and not shown.excused and shown.earned in automatic:
+            version += 1
+            written.append(_regraded(shown, version, marks, context.now_ms))
+            events.append((id_, newest.student))
+        if shown != newest:
+            written.append(_regraded(newest, version + 1, marks, None))
     write_versions(written)
     context.notify_each(lms.EVENT_KIND_GRADE_RELEASED, events)
-    return len(written)
+    return len({each.submission for each in written})
+
+
+def _regraded(grade: StoredGrade, version: int, marks: Marks, released_ms: int | None) -> NewVersion:
+    return NewVersion(
+        grade.submission, version, marks, grade.feedback, files_from=grade.version, released_ms=released_ms
+    )
 
 
 def quizzes_to_close(now_ms: int) -> list[str]:

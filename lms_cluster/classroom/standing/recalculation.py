@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import groupby
+from math import inf
 from operator import attrgetter
 from typing import NamedTuple
 
@@ -82,10 +83,10 @@ class Recalculation:
 
     def changes(self, touched: Touched) -> Iterator[ScoreChange]:
         """In the order of lms.ScoreChanges."""
-        work = attrgetter("assignment", "student")
+        work, given = attrgetter("assignment", "student"), dict(sorted(touched.released, reverse=True))
         for (number, _), group in groupby(sorted(self._versions, key=work), work):
             row, versions = self._assignments[number], list(group)
-            earlier = [each for each in versions if (each.submission, each.version) not in touched.released]
+            earlier = [each for each in versions if each.version < given.get(each.submission, inf)]
             if len(earlier) < len(versions) and number not in touched.scoring:
                 continue
             maximum, best = touched.scoring.get(number, (row.maximum, row.best_attempt))

@@ -422,3 +422,14 @@ def test_a_better_unfinished_attempt_counts_and_a_correction_does_not_make_it_wo
     corrected.questions[1].right[:] = [1]
     course.accepted("grace", change_assignment=change(course, quiz=corrected, attempts_max=0))
     assert course.one("ann", KIND_PROGRESS, "ann").progress.points == 3
+
+
+def test_a_corrected_question_changes_the_points_of_a_draft_and_does_not_release_it(course: Course) -> None:
+    publish(course)
+    submission = finish(course).item.id
+    course.accepted("grace", grade=NewGrade(submission_id=submission, feedback="Draft.", feedback_only=True))
+    corrected = new()
+    corrected.quiz.questions[0].right[:] = [1]
+    course.accepted("grace", change_assignment=NewAssignmentChange(assignment_id="A1", assignment=corrected))
+    grades = [course.one(reader, KIND_GRADE, submission).grade for reader in ("ann", "grace")]
+    assert [(each.points, each.feedback) for each in grades] == [(4, ""), (4, "Draft.")]
