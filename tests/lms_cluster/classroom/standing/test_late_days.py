@@ -130,3 +130,25 @@ def test_a_new_term_keeps_the_rules_but_not_extra_days(course: Course) -> None:
     assert (copied.late_days_usable, copied.best_attempt) == (1, True)
     set_budget(course, 4)
     assert (days_of(course, "ann").days, days_of(course, "cleo").days) == (5, 4)
+
+
+def test_extensions_of_two_and_of_three_days_leave_the_same_score_and_the_right_days(course: Course) -> None:
+    set_budget(course, 2)
+    task, due_ms = publish(course), course.now_ms + HOUR_MS
+    course.now_ms += 4 * DAY_MS
+    for student, days, left in (("ann", 2, 0), ("bob", 3, 1)):
+        grade = lms.NewGrade(submission_id=course.submission(student, task), points=100, release=True)
+        course.accepted("grace", grade=grade)
+        extension = lms.NewExtension(assignment_id=task, student=student, due=at(due_ms + days * DAY_MS))
+        (change,) = course.accepted("grace", grant_extension=extension).score_changes.changes
+        assert (change.student, change.score_before, change.score) == (student, 8_000, 10_000)
+        assert days_of(course, student).left == left
+
+
+def test_an_attempt_that_no_longer_counts_returns_its_day(course: Course) -> None:
+    set_budget(course, 9)
+    task = publish(course, 100, late_days_max=1)
+    for left in (8, 9):
+        course.now_ms += DAY_MS
+        course.submission("ann", task)
+        assert days_of(course).left == left
