@@ -32,6 +32,7 @@ from bot.client.coursework import NO_RULES
 from bot.core.dates import Calendar
 from bot.core.messages import Opens
 from bot.core.references import resolved, with_titles
+from bot.core.score_changes import ScoreChange, ScoreChanges
 from bot.group_notices import group_notice
 from bot.notifications import notification
 from protos import lms_pb2
@@ -112,9 +113,16 @@ OF_TUTOR = Answer("Of old.", "", True, (), "small", False, False)
             "are not notified. Ada: 63.75% → 76% [Gradebook]",
         ),
         (
+            lms_pb2.EVENT_KIND_GRADES_OUTDATED,
+            ScoreChanges((ScoreChange("Ada", "A1", "Elections", True, 1_600, 2_000, 1_800, 2_000),), 1, 0),
+            "🔔 1 score differs from the rules Earlier releases did not always recalculate late penalties. "
+            "Nothing was changed. By the rules: Ada, Elections: 16 / 20 → 18 / 20 [Correct all]",
+        ),
+        (
             lms_pb2.EVENT_KIND_GRADE_RECALCULATED,
             Grade("S1", "A1", "Elections", "ada", "Ada", 18, 20, "Good.", 2, True, "grace", NOW, 150),
-            "🔔 Your score for Elections is now 16.5 of 20 The late penalty was recalculated. [Grades]",
+            "🔔 Your score for Elections is now 16.5 of 20 "
+            "It was recalculated because a date or a rule has changed. [Grades]",
         ),
         (
             lms_pb2.EVENT_KIND_GRADE_RELEASED,
