@@ -22,6 +22,7 @@ from bot.config import Config, ConfigError
 from bot.core.command import BadFiles
 from bot.core.dates import Calendar
 from bot.core.references import plain_titles
+from bot.core.score_changes import collecting, describe_score_changes
 
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
@@ -77,8 +78,10 @@ def _read(root: Path, *, export: bool) -> Folder | None:
 
 
 async def _sync(folder: Folder, arguments: argparse.Namespace, lms: LmsClient, calendar: Calendar) -> int:
-    plan = await plan_for(folder, lms, calendar)
+    with collecting(previews=True) as scores:
+        plan = await plan_for(folder, lms, calendar)
     _show([*describe_left_out(plan), *describe_steps([*plan.changes, *plan.withdrawals])])
+    _show(describe_score_changes(scores))
     if arguments.dry_run:
         _show([] if plan.changes else describe_outcome([], []))
         return 0
@@ -94,8 +97,9 @@ async def _sync(folder: Folder, arguments: argparse.Namespace, lms: LmsClient, c
     else:
         withdraws = plan.withdrawals and _agrees("Withdraw what is not in the folder? This cannot be undone.")
         steps = [*plan.changes, *(plan.withdrawals if withdraws else [])]
-    refusals = await carry_out(steps, secrets.token_hex(16), calendar)
-    _show(describe_outcome(steps, refusals))
+    with collecting(previews=False) as scores:
+        refusals = await carry_out(steps, secrets.token_hex(16), calendar)
+    _show([*describe_outcome(steps, refusals), *describe_score_changes(scores)])
     return 1 if refusals else 0
 
 

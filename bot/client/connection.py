@@ -417,7 +417,9 @@ class Calls:
             writes=not self._previews,
         )
         if response.HasField("score_changes"):
-            collect(from_message(ScoreChanges, response.score_changes))
+            data = getattr(request, str(request.WhichOneof("data")))
+            is_preview = self._previews or getattr(data, "dry_run", False)
+            collect(from_message(ScoreChanges, response.score_changes), is_preview=is_preview)
         return response
 
     async def _post_with_optional(self, request: lms_pb2.PostRequest, field: str) -> lms_pb2.PostResponse:

@@ -280,7 +280,7 @@ class DialogRunner:
             # The bot stopped while it ran the command, and the message was delivered again.
             await self.advance(saved[0], error)
             return
-        with collecting() as changes:
+        with collecting(previews=True) as changes:
             card, label = await self._own_card(command, dialog), command.confirm_label
         # A plain message saves nothing without a card.
         reader = self._registry.understanding if dialog.intent else None
@@ -372,7 +372,7 @@ class DialogRunner:
         SHARED_READS.set(None)
         first_sent, made_at = FIRST_SENT.set(dialog.first_sent), MADE_AT.set(self._sent(dialog).made_at)
         try:
-            with collecting() as changes:
+            with collecting(previews=False) as changes:
                 reply = await command.run(self._conversation, values)
         finally:
             FIRST_SENT.reset(first_sent)

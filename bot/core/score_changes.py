@@ -42,33 +42,41 @@ class ScoreChanges:
         return self.released + self.drafts
 
 
-_collected: ContextVar[list[ScoreChanges] | None] = ContextVar("score_changes", default=None)
+_previewed: ContextVar[list[ScoreChanges] | None] = ContextVar("previewed score changes", default=None)
+_saved: ContextVar[list[ScoreChanges] | None] = ContextVar("saved score changes", default=None)
 
 
 @contextmanager
-def collecting() -> Iterator[list[ScoreChanges]]:
-    """The list gets the changes of the writes and previews inside."""
+def collecting(*, previews: bool) -> Iterator[list[ScoreChanges]]:
+    """The list gets the changes of either the previews or the writes inside."""
     found: list[ScoreChanges] = []
-    token = _collected.set(found)
+    collected = _previewed if previews else _saved
+    token = collected.set(found)
     try:
         yield found
     finally:
-        _collected.reset(token)
+        collected.reset(token)
 
 
-def collect(changes: ScoreChanges) -> None:
-    if (found := _collected.get()) is not None:
+def collect(changes: ScoreChanges, *, is_preview: bool) -> None:
+    if (found := (_previewed if is_preview else _saved).get()) is not None:
         found.append(changes)
 
 
 def with_score_changes(reply: Reply, found: Sequence[ScoreChanges]) -> Reply:
+    described = describe_score_changes(found)
+    return replace(reply, text=lines(reply.text, *described), brief=None) if described else reply
+
+
+def describe_score_changes(found: Sequence[ScoreChanges]) -> list[str]:
+    """Empty if no score changes."""
     count = sum(each.count for each in found)
     if not count:
-        return reply
+        return []
     heading = ngettext("{count} score changes:", "{count} scores change:", count)
     released = any(each.released for each in found)
     notified = [_("Students are notified of new scores that are released.")] if released else []
-    return replace(reply, text=lines(reply.text, heading, *change_lines(found), *notified), brief=None)
+    return [heading, *change_lines(found), *notified]
 
 
 def change_lines(found: Sequence[ScoreChanges]) -> list[str]:

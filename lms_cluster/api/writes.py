@@ -62,7 +62,7 @@ class Writes:
     ) -> lms.PostResponse:
         """Returns when the command is durable on a majority and applied here. Raises LmsError."""
         kind = _checked_kind(request)
-        if request.preview and kind in {*self._accounts.kinds, *_WITH_TEXT}:
+        if request.preview and not self._has_preview(kind):
             raise invalid_field("preview", "NO_PREVIEW")
         if kind in self._accounts.kinds:
             return await self._accounts.kinds[kind](request, token_sha256, deadline)
@@ -81,6 +81,14 @@ class Writes:
         response = await self._reader.read(partial(declared.prepare, data, self._reader.time_zone))
         response.MergeFrom(await self._propose(declared, request, command, deadline))
         return response
+
+    def _has_preview(self, kind: str) -> bool:
+        """Only posts of the staff have one. A preview leaves no trace, so it must tell nothing that its
+        author cannot read anyway, such as who asked a question or what a quiz answer would earn."""
+        if kind in self._accounts.kinds or kind in _WITH_TEXT:
+            return False
+        roles = POSTS[kind].roles or frozenset()
+        return lms.ROLE_INSTRUCTOR in roles and lms.ROLE_STUDENT not in roles
 
     async def _propose(
         self, declared: CommandType, request: lms.PostRequest, command: Command, deadline: Deadline

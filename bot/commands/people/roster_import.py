@@ -164,7 +164,9 @@ async def _with_roles(chat: Chat, roster: Roster, renames: Renames) -> Roster:
 async def _import(chat: Chat, roster: Roster, renames: Renames) -> Receipt[ImportCounts]:
     """Raises BadSheet for errors in single rows, else LmsError."""
     try:
-        return await chat.lms.import_roster(chat.request_id, roster.rows, chat.dry_run, renames)
+        return await chat.lms.import_roster(
+            chat.request_id, roster.rows, dry_run=chat.dry_run, renames=renames
+        )
     except LmsError as error:
         problems = row_problems(error, roster.lines, roster.id_column)
         if not problems:

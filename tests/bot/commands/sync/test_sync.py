@@ -16,6 +16,7 @@ from bot.client import LmsError
 from bot.config import Config, ConfigError
 from bot.core.command import Card
 from bot.core.messages import Reply
+from bot.core.score_changes import collecting
 from bot.sync_directory import add_arguments, run_sync
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
@@ -225,3 +226,25 @@ async def test_the_command_line_uses_the_course_s_time_zone_and_asks_for_its_fla
     assert not (await grace.lms.material("M1")).withdrawn
     await run("c", "--yes", "--withdraw")
     assert (await grace.lms.material("M1")).withdrawn
+
+
+async def test_a_changed_score_is_listed_once_before_and_once_after(
+    classroom: SoloClassroom, chat: Chats, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    def course(points: int) -> str:
+        return f'[[assignment]]\ntitle = "Exam"\npoints = {points}\ndue = "2090-01-02 10:00"\npaper = true\n'
+
+    grace = await chat("grace")
+    await sync(grace, {"course.toml": course(10)})
+    await grace.lms.put_grade("the-grade", "A1 ada", 8, "", 0)
+    (tmp_path / "course.toml").write_text(course(20))
+    parser = argparse.ArgumentParser()
+    add_arguments(parser)
+    arguments = parser.parse_args([str(tmp_path), "--user", "grace", "--yes"])
+    await run_sync(Config({"n1": classroom.address}, ZoneInfo("UTC")), arguments, PEOPLE["grace"].password)
+    assert capsys.readouterr().out.count("Ada, Exam: 8 / 10 → 8 / 20 (draft)") == 2
+
+    _, basis = await plan(grace, {"course.toml": course(30)})
+    with collecting(previews=False) as found:
+        await confirm(grace, basis)
+    assert [each.count for each in found] == [1]

@@ -1,0 +1,37 @@
+"""Previews of posts save nothing, and tell nothing that their author could not read."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+
+from bot.client import LmsError, Recipient
+from tests.solo.classroom import seated, time_of_day
+from tests.world import sign_in
+
+
+async def test_a_preview_saves_nothing_and_leaves_its_request_id_unused() -> None:
+    async with seated(time_of_day) as classroom:
+        grace = classroom.client.as_user(await sign_in(classroom.client, "grace"))
+        due = time_of_day() + timedelta(days=1)
+        shown = await grace.previewing.add_assignment("the-request", "Essay", "", 10, due)
+        assert shown.item.title == "Essay"
+        assert not (await grace.assignments()).items
+        await grace.add_assignment("the-request", "Lab", "", 10, due)
+        assert [each.title for each in (await grace.assignments()).items] == ["Lab"]
+
+
+async def test_nobody_learns_who_asked_or_tries_a_quiz_answer_without_a_trace() -> None:
+    async with seated(time_of_day) as classroom:
+        client = classroom.client
+        ada, root = [client.as_user(await sign_in(client, name)) for name in ("ada", "root")]
+        question = (await ada.ask("the-question", "Who votes?", Recipient.INSTRUCTOR)).item
+        for preview in (
+            lambda: root.previewing.reveal("the-preview", question.id, "The dean asked."),
+            lambda: ada.previewing.answer_quiz("the-preview", "A1", 1, 0, [0]),
+            lambda: ada.previewing.submit("the-preview", "A1", "Text", ()),
+        ):
+            with pytest.raises(LmsError) as refused:
+                await preview()
+            assert list(refused.value.violations) == ["preview"]
