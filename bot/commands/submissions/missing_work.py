@@ -47,7 +47,8 @@ async def list_outstanding(chat: Chat, values: Values) -> Reply:
     submissions = menu_button("submissions", assignment.id)
     if not names:
         return card(_("Everybody has handed in {assignment}.", assignment=label), buttons=[submissions])
-    is_over = assignment.everybodys_due < chat.calendar.now() and not assignment.withdrawn
+    is_required = not (assignment.withdrawn or assignment.extra_credit)
+    is_over = is_required and assignment.everybodys_due < chat.calendar.now()
     return card(
         ngettext(
             "{count} student has not handed in {assignment}",

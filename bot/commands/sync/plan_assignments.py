@@ -146,7 +146,7 @@ async def _change(
         await lms.change_assignment(request_id, request(after))
 
     details = describe_change(AssignmentChange(calendar.now(), "", tuple(changed), before, after), calendar)
-    if old.submissions and set(changed) - {"title", "instructions", "files"}:
+    if set(changed) - {"title", "instructions", "files"}:
         details += await _effects(
             request(replace(after, rules=replace(after.rules, files=before.rules.files))), lms
         )
@@ -168,7 +168,7 @@ def _without_trifles(new: AssignmentContent, old: AssignmentContent, calendar: C
 
 
 async def _effects(change: str, lms: LmsClient) -> list[str]:
-    """On the work that was handed in."""
+    """On submissions and grades. The preview also finds the scores that change."""
     try:
         effects = (await lms.change_assignment(secrets.token_hex(16), change, dry_run=True)).item.effects
     except LmsError as error:
