@@ -5,32 +5,46 @@ from __future__ import annotations
 from collections.abc import Sequence
 from random import Random
 
-from tests.lms_cluster.classroom.standing_model.run import Fault, Run, Step, new_run, play_drawn
+from tests.lms_cluster.classroom.standing_model.facts import Penalty
+from tests.lms_cluster.classroom.standing_model.run import STUDENTS, Fault, Run, Step, new_run, play_drawn
 from tests.lms_cluster.classroom.standing_model.steps import KINDS
 from tests.lms_cluster.classroom.standing_model.steps.course import (
     Clock,
     LateDays,
     Publish,
     StartTerm,
-    Weights,
 )
+from tests.lms_cluster.classroom.standing_model.steps.dates import SectionDate
 from tests.lms_cluster.classroom.standing_model.steps.grading import Give, Release
-from tests.lms_cluster.classroom.standing_model.steps.people import Roster
+from tests.lms_cluster.classroom.standing_model.steps.people import Move, Roster
+from tests.lms_cluster.classroom.standing_model.steps.teams import SetTeam
 from tests.lms_cluster.classroom.standing_model.steps.work import HandIn
 
 TRIES = 20
 """How often a kind of step is drawn again if the classroom has refused it."""
 REPLAYS_MAX = 250
-NEXT_TERM = (StartTerm, Roster, Clock, HandIn, Give, LateDays, Weights, Give, Release)
+NEXT_TERM = (StartTerm, Roster, Clock, Give, LateDays, Give, Release)
+
+
+def _opening(random: Random) -> list[Step]:
+    """Graded late work gets the date of a section, by a move and by a team. That takes too many steps to come
+    about by chance."""
+    mover, partner, member = random.sample(STUDENTS, 3)
+    steps: list[Step] = [Publish("essay", 12, penalty=Penalty(10), late_days=1), Clock(72)]
+    for student in (mover, partner):
+        steps += [HandIn(student, "essay"), Give(student, "essay", 8, release=random.random() < 0.7)]
+    steps += [Move(member, ("Red",)), SectionDate("Red", "essay", random.choice((36, 96)))]
+    return steps + random.sample([Move(mover, ("Red",)), SetTeam("essay", (partner, member))], 2)
 
 
 def play_seed(seed: int, run: Run) -> None:
     """Plays every kind of step by its weight, in a random order, and then a short second term. Raises
     Fault."""
     random = Random(seed)
-    for title in ("essay", "lab"):
-        run.play(Publish.of_kind(title, random, run))
     play_drawn(LateDays, random, run)
+    for step in _opening(random):
+        run.play(step)
+    run.play(Publish.of_kind("lab", random, run))
     play_drawn(Clock, random, run)
     deck = [kind for kind in KINDS for _ in range(kind.weight)]
     random.shuffle(deck)

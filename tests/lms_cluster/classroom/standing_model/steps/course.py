@@ -63,7 +63,7 @@ class Clock(Step):
     hour: int
     ms: int = 0
     commands = ()
-    weight = 6
+    weight = 5
 
     @classmethod
     def draw(cls, random: Random, run: Run) -> Iterator[Step]:
@@ -133,7 +133,7 @@ class Change(Step):
     what: str
     value: Any
     commands = ("change_assignment",)
-    weight = 5
+    weight = 4
 
     @classmethod
     def draw(cls, random: Random, run: Run) -> Iterator[Step]:

@@ -53,7 +53,7 @@ class Extend(Step):
     title: str
     due: int
     commands = ("grant_extension",)
-    weight = 4
+    weight = 3
 
     @classmethod
     def draw(cls, random: Random, run: Run) -> Iterator[Step]:
@@ -152,7 +152,7 @@ class SectionDate(Step):
     title: str
     due: int
     commands = ("set_section_due",)
-    weight = 3
+    weight = 2
 
     @classmethod
     def draw(cls, random: Random, run: Run) -> Iterator[Step]:
@@ -179,7 +179,6 @@ class AcceptTime(Step):
     student: str
     title: str
     commands = ("accept_sent_time",)
-    weight = 2
 
     @classmethod
     def draw(cls, random: Random, run: Run) -> Iterator[Step]:

@@ -94,7 +94,7 @@ class Give(Step):
     past: bool = False
     """In the first term."""
     commands = ("grade",)
-    weight = 8
+    weight = 6
 
     @classmethod
     def draw(cls, random: Random, run: Run) -> Iterator[Step]:
@@ -146,7 +146,6 @@ class GiveTeam(Step):
     points: float | None
     release: bool = False
     commands = ("grade_team",)
-    weight = 2
 
     @classmethod
     def draw(cls, random: Random, run: Run) -> Iterator[Step]:
@@ -207,7 +206,7 @@ class Import(Step):
     points: dict[str, float | None]
     names_attempts: bool = False
     commands = ("import_grades",)
-    weight = 3
+    weight = 2
 
     @classmethod
     def draw(cls, random: Random, run: Run) -> Iterator[Step]:
@@ -248,7 +247,7 @@ class Release(Step):
     student: str = ""
     past: bool = False
     commands = ("release",)
-    weight = 4
+    weight = 3
 
     @classmethod
     def draw(cls, random: Random, run: Run) -> Iterator[Step]:

@@ -38,7 +38,7 @@ class Move(Step):
     student: str
     sections: tuple[str, ...]
     commands = ("set_sections",)
-    weight = 3
+    weight = 2
 
     @classmethod
     def draw(cls, random: Random, run: Run) -> Iterator[Step]:

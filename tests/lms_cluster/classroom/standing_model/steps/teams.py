@@ -40,7 +40,7 @@ class SetTeam(Step):
     size: int | None = None
     """Up to which students can form teams. 1 ends all teams."""
     commands = ("set_teams",)
-    weight = 3
+    weight = 2
 
     @classmethod
     def draw(cls, random: Random, run: Run) -> Iterator[Step]:

@@ -31,7 +31,7 @@ class HandIn(Step):
     waited: bool = False
     """The student pressed the button two minutes ago."""
     commands = ("submit",)
-    weight = 4
+    weight = 3
 
     @classmethod
     def draw(cls, random: Random, run: Run) -> Iterator[Step]:
@@ -76,7 +76,7 @@ class Answer(Step):
     title: str
     choices: tuple[int, ...]
     commands = ("answer_quiz",)
-    weight = 3
+    weight = 2
 
     @classmethod
     def draw(cls, random: Random, run: Run) -> Iterator[Step]:
