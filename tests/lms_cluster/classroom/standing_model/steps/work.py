@@ -41,14 +41,12 @@ class HandIn(Step):
         task, now = run.task(self.title), run.facts.now
         run.username(self.student)
         made = now - 2 * MINUTE if self.waited else 0
-        overdue = {each for each in run.term.sections if now > due_date(run.term, task, each)}
+        earlier = [work.time for work in run.term.attempts(self.student, self.title)]
+        time = max([made, *earlier]) if made and now > due_date(run.term, task, self.student) else now
         sent = None if self.sent is None else at(time_of(self.sent))
         new = {"assignment_id": task.id, "text": f"Work {len(run.course.log)}", "sent_at": sent}
         run.post(self.student, submit=new, made_ms=made)
-        for work in run.learn_work(task, now):
-            if made and work.student in overdue:
-                earlier = run.term.attempts(work.student, self.title)[:-1]
-                work.time = max([made, *(each.time for each in earlier)])
+        run.learn_work(task, time)
 
 
 def _grade_quiz(run: Run, task: Task, works: list[Work]) -> None:
