@@ -13,10 +13,12 @@ from tests.lms_cluster.classroom.standing_model.checks import differences
 from tests.lms_cluster.classroom.standing_model.facts import HOUR, Penalty, Task
 from tests.lms_cluster.classroom.standing_model.orders import Plan
 from tests.lms_cluster.classroom.standing_model.run import Fault, new_run
-from tests.lms_cluster.classroom.standing_model.search import play_seed, report
+from tests.lms_cluster.classroom.standing_model.search import fault_of, play_seed, report
 from tests.lms_cluster.classroom.standing_model.steps import TOUCHING
-from tests.lms_cluster.classroom.standing_model.steps.course import Clock, LateDays, Publish
+from tests.lms_cluster.classroom.standing_model.steps.course import Clock, ExtraDays, LateDays, Publish
+from tests.lms_cluster.classroom.standing_model.steps.dates import Extend, SectionDate
 from tests.lms_cluster.classroom.standing_model.steps.grading import Give
+from tests.lms_cluster.classroom.standing_model.steps.people import Move
 from tests.lms_cluster.classroom.standing_model.steps.work import HandIn
 from tests.lms_cluster.course import at
 from tests.seeds import seeds
@@ -30,6 +32,14 @@ def test_standings_previews_and_notifications_are_right_after_every_step(seed: i
         except Fault as fault:
             pytest.fail(report(seed, run.played, fault), pytrace=False)
     assert TOUCHING - run.succeeded == set(), "These commands never succeeded."
+
+
+def test_a_released_score_follows_late_days_extensions_and_the_dates_of_sections() -> None:
+    """One seed does not always draw these for the same work."""
+    start = Publish("essay", 12, penalty=Penalty(10)), Move("ann", ("Red",)), Clock(156)
+    graded = HandIn("ann", "essay"), Give("ann", "essay", 8, release=True)
+    causes = LateDays(1), ExtraDays("ann", 1), SectionDate("Red", "essay", 36), Extend("ann", "essay", 60)
+    assert fault_of([*start, *graded, *causes], unchecked=len(start)) is None
 
 
 @pytest.mark.parametrize("seed", seeds(20))
