@@ -384,6 +384,8 @@ class Arg:
     check: Check | None = None
     """Checks the value with the classroom as soon as it is given, before the user sends files. Raises
     BadValue."""
+    check_with_others: Callable[[Values], None] | None = None
+    """Checks the value against the other arguments as soon as it is given. Raises BadValue."""
 
     def takes(self, word: str) -> bool:
         try:

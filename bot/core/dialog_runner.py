@@ -203,11 +203,12 @@ class DialogRunner:
         return meant is arg and (part is not None or arg.takes(word))
 
     async def _check(self, command: Command, dialog: Dialog, arg: Arg) -> str:
-        """Why the classroom rejects the value of `arg`; empty if it does not."""
-        if arg.check is None:
-            return ""
+        """Why the classroom or another argument rules out the value of `arg`; empty if it is valid."""
         try:
-            await arg.check(self._conversation, steps.values(command, dialog, self._secrets)[arg.name])
+            if arg.check_with_others is not None:
+                arg.check_with_others(steps.values(command, dialog, self._secrets))
+            if arg.check is not None:
+                await arg.check(self._conversation, steps.values(command, dialog, self._secrets)[arg.name])
         except BadValue as bad:
             return str(bad)
         return ""

@@ -133,13 +133,14 @@ class Dispatcher:
         cancellable = dialog or self._conversation.state.waiting
         is_command = line.startswith("/")
         is_answer = is_command or self._starter.asks_secret()
+        has_password = not known and self._conversation.passwords.occurs_in(self._incoming.chat, line)
         if call is not None and call.name == _CANCEL and cancellable is not None:
             await self._runner.cancel(cancellable)
         elif call is not None and known:
             if call.name == _CANCEL:
                 self._runner.expect_secrets(0.0)
             await self._starter.start(call, expired)
-        elif not is_answer and self._conversation.passwords.occurs_in(self._incoming.chat, line):
+        elif not is_answer and has_password:
             await self._plain.guesses.refuse_password()
         elif not is_answer and (self._replies_to_unknown_notification() or (self._on_reply and line)):
             await self._reply(line, expired)
@@ -149,8 +150,9 @@ class Dispatcher:
             name, *words = line.split()
             if words and commands.may_hold_secret(self._registry, line):
                 await self._conversation.delete_incoming()
-                words = []
-            await self._unknown_command(name[1:], words)
+                await self._unknown_command(name[1:], [])
+            elif has_password or not await self._plain.takes_with_slash(line):
+                await self._unknown_command(name[1:], words)
         else:
             await self._plain.handle(line, expired)
 

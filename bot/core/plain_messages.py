@@ -63,12 +63,9 @@ class PlainMessages:
         if expired is not None:
             refusal = str(EXPIRED)
         elif expected and line:
-            bad = await self._starter.try_answer(expected, line)
-            if isinstance(bad, MayBeAnswer):
-                await self._ask_whether_answer(bad, line)
-            if bad is None or isinstance(bad, MayBeAnswer):
+            refusal = await self._answer_expected(line)
+            if not refusal:
                 return
-            refusal = str(bad)
         reading = await self._read_after_last(line)
         takes_text = expired is not None and self._now < expired.expires_at + LATE_ANSWER_SECONDS
         collector = next((each for each in self._file_takers() if each.collects), None)
@@ -78,6 +75,23 @@ class PlainMessages:
             await self.guesses.ask_whether_work(collector, line, reading)
         else:
             await self.guesses.follow(reading, expired)
+
+    async def _answer_expected(self, line: str) -> str:
+        """Passes the line to the latest Reply.next_message. Returns why it is no answer; empty if it was
+        handled."""
+        bad = await self._starter.try_answer(self._conversation.expected, line)
+        if isinstance(bad, MayBeAnswer):
+            await self._ask_whether_answer(bad, line)
+        return "" if bad is None or isinstance(bad, MayBeAnswer) else str(bad)
+
+    async def takes_with_slash(self, line: str) -> bool:
+        """Whether a line that begins with a slash, and is no known command, was handled as an answer. A quiz
+        takes "/etc". Other commands take only what cannot be a mistyped command, such as "/etc/hosts"."""
+        command = self._registry.commands.get(parser.parse_button(self._conversation.expected).name)
+        if command is None or self._incoming.files or self._conversation.state.dialog is not None:
+            return False
+        may_be_text = command.takes_any_text or parser.parse_call(line) is None
+        return may_be_text and not await self._answer_expected(line)
 
     async def _read_after_last(self, line: str) -> Reading | None:
         """The line may correct the last message, whose command has shown something: "no, hw3"."""

@@ -26,7 +26,7 @@ async def grade_in_a_row(course: Course, grader: Person, assignment_id: str) -> 
             course.wrong.append(f"{grader.username} got {submission_id}, which is graded")
         if turn % 2:
             points = maximum - turn % maximum
-            card = await grader.do(f"{points} {mark('feedback', student)}")
+            card = await grader.do(f"{points}/{maximum}: {mark('feedback', student)}")
         else:
             points = maximum - DEDUCTION
             is_known = f"−{COMMENT}" in buttons_of(card)

@@ -39,6 +39,16 @@ def _due_arg(calendar: Calendar) -> Arg:
     )
 
 
+def _due_or_exam_arg(calendar: Calendar) -> Arg:
+    """Only an exam on paper can be in the past: it is often entered when its grades are there."""
+
+    def check(values: Values) -> None:
+        if not values["paper"] and values["due"] <= calendar.now():
+            raise BadValue(_("{when} is in the past.", when=calendar.absolute(values["due"])))
+
+    return replace(_due_arg(calendar), parse=calendar.parse_any, check_with_others=check)
+
+
 def _opens_arg(calendar: Calendar) -> Arg:
     return date_arg(
         calendar,
@@ -60,7 +70,7 @@ async def preview_assignment(chat: Chat, values: Values) -> Reply:
     MAY_ASSIGN,
     Arg("title", N_("What is the title?"), parse=_TITLE),
     Arg("points", N_("How many points is it worth?"), parse=_POINTS),
-    _due_arg,
+    _due_or_exam_arg,
     _opens_arg,
     lambda calendar: date_arg(calendar, "cutoff", N_("Until when is late work accepted?"), named=True),
     Arg(

@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from dataclasses import replace
 
-from bot.client import Assignment, Comment, GivenGrade, LmsError, Piece, Submission
+from bot.client import Assignment, GivenGrade, LmsError, Piece, Submission
 from bot.commands.assignments.assignments import ASSIGNMENT
 from bot.commands.common import arguments
 from bot.commands.common.replies import PAGE, all_pages, button, card, menu_button, saved_card
 from bot.commands.grading.grades import grade_points
 from bot.commands.grading.grading import grade_saved, ungraded_submissions
-from bot.commands.grading_queue import router
+from bot.commands.grading_queue import router, unapplied_lines
 from bot.commands.grading_queue.piece_cards import (
     COMMAND,
     COMMENTS_SHOWN,
@@ -18,23 +19,27 @@ from bot.commands.grading_queue.piece_cards import (
     end_card,
     how_to_grade,
     points_card,
+    typed_call,
     work_card,
 )
-from bot.commands.grading_queue.typed_lines import criterion_called, read_line
+from bot.commands.grading_queue.typed_lines import Doubt, Meaning, criterion_called, read_line
 from bot.commands.routing import Chat
 from bot.commands.submissions.submissions import SUBMISSION_ID
 from bot.core import phrases
-from bot.core.command import STAFF, Arg, BadValue, Choice, Parse, Values
-from bot.core.errors import BadArgument
+from bot.core.answers import OLD_BUTTON
+from bot.core.command import STAFF, Arg, BadValue, MayBeAnswer, Parse, Values
 from bot.core.i18n import N_, LazyText, _, words_in_all_languages
 from bot.core.messages import Reply
-from bot.core.richtext import lines
+from bot.core.richtext import lines, plain
 from bot.core.vocabulary import CANCEL_WORDS, CONFIRM_WORDS, DONE_WORDS
 from protos.limits import CRITERION_CHARACTERS_MAX, FEEDBACK_CHARACTERS_MAX
 
 SKIP, STOP = "skip", "stop"
 _SKIP_WORDS = words_in_all_languages(N_("skip"))
-_STOP_WORDS = words_in_all_languages(N_("stop quit"))
+_STOP_WORDS = words_in_all_languages(N_("stop quit")) | words_in_all_languages(
+    N_("cancel nevermind forgetit stopgrading")
+)
+"""Phrases are written without their spaces."""
 _UNCLEAR_WORDS = words_in_all_languages(N_("save next help")) | CANCEL_WORDS | CONFIRM_WORDS | DONE_WORDS
 """They are not meant for the student."""
 _GONE = frozenset({"PIECE_CLAIMED", "PIECE_GRADED", "EARLIER_ATTEMPT", "WITHDRAWN"})
@@ -51,13 +56,6 @@ def _option(name: str, prompt: LazyText, parse: Parse) -> Arg:
     return Arg(name, prompt, parse=parse, required=False, named=True)
 
 
-async def _criteria(chat: Chat, values: Values) -> list[Choice]:
-    """By their place, since a name may not fit a button."""
-    submission = await chat.lms.submission(values["submission"])
-    rubric = (await chat.lms.assignment(submission.assignment_id)).rules.rubric
-    return [Choice(str(place), phrases.shorten(line.criterion)) for place, line in enumerate(rubric, start=1)]
-
-
 @router.command(
     COMMAND,
     N_("grade your share of the submissions, one after the other"),
@@ -71,11 +69,10 @@ async def _criteria(chat: Chat, values: Values) -> list[Choice]:
     _option("forget", N_("Which comment should no longer be offered?"), arguments.bounded(100)),
     _option("save", N_("How many points do its comments give?"), arguments.points),
     _option("then", N_("Leave it without a grade: skip or stop?"), _then),
-    replace(
-        _option("criterion", N_("Which criterion?"), arguments.bounded(CRITERION_CHARACTERS_MAX)),
-        choices=_criteria,
-    ),
+    _option("criterion", N_("Which criterion?"), arguments.bounded(CRITERION_CHARACTERS_MAX)),
     PAGE,
+    _option("unapplied", N_("Which line was not applied? The bot fills this in."), str),
+    _option("meaning", N_("Which meaning of that line? Its buttons name it."), arguments.bounded(8)),
     Arg(
         "text",
         N_("A comment, or the points with your feedback."),
@@ -94,8 +91,15 @@ async def grade_next(chat: Chat, values: Values) -> Reply:
     try:
         if values["text"]:
             return await _typed(chat, values, submission, assignment)
+        line = unapplied_lines.unapplied_line(chat, submission)
+        if values["save"] is None and values["meaning"]:
+            return await _chosen(chat, values["meaning"], line, submission, assignment)
+        if values["save"] is not None and line and values["meaning"] != unapplied_lines.WITHOUT_LINE:
+            return unapplied_lines.save_question(values["save"], line, submission, assignment)
         return await _pressed(chat, values, assignment)
     except LmsError as error:
+        if error.violations and values["text"]:
+            return unapplied_lines.refusal(error.message, submission)
         if error.reason in _GONE:
             go_on = button(_("Continue"), COMMAND, assignment.id)
             reply = card(error.message, _("Nothing was saved."), buttons=[go_on])
@@ -169,44 +173,69 @@ async def _comment_with(chat: Chat, words: str, assignment: Assignment) -> str:
 
 
 async def _typed(chat: Chat, values: Values, submission: Submission, assignment: Assignment) -> Reply:
-    word = values["text"].lower().strip(" .!")
+    """A refusal is a reply: after a BadValue, the core would look for another meaning of the line."""
+    line = values["text"]
+    word = "".join(line.lower().strip(" .!").split())
     if word in _SKIP_WORDS | _STOP_WORDS:
         return await _leave(chat, submission.id, assignment, skip=word in _SKIP_WORDS)
     if word in _UNCLEAR_WORDS:
-        raise BadValue(_("Please choose Save, Skip or Stop. {hint}", hint=how_to_grade(assignment)))
-    typed = read_line(values["text"], assignment)
-    if isinstance(typed, GivenGrade):
-        return await _save(chat, submission.id, typed, assignment)
-    if not typed.deductions and not submission.own_claim and not chat.incoming.reply_to:
-        # After a break, words are more likely about something else.
-        raise BadValue(
-            _("To go on grading, type /gradenext {assignment}.", assignment=phrases.quoted(assignment.title))
+        hint = _("Please choose Save, Skip or Stop. {hint}", hint=how_to_grade(assignment))
+        return Reply(plain(hint), refused=True, free_text=True)
+    earlier = _doubt_about(unapplied_lines.unapplied_line(chat, submission), assignment)
+    try:
+        typed = _for_criterion(earlier, line, assignment) or read_line(line, assignment)
+    except BadValue as bad:
+        return unapplied_lines.refusal(str(bad), submission)
+    if isinstance(typed, Doubt):
+        if chosen := _for_criterion(typed, values["criterion"] or "", assignment):
+            return await _apply(chat, chosen, submission, assignment)
+        return unapplied_lines.question(typed, line, submission, assignment)
+    is_meant = submission.own_claim or chat.incoming.reply_to or chat.incoming.press
+    if not (isinstance(typed, GivenGrade) or typed.deductions or is_meant or _was_command(chat)):
+        # After a break, words may be about something else.
+        raise MayBeAnswer(
+            _("Is that a comment on the work that you were grading? If you have finished, type stop."),
+            _("Comment without a deduction"),
+            typed_call(submission),
         )
-    comment = _with_criterion(typed, values["criterion"], assignment)
-    piece = await chat.lms.write_comment(chat.request_id, submission.id, comment)
+    return await _apply(chat, typed, submission, assignment)
+
+
+def _was_command(chat: Chat) -> bool:
+    return chat.incoming.text.lstrip().lower().startswith(f"/{COMMAND}")
+
+
+def _doubt_about(line: str, assignment: Assignment) -> Doubt | None:
+    with suppress(BadValue):
+        if line and isinstance(typed := read_line(line, assignment), Doubt):
+            return typed
+    return None
+
+
+def _for_criterion(doubt: Doubt | None, answer: str, assignment: Assignment) -> Meaning | None:
+    """The meaning with the criterion that `answer` gives by its name or its place in the rubric."""
+    if doubt is None or not doubt.about_criterion:
+        return None
+    rubric = assignment.rules.rubric
+    by_place = {str(place): line.criterion for place, line in enumerate(rubric, start=1)}
+    criterion = by_place.get(answer) or criterion_called(answer, rubric)
+    comments = (each for each in doubt.meanings if not isinstance(each, GivenGrade))
+    return next((each for each in comments if each.deductions[0].criterion == criterion), None)
+
+
+async def _chosen(chat: Chat, key: str, line: str, submission: Submission, assignment: Assignment) -> Reply:
+    doubt = _doubt_about(line, assignment)
+    meaning = unapplied_lines.meanings_by_key(doubt, line).get(key) if doubt else None
+    if meaning is None:
+        raise BadValue(str(OLD_BUTTON))
+    return await _apply(chat, meaning, submission, assignment)
+
+
+async def _apply(chat: Chat, meaning: Meaning, submission: Submission, assignment: Assignment) -> Reply:
+    if isinstance(meaning, GivenGrade):
+        return await _save(chat, submission.id, meaning, assignment)
+    piece = await chat.lms.write_comment(chat.request_id, submission.id, meaning)
     return await points_card(chat, piece, submission, assignment, 1)
-
-
-def _with_criterion(comment: Comment, answer: str | None, assignment: Assignment) -> Comment:
-    """Raises BadArgument to ask for the criterion, and BadValue."""
-    if not comment.deductions:
-        return comment
-    (deduction,), rubric = comment.deductions, assignment.rules.rubric
-    if rubric and not deduction.criterion:
-        by_place = {str(place): line.criterion for place, line in enumerate(rubric, start=1)}
-        answer = "1" if len(rubric) == 1 else (answer or "").strip()
-        deduction = replace(deduction, criterion=by_place.get(answer) or criterion_called(answer, rubric))
-        if not deduction.criterion:
-            criteria = ", ".join(by_place.values())
-            raise BadArgument(
-                "criterion", _("A deduction is from one of these: {criteria}.", criteria=criteria)
-            )
-    most = next(
-        (100 * line.points for line in rubric if line.criterion == deduction.criterion), assignment.maximum
-    )
-    if deduction.amount > most:
-        raise BadValue(_("You can deduct at most {points} here.", points=phrases.format_points(most)))
-    return replace(comment, deductions=(deduction,))
 
 
 async def _leave(chat: Chat, submission_id: str, assignment: Assignment, *, skip: bool) -> Reply:

@@ -74,8 +74,13 @@ async def points_card(
         ],
         pager=[action(_("Skip"), "then=skip"), action(_("Stop"), "then=stop")],
     )
-    typed = button("", COMMAND, assignment.id, f"submission={submission.id}").data
+    typed = typed_call(submission)
     return replace(reply, next_message=typed, on_reply=typed, free_text=True)
+
+
+def typed_call(submission: Submission) -> str:
+    """The command that gets the lines which are typed for this piece."""
+    return button("", COMMAND, submission.assignment_id, f"submission={submission.id}").data
 
 
 def _comment_pages(known: Sequence[Comment], chosen: Sequence[Comment]) -> list[list[Comment]]:

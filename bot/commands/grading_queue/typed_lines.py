@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from dataclasses import dataclass
 
 from bot.client import Assignment, Comment, Deduction, GivenGrade, RubricLine
 from bot.commands.common import arguments
@@ -17,59 +18,166 @@ from bot.commands.grading.rubric_input import (
 )
 from bot.core import phrases
 from bot.core.command import BadValue
-from bot.core.i18n import _
+from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.parser import BadLine, split_answer
 from protos.limits import COMMENT_CHARACTERS_MAX
 
-_DEDUCTION = re.compile(
-    r"(?P<before>[^\n]{0,101}?)[:\s]*(?<![\w.,])[-−–—]\s?(?P<amount>\d{1,4}(?:[.,]\d{1,2})?|[.,]\d{1,2})"
-    r"(?![.,]?\d)(?:\s?(?:points?|pts?|punkte?|p)\b)?(?!\w)[\s:,;.]*(?P<after>.*)",
-    re.DOTALL | re.IGNORECASE,
+Meaning = GivenGrade | Comment
+
+
+@dataclass(frozen=True, slots=True)
+class Doubt:
+    """A line that is applied only after the grader has chosen one of its meanings."""
+
+    question: str
+    meanings: tuple[Meaning, ...]
+    about_criterion: bool = False
+    """The meanings are the same comment, each with another criterion."""
+
+
+_FRACTIONS = {"½": 50, "1/2": 50, "¼": 25, "1/4": 25, "¾": 75, "3/4": 75}
+_MINUS = r"(?:[-−–—‐‑]|minus)\s?"
+_DECIMAL = r"(?:\d{1,4}(?:[.,]\d{1,2})?|[.,]\d{1,2})"
+_PERCENT = r"\s?(?:%|percent\b|prozent\b)"
+_AMOUNT = (
+    rf"(?>(?:(?P<whole>\d{{1,4}})(?: |(?=[½¼¾])))?(?P<fraction>{'|'.join(_FRACTIONS)})(?!\d)"
+    rf"|(?P<number>{_DECIMAL})(?:(?P<percent>{_PERCENT})|\s?/\s?(?P<out_of>\d{{1,4}}))?)"
+    r"(?:\s?(?:points?|pts?|punkte?|pkte?|p)\b)?"
 )
-_AT_THE_END = re.compile(r"(?P<text>.*\S)\s+\(\s*(?P<deduction>[^()]*[-−–—]\s?[\d.,]+)\s*\)\.?", re.DOTALL)
+_FLAGS = re.DOTALL | re.IGNORECASE
+_DEDUCTION = re.compile(
+    rf"(?P<before>[^\n]{{0,101}}?)[:\s]{{0,9}}(?<![\w.,]){_MINUS}{_AMOUNT}"
+    r"(?=$|\s|[:,;.!](?!\d))[\s:,;.!]*(?P<after>.*)",
+    _FLAGS,
+)
+_IN_BRACKETS = re.compile(r"(?P<text>.*\S)\s+\(\s*(?P<deduction>[^()]+?)\s*\)\.?", re.DOTALL)
 """As students see it: "Say why. (proof −2)"."""
+_AT_THE_END = re.compile(rf"(?P<text>.*[\w.!?)])[:,;]?\s+{_MINUS}{_AMOUNT}\.?", _FLAGS)
+"""As in "Off by one -1.5", but not in "Try n = -1"."""
+_SIGNED = re.compile(rf"\(?(?:(?P<plus>\+\s?)|{_MINUS})[.,]?[\d¼-¾⅐-⅞]", _FLAGS)
+_FURTHER_POINTS = re.compile(
+    rf"(?:^|\n|[;,.:!] )(?:\+|{_MINUS}){_AMOUNT}:?\s+[^\W\d]|[\w.!:] \(?\+{_DECIMAL}[^\W\d]*%?\)?\.?$"
+    rf"|\w (?:\+|{_MINUS}){_DECIMAL}(?:{_PERCENT}|\s?(?:points?|pts?|punkte?|for|für|bonus)\b)",
+    _FLAGS,
+)
+"""Points within a text, as in "no tests, -1 no names" and "Lovely (+2)"."""
+_SHARE = re.compile(rf"(?P<number>{_DECIMAL}){_PERCENT}[\s:,;.!]*(?P<feedback>.*)", _FLAGS)
 _SEPARATOR = re.compile(r"\s*[:,;–—-]\s*|\s+|$")
+_OPENERS = words_in_all_languages(
+    N_("well good very great nice fine excellent perfect correct thanks please you your the this say see")
+)
+"""With a capital, they begin a sentence. Any other word can be what the number counts: "3 tests fail"."""
 
 
-def read_line(line: str, assignment: Assignment) -> GivenGrade | Comment:
-    """The deduction of a comment has no criterion if the line names none. Raises BadValue."""
+def read_line(line: str, assignment: Assignment) -> Meaning | Doubt:
+    """Raises BadValue with the reason if the line cannot be applied."""
     line = line.strip()
-    typed = (
-        _comment_with_deduction(line, assignment.rules.rubric) or _grade(line, assignment) or Comment(line)
-    )
-    if isinstance(typed, Comment) and len(typed.text) > COMMENT_CHARACTERS_MAX:
+    return _with_deduction(line, assignment) or _with_points(line, assignment) or _words(line, assignment)
+
+
+def _with_deduction(line: str, assignment: Assignment) -> Comment | Doubt | None:
+    """Reads "-2 proof: Say why", "proof -2 Say why" and "Say why (proof -2)". In "Try n = -1" there is
+    none."""
+    rubric, signed = assignment.rules.rubric, _SIGNED.match(line)
+    if signed and signed["plus"]:
+        raise BadValue(_how_to_give_a_bonus(assignment))
+    end = None if signed else _IN_BRACKETS.fullmatch(line)
+    if end and (found := _DEDUCTION.fullmatch(end["deduction"])) and not found["after"]:
+        criterion = criterion_called(found["before"], rubric)
+        if criterion or not found["before"]:
+            return _deduct(end["text"], criterion, found, assignment)
+    found = _DEDUCTION.fullmatch(line)
+    if found and not found["before"]:
+        criterion, text = _split_criterion(found["after"], rubric)
+        return _deduct(text, criterion, found, assignment)
+    if signed:
+        raise BadValue(_how_to_deduct())
+    if found and (criterion := criterion_called(found["before"], rubric)):
+        return _deduct(found["after"], criterion, found, assignment)
+    return None
+
+
+def _deduct(text: str, criterion: str, amount: re.Match[str], assignment: Assignment) -> Comment | Doubt:
+    if not text:
+        raise BadValue(_("Say what the points are deducted for, as in: -2 The base case is missing."))
+    comments = _deductions(text, criterion, amount, assignment)
+    if _FURTHER_POINTS.search(text):
+        return Doubt(_("A comment has one deduction. Send each one in its own message, or choose:"), comments)
+    criteria = [each.criterion for comment in comments for each in comment.deductions]
+    if len(assignment.rules.rubric) > 1 and not criterion and any(criteria):
+        if all(criteria) and len(set(criteria)) == len(comments):
+            question = _("A deduction is from one of these: {criteria}.", criteria=", ".join(criteria))
+            return Doubt(f"{question} {_('Which criterion?')}", comments, about_criterion=True)
+    elif len(comments) == 1:
+        return comments[0]
+    return Doubt(_("Which do you mean?"), comments)
+
+
+def _deductions(
+    text: str, criterion: str, amount: re.Match[str], assignment: Assignment
+) -> tuple[Comment, ...]:
+    """A comment for each amount and criterion that can be meant. If the line names no criterion and none has
+    enough points, the deduction is from the total. Raises BadValue."""
+    maximums = {line.criterion: 100 * line.points for line in assignment.rules.rubric}
+    most = maximums.get(criterion, assignment.maximum)
+    comments: list[Comment] = []
+    for hundredths in dict.fromkeys(_amounts(amount, (most, assignment.maximum))):
+        if not hundredths:
+            comments.append(_comment(text))
+        elif hundredths <= most:
+            names = [criterion] if criterion else [name for name in maximums if hundredths <= maximums[name]]
+            comments += [_comment(text, Deduction(name, hundredths)) for name in names or [""]]
+    if not comments:
+        raise BadValue(_("You can deduct at most {points} here.", points=phrases.format_points(most)))
+    return tuple(comments)
+
+
+def _amounts(amount: re.Match[str], maximums: Sequence[int]) -> list[int]:
+    """What the amount can mean, in hundredths of a point. `maximums`: what it can be a share of. Raises
+    BadValue."""
+    if fraction := amount["fraction"]:
+        above, _slash, below = fraction.partition("/")
+        is_out_of = below and not amount["whole"] and 100 * int(below) in maximums
+        hundredths = 100 * int(amount["whole"] or 0) + _FRACTIONS[fraction]
+        return [hundredths, 100 * int(above)] if is_out_of else [hundredths]
+    if amount["percent"]:
+        return [_share(amount["number"], most) for most in maximums]
+    if amount["out_of"] and 100 * int(amount["out_of"]) not in maximums:
+        raise BadValue(_how_to_deduct())
+    return [_hundredths(amount["number"])]
+
+
+def _hundredths(number: str) -> int:
+    return arguments.points(f"0{number}" if number[0] in ".," else number)
+
+
+def _share(percent: str, maximum: int) -> int:
+    """Rounded to a hundredth of a point."""
+    return (_hundredths(percent) * maximum + 5000) // 10000
+
+
+def _comment(text: str, *deductions: Deduction) -> Comment:
+    if len(text) > COMMENT_CHARACTERS_MAX:
         raise BadValue(
             _(
                 "A comment has at most {count} characters. For longer feedback, type the points before it.",
                 count=COMMENT_CHARACTERS_MAX,
             )
         )
-    return typed
+    return Comment(text, deductions)
 
 
-def _comment_with_deduction(line: str, rubric: Sequence[RubricLine]) -> Comment | None:
-    """Reads "-2 proof: Say why", "proof -2 Say why" and "Say why (proof -2)". In "Try n = -1" there is
-    none."""
+def _words(line: str, assignment: Assignment) -> Comment | Doubt:
+    """A comment that does not begin with a number. It is doubtful if it seems to name points later."""
+    comment, question = _comment(line), _("To deduct points, begin with them, as in: -2 Say why.")
     if end := _AT_THE_END.fullmatch(line):
-        found = _DEDUCTION.fullmatch(end["deduction"])
-        criterion = criterion_called(found["before"], rubric) if found else ""
-        if found and (criterion or not found["before"]):
-            return _comment(end["text"], criterion, found["amount"])
-    found = _DEDUCTION.fullmatch(line)
-    if found is None:
-        return None
-    if not found["before"]:
-        criterion, text = _split_criterion(found["after"], rubric)
-        return _comment(text, criterion, found["amount"])
-    criterion = criterion_called(found["before"], rubric)
-    return _comment(found["after"], criterion, found["amount"]) if criterion else None
-
-
-def _comment(text: str, criterion: str, amount: str) -> Comment:
-    if not text:
-        raise BadValue(_("Say what the points are deducted for, as in: -2 The base case is missing."))
-    hundredths = arguments.points(f"0{amount}" if amount[0] in ".," else amount)
-    return Comment(text, (Deduction(criterion, hundredths),) if hundredths else ())
+        try:
+            return Doubt(_("Which do you mean?"), (*_deductions(end["text"], "", end, assignment), comment))
+        except BadValue:
+            return Doubt(question, (comment,))
+    if further := _FURTHER_POINTS.search(line):
+        return Doubt(_how_to_give_a_bonus(assignment) if "+" in further[0] else question, (comment,))
+    return comment
 
 
 def criterion_called(words: str, rubric: Sequence[RubricLine]) -> str:
@@ -94,9 +202,44 @@ def _split_criterion(text: str, rubric: Sequence[RubricLine]) -> tuple[str, str]
     return "", text
 
 
+def _with_points(line: str, assignment: Assignment) -> GivenGrade | Doubt | None:
+    """None if the line does not begin with a number. With words after it, it can also be a comment."""
+    has_words = re.search(r"\s[^\W\d]", line) and len(line) <= COMMENT_CHARACTERS_MAX
+    try:
+        given = _grade(line, assignment)
+    except BadValue as bad:
+        if not has_words:
+            raise
+        return Doubt(str(bad), (Comment(line),))
+    if given is None or not has_words or _are_clearly_points(line, given):
+        return given
+    most = phrases.format_points(assignment.maximum)
+    question = _(
+        "Is the number the grade, or a part of a comment? Next time, “{points}: …” saves at once.",
+        points=f"{phrases.format_points(given.earned)}/{most}",
+    )
+    return Doubt(question, (given, Comment(line)))
+
+
+def _are_clearly_points(line: str, given: GivenGrade) -> bool:
+    """True for "17/20: fine" and "17 Well done", but not for "17/20 tests pass" or "1. Good start"."""
+    if not given.feedback or given.excused or len(given.scores) > 1:
+        return True
+    points = line.removesuffix(given.feedback).strip()
+    word = re.split(r"\W", given.feedback)[0]
+    is_opener = word.lower() in _OPENERS
+    if "/" in points or given.bonus:
+        return is_opener or points[-1] in ":;,.!" or not word[:1].islower()
+    return is_opener and word[0].isupper() and not points.endswith(".")
+
+
 def _grade(line: str, assignment: Assignment) -> GivenGrade | None:
     """None if the line does not begin with points."""
     rubric = assignment.rules.rubric
+    if share := _SHARE.fullmatch(line):
+        if _hundredths(share["number"]) > 100 * 100:
+            raise BadValue(_how_to_type_points(assignment))
+        return GivenGrade(_share(share["number"], assignment.maximum), (), share["feedback"])
     # With a number for each criterion, commas are decimal commas.
     if len(rubric) > 1 and (scores := re.match(rf"(?:\d+(?:,\d+)?(?:\s+|$)){{{len(rubric)}}}", line)):
         line = scores[0].replace(",", ".") + line[scores.end() :]
@@ -104,7 +247,7 @@ def _grade(line: str, assignment: Assignment) -> GivenGrade | None:
         points, feedback = split_answer(points_arg(required=True), line)
         marks = parse_marks(points)
     except (BadLine, BadValue):
-        if re.match(r"[+\d][\d.,+/%]*(\s|$)", line):
+        if re.match(r"[\d¼-¾][\d.,+/%]*(\s|$)", line):
             raise BadValue(_how_to_type_points(assignment)) from None
         return None
     if marks.scores and marks.scores[0][0] and not criterion_called(marks.scores[0][0], rubric):
@@ -123,6 +266,19 @@ def _is_complete(marks: Marks, assignment: Assignment) -> bool:
     if marks.points is None:
         return len(marks.scores) == len(assignment.rules.rubric)
     return marks.excused or marks.out_of is not None
+
+
+def _how_to_deduct() -> str:
+    return _("I cannot read that deduction. Type it as -2, -0.5, -1/2 or -10%, and then your comment.")
+
+
+def _how_to_give_a_bonus(assignment: Assignment) -> str:
+    scores = " ".join(str(line.points) for line in assignment.rules.rubric)
+    return _(
+        "A comment cannot add points. For a bonus, type the points, the bonus and your feedback, as in "
+        "“{points}+2 Well done.”",
+        points=scores or phrases.format_points(assignment.maximum),
+    )
 
 
 def _how_to_type_points(assignment: Assignment) -> str:

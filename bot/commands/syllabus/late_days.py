@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 from bot.client import ChangedRules, LateDayBudget, LateDays, Receipt
 from bot.commands.common import arguments
 from bot.commands.common.people import (
@@ -17,7 +19,7 @@ from bot.commands.routing import Chat
 from bot.commands.syllabus import router
 from bot.commands.syllabus.late_day_lines import budget_lines, left_line
 from bot.core import phrases
-from bot.core.command import STAFF, STUDENTS, Arg, BadValue, Values
+from bot.core.command import STAFF, STUDENTS, Arg, BadValue, NotThisArgument, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply, Role
 from protos.limits import LATE_DAYS_MAX
@@ -26,6 +28,16 @@ EXAMPLE = "/latedays 5 max=2"
 STUDENTS_SHOWN = 20
 TITLES_SHOWN = 10
 _DAYS = arguments.whole_number(0, LATE_DAYS_MAX)
+
+
+def _days_or_name(word: str) -> int:
+    """A word with a letter begins the name of a student."""
+    try:
+        return _DAYS(word)
+    except BadValue as bad:
+        if re.search(r"[^\W\d]", word):
+            raise NotThisArgument(str(bad)) from bad
+        raise
 
 
 async def preview(chat: Chat, values: Values) -> Reply | None:
@@ -54,7 +66,7 @@ async def preview(chat: Chat, values: Values) -> Reply | None:
     Arg(
         "days",
         N_("How many free late days does each student have? With a student: how many more?"),
-        parse=_DAYS,
+        parse=_days_or_name,
         required=False,
     ),
     Arg(

@@ -26,7 +26,13 @@ from lms_cluster.classroom.grading.stored_grades import (
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import CLUSTER
 from lms_cluster.classroom.points import hundredths_of, points_text
-from lms_cluster.classroom.quizzes.quiz_questions import answer_key, answer_line, points_for, quiz_of
+from lms_cluster.classroom.quizzes.quiz_questions import (
+    answer_key,
+    answer_line,
+    marking_rules,
+    points_for,
+    quiz_of,
+)
 from lms_cluster.classroom.standing.penalties import Penalties
 from lms_cluster.classroom.submissions.stored_work import NewWork, add_receipts, add_work, load_attempts
 from lms_cluster.classroom.submissions.submissions import submission_digest
@@ -66,9 +72,10 @@ class Sheet(NamedTuple):
 class _Marker:
     """Judges each answer only once: most students give the same few."""
 
-    def __init__(self, quiz: lms.NewQuiz) -> None:
+    def __init__(self, assignment: Assignment, quiz: lms.NewQuiz) -> None:
+        rules = marking_rules(assignment)
         self._places = range(len(quiz.questions))
-        self._points = cache(lambda place, answer: points_for(quiz.questions[place], answer))
+        self._points = cache(lambda place, answer: points_for(quiz.questions[place], answer, rules))
         self._line = cache(lambda place, answer: answer_line(place, quiz.questions[place], answer))
 
     def total(self, sheet: Sheet) -> int:
@@ -104,7 +111,7 @@ def finish(
 ) -> range:
     """Submits unfinished attempts at the time of their last answer, and releases the grades. `attempts`: of
     different students, each with its number. Returns the numbers of the submissions."""
-    marker = _Marker(quiz)
+    marker = _Marker(assignment, quiz)
     students = [sheet.student for sheet, _ in attempts]
     penalties = Penalties([assignment.number], students)
     work = [
@@ -144,7 +151,7 @@ def regrade_quiz(assignment: Assignment, before: lms.NewQuiz, context: ApplyCont
     has_lower_maximum = assignment.maximum < points_before
     if answer_key(quiz) == answer_key(before) and not has_lower_maximum:
         return 0
-    marker, old_marker = _Marker(quiz), _Marker(before)
+    marker, old_marker = _Marker(assignment, quiz), _Marker(assignment, before)
     grades, penalties = (
         newest_grades(Submission.assignment == assignment.number),
         Penalties([assignment.number]),
@@ -236,7 +243,7 @@ def close_quiz(data: CloseQuiz, context: ApplyContext) -> lms.PostResponse:
     quiz, of_quiz = quiz_of(assignment), Submission.assignment == assignment.number
     newest = {each.student: each for each in load_attempts(of_quiz).values()}
     grades = newest_grades(of_quiz) if context.version >= FAIR_POINTS_VERSION else {}
-    marker, penalties = _Marker(quiz), Penalties([assignment.number])
+    marker, penalties = _Marker(assignment, quiz), Penalties([assignment.number])
     finished, discarded = [], []
     for student in students:
         sheet, earlier = begun[student], newest.get(student)

@@ -4,9 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 
+from peewee import fn
+
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.points import hundredths_of, points_text
 from lms_cluster.classroom.quizzes.typed_answers import (
+    EXACT_LETTERS_VERSION,
     is_number,
     is_right_number,
     is_right_text,
@@ -28,9 +31,9 @@ from protos.limits import (
     QUIZ_TEXTS_MAX,
     QUIZ_UNIT_CHARACTERS_MAX,
 )
-from storage.state.connection import LIST_PARAMETER, CompiledSelect
+from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect, CompiledStatement
 from storage.state.models.assignments import Assignment
-from storage.state.models.quizzes import Quiz
+from storage.state.models.quizzes import Quiz, QuizAnswer
 
 CODE_CHOICES_VERSION = 9
 """From these rules on, a choice can have several lines."""
@@ -101,7 +104,8 @@ def form_of(question: lms.QuizQuestion) -> tuple[int, bool, bool]:
 def put_quiz(assignment: Assignment, quiz: lms.NewQuiz) -> None:
     """Replaces the questions."""
     content = quiz.SerializeToString(deterministic=True)
-    Quiz.insert(assignment=assignment.number, content=content).on_conflict_replace().execute()
+    insert = Quiz.insert(assignment=assignment.number, content=content)
+    insert.on_conflict(conflict_target=[Quiz.assignment], preserve=[Quiz.content]).execute()
 
 
 _quizzes = CompiledSelect(Quiz.select().where(Quiz.assignment.in_(LIST_PARAMETER)))
@@ -119,6 +123,26 @@ def quiz_of(assignment: Assignment) -> lms.NewQuiz:
     if quiz is None:
         raise lms_error("NO_QUIZ", assignment=ids.ASSIGNMENT.id(assignment.number))
     return quiz
+
+
+_set_marking_rules = CompiledStatement(
+    Quiz.update(marking_rules=PARAMETER).where(
+        (Quiz.assignment == PARAMETER)
+        & ~fn.EXISTS(QuizAnswer.select(QuizAnswer.number).where(QuizAnswer.assignment == PARAMETER))
+    )
+)
+
+
+def fix_marking_rules(assignment: Assignment, version: int) -> None:
+    """Call it before an answer is stored. A quiz keeps the rules of its first answer, so that an upgrade
+    changes no mark, and the same answer gets the same points for everybody."""
+    if version >= EXACT_LETTERS_VERSION:
+        _set_marking_rules.run(version, assignment.number, assignment.number)
+
+
+def marking_rules(assignment: Assignment) -> int:
+    """The version of the rules by which the answers to this quiz are marked."""
+    return next((int(row.marking_rules) for row in _quizzes.rows([assignment.number])), 0)
 
 
 def checked_answer(question: lms.QuizQuestion, data: lms.NewQuizAnswer, fields: Fields, version: int) -> str:
@@ -139,17 +163,20 @@ def checked_answer(question: lms.QuizQuestion, data: lms.NewQuizAnswer, fields: 
     return stored_number(data.number)
 
 
-def is_right(question: lms.QuizQuestion, answer: str) -> bool:
+def is_right(question: lms.QuizQuestion, answer: str, rules: int) -> bool:
+    """`rules` are the quiz's `marking_rules`."""
     if question.choices:
         return (
             answer == stored_choices(question.right) if question.choose_all else int(answer) in question.right
         )
-    return (is_right_text if question.short_text else is_right_number)(question, answer)
+    return (
+        is_right_text(question, answer, rules) if question.short_text else is_right_number(question, answer)
+    )
 
 
-def points_for(question: lms.QuizQuestion, answer: str) -> int:
+def points_for(question: lms.QuizQuestion, answer: str, rules: int) -> int:
     """All or nothing, in hundredths of a point."""
-    return hundredths_of(question) if is_right(question, answer) else 0
+    return hundredths_of(question) if is_right(question, answer, rules) else 0
 
 
 def answer_key(quiz: lms.NewQuiz) -> list[tuple[object, ...]]:
@@ -168,8 +195,10 @@ def answer_key(quiz: lms.NewQuiz) -> list[tuple[object, ...]]:
     ]
 
 
-def answer_message(place: int, question: lms.QuizQuestion, answer: str, *, graded: bool) -> lms.QuizAnswer:
-    right = is_right(question, answer) if graded else None
+def answer_message(
+    place: int, question: lms.QuizQuestion, answer: str, rules: int, *, graded: bool
+) -> lms.QuizAnswer:
+    right = is_right(question, answer, rules) if graded else None
     if question.short_text:
         return lms.QuizAnswer(question=place, text=answer, right=right)
     if not question.choices:

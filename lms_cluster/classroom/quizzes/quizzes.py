@@ -27,7 +27,9 @@ from lms_cluster.classroom.quizzes.quiz_questions import (
     answer_message,
     checked_answer,
     chosen,
+    fix_marking_rules,
     is_right,
+    marking_rules,
     quiz_of,
     quizzes_of,
     without_right_answers,
@@ -103,6 +105,7 @@ def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostRespo
     fields.done()
     if any(row.question == data.question for row in answers):
         raise lms_error("QUESTION_ANSWERED", assignment=id_, question=data.question + 1)
+    fix_marking_rules(assignment, context.version)
     answers.append(
         QuizAnswer.create(
             assignment=assignment.number,
@@ -192,9 +195,10 @@ def _for_student(assignment: Assignment, quiz: lms.NewQuiz, student: str, now_ms
         for each in of_class
     )
     graded = data.right_answers or (data.finished and not data.marks_wait)
+    rules = marking_rules(assignment)
     for row in sorted(answers, key=lambda row: row.question):
         question = quiz.questions[row.question]
-        data.answers.append(answer_message(row.question, question, row.given, graded=graded))
+        data.answers.append(answer_message(row.question, question, row.given, rules, graded=graded))
     return data
 
 
@@ -219,19 +223,22 @@ def _for_instructors(assignment: Assignment, quiz: lms.NewQuiz, now_ms: int) -> 
     answers: dict[int, dict[str, int]] = {}
     for place, answer, count in counted.tuples().iterator():
         answers.setdefault(place, {})[answer] = count
+    rules = marking_rules(assignment)
     return lms.Quiz(
         title=assignment.title,
         practice=quiz.practice,
         right_answers=True,
         answers_shown=_has_closed(Extensions([assignment.number]).of_class(assignment), now_ms),
         questions=quiz.questions,
-        results=[_results(question, answers.get(place, {})) for place, question in enumerate(quiz.questions)],
+        results=[
+            _results(question, answers.get(place, {}), rules) for place, question in enumerate(quiz.questions)
+        ],
     )
 
 
-def _results(question: lms.QuizQuestion, answers: Mapping[str, int]) -> lms.QuestionResults:
+def _results(question: lms.QuizQuestion, answers: Mapping[str, int], rules: int) -> lms.QuestionResults:
     """`answers`: how many students have given each."""
-    right = sum(count for answer, count in answers.items() if is_right(question, answer))
+    right = sum(count for answer, count in answers.items() if is_right(question, answer, rules))
     data = lms.QuestionResults(answers=sum(answers.values()), right=right)
     if question.choices:
         data.chosen.extend(
@@ -240,18 +247,22 @@ def _results(question: lms.QuizQuestion, answers: Mapping[str, int]) -> lms.Ques
         )
     else:
         frequent = (
-            _frequent_texts(question, answers) if question.short_text else _by_count(answers)[:NUMBERS_SHOWN]
+            _frequent_texts(question, answers, rules)
+            if question.short_text
+            else _by_count(answers)[:NUMBERS_SHOWN]
         )
         data.numbers.extend(lms.NumberCount(number=answer, answers=count) for answer, count in frequent)
     return data
 
 
-def _frequent_texts(question: lms.QuizQuestion, answers: Mapping[str, int]) -> list[tuple[str, int]]:
+def _frequent_texts(
+    question: lms.QuizQuestion, answers: Mapping[str, int], rules: int
+) -> list[tuple[str, int]]:
     """Each in its most frequent spelling."""
     spellings: dict[str, str] = {}
     counts: Counter[str] = Counter()
     for text, count in _by_count(answers):
-        counts[spellings.setdefault(comparable(question, text), text)] += count
+        counts[spellings.setdefault(comparable(question, text, rules), text)] += count
     return _by_count(counts)[:TEXTS_SHOWN]
 
 

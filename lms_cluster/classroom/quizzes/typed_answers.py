@@ -12,11 +12,15 @@ from protos.limits import QUIZ_NUMBER
 
 TYPED_ANSWERS_VERSION = 9
 """From these rules on, a number can be a fraction or have an exponent, and a tolerance can be in percent."""
+EXACT_LETTERS_VERSION = 10
+"""From these rules on, ß differs from ss, and a long dash stands for two hyphens."""
 
 _DECIMAL = re.compile(r"-?\d{1,12}(\.\d{1,9})?", re.ASCII)
 """Few enough digits for exact calculations with Decimal."""
 _AS_ON_A_KEYBOARD = str.maketrans("‘’‚“”„–−", "'''\"\"\"--")
 """Phones replace these characters while one types."""
+_AS_SEVERAL_KEYS = str.maketrans({"—": "--", "…": "...", "«": "<<", "»": ">>"})
+"""Phones make one character of these keys."""
 
 
 def is_number(number: str, version: int) -> bool:
@@ -39,15 +43,32 @@ def is_right_number(question: lms.QuizQuestion, answer: str) -> bool:
     return abs(Fraction(answer) - right) <= abs(tolerance)
 
 
-def is_right_text(question: lms.QuizQuestion, answer: str) -> bool:
-    return comparable(question, answer) in {comparable(question, text) for text in question.texts}
+def is_right_text(question: lms.QuizQuestion, answer: str, version: int) -> bool:
+    for text in question.texts:
+        given, right = comparable(question, answer, version), comparable(question, text, version)
+        if not question.match_case and (_is_in_capitals(answer) or _is_in_capitals(text)):
+            given, right = given.replace("ß", "ss"), right.replace("ß", "ss")  # "Maße" is "MASSE".
+        if given == right:
+            return True
+    return False
 
 
-def comparable(question: lms.QuizQuestion, text: str) -> str:
+def _is_in_capitals(text: str) -> bool:
+    return not any(ucd_3_2_0.category(each) == "Ll" or each == "ẞ" for each in text)
+
+
+def comparable(question: lms.QuizQuestion, text: str, version: int) -> str:
     """The same for all spellings that count as one. It uses a fixed version of Unicode, because nodes can
     have different versions of Python."""
     text = " ".join(ucd_3_2_0.normalize("NFC", text).translate(_AS_ON_A_KEYBOARD).split())
+    is_exact = version >= EXACT_LETTERS_VERSION
+    if is_exact:
+        text = text.translate(_AS_SEVERAL_KEYS)
     if question.match_case:
         return text
-    folded = "".join(each if ucd_3_2_0.category(each) == "Cn" else each.casefold() for each in text)
+    folded = "".join("ß" if is_exact and each in "ßẞ" else _folded(each) for each in text)
     return re.sub(r"(?<=[^.])\.$", "", folded)
+
+
+def _folded(character: str) -> str:
+    return character if ucd_3_2_0.category(character) == "Cn" else character.casefold()

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from dataclasses import astuple
 from datetime import UTC, datetime
 
 import pytest
 
 from bot.client import Assignment, AssignmentRules, Comment, Deduction, GivenGrade, RubricLine
-from bot.commands.grading_queue.typed_lines import read_line
+from bot.commands.grading_queue.typed_lines import Doubt, read_line
 from bot.core.command import BadValue
 
 
@@ -27,10 +28,8 @@ WITH_RUBRIC = assignment(RubricLine("Code style", 8), RubricLine("proof", 12))
         ("–.5 proof is incomplete", "proof is incomplete", "proof", 50),
         ("code style: -1 Tabs", "Tabs", "Code style", 100),
         ("Say why (proof −2)", "Say why", "proof", 200),
-        ("Say why (-2)", "Say why", "", 200),
-        ("Off by one -1.5", None, None, None),
-        ("- 2 proofread it", "proofread it", "", 200),
-        ("-1 Note: 2 cases\nare missing", "Note: 2 cases\nare missing", "", 100),
+        ("-1/2 proof: sign", "sign", "proof", 50),
+        ("-2/12 proof: sign", "sign", "proof", 200),
         ("Try n = -1 here", None, None, None),
         ("Look at f(-1)", None, None, None),
         ("2nd loop never ends", None, None, None),
@@ -53,7 +52,12 @@ def test_comments(line: str, text: str | None, criterion: str, amount: int) -> N
         ("17/20 Fine", WITH_RUBRIC, 1700, "Fine"),
         ("excused", WITH_RUBRIC, 0, ""),
         ("8,5 Fine", PLAIN, 850, "Fine"),
-        ("18 2 typos", PLAIN, 1800, "2 typos"),
+        ("18/20 2 typos", PLAIN, 1800, "2 typos"),
+        ("18 Well done", PLAIN, 1800, "Well done"),
+        ("3/20: tests fail", PLAIN, 300, "tests fail"),
+        ("20+2 Lovely", PLAIN, 2200, "Lovely"),
+        ("80%", PLAIN, 1600, ""),
+        ("82,5 % Good", WITH_RUBRIC, 1650, "Good"),
     ],
 )
 def test_grades(line: str, of: Assignment, earned: int, feedback: str) -> None:
@@ -63,7 +67,64 @@ def test_grades(line: str, of: Assignment, earned: int, feedback: str) -> None:
 
 
 @pytest.mark.parametrize(
-    "line", ["7", "2 loops are enough", "9 12", "7,5", "-2", "+1 elegant", "85%", "x" * 1001]
+    ("line", "text", "amount"),
+    [
+        ("-10% no tests", "no tests", 200),
+        ("-12,5 % no tests", "no tests", 250),
+        ("no tests (-10%)", "no tests", 200),
+        ("-1/2 wrong sign", "wrong sign", 50),
+        ("-½ wrong sign", "wrong sign", 50),
+        ("-1½ wrong sign", "wrong sign", 150),
+        ("-1 1/2 wrong sign", "wrong sign", 150),
+        ("-3/20 wrong sign", "wrong sign", 300),
+        ("minus 0,25 Punkte Vorzeichen", "Vorzeichen", 25),
+        ("Say why (-2)", "Say why", 200),
+        ("- 2 proofread it", "proofread it", 200),
+        ("-1 Note: 2 cases\nare missing", "Note: 2 cases\nare missing", 100),
+    ],
+)
+def test_deductions(line: str, text: str, amount: int) -> None:
+    assert read_line(line, PLAIN) == Comment(text, (Deduction("", amount),))
+
+
+@pytest.mark.parametrize(
+    ("line", "of", "meanings"),
+    [
+        ("3 tests fail", PLAIN, [300, ()]),
+        ("3 Tests schlagen fehl", PLAIN, [300, ()]),
+        ("2 points off for style", PLAIN, [200, ()]),
+        ("1. Good start", PLAIN, [100, ()]),
+        ("17/20 tests pass", PLAIN, [1700, ()]),
+        ("80% of it works", PLAIN, [1600, ()]),
+        ("404 is returned", PLAIN, [()]),
+        ("2 loops are enough", WITH_RUBRIC, [()]),
+        ("Lovely (+2)", PLAIN, [()]),
+        ("Fine, but -2 for style", PLAIN, [()]),
+        ("Off by one -1.5", PLAIN, [("", 150), ()]),
+        ("-2 no tests\n-1 no names", PLAIN, [("", 200)]),
+        ("-1/2 sign", assignment(RubricLine("proof", 2)), [("proof", 50), ("proof", 100)]),
+        ("-10% proof: gap", WITH_RUBRIC, [("proof", 120), ("proof", 200)]),
+        ("-2 gap", WITH_RUBRIC, [("Code style", 200), ("proof", 200)]),
+        ("-100% copied", WITH_RUBRIC, [("", 2000)]),
+    ],
+)
+def test_what_has_another_meaning_is_asked_about(line: str, of: Assignment, meanings: list[object]) -> None:
+    """A meaning is written as the points of a grade, or as the deduction of a comment."""
+    doubt = read_line(line, of)
+    assert isinstance(doubt, Doubt)
+    assert meanings == [
+        each.earned if isinstance(each, GivenGrade) else sum(map(astuple, each.deductions), ())
+        for each in doubt.meanings
+    ]
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        *("7", "9 12", "7,5", "17/50", "120%", "½", "x" * 1001),
+        *("-2", "-9 style: tabs", "-21 all", "-1/3 sign", "-1,000 sign", "-2x sign", "-⅓ sign", "-1-2 sign"),
+        *("+1 elegant", "+10% elegant", "+½ elegant"),
+    ],
 )
 def test_what_could_be_misread_is_refused(line: str) -> None:
     with pytest.raises(BadValue):

@@ -10,6 +10,7 @@ from bot.commands.quizzes.typed_answers import parse_number
 from bot.core.command import BadValue
 from lms_cluster.classroom.quizzes.quiz_questions import is_right, without_right_answers
 from lms_cluster.classroom.quizzes.typed_answers import is_number, is_tolerance
+from lms_cluster.classroom.rules_versions import RULES_VERSION
 
 
 @pytest.mark.parametrize(
@@ -24,6 +25,10 @@ from lms_cluster.classroom.quizzes.typed_answers import is_number, is_tolerance
         ("9.81 ± 0.01 m/s²", ["9.8", "9.82 m/s^2", "9.81m/s2"], ["9.83 m/s²"]),
         ("50 % ± 2", ["52%", "48"], ["0.5"]),
         ("Straße\n= l'été", ["STRASSE.", "L’e\u0301te\u0301"], ["Strase", "l'ete"]),
+        ("Maße", ["maße", "MASSE", "MAẞE"], ["Masse", "masse"]),
+        ("Masse", ["MASSE"], ["Maße", "MAẞE"]),
+        ("`--amend`", ["—amend"], ["-amend", "—Amend"]),
+        ("`a >> b...`", ["a » b…"], ["a > b..."]),
         ('"007"', ["007"], ["7"]),
         ("`x = None`", ["x  = None"], ["x = none", "x = None."]),
     ],
@@ -34,7 +39,7 @@ def test_an_answer_is_graded_by_its_meaning(key: str, right: list[str], wrong: l
     (stored,) = new_quiz([question], practice=False).questions
     for typed in [*right, *wrong]:
         answer = typed if question.short_text else parse_number(typed, question.unit)
-        assert is_right(stored, answer) == (typed in right), typed
+        assert is_right(stored, answer, RULES_VERSION) == (typed in right), typed
     shown = without_right_answers(stored)
     assert not (shown.number or shown.tolerance or shown.texts)
     assert (shown.unit, shown.short_text) == (question.unit, question.short_text)

@@ -1,0 +1,83 @@
+"""The replies about a line that was refused or is doubtful.
+
+Until the next card, Reply.next_message has the line in its argument `unapplied`. So a button can choose one
+of its meanings, and Save knows that the card lacks something that the grader has typed.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from dataclasses import replace
+from urllib.parse import quote, unquote
+
+from bot.client import Assignment, GivenGrade, Submission
+from bot.commands.common.replies import button, card
+from bot.commands.grading_queue.piece_cards import COMMAND, describe, typed_call
+from bot.commands.grading_queue.typed_lines import Doubt, Meaning
+from bot.commands.routing import Chat
+from bot.core import phrases
+from bot.core.i18n import AnyText, _
+from bot.core.messages import Reply
+from bot.core.richtext import plain
+
+WITHOUT_LINE = "none"
+"""The `meaning` with which Save goes on although a line was not applied."""
+_REFUSED = "-"
+"""Stands for a refused line, whose words are not needed again."""
+
+
+def unapplied_line(chat: Chat, submission: Submission) -> str:
+    """Empty if the last line for this piece was applied."""
+    before, _name, line = chat.expected.partition(":unapplied=")
+    return unquote(line) if before == typed_call(submission) else ""
+
+
+def _keeping(reply: Reply, submission: Submission, line: str) -> Reply:
+    call = typed_call(submission)
+    return replace(
+        reply, next_message=f"{call}:unapplied={quote(line, safe='')}", on_reply=call, free_text=True
+    )
+
+
+def refusal(reason: AnyText, submission: Submission) -> Reply:
+    return _keeping(Reply(plain(reason), refused=True), submission, _REFUSED)
+
+
+def question(doubt: Doubt, line: str, submission: Submission, assignment: Assignment) -> Reply:
+    buttons = tuple(
+        (
+            button(
+                _label(meaning, doubt, assignment), COMMAND, f"submission={submission.id}", f"meaning={key}"
+            ),
+        )
+        for key, meaning in meanings_by_key(doubt, line).items()
+    )
+    return _keeping(Reply(plain(doubt.question), buttons), submission, line)
+
+
+def meanings_by_key(doubt: Doubt, line: str) -> dict[str, Meaning]:
+    """A key fits only this meaning of this line, so an old button never applies another one."""
+    return {hashlib.sha256(f"{line}{each}".encode()).hexdigest()[:8]: each for each in doubt.meanings}
+
+
+def _label(meaning: Meaning, doubt: Doubt, assignment: Assignment) -> str:
+    if isinstance(meaning, GivenGrade):
+        return _("Give {points}", points=_out_of(meaning.earned, assignment))
+    if not meaning.deductions:
+        return _("Comment without a deduction")
+    return phrases.shorten(meaning.deductions[0].criterion if doubt.about_criterion else describe(meaning))
+
+
+def _out_of(earned: int, assignment: Assignment) -> str:
+    return f"{phrases.format_points(earned)} / {phrases.format_points(assignment.maximum)}"
+
+
+def save_question(earned: int, line: str, submission: Submission, assignment: Assignment) -> Reply:
+    points = _out_of(earned, assignment)
+    words = f"submission={submission.id}", f"save={phrases.plain_points(earned)}", f"meaning={WITHOUT_LINE}"
+    reply = card(
+        _("Your last line was not applied."),
+        _("Type it again, or save {points} without it.", points=points),
+        buttons=[button(_("Give {points}", points=points), COMMAND, *words)],
+    )
+    return _keeping(reply, submission, line)
