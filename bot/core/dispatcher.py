@@ -147,14 +147,18 @@ class Dispatcher:
         elif dialog is not None and (not is_command or self._starter.asks_secret()):
             await self._plain.during(dialog, line)
         elif is_command:
-            name, *words = line.split()
-            if words and commands.may_hold_secret(self._registry, line):
-                await self._conversation.delete_incoming()
-                await self._unknown_command(name[1:], [])
-            elif has_password or not await self._plain.takes_with_slash(line):
-                await self._unknown_command(name[1:], words)
+            await self._with_slash(line, has_password=has_password)
         else:
             await self._plain.handle(line, expired)
+
+    async def _with_slash(self, line: str, *, has_password: bool) -> None:
+        """The line begins with a slash, and is no known command."""
+        name, *words = line.split()
+        if words and commands.may_hold_secret(self._registry, line):
+            await self._conversation.delete_incoming()
+            await self._unknown_command(name[1:], [])
+        elif has_password or not await self._plain.takes_with_slash(line):
+            await self._unknown_command(name[1:], words)
 
     async def _reply(self, line: str, expired: Dialog | None) -> None:
         """To a message of the bot. It is never an answer to the open dialog."""

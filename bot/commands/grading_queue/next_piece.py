@@ -91,15 +91,10 @@ async def grade_next(chat: Chat, values: Values) -> Reply:
     try:
         if values["text"]:
             return await _typed(chat, values, submission, assignment)
-        line = unapplied_lines.unapplied_line(chat, submission)
-        if values["save"] is None and values["meaning"]:
-            return await _chosen(chat, values["meaning"], line, submission, assignment)
-        if values["save"] is not None and line and values["meaning"] != unapplied_lines.WITHOUT_LINE:
-            return unapplied_lines.save_question(values["save"], line, submission, assignment)
-        return await _pressed(chat, values, assignment)
+        return await _after_line(chat, values, submission, assignment) or await _pressed(
+            chat, values, assignment
+        )
     except LmsError as error:
-        if error.violations and values["text"]:
-            return unapplied_lines.refusal(error.message, submission)
         if error.reason in _GONE:
             go_on = button(_("Continue"), COMMAND, assignment.id)
             reply = card(error.message, _("Nothing was saved."), buttons=[go_on])
@@ -223,7 +218,15 @@ def _for_criterion(doubt: Doubt | None, answer: str, assignment: Assignment) -> 
     return next((each for each in comments if each.deductions[0].criterion == criterion), None)
 
 
-async def _chosen(chat: Chat, key: str, line: str, submission: Submission, assignment: Assignment) -> Reply:
+async def _after_line(
+    chat: Chat, values: Values, submission: Submission, assignment: Assignment
+) -> Reply | None:
+    """Handles the choice of a meaning, and Save after a line that was not applied. None for other buttons."""
+    line, key = unapplied_lines.unapplied_line(chat, submission), values["meaning"]
+    if values["save"] is not None and line and key != unapplied_lines.WITHOUT_LINE:
+        return unapplied_lines.save_question(values["save"], line, submission, assignment)
+    if values["save"] is not None or not key:
+        return None
     doubt = _doubt_about(line, assignment)
     meaning = unapplied_lines.meanings_by_key(doubt, line).get(key) if doubt else None
     if meaning is None:
@@ -232,9 +235,14 @@ async def _chosen(chat: Chat, key: str, line: str, submission: Submission, assig
 
 
 async def _apply(chat: Chat, meaning: Meaning, submission: Submission, assignment: Assignment) -> Reply:
-    if isinstance(meaning, GivenGrade):
-        return await _save(chat, submission.id, meaning, assignment)
-    piece = await chat.lms.write_comment(chat.request_id, submission.id, meaning)
+    try:
+        if isinstance(meaning, GivenGrade):
+            return await _save(chat, submission.id, meaning, assignment)
+        piece = await chat.lms.write_comment(chat.request_id, submission.id, meaning)
+    except LmsError as error:
+        if not error.violations:
+            raise
+        return unapplied_lines.refusal(error.message, submission)
     return await points_card(chat, piece, submission, assignment, 1)
 
 

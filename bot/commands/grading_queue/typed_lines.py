@@ -50,7 +50,7 @@ _DEDUCTION = re.compile(
     r"(?=$|\s|[:,;.!](?!\d))[\s:,;.!]*(?P<after>.*)",
     _FLAGS,
 )
-_IN_BRACKETS = re.compile(r"(?P<text>.*\S)\s+\(\s*(?P<deduction>[^()]+?)\s*\)\.?", re.DOTALL)
+_IN_BRACKETS = re.compile(r"(?P<text>.*\S)\s+\((?P<deduction>[^()]+)\)\.?", re.DOTALL)
 """As students see it: "Say why. (proof −2)"."""
 _AT_THE_END = re.compile(rf"(?P<text>.*[\w.!?)])[:,;]?\s+{_MINUS}{_AMOUNT}\.?", _FLAGS)
 """As in "Off by one -1.5", but not in "Try n = -1"."""
@@ -82,7 +82,7 @@ def _with_deduction(line: str, assignment: Assignment) -> Comment | Doubt | None
     if signed and signed["plus"]:
         raise BadValue(_how_to_give_a_bonus(assignment))
     end = None if signed else _IN_BRACKETS.fullmatch(line)
-    if end and (found := _DEDUCTION.fullmatch(end["deduction"])) and not found["after"]:
+    if end and (found := _DEDUCTION.fullmatch(end["deduction"].strip())) and not found["after"]:
         criterion = criterion_called(found["before"], rubric)
         if criterion or not found["before"]:
             return _deduct(end["text"], criterion, found, assignment)

@@ -20,7 +20,7 @@ class Quiz(BaseModel):
     assignment_id: int
     content = written(BlobField(), NewQuiz)
     marking_rules = since(9, IntegerField(default=0))
-    """The version of the rules at its first answer, by which all its answers are marked. 0 before rules 10."""
+    """The version of the rules at its first answer, by which all answers are marked. 0 before rules 10."""
 
     class Meta:
         since = 7

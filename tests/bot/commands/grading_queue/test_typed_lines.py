@@ -30,6 +30,7 @@ WITH_RUBRIC = assignment(RubricLine("Code style", 8), RubricLine("proof", 12))
         ("Say why (proof −2)", "Say why", "proof", 200),
         ("-1/2 proof: sign", "sign", "proof", 50),
         ("-2/12 proof: sign", "sign", "proof", 200),
+        ("-100% copied", "copied", "", 2000),
         ("Try n = -1 here", None, None, None),
         ("Look at f(-1)", None, None, None),
         ("2nd loop never ends", None, None, None),
@@ -102,10 +103,9 @@ def test_deductions(line: str, text: str, amount: int) -> None:
         ("Fine, but -2 for style", PLAIN, [()]),
         ("Off by one -1.5", PLAIN, [("", 150), ()]),
         ("-2 no tests\n-1 no names", PLAIN, [("", 200)]),
-        ("-1/2 sign", assignment(RubricLine("proof", 2)), [("proof", 50), ("proof", 100)]),
+        ("-1/2 proof: sign", assignment(RubricLine("proof", 2)), [("proof", 50), ("proof", 100)]),
         ("-10% proof: gap", WITH_RUBRIC, [("proof", 120), ("proof", 200)]),
         ("-2 gap", WITH_RUBRIC, [("Code style", 200), ("proof", 200)]),
-        ("-100% copied", WITH_RUBRIC, [("", 2000)]),
     ],
 )
 def test_what_has_another_meaning_is_asked_about(line: str, of: Assignment, meanings: list[object]) -> None:

@@ -80,6 +80,27 @@ def scheduled(course: Course) -> list[Command]:
         return scheduled_commands(course.now_ms)
 
 
+@pytest.mark.parametrize(("first_version", "right"), [(9, [True, False]), (10, [False, True])])
+def test_a_quiz_marks_all_texts_by_the_rules_of_its_first_answer(
+    course: Course, first_version: int, right: list[bool]
+) -> None:
+    questions = [
+        QuizQuestion(text="What?", points=points, short_text=True, texts=[text])
+        for points, text in ((1, "Maße"), (3, "--amend"))
+    ]
+    course.accepted("grace", create_assignment=new(quiz=NewQuiz(questions=questions)), version=9)
+    for student, version in (("ann", first_version), ("bob", 10)):
+        for place, text in enumerate(("Masse", "—amend")):
+            given = NewQuizAnswer(assignment_id="A1", attempt=1, question=place, text=text)
+            course.accepted(student, answer_quiz=given, version=version)
+    questions[0].explanation = "A change keeps the rules."
+    changed = NewAssignmentChange(assignment_id="A1", assignment=new(quiz=NewQuiz(questions=questions)))
+    course.accepted("grace", change_assignment=changed)
+    for student, submission in (("ann", "S1"), ("bob", "S2")):
+        assert [each.right for each in seen(course, student).answers] == right
+        assert course.one(student, KIND_GRADE, submission).grade.points == (1 if right[0] else 3)
+
+
 def test_the_last_answer_gives_a_submission_with_a_released_grade(course: Course) -> None:
     publish(course)
     submission = finish(course).item
