@@ -3103,6 +3103,8 @@ class Progress(_message.Message):
     TOTAL_FIELD_NUMBER: _builtins.int
     DRAFT_TOTAL_FIELD_NUMBER: _builtins.int
     HUNDREDTHS_MAX_FIELD_NUMBER: _builtins.int
+    PARTS_FIELD_NUMBER: _builtins.int
+    NEEDED_FIELD_NUMBER: _builtins.int
     student: _builtins.str
     student_name: _builtins.str
     materials: _builtins.int
@@ -3124,6 +3126,14 @@ class Progress(_message.Message):
     def draft_total(self) -> Global___CourseTotal:
         """The same with drafts. Only for instructors."""
 
+    @_builtins.property
+    def parts(self) -> _containers.RepeatedCompositeFieldContainer[Global___TotalPart]:
+        """With Filter.total_question: the assignments of the course total, in the order of GradeWeights."""
+
+    @_builtins.property
+    def needed(self) -> Global___NeededScores:
+        """Absent without a goal in Filter.total_question, without a course total, and for a letter that the scale does not have."""
+
     def __init__(
         self,
         *,
@@ -3140,14 +3150,169 @@ class Progress(_message.Message):
         total: Global___CourseTotal | None = ...,
         draft_total: Global___CourseTotal | None = ...,
         hundredths_max: _builtins.int = ...,
+        parts: _abc.Iterable[Global___TotalPart] | None = ...,
+        needed: Global___NeededScores | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["draft_total", b"draft_total", "total", b"total"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["draft_total", b"draft_total", "needed", b"needed", "total", b"total"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignments", b"assignments", "assignments_graded", b"assignments_graded", "assignments_submitted", b"assignments_submitted", "draft_total", b"draft_total", "hundredths_max", b"hundredths_max", "materials", b"materials", "materials_read", b"materials_read", "points", b"points", "points_max", b"points_max", "score_hundredths", b"score_hundredths", "student", b"student", "student_name", b"student_name", "total", b"total"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignments", b"assignments", "assignments_graded", b"assignments_graded", "assignments_submitted", b"assignments_submitted", "draft_total", b"draft_total", "hundredths_max", b"hundredths_max", "materials", b"materials", "materials_read", b"materials_read", "needed", b"needed", "parts", b"parts", "points", b"points", "points_max", b"points_max", "score_hundredths", b"score_hundredths", "student", b"student", "student_name", b"student_name", "total", b"total"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___Progress: _TypeAlias = Progress  # noqa: Y015
+
+@_typing.final
+class TotalQuestion(_message.Message):
+    """A question on a student's course total. Only released grades count for the answer."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    LETTER_FIELD_NUMBER: _builtins.int
+    PERCENT_HUNDREDTHS_FIELD_NUMBER: _builtins.int
+    ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    letter: _builtins.str
+    percent_hundredths: _builtins.int
+    assignment_id: _builtins.str
+    """The assignment with which to reach it. Empty: all open work, except missing work and extra credit."""
+    def __init__(
+        self,
+        *,
+        letter: _builtins.str = ...,
+        percent_hundredths: _builtins.int = ...,
+        assignment_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["goal", b"goal", "letter", b"letter", "percent_hundredths", b"percent_hundredths"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "goal", b"goal", "letter", b"letter", "percent_hundredths", b"percent_hundredths"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType_goal: _TypeAlias = _typing.Literal["letter", "percent_hundredths"]  # noqa: Y015
+    _WhichOneofArgType_goal: _TypeAlias = _typing.Literal["goal", b"goal"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType_goal) -> _WhichOneofReturnType_goal | None: ...
+
+Global___TotalQuestion: _TypeAlias = TotalQuestion  # noqa: Y015
+
+@_typing.final
+class TotalPart(_message.Message):
+    """An assignment in a student's course total. Points are in hundredths."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    GROUP_FIELD_NUMBER: _builtins.int
+    MAXIMUM_FIELD_NUMBER: _builtins.int
+    EARNED_FIELD_NUMBER: _builtins.int
+    DEDUCTED_FIELD_NUMBER: _builtins.int
+    EXCUSED_FIELD_NUMBER: _builtins.int
+    MISSING_FIELD_NUMBER: _builtins.int
+    MAY_BE_LATE_FIELD_NUMBER: _builtins.int
+    assignment_id: _builtins.str
+    group: _builtins.str
+    """The name of its GradeGroup."""
+    maximum: _builtins.int
+    earned: _builtins.int
+    """Before the late penalty. Absent without a released grade, and if the student is excused."""
+    deducted: _builtins.int
+    excused: _builtins.bool
+    missing: _builtins.bool
+    """As DUTY_MISSING."""
+    may_be_late: _builtins.bool
+    """It has a late penalty, and the student's due date has passed."""
+    def __init__(
+        self,
+        *,
+        assignment_id: _builtins.str = ...,
+        group: _builtins.str = ...,
+        maximum: _builtins.int = ...,
+        earned: _builtins.int | None = ...,
+        deducted: _builtins.int = ...,
+        excused: _builtins.bool = ...,
+        missing: _builtins.bool = ...,
+        may_be_late: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_earned", b"_earned", "earned", b"earned"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_earned", b"_earned", "assignment_id", b"assignment_id", "deducted", b"deducted", "earned", b"earned", "excused", b"excused", "group", b"group", "maximum", b"maximum", "may_be_late", b"may_be_late", "missing", b"missing"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__earned: _TypeAlias = _typing.Literal["earned"]  # noqa: Y015
+    _WhichOneofArgType__earned: _TypeAlias = _typing.Literal["_earned", b"_earned"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__earned) -> _WhichOneofReturnType__earned | None: ...
+
+Global___TotalPart: _TypeAlias = TotalPart  # noqa: Y015
+
+@_typing.final
+class NeededScores(_message.Message):
+    """The lowest scores on open work that reach a goal. Work is open until it has a released grade."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    REACHABLE_FIELD_NUMBER: _builtins.int
+    SCORES_FIELD_NUMBER: _builtins.int
+    PERCENT_HUNDREDTHS_FIELD_NUMBER: _builtins.int
+    OTHERS_FIELD_NUMBER: _builtins.int
+    OTHERS_PERCENT_HUNDREDTHS_FIELD_NUMBER: _builtins.int
+    TOTAL_FIELD_NUMBER: _builtins.int
+    reachable: _builtins.bool
+    """False if full marks are not enough. `scores` are then full marks."""
+    percent_hundredths: _builtins.int
+    """For several `scores`: the share of its maximum that each has before it is rounded down, in hundredths of a percent."""
+    others_percent_hundredths: _builtins.int
+    """The total so far without extra credit, or the goal if no grade counts yet. At most 100 %."""
+    @_builtins.property
+    def scores(self) -> _containers.RepeatedCompositeFieldContainer[Global___AssumedScore]:
+        """For the work in question; all are 0 if the goal is safe. Empty if that work is not open, or not in the course total."""
+
+    @_builtins.property
+    def others(self) -> _containers.RepeatedCompositeFieldContainer[Global___AssumedScore]:
+        """For the other open work: 0 for missing work and extra credit, else `others_percent_hundredths` of the maximum."""
+
+    @_builtins.property
+    def total(self) -> Global___CourseTotal:
+        """With `scores` and `others`."""
+
+    def __init__(
+        self,
+        *,
+        reachable: _builtins.bool = ...,
+        scores: _abc.Iterable[Global___AssumedScore] | None = ...,
+        percent_hundredths: _builtins.int = ...,
+        others: _abc.Iterable[Global___AssumedScore] | None = ...,
+        others_percent_hundredths: _builtins.int = ...,
+        total: Global___CourseTotal | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["total", b"total"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["others", b"others", "others_percent_hundredths", b"others_percent_hundredths", "percent_hundredths", b"percent_hundredths", "reachable", b"reachable", "scores", b"scores", "total", b"total"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NeededScores: _TypeAlias = NeededScores  # noqa: Y015
+
+@_typing.final
+class AssumedScore(_message.Message):
+    """In hundredths of a point, after any late penalty."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    SCORE_FIELD_NUMBER: _builtins.int
+    MAXIMUM_FIELD_NUMBER: _builtins.int
+    assignment_id: _builtins.str
+    score: _builtins.int
+    maximum: _builtins.int
+    def __init__(
+        self,
+        *,
+        assignment_id: _builtins.str = ...,
+        score: _builtins.int = ...,
+        maximum: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "maximum", b"maximum", "score", b"score"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___AssumedScore: _TypeAlias = AssumedScore  # noqa: Y015
 
 @_typing.final
 class GradeGroup(_message.Message):
@@ -6953,6 +7118,7 @@ class Filter(_message.Message):
     BELOW_PERCENT_FIELD_NUMBER: _builtins.int
     QUIET_DAYS_FIELD_NUMBER: _builtins.int
     OWN_SHARE_FIELD_NUMBER: _builtins.int
+    TOTAL_QUESTION_FIELD_NUMBER: _builtins.int
     student: _builtins.str
     assignment_id: _builtins.str
     words: _builtins.str
@@ -7003,6 +7169,10 @@ class Filter(_message.Message):
         statistics.
         """
 
+    @_builtins.property
+    def total_question(self) -> Global___TotalQuestion:
+        """For KIND_PROGRESS of one student, who is the caller or `student`: with Progress.parts, and with Progress.needed if there is a goal."""
+
     def __init__(
         self,
         *,
@@ -7027,10 +7197,11 @@ class Filter(_message.Message):
         below_percent: _builtins.int | None = ...,
         quiet_days: _builtins.int = ...,
         own_share: _builtins.bool = ...,
+        total_question: Global___TotalQuestion | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent", "below_percent", b"below_percent", "since", b"since"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent", "below_percent", b"below_percent", "since", b"since", "total_question", b"total_question"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent", "assignment_id", b"assignment_id", "below_percent", b"below_percent", "enabled_role", b"enabled_role", "not_arrived", b"not_arrived", "object", b"object", "operator", b"operator", "own_share", b"own_share", "past_term", b"past_term", "pending", b"pending", "people", b"people", "person", b"person", "quiet_days", b"quiet_days", "sections", b"sections", "sent_earlier", b"sent_earlier", "since", b"since", "student", b"student", "unused_link", b"unused_link", "without_counts", b"without_counts", "without_team", b"without_team", "without_work", b"without_work", "words", b"words"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent", "assignment_id", b"assignment_id", "below_percent", b"below_percent", "enabled_role", b"enabled_role", "not_arrived", b"not_arrived", "object", b"object", "operator", b"operator", "own_share", b"own_share", "past_term", b"past_term", "pending", b"pending", "people", b"people", "person", b"person", "quiet_days", b"quiet_days", "sections", b"sections", "sent_earlier", b"sent_earlier", "since", b"since", "student", b"student", "total_question", b"total_question", "unused_link", b"unused_link", "without_counts", b"without_counts", "without_team", b"without_team", "without_work", b"without_work", "words", b"words"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__below_percent: _TypeAlias = _typing.Literal["below_percent"]  # noqa: Y015
     _WhichOneofArgType__below_percent: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent"]  # noqa: Y015

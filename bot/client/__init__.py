@@ -10,6 +10,8 @@ from bot.client.course_total import (
     GradeGroup,
     GradeWeights,
     GroupTotal,
+    NeededScores,
+    TotalPart,
     weights_change,
 )
 from bot.client.coursework import (
@@ -201,6 +203,7 @@ __all__ = [
     "LmsClient",
     "LmsError",
     "Material",
+    "NeededScores",
     "NewAnnouncement",
     "NewMaterial",
     "NodeStatus",
@@ -241,6 +244,7 @@ __all__ = [
     "TimeDecision",
     "TimeRequest",
     "TimeRequestState",
+    "TotalPart",
     "TutorPolicy",
     "TutorWriter",
     "Tutoring",

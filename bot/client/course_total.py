@@ -71,6 +71,46 @@ class CourseTotal:
 
 
 @dataclass(frozen=True, slots=True)
+class TotalPart:
+    """An assignment in a student's course total. Points are in hundredths."""
+
+    assignment_id: str
+    group: str
+    maximum: int
+    earned: int | None
+    """Before the late penalty. None without a released grade, and if the student is excused."""
+    deducted: int
+    excused: bool
+    missing: bool
+    may_be_late: bool
+
+
+@dataclass(frozen=True, slots=True)
+class AssumedScore:
+    """In hundredths of a point, after any late penalty."""
+
+    assignment_id: str
+    score: int
+    maximum: int
+
+
+@dataclass(frozen=True, slots=True)
+class NeededScores:
+    """The lowest scores on open work that reach a goal, or full marks if it is out of reach."""
+
+    reachable: bool
+    scores: tuple[AssumedScore, ...]
+    """Empty if the work in question is not open, or not in the course total."""
+    percent_hundredths: int
+    """The share of its maximum that each of several `scores` has."""
+    others: tuple[AssumedScore, ...]
+    """The other open work: 0 if it is missing or extra credit, else `others_percent_hundredths`."""
+    others_percent_hundredths: int
+    total: CourseTotal
+    """With `scores` and `others`."""
+
+
+@dataclass(frozen=True, slots=True)
 class CorrectedTotal:
     student_name: str
     before: int

@@ -10,7 +10,7 @@ from datetime import datetime, timedelta
 from typing import TYPE_CHECKING
 
 from bot.client.connection import Calls, item_of
-from bot.client.course_total import CourseTotal
+from bot.client.course_total import CourseTotal, NeededScores, TotalPart
 from bot.client.teams import TeamMember
 from bot.client.types import (
     File,
@@ -348,6 +348,9 @@ class Progress:
     """With drafts. Only for instructors."""
     hundredths_max: int = 0
     """0 to 99, in addition to `points_max`."""
+    parts: tuple[TotalPart, ...] = ()
+    """The assignments of the course total. Only from `progress_with_parts`, as `needed`."""
+    needed: NeededScores | None = None
 
     @property
     def maximum(self) -> int:
@@ -470,6 +473,19 @@ class CourseworkCalls(Calls):
 
     async def progress(self, student: str = "", *, page: str = "") -> Page[Progress]:
         return await self._list(Progress, lms_pb2.KIND_PROGRESS, lms_pb2.Filter(student=student), page)
+
+    async def progress_with_parts(
+        self, student: str, goal: str | int | None = None, assignment_id: str = ""
+    ) -> Progress | None:
+        """None if the student is not in the class. `student` is empty for the user. `goal`: a letter, or
+        hundredths of a percent. Without `assignment_id`, it is to be reached with all open work."""
+        question = lms_pb2.TotalQuestion(
+            letter=goal if isinstance(goal, str) else None,
+            percent_hundredths=goal if isinstance(goal, int) else None,
+            assignment_id=assignment_id,
+        )
+        wanted = lms_pb2.Filter(student=student, total_question=question)
+        return next(iter((await self._list(Progress, lms_pb2.KIND_PROGRESS, wanted, "")).items), None)
 
     async def progress_part(self, part: Part) -> Window[Progress]:
         return await self._window(Progress, lms_pb2.KIND_PROGRESS, lms_pb2.Filter(), part)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import logging
 import re
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
 from decimal import Decimal
 
 from bot.client import (
@@ -69,14 +69,16 @@ def _group(words: str, existing: Collection[str]) -> GradeGroup:
     return GradeGroup(found["name"], weight, tuple(ids), drop, hundredths, extra_credit=bool(found["extra"]))
 
 
-def total_lines(total: CourseTotal) -> list[str]:
-    """The total, its groups, and the formula with the student's numbers."""
+def total_lines(
+    total: CourseTotal, details: Callable[[GroupTotal], Iterable[str]] = lambda group: ()
+) -> list[str]:
+    """The total, its groups with their `details`, and the formula with the student's numbers."""
     if total.percent_hundredths is None:
         return [_("Course total: no grades yet")]
     counted = [group for group in total.groups if group.maximum]
     return [
         _("Course total: {percent}", percent=total_and_letter(total)),
-        *map(_group_line, total.groups),
+        *(line for group in total.groups for line in (_group_line(group), *details(group))),
         _("Formula: {formula} = {percent}", formula=_formula(counted), percent=total_percent(total)),
     ]
 

@@ -21,6 +21,7 @@ from bot.commands.common.replies import PAGE, button, card, menu_button, read_pa
 from bot.commands.common.sections import SECTION, by_section
 from bot.commands.gradebook import router
 from bot.commands.gradebook.course_total import points_so_far, total_and_letter, total_lines
+from bot.commands.gradebook.total_questions import TOTAL_ARGS, answer_about_total
 from bot.commands.grading.grades import grade_points
 from bot.commands.routing import Chat
 from bot.core import phrases
@@ -138,14 +139,21 @@ def _released(title: str, released: int, expected: int) -> str:
     ),
     STUDENT,
     SECTION,
+    *TOTAL_ARGS,
     aside=True,
     label=N_("Progress"),
 )
 @by_section("progress", unless=("student",))
 async def show_progress(chat: Chat, values: Values) -> Reply:
+    asks_about_total = any(values[arg.name] is not None for arg in TOTAL_ARGS)
     if values["student"]:
         require_instructor(chat, values["student"], EXAMPLE)
-        return await _student_card(chat, await _progress_of(chat, values["student"]), values["grade"])
+        progress = await _progress_of(chat, values["student"])
+        if asks_about_total:
+            return await answer_about_total(chat, progress.student, values)
+        return await _student_card(chat, progress, values["grade"])
+    if asks_about_total:
+        return await answer_about_total(chat, "", values)
     shown = await read_page(chat.lms.progress_part, values["page"], "progress")
     if chat.role is Role.STUDENT and shown.total:
         (own,) = shown.items

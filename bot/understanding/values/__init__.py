@@ -7,7 +7,7 @@ from inspect import isawaitable
 
 from bot.client import LmsError
 from bot.understanding.intents import Template, value_names
-from bot.understanding.values import numbers, scope, settings, texts, things  # noqa: F401  (they declare the values)
+from bot.understanding.values import goals, numbers, scope, settings, texts, things  # noqa: F401  (they declare the values)
 from bot.understanding.values.source import TEXTS, VALUES, Source
 
 log = logging.getLogger(__name__)

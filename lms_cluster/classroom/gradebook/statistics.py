@@ -17,6 +17,7 @@ from lms_cluster.classroom.gradebook.course_total import (
     extra_credit_assignments,
     grade_groups,
 )
+from lms_cluster.classroom.gradebook.total_questions import answer_total_question
 from lms_cluster.classroom.grading.grade_versions import counting
 from lms_cluster.classroom.grading.stored_grades import StoredGrade, newest_grades
 from lms_cluster.classroom.names import shown_name
@@ -110,7 +111,7 @@ def _grades_that_count(assignment: Assignment) -> list[StoredGrade]:
     see_all=STAFF,
     see_own=STUDENT,
     action="see progress",
-    filters=["sections", "student"],
+    filters=["sections", "student", "total_question"],
     windows=True,
 )
 def find_progress(search: Search) -> list[lms.Item]:
@@ -123,7 +124,12 @@ def find_progress(search: Search) -> list[lms.Item]:
     students = list(search.page(search.in_sections(query, User.username), User.username))
     if not students:
         return []
-    return _progress(students, search.past_term, search.principal.left_term, with_drafts=not search.own)
+    items = _progress(students, search.past_term, search.principal.left_term, with_drafts=not search.own)
+    if search.filter.HasField("total_question") and (search.own or search.filter.student):
+        student = students[0].username
+        released = results_of([student], search.past_term, with_drafts=False)[student]
+        items[0].progress.MergeFrom(answer_total_question(student, released, search))
+    return items
 
 
 def _progress(

@@ -1,0 +1,234 @@
+"""/progress about=total and goal=: how a student's course total is calculated, and what they still need."""
+
+from __future__ import annotations
+
+from bot.client import CourseTotal, GroupTotal, LetterScale, NeededScores, Progress, TotalPart
+from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment
+from bot.commands.common import arguments
+from bot.commands.common.replies import button, card, menu_button
+from bot.commands.gradebook.course_total import (
+    exact_percent,
+    find_weights,
+    not_counted,
+    total_and_letter,
+    total_lines,
+)
+from bot.commands.gradebook.goals import Goal, letters_line, read_goal
+from bot.commands.routing import Chat
+from bot.core import phrases
+from bot.core.command import Arg, BadValue, Values
+from bot.core.errors import BadArgument
+from bot.core.i18n import N_, _
+from bot.core.messages import Reply, Role
+from protos.limits import LETTER_CHARACTERS_MAX
+
+ALL, UNCLEAR = "all", "which"
+"""Instead of an assignment: all open work, or a name that fits no assignment or several."""
+_NEEDED = "needed"
+_INDENT = "   "
+
+
+def _work(word: str) -> str:
+    return word.lower() if word.lower() in {ALL, UNCLEAR} else str(ASSIGNMENT.parse(word))
+
+
+TOTAL_ARGS = (
+    Arg(
+        "about",
+        N_("What do you want to know? total: how it is calculated; needed: the points for a goal."),
+        parse=arguments.one_of("total", _NEEDED),
+        required=False,
+        named=True,
+    ),
+    Arg(
+        "goal",
+        N_("Which course total do you aim for? Type a letter, or a percentage such as 80%."),
+        parse=arguments.bounded(LETTER_CHARACTERS_MAX),
+        required=False,
+        named=True,
+    ),
+    Arg(
+        "on",
+        N_("On which assignment? “all” is all open work."),
+        parse=_work,
+        choices=assignment_choices,
+        required=False,
+        named=True,
+    ),
+)
+
+
+async def answer_about_total(chat: Chat, student: str, values: Values) -> Reply:
+    """`student`: the username, or empty if students ask for themselves."""
+    if not student and chat.role is not Role.STUDENT:
+        raise BadValue(_("Name a student. Example: {example}", example="/progress ada goal=B"))
+    weights = await find_weights(chat)
+    if weights is None:
+        return card(
+            _("The instructors have not defined a course total, so I cannot calculate this."),
+            buttons=[button(_("Progress"), "progress", *([student] if student else []))],
+        )
+    scale = (await chat.lms.course_rules()).letters
+    if values["about"] == _NEEDED or values["goal"] or values["on"]:
+        goal, assignment_id = _goal(values["goal"], scale), await _assignment_id(chat, values["on"])
+        answer = await chat.lms.progress_with_parts(student, goal.value, assignment_id)
+        lines = _needed_lines(answer, goal, assignment_id) if answer else []
+    else:
+        answer = await chat.lms.progress_with_parts(student)
+        lines = [*_calculation(answer, scale), *not_counted(weights)] if answer and answer.total else []
+    if answer is None or not lines:
+        raise BadValue(_("The course has just changed. Please ask again."))
+    if student:
+        return card(_("{student} would get this answer:", student=answer.student_name), *lines)
+    return card(*lines, buttons=[menu_button("grades")])
+
+
+def _goal(words: str | None, scale: LetterScale) -> Goal:
+    """Raises BadArgument, so that the bot asks for it."""
+    if words is None:
+        raise BadArgument("goal", letters_line(scale) if scale.letters else _("There are no letter grades."))
+    try:
+        return read_goal(words, scale)
+    except BadValue as bad:
+        raise BadArgument("goal", str(bad)) from bad
+
+
+async def _assignment_id(chat: Chat, work: str | None) -> str:
+    """Empty for all open work."""
+    if work == UNCLEAR:
+        raise BadArgument("on", _("I am not sure which assignment you mean."))
+    return "" if work in {None, ALL} else (await find_assignment(chat, str(work))).id
+
+
+def _calculation(answer: Progress, scale: LetterScale) -> list[str]:
+    def details(group: GroupTotal) -> list[str]:
+        return [_INDENT + _part_line(part, group) for part in answer.parts if part.group == group.name]
+
+    total = answer.total or CourseTotal(None, ())
+    lines = total_lines(total, details)
+    if total.percent_hundredths is None:
+        return lines
+    if any(not group.maximum and not group.extra_credit for group in total.groups):
+        lines.append(_("Groups without a grade are left out, so the others weigh more for now."))
+    # The student's letter and the next higher one.
+    place = next((at for at, letter in enumerate(scale.letters) if letter.name == total.letter), -1)
+    borders = [
+        _("{letter} begins at {percent}.", letter=letter.name, percent=exact_percent(letter.from_hundredths))
+        for letter in reversed(scale.letters[max(0, place - 1) : place + 1])
+        if letter.from_hundredths
+    ]
+    if borders and scale.rounded:
+        borders.append(_("For the letter, the total is rounded to a whole percent."))
+    return [*lines, *([" ".join(borders)] if borders else [])]
+
+
+def _part_line(part: TotalPart, group: GroupTotal) -> str:
+    facts = [_("missing")] if part.missing else []
+    if part.earned is None:
+        facts = facts or [_("excused") if part.excused else _("no grade yet")]
+    else:
+        facts.insert(0, _points(part.earned, part))
+    if part.assignment_id in group.dropped:
+        facts.append(_("dropped"))
+    elif part.earned is None and group.extra_credit:
+        facts.append(_("adds nothing"))
+    elif part.earned is None:
+        facts.append(_("does not count") if part.excused else _("counts once it is graded"))
+    return f"{phrases.item_label(part.assignment_id)}: {', '.join(facts)}"
+
+
+def _points(earned: int, part: TotalPart) -> str:
+    """ "8 / 10 (9 − 1 late penalty)"."""
+    score = f"{phrases.format_points(earned - part.deducted)} / {phrases.format_points(part.maximum)}"
+    if not part.deducted:
+        return score
+    return _(
+        "{score} ({points} − {deducted} late penalty)",
+        score=score,
+        points=phrases.format_points(earned),
+        deducted=phrases.format_points(part.deducted),
+    )
+
+
+def _needed_lines(answer: Progress, goal: Goal, assignment_id: str) -> list[str]:
+    """The first line is the answer. Empty if the nodes have none."""
+    needed, total = answer.needed, answer.total
+    if needed is None or total is None:
+        return []
+    now = _("Your total so far: {total}", total=total_and_letter(total))
+    so_far = [] if total.percent_hundredths is None else [now]
+    parts = {part.assignment_id: part for part in answer.parts}
+    if assignment_id and not needed.scores:
+        return [_not_open(assignment_id, parts.get(assignment_id)), *so_far]
+    lines = [_verdict(needed, goal.label), *_assumptions(needed, total, parts)]
+    if needed.reachable and any(each.score for each in needed.scores):
+        if len(needed.scores) > 1:
+            lines += [
+                f"{_INDENT}{phrases.item_label(each.assignment_id)}: "
+                f"{phrases.format_points(each.score)} / {phrases.format_points(each.maximum)}"
+                for each in needed.scores
+            ]
+        if any(parts[each.assignment_id].may_be_late for each in needed.scores):
+            lines.append(_("You need these points after any late penalty."))
+    return [*lines, *goal.notes, *so_far]
+
+
+def _not_open(assignment_id: str, part: TotalPart | None) -> str:
+    title = phrases.item_label(assignment_id)
+    if part is None:
+        return _("{assignment} does not count in the course total.", assignment=title)
+    if part.earned is None:
+        return _("You are excused from {assignment}.", assignment=title)
+    return _("{assignment} is already graded: {score}", assignment=title, score=_points(part.earned, part))
+
+
+def _verdict(needed: NeededScores, goal: str) -> str:
+    values = {"goal": goal, "total": total_and_letter(needed.total)}
+    if not needed.scores:
+        if needed.reachable:
+            return _("{goal} is reached: with no regular work left, your total is {total}.", **values)
+        return _("{goal} is out of reach: with no regular work left, your total is {total}.", **values)
+    is_one = len(needed.scores) == 1
+    values["work"] = phrases.item_label(needed.scores[0].assignment_id) if is_one else _("all open work")
+    if not needed.reachable:
+        return _("{goal} is out of reach: full marks on {work} give {total}.", **values)
+    points = sum(each.score for each in needed.scores)
+    if not points:
+        return _("{goal} is safe: even 0 points on {work} give {total}.", **values)
+    del values["total"]
+    values["points"] = phrases.format_points(points)
+    values["points_max"] = phrases.format_points(sum(each.maximum for each in needed.scores))
+    if is_one:
+        return _("For {goal}, you need {points} of {points_max} points on {work}.", **values)
+    return _(
+        "For {goal}, you need {points} of {points_max} points on {work}: {percent} on each assignment.",
+        percent=exact_percent(needed.percent_hundredths),
+        **values,
+    )
+
+
+def _assumptions(needed: NeededScores, total: CourseTotal, parts: dict[str, TotalPart]) -> list[str]:
+    extra_groups = {group.name for group in total.groups if group.extra_credit}
+    others = [each.assignment_id for each in needed.others]
+    missing = [each for each in others if parts[each].missing]
+    extra = [each for each in others if parts[each].group in extra_groups]
+    lines = []
+    if usual := [each for each in others if each not in {*missing, *extra}]:
+        values = {
+            "percent": exact_percent(needed.others_percent_hundredths),
+            "assignments": phrases.item_labels(usual),
+        }
+        lines.append(
+            _("This assumes {percent} on your other open work: {assignments}", **values)
+            if total.percent_hundredths is None
+            else _("This assumes {percent}, your average so far, on other open work: {assignments}", **values)
+        )
+    if missing:
+        labels = phrases.item_labels(missing)
+        lines.append(_("This assumes 0 points for missing work: {assignments}", assignments=labels))
+    if extra:
+        labels = phrases.item_labels(extra)
+        lines.append(_("This assumes no extra credit from: {assignments}", assignments=labels))
+    if needed.scores and not lines:
+        return [_("No other work is open. New assignments would change this.")]
+    return lines

@@ -1,0 +1,83 @@
+"""The course total that a student aims for, and the work with which they want to reach it."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import replace
+
+from bot.commands.gradebook.goals import PASS
+from bot.commands.gradebook.total_questions import ALL, UNCLEAR
+from bot.understanding.names import spelling_of
+from bot.understanding.values.source import Source, value
+from protos.names import name_assignments
+from protos.words import folded, number
+
+_ARTICLE = r"\b(?:an?|my|the|that|ein|eine|einer|ne|meine|die|note)\s+"
+_CUE = r"\b(?:for|get|reach|keep|make|hit|above|least|für|fuer)\s+"
+_NUMBER = r"\d{1,3}(?:[.,]\d\d?)?"
+_SIGN = r"(?P<sign>[+−-](?!\w)|[ -]?(?:plus|minus)\b)?"
+_GOAL = re.compile(
+    rf"(?:{_ARTICLE})?(?<![\d.,])(?P<percent>{_NUMBER})\s*(?:%|percent\b|prozent\b)"
+    # Without an article before it, a small "a" is the article.
+    rf"|(?:{_ARTICLE}|{_CUE}(?!(?-i:a)\s|a\s+[a-f]\b))"
+    rf"(?P<name>[a-f]|(?-i:[A-F]{{2}}|[PS])|{_NUMBER}|eins|zwei|drei|vier)(?![\w'’]|[.,]\d|\s*%){_SIGN}",
+    re.IGNORECASE,
+)
+_PASS = re.compile(r"\bpass(?:ing)?\b|\bfail(?:ing)?\b|besteh|bestanden|durch(?:zu)?(?:fall|komm)", re.I)
+_HAS = re.compile(r"\b(?:have|got|had|at|habe?|hatte|stehe?|bin)\s+(?:(?:auf|bei|for)\s+)?$", re.IGNORECASE)
+_PLACE = (
+    r"\b(?:on|in|im|bei|beim|auf der|auf dem)\s+"
+    r"(?!(?:(?:the|this|my|der|dem|diesem)\s+)?"
+    r"(?:course|class|module|end|total|order|average|track|reach|kurs|modul|schnitt|gesamt\w*|endnote)\b|\d)"
+)
+"""Before the name of some work."""
+_ON_WORK = re.compile(_PLACE, re.IGNORECASE)
+_ON_ALL = re.compile(
+    rf"{_PLACE}(?:(?:the|my|den|dem|der|meinen)\s+)?"
+    r"(?:all|everything|rest|remaining|open|what'?s left|what is left|alle[mn]|restlichen|übrigen|offenen)\b",
+    re.IGNORECASE,
+)
+_FINAL_GRADE = re.compile(r"\bfinal (?:grade|total|mark|letter)\b", re.IGNORECASE)
+
+
+@value
+def find_goal(source: Source) -> str:
+    """ "B+", "2,3", "80%" or "pass". Empty if the sentence has several. What the student has, or gets on some
+    work, is no goal."""
+    text = source.sentence.text
+    goals = {
+        _goal(found)
+        for found in _GOAL.finditer(text)
+        if not _HAS.search(text[: found.start()]) and not _ON_WORK.match(text, found.end() + 1)
+    }
+    if not goals:
+        return PASS if _PASS.search(text) else ""
+    return goals.pop() if len(goals) == 1 else ""
+
+
+def _goal(found: re.Match[str]) -> str:
+    if found["percent"]:
+        return f"{found['percent']}%"
+    name, sign = found["name"], (found["sign"] or "").lower()
+    name = str(number(folded(name))) if name.isalpha() and len(name) > 2 else name.upper()
+    return name + ("" if not sign else "+" if sign.endswith(("+", "plus")) else "-")
+
+
+@value
+def find_work_for_goal(source: Source) -> str:
+    """An assignment, or ALL if the sentence names none. UNCLEAR if the name fits no assignment or several."""
+    text = source.sentence.text
+    if _ON_ALL.search(text):
+        return ALL
+    # "A 2" is a grade here, and "the final grade" is no exam.
+    spans = [range(*found.span()) for each in (_GOAL, _FINAL_GRADE) for found in each.finditer(text)]
+    words = [
+        replace(word, text="|") if any(word.start in span for span in spans) else word
+        for word in source.sentence.words
+    ]
+    items = source.course.names(source.chat).assignments
+    named = name_assignments(text, words, items, spelling_of(source.vocabulary))
+    ids = {id_ for each in named for id_ in each.ids}
+    if len(ids) == 1 and all(each.ids for each in named):
+        return ids.pop()
+    return UNCLEAR if named or _ON_WORK.search(text) else ALL

@@ -1,0 +1,134 @@
+"""What a student's course total consists of, and which scores they need for a goal.
+
+The answers use only what the student can read: released grades, and the points and dates of assignments.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections.abc import Mapping, Sequence
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.assignments.due_dates import Extensions
+from lms_cluster.classroom.context import Search
+from lms_cluster.classroom.gradebook.course_total import Result, course_total, grade_groups
+from lms_cluster.classroom.quizzes.quiz_questions import quizzes_of
+from lms_cluster.classroom.standing.missing_work import Duties
+from lms_cluster.classroom.syllabus.letters import letter_for
+from lms_cluster.classroom.syllabus.stored_rules import course_rules
+from protos import lms_pb2 as lms
+from storage.state.models.assignments import Assignment
+
+FULL = 10_000
+"""100 %, in hundredths of a percent."""
+
+
+def answer_total_question(student: str, released: Mapping[int, Result], search: Search) -> lms.Progress:
+    """Has only `parts` and `needed`. `released`: the student's grades, by assignment number."""
+    groups, question = grade_groups(search.past_term), search.filter.total_question
+    if not groups:
+        return lms.Progress()
+    parts = _parts(groups, student, released, search)
+    scale = course_rules(search.past_term).letters
+    return lms.Progress(parts=parts, needed=_needed(groups, parts, released, question, scale))
+
+
+def _parts(
+    groups: Sequence[lms.GradeGroup], student: str, released: Mapping[int, Result], search: Search
+) -> list[lms.TotalPart]:
+    """Without withdrawn assignments, and without practice quizzes, which get no grade."""
+    counts = Assignment.withdrawn_ms.is_null() & (Assignment.past_term == search.past_term)
+    rows = {ids.ASSIGNMENT.id(row.number): row for row in Assignment.select().where(counts)}
+    numbers = [row.number for row in rows.values()]
+    practice = {number for number, quiz in quizzes_of(numbers).items() if quiz.practice} - released.keys()
+    extensions = Extensions(numbers, student)
+    duties = Duties(list(rows.values()), [student], with_drafts=False)
+
+    def part(group: str, row: Assignment) -> lms.TotalPart:
+        result, due_ms = released.get(row.number), extensions.due_ms(row, student)
+        return lms.TotalPart(
+            assignment_id=ids.ASSIGNMENT.id(row.number),
+            group=group,
+            maximum=row.maximum,
+            earned=result.earned if result and not result.excused else None,
+            deducted=result.deducted if result else 0,
+            excused=bool(result and result.excused),
+            missing=duties.is_missing(row.number, student, due_ms, search.now_ms),
+            may_be_late=bool(row.late_percent) and search.now_ms > due_ms,
+        )
+
+    return [
+        part(group.name, rows[id_])
+        for group in groups
+        for id_ in group.assignment_ids
+        if id_ in rows and rows[id_].number not in practice
+    ]
+
+
+def _needed(
+    groups: Sequence[lms.GradeGroup],
+    parts: Sequence[lms.TotalPart],
+    released: Mapping[int, Result],
+    question: lms.TotalQuestion,
+    scale: lms.LetterScale,
+) -> lms.NeededScores | None:
+    """None without a goal. More points never lower a total, so bisection finds the lowest scores."""
+    goal = _lowest_total(question, scale)
+    if goal is None:
+        return None
+    extra = {group.name for group in groups if group.extra_credit}
+    extra_credit = {_number(part.assignment_id): part.maximum for part in parts if part.group in extra}
+    open_work = [part for part in parts if not part.HasField("earned") and not part.excused]
+    expected = {part.assignment_id for part in open_work if not part.missing and part.group not in extra}
+    asked_ids = {question.assignment_id} if question.assignment_id else expected
+    asked = [part for part in open_work if part.assignment_id in asked_ids]
+
+    so_far = course_total([group for group in groups if not group.extra_credit], released)
+    usual = min(FULL, so_far.percent_hundredths if so_far.HasField("percent_hundredths") else goal)
+    others = [
+        _share_of(part, usual if part.assignment_id in expected else 0, FULL)
+        for part in open_work
+        if part.assignment_id not in asked_ids
+    ]
+    # A step is a hundredth of a point for one assignment, and a hundredth of a percent for several.
+    steps = max(1, asked[0].maximum) if len(asked) == 1 else FULL
+
+    def with_share(step: int) -> lms.NeededScores:
+        scores = [_share_of(part, step, steps) for part in asked]
+        assumed = {
+            _number(each.assignment_id): Result(each.score, 0, each.maximum, excused=False)
+            for each in (*others, *scores)
+        }
+        total = course_total(groups, {**released, **assumed}, extra_credit=extra_credit)
+        if has_total := total.HasField("percent_hundredths"):
+            total.letter = letter_for(total.percent_hundredths, scale)
+        return lms.NeededScores(
+            reachable=has_total and total.percent_hundredths >= goal,
+            scores=scores,
+            percent_hundredths=step if len(asked) > 1 else 0,
+            others=others,
+            others_percent_hundredths=usual,
+            total=total,
+        )
+
+    return with_share(bisect_left(range(steps), True, key=lambda step: with_share(step).reachable))
+
+
+def _lowest_total(question: lms.TotalQuestion, scale: lms.LetterScale) -> int | None:
+    """The lowest total that reaches the goal, in hundredths of a percent. With a scale that rounds, it is
+    below the letter's border. None without a goal, and for an unknown letter."""
+    if question.HasField("percent_hundredths"):
+        return question.percent_hundredths
+    borders = {letter.name: letter.from_hundredths for letter in scale.letters}
+    if (border := borders.get(question.letter)) is None:
+        return None
+    return bisect_left(range(border + 100), border, key=lambda total: borders[letter_for(total, scale)])
+
+
+def _share_of(part: lms.TotalPart, step: int, steps: int) -> lms.AssumedScore:
+    score = part.maximum * step // steps
+    return lms.AssumedScore(assignment_id=part.assignment_id, score=score, maximum=part.maximum)
+
+
+def _number(assignment_id: str) -> int:
+    return ids.ASSIGNMENT.number(assignment_id) or 0

@@ -1,0 +1,93 @@
+"""Questions on the course total: the goal, and the work with which to reach it."""
+
+from __future__ import annotations
+
+from typing import Any, cast
+
+import pytest
+
+from bot.client import LetterScale
+from bot.commands.gradebook.goals import read_goal
+from bot.commands.syllabus.letter_scales import parse_scale
+from bot.core.command import BadValue
+from bot.understanding.sentence import Sentence
+from bot.understanding.values.goals import find_goal
+from bot.understanding.values.source import Source
+from tests.understanding.course import Course
+
+GERMAN = "1,0 ab 95; 1,7 ab 85; 2,0 ab 80; 2,3 ab 75; 4,0 ab 50; 5,0 ab 0"
+
+
+@pytest.mark.parametrize(
+    ("message", "goal"),
+    [
+        ("What do I need on the final for a B?", "B"),
+        ("what do i need for an a", "A"),
+        ("can i get a b+ with a good essay", "B+"),
+        ("can I still get an A-?", "A-"),
+        ("points for A minus", "A-"),
+        ("is my b safe", "B"),
+        ("I have a C, what do I need for a B", "B"),
+        ("i'm at 71 %, what do i need on quiz 2 for 80.5%", "80.5%"),
+        ("do I need 90% on the final for a B in this class", "B"),
+        ("what do i need on lab 3 to pass", "pass"),
+        ("was brauche ich für eine 2", "2"),
+        ("ist eine 2,3 noch drin?", "2,3"),
+        ("schaffe ich noch ne zwei", "2"),
+        ("wie viele Punkte brauche ich zum Bestehen", "pass"),
+        ("what do i need for a B or an A", ""),
+        ("what do i need for a good grade", ""),
+    ],
+)
+def test_the_goal_of_a_sentence_is_found(message: str, goal: str) -> None:
+    unused = cast(Any, None)
+    assert find_goal(Source(unused, unused, Sentence(message, (), (), ()), unused)) == goal
+
+
+@pytest.mark.parametrize(
+    ("scale", "words", "goal"),
+    [
+        ("standard", "b +", "B+"),
+        ("standard", "pass", "D-"),
+        ("standard", "79,5 %", 7_950),
+        ("standard", "80", 8_000),
+        ("standard", "2", None),
+        (GERMAN, "2", "2,0"),
+        (GERMAN, "2.3", "2,3"),
+        (GERMAN, "bestehen", "4,0"),
+        (GERMAN, "B", None),
+        ("1 ab 90; 4 ab 50; 5 ab 30; 6 ab 0", "pass", "4"),
+        ("6 ab 90; 4 ab 60; 3 ab 40; 1 ab 0", "pass", None),
+        ("gold 80, silver 50, bronze", "pass", None),
+    ],
+)
+def test_a_goal_is_a_letter_of_the_scale_or_a_percentage(scale: str, words: str, goal: object) -> None:
+    letters = LetterScale(parse_scale(scale))
+    if goal is None:
+        with pytest.raises(BadValue):
+            read_goal(words, letters)
+    else:
+        assert read_goal(words, letters).value == goal
+
+
+async def test_plain_questions_on_the_total_are_answered(course: Course) -> None:
+    okonkwo, amara = await course.sign_in("okonkwo"), await course.sign_in("amara")
+    for command in (
+        '/newassignment "Final exam" 50 +30d Explain it.',
+        "/weights Homework 50: A1-A3; Exam 50: A7",
+        "/letters A 90, B 80, C 70, D 60, F",
+    ):
+        await okonkwo.say(command)
+        await okonkwo.press("Confirm")
+    for message, command in {
+        "What do I need on the final for a B?": "/progress goal=B on=A7",
+        "what do i need on five logs to pass": "/progress goal=pass on=A3",
+        "what do I need on the remaining work for 75%?": "/progress goal=75%",
+        "what do i need for a final grade of 75%": "/progress goal=75%",
+        "can i still get an A": "/progress goal=A",
+        "Why is my total 71 %?": "/progress about=total",
+    }.items():
+        assert (await amara.say(message)).startswith((await amara.say(command)).partition(" [")[0]), message
+    assert "not sure which assignment" in await amara.say("what do I need on the midterm for a B?")
+    await amara.say("/cancel")
+    assert "“2” is not a letter" in await amara.say("was brauche ich für eine 2")
