@@ -3254,7 +3254,7 @@ class NeededScores(_message.Message):
     reachable: _builtins.bool
     """False if full marks are not enough. `scores` are then full marks."""
     percent_hundredths: _builtins.int
-    """For several `scores`: the share of its maximum that each has before it is rounded down, in hundredths of a percent."""
+    """The share of its maximum that is enough for each of `scores`, in hundredths of a percent."""
     others_percent_hundredths: _builtins.int
     """The total so far without extra credit, or the goal if no grade counts yet. At most 100 %."""
     @_builtins.property

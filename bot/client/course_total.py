@@ -102,7 +102,7 @@ class NeededScores:
     scores: tuple[AssumedScore, ...]
     """Empty if the work in question is not open, or not in the course total."""
     percent_hundredths: int
-    """The share of its maximum that each of several `scores` has."""
+    """The share of its maximum that is enough for each of `scores`."""
     others: tuple[AssumedScore, ...]
     """The other open work: 0 if it is missing or extra credit, else `others_percent_hundredths`."""
     others_percent_hundredths: int

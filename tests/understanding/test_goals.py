@@ -81,6 +81,7 @@ async def test_plain_questions_on_the_total_are_answered(course: Course) -> None
         await okonkwo.press("Confirm")
     for message, command in {
         "What do I need on the final for a B?": "/progress goal=B on=A7",
+        "what do i need on the final exam for an a": "/progress goal=A on=A7",
         "what do i need on five logs to pass": "/progress goal=pass on=A3",
         "what do I need on the remaining work for 75%?": "/progress goal=75%",
         "what do i need for a final grade of 75%": "/progress goal=75%",
@@ -88,6 +89,7 @@ async def test_plain_questions_on_the_total_are_answered(course: Course) -> None
         "Why is my total 71 %?": "/progress about=total",
     }.items():
         assert (await amara.say(message)).startswith((await amara.say(command)).partition(" [")[0]), message
-    assert "not sure which assignment" in await amara.say("what do I need on the midterm for a B?")
-    await amara.say("/cancel")
+    for work in ("the midterm", "the final project", "the quiz"):
+        assert "not sure which assignment" in await amara.say(f"what do I need on {work} for a B?"), work
+        await amara.say("/cancel")
     assert "“2” is not a letter" in await amara.say("was brauche ich für eine 2")

@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from dataclasses import replace
+from itertools import pairwise
 
 from bot.commands.gradebook.goals import PASS
 from bot.commands.gradebook.total_questions import ALL, UNCLEAR
 from bot.understanding.names import spelling_of
 from bot.understanding.values.source import Source, value
-from protos.names import name_assignments
-from protos.words import folded, number
+from protos.names import Item, name_assignments
+from protos.names_nouns import NOUNS
+from protos.words import Word, folded, number, split, words_of
 
 _ARTICLE = r"\b(?:an?|my|the|that|ein|eine|einer|ne|meine|die|note)\s+"
 _CUE = r"\b(?:for|get|reach|keep|make|hit|above|least|für|fuer)\s+"
@@ -37,6 +40,7 @@ _ON_ALL = re.compile(
     r"(?:all|everything|rest|remaining|open|what'?s left|what is left|alle[mn]|restlichen|übrigen|offenen)\b",
     re.IGNORECASE,
 )
+_FINAL_EXAM = words_of("the final exam examination test")
 _FINAL_GRADE = re.compile(r"\bfinal (?:grade|total|mark|letter)\b", re.IGNORECASE)
 
 
@@ -78,6 +82,18 @@ def find_work_for_goal(source: Source) -> str:
     items = source.course.names(source.chat).assignments
     named = name_assignments(text, words, items, spelling_of(source.vocabulary))
     ids = {id_ for each in named for id_ in each.ids}
+    if any(word.text == "final" for word in words):
+        return _the_final(ids, words, items)
     if len(ids) == 1 and all(each.ids for each in named):
         return ids.pop()
     return UNCLEAR if named or _ON_WORK.search(text) else ALL
+
+
+def _the_final(named: set[str], words: Sequence[Word], items: Sequence[Item]) -> str:
+    """The only assignment that "the final" or "the final project" means, or UNCLEAR. Elsewhere, "final" is
+    too common a word to name one. `named`: the ids that the other words fit."""
+    titles = {each.id: {word.text for word in split(each.title)} for each in items}
+    kinds = {after.text for word, after in pairwise(words) if word.text == "final"} & NOUNS
+    if not named and kinds <= _FINAL_EXAM:
+        named = {id_ for id_, title in titles.items() if "final" in title and title <= _FINAL_EXAM}
+    return next(iter(named)) if len(named) == 1 and "final" in titles.get(min(named), ()) else UNCLEAR

@@ -36,7 +36,7 @@ def answer_total_question(student: str, released: Mapping[int, Result], search: 
 def _parts(
     groups: Sequence[lms.GradeGroup], student: str, released: Mapping[int, Result], search: Search
 ) -> list[lms.TotalPart]:
-    """Without withdrawn assignments, and without practice quizzes, which get no grade."""
+    """Without withdrawn assignments, and without practice quizzes that have no grade: they are optional."""
     counts = Assignment.withdrawn_ms.is_null() & (Assignment.past_term == search.past_term)
     rows = {ids.ASSIGNMENT.id(row.number): row for row in Assignment.select().where(counts)}
     numbers = [row.number for row in rows.values()]
@@ -90,8 +90,8 @@ def _needed(
         for part in open_work
         if part.assignment_id not in asked_ids
     ]
-    # A step is a hundredth of a point for one assignment, and a hundredth of a percent for several.
-    steps = max(1, asked[0].maximum) if len(asked) == 1 else FULL
+    # A step is a hundredth of a point of the largest assignment. The others get the same share.
+    steps = max([1, *(part.maximum for part in asked)])
 
     def with_share(step: int) -> lms.NeededScores:
         scores = [_share_of(part, step, steps) for part in asked]
@@ -105,7 +105,7 @@ def _needed(
         return lms.NeededScores(
             reachable=has_total and total.percent_hundredths >= goal,
             scores=scores,
-            percent_hundredths=step if len(asked) > 1 else 0,
+            percent_hundredths=-(-step * FULL // steps),
             others=others,
             others_percent_hundredths=usual,
             total=total,

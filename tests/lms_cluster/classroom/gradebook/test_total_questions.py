@@ -109,7 +109,9 @@ def test_other_work_gets_the_average_and_missing_work_and_extra_credit_get_nothi
     graded, missing = course.assignment(10), course.assignment(10)
     later, bonus = (course.assignment(10, course.now_ms + 9 * DAY_MS) for _ in range(2))
     dates = {"opens": at(course.now_ms + 8 * DAY_MS), "due": at(course.now_ms + 9 * DAY_MS)}
-    final = course.accepted("grace", publish_assignment={"title": "Final", "points": 50, **dates}).item.id
+    final = course.accepted(
+        "grace", create_assignment={"title": "Final", "instructions": "Why?", "points": 50, **dates}
+    ).item.id
     groups = [
         {"name": "Homework", "weight": 60, "assignment_ids": [graded, missing, later]},
         {"name": "Exam", "weight": 40, "assignment_ids": [final]},
