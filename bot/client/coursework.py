@@ -479,11 +479,11 @@ class CourseworkCalls(Calls):
     ) -> Progress | None:
         """None if the student is not in the class. `student` is empty for the user. `goal`: a letter, or
         hundredths of a percent. Without `assignment_id`, it is to be reached with all open work."""
-        question = lms_pb2.TotalQuestion(
-            letter=goal if isinstance(goal, str) else None,
-            percent_hundredths=goal if isinstance(goal, int) else None,
-            assignment_id=assignment_id,
-        )
+        question = lms_pb2.TotalQuestion(assignment_id=assignment_id)
+        if isinstance(goal, str):
+            question.letter = goal
+        elif goal is not None:
+            question.percent_hundredths = goal
         wanted = lms_pb2.Filter(student=student, total_question=question)
         return next(iter((await self._list(Progress, lms_pb2.KIND_PROGRESS, wanted, "")).items), None)
 
