@@ -206,7 +206,7 @@ async def test_an_unknown_outcome_is_checked_with_the_same_request_id(chatting: 
     assert chatting.classroom.first_sent == [0.0, started]
     assert await press(chatting, data) == ["Done: grade S2 5 None"]
     assert chatting.classroom.acts == [(request_id_of(incoming), "grade S2 5 None")]
-    assert await press(chatting, data) == ["This is already done."]
+    assert await press(chatting, data) == ["This is already done, or the button is too old."]
 
 
 async def test_without_a_quorum_nothing_was_saved_and_a_button_tries_again(chatting: Chatting) -> None:

@@ -110,7 +110,7 @@ async def test_tab_completes_commands_and_what_their_arguments_may_be(
         terminal.type("\t Two quorums meet.\r")
         await terminal.shows("[1] Hand in")
         terminal.type(":press 1\r")
-        await terminal.shows("Handed in S1")
+        await terminal.shows("Handed in Quorums")
 
 
 async def test_ctrl_c_drops_a_line_and_ends_the_wait_for_an_answer(desk: Desk) -> None:

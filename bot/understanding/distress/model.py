@@ -15,7 +15,7 @@ from bot.understanding.distress import wording
 from bot.understanding.distress.encoder import Encoder, Floats
 
 FILE = Path(__file__).with_name("model.npz")
-THRESHOLD = 0.9
+THRESHOLD = 0.7
 THRESHOLD_AFTER_DISTRESS = -2.0
 """For "please help me" directly after a message of distress."""
 HARMLESS_WORDING = -3.0

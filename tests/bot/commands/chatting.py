@@ -13,6 +13,7 @@ from bot.core.chat_state import Account, Dialog, Session, Settings
 from bot.core.command import PAST_TERM, BadValue, Card, Command, NoCard, Registry, Values
 from bot.core.errors import LmsError, NotSignedIn
 from bot.core.i18n import AnyText
+from bot.core.known_passwords import KnownPasswords
 from bot.core.messages import Button, FileRef, Incoming, Reply, Role, StreamedReply
 from bot.core.richtext import plain
 from tests.world import PEOPLE
@@ -38,6 +39,8 @@ class Chat:
         self.join_token = ""
         self.dry_run = False
         self.began_plainly = False
+        self.expected = ""
+        self.passwords = KnownPasswords()
         self.client = registry.services.client
         self.course_title = registry.services.course_title
         self.calendar = registry.services.calendar

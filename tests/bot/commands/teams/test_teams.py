@@ -73,7 +73,7 @@ async def test_a_name_that_nobody_has_comes_with_a_suggestion(chat: Chats, clock
 
 async def test_the_teams_of_another_assignment_can_be_used_again(chat: Chats, clock: Clock) -> None:
     first, second = await assign(chat, clock), await assign(chat, clock)
-    with pytest.raises(LmsError, match="Clocks has no teams"):
+    with pytest.raises(LmsError, match=f"{first} has no teams"):
         await set_teams(chat, second, first)
     await set_teams(chat, first, "ada linus")
     assert "Ada and Linus" in await set_teams(chat, second, first.lower())
