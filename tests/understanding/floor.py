@@ -1,7 +1,7 @@
 """`python -m tests.understanding.floor FILE` calibrates the probability from which a command is started.
 
 FILE has public messages that people wrote, in the format of `python -m tests.understanding`. The floor is the
-lowest one at which at most 1.5 in 100 of them start a wrong command.
+lowest one at which at most one of them in 100 starts a wrong command.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from bot.understanding.reader import CORRECTION
 from bot.understanding.sentence import read_sentence
 from tests.understanding.measure import Case, read_cases
 
-WRONG_SHARE_MAX = 0.015
+WRONG_SHARE_MAX = 0.01
 
 
 def wrong_guesses(cases: Sequence[Case]) -> list[tuple[float, str, str]]:
