@@ -211,7 +211,11 @@ def _with_points(line: str, assignment: Assignment) -> GivenGrade | Doubt | None
         if not has_words:
             raise
         return Doubt(str(bad), (Comment(line),))
-    if given is None or not has_words or _are_clearly_points(line, given):
+    if given is None:
+        return None
+    if not given.bonus and _names_a_bonus(given.feedback):
+        return Doubt(_how_to_give_a_bonus(assignment), (given,))
+    if _are_clearly_points(line, given) or not (has_words or _SIGNED.match(given.feedback)):
         return given
     most = phrases.format_points(assignment.maximum)
     question = _(
@@ -221,15 +225,29 @@ def _with_points(line: str, assignment: Assignment) -> GivenGrade | Doubt | None
     return Doubt(question, (given, Comment(line)))
 
 
+def _names_a_bonus(feedback: str) -> bool:
+    """As in "+2 for the sketch" and "Lovely (+2)"."""
+    found = (_SIGNED.match(feedback), *_FURTHER_POINTS.finditer(feedback))
+    return any(each and "+" in each[0] for each in found)
+
+
 def _are_clearly_points(line: str, given: GivenGrade) -> bool:
-    """True for "17/20: fine" and "17 Well done", but not for "17/20 tests pass" or "1. Good start"."""
-    if not given.feedback or given.excused or len(given.scores) > 1:
+    """True for "17/20: fine" and "17 Well done", but not for "17/20 Tests pass", "1. Good start" or
+    "18/20 -2 late"."""
+    if not given.feedback or given.excused:
         return True
     points = line.removesuffix(given.feedback).strip()
+    is_set_apart = points[-1] in ":;,.!"
+    if _SIGNED.match(given.feedback) and not is_set_apart:
+        return False
+    if len(given.scores) > 1:
+        return True
     word = re.split(r"\W", given.feedback)[0]
     is_opener = word.lower() in _OPENERS
-    if "/" in points or given.bonus:
-        return is_opener or points[-1] in ":;,.!" or not word[:1].islower()
+    if given.bonus:
+        return is_opener or is_set_apart or not word[:1].islower()
+    if "/" in points:
+        return is_opener or is_set_apart or not word[:1].isalpha()
     return is_opener and word[0].isupper() and not points.endswith(".")
 
 
