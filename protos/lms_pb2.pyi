@@ -6469,7 +6469,9 @@ class PostRequest(_message.Message):
     request_id: _builtins.str
     """8 to 64 characters, the same for every attempt. A repeated post changes nothing and returns the first response."""
     preview: _builtins.bool
-    """Returns the response that the request would get now, and changes nothing. Not for materials, new users, passwords and sign-in links."""
+    """Returns the response that the request would get now, and changes nothing. Not for materials, new users, passwords and sign-in links.
+    Only for posts of the staff.
+    """
     @_builtins.property
     def material(self) -> Global___NewMaterial: ...
     @_builtins.property
