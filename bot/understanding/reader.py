@@ -170,7 +170,9 @@ class _Message:
             return ()
         for cut in islice(_CUT.finditer(text), CUTS_MAX):
             halves = text[: cut.start()].rstrip(",; "), text[cut.end() :]
-            if min(len(half.split()) for half in halves) < 2:
+            # The values of one request are often listed: "an extension for Ada, hw3, two days".
+            is_list = not cut[0].strip() and text[cut.start() - 1] == "," and intents()[whole.intent].saves
+            if is_list or min(len(half.split()) for half in halves) < 2:
                 continue
             first, second = map(self._guess, halves)
             if _sends_text(whole) and not _stands_before_text(first, second, whole):

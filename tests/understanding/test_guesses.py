@@ -177,6 +177,11 @@ async def test_a_request_for_more_time_names_the_student_the_assignment_and_the_
     assert "For which assignment" in await amara.say("I'm sick and can't make the deadline")
 
 
+async def test_values_between_commas_belong_to_one_request(course: Course) -> None:
+    okonkwo = await course.sign_in("okonkwo")
+    assert "Fri 20 Nov" in await okonkwo.say("extension for bilal on a3, 3 days")
+
+
 async def test_requests_of_instructors(course: Course) -> None:
     okonkwo = await course.sign_in("okonkwo")
     for message, command in (("grade clocks on paper", "gradenext"), ("start a new semester", "newterm")):
