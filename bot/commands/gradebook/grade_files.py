@@ -12,6 +12,7 @@ from bot.client import Assignment, RubricScore, User
 from bot.commands.common.arguments import EXCUSED_WORDS
 from bot.commands.common.csv_files import BadSheet, Problem, Row, Sheet
 from bot.commands.common.student_rows import StudentRows
+from bot.commands.common.titles import id_of
 from bot.commands.gradebook.grade_columns import find_grade_columns, has_row_per_grade, long_columns
 from bot.commands.gradebook.gradebook import (
     CANVAS_EXCUSED,
@@ -98,6 +99,14 @@ class GradeReader:
         # The file may be older than the user name.
         self._current = {name: each.username for each in book.students for name in each.former_usernames}
         self._lines: dict[tuple[str, str], int] = {}
+        self._ids: dict[str, str] = {}
+
+    def assignment_id(self, words: str) -> str:
+        """Of the assignment with this id, or else of the only one with this title. Empty if there is none."""
+        if words not in self._ids:
+            is_id = words.upper() in self.assignments
+            self._ids[words] = words.upper() if is_id else id_of(words, self.book.assignments)
+        return self._ids[words]
 
     def add(self, grade: FoundGrade) -> bool:
         """Returns False if the grade is skipped."""
@@ -270,12 +279,13 @@ def read_long_form(sheet: Sheet, columns: Mapping[str, int], reading: GradeReade
     rubrics = {
         id_: find_rubric_columns(others, each.rules.rubric) for id_, each in reading.assignments.items()
     }
-    named = {cell(row, columns, "assignment").upper() for row in sheet.rows}
+    named = {reading.assignment_id(cell(row, columns, "assignment")) for row in sheet.rows}
     used = {place for id_ in named for place in rubrics.get(id_, {}).values()}
     left_out = {name for place, name in others.items() if place not in used}
     computed = {name for name in sheet.columns if name.casefold() in _COMPUTED}
     for row in sheet.rows:
-        grade = _grade(row, columns, rubrics.get(cell(row, columns, "assignment").upper(), {}), reading)
+        criteria = rubrics.get(reading.assignment_id(cell(row, columns, "assignment")), {})
+        grade = _grade(row, columns, criteria, reading)
         if grade is not None and reading.add(grade):
             exported = _computed(grade, reading)
             left_out |= {
@@ -309,7 +319,8 @@ def _grade(
     if len(feedback) > FEEDBACK_CHARACTERS_MAX:
         reading.wrong(row.line, "feedback", phrases.too_long(len(feedback), FEEDBACK_CHARACTERS_MAX))
         return None
-    excused, id_ = _is_excused(cell(row, columns, "points")), cell(row, columns, "assignment").upper()
+    excused = _is_excused(cell(row, columns, "points"))
+    id_ = reading.assignment_id(cell(row, columns, "assignment"))
     return FoundGrade(
         row.line,
         cell(row, columns, "username").lower(),
@@ -333,7 +344,7 @@ def _scores(
     if not given or _is_excused(cell(row, columns, "points")):
         return ()
     scores = []
-    rubric = reading.assignments[cell(row, columns, "assignment").upper()].rules.rubric
+    rubric = reading.assignments[reading.assignment_id(cell(row, columns, "assignment"))].rules.rubric
     for line in rubric:
         if line.criterion not in given:
             reading.wrong(row.line, line.criterion, _("the score is missing; fill in all criteria or none"))
@@ -357,12 +368,16 @@ def _earned(row: Row, columns: Mapping[str, int], reading: GradeReader) -> int |
         if cell(row, columns, "feedback"):
             reading.wrong(row.line, "points", _("the points are missing; feedback goes with points"))
         return None
-    id_ = cell(row, columns, "assignment").upper()
-    if id_ not in reading.assignments:
+    named = cell(row, columns, "assignment")
+    id_ = reading.assignment_id(named)
+    if not id_:
+        is_shared = any(id_of(named, [each]) for each in reading.book.assignments)
         reading.wrong(
             row.line,
             "assignment",
-            _("there is no assignment {assignment}", assignment=phrases.shorten(id_)),
+            _("several assignments have the title {title}; rename one of them", title=phrases.shorten(named))
+            if is_shared
+            else _("there is no assignment {assignment}", assignment=phrases.shorten(named)),
         )
         return None
     if _is_excused(words):

@@ -416,3 +416,16 @@ async def test_feedback_with_direction_marks_is_unchanged_in_an_exported_file(gr
     await grace.run("grade", submission="S1", points=Marks(800), feedback="\u200fGood\u200e.\x85")
     with pytest.raises(BadValue, match="Nothing to import"):
         await card_of(grace, await exported(grace, "long"))
+
+
+async def test_a_row_can_name_its_assignment_by_the_title(
+    grace: Chat, client: LmsClient, clock: Clock
+) -> None:
+    content = b"username,assignment,points\nada,clocks,3\nlinus,a1,4\n"
+    await take(grace, content, (await card_of(grace, content)).basis)
+    assert await points(client, grace) == {"S1": (3, 1), "S2": (4, 1)}
+    with pytest.raises(BadSheet, match="there is no assignment Sundial"):
+        await card_of(grace, content.replace(b"clocks", b"Sundial"))
+    await grace.run("newassignment", title="Clocks", points=10, due=clock() + timedelta(days=2))
+    with pytest.raises(BadSheet, match="several assignments have the title clocks"):
+        await card_of(grace, content)
