@@ -54,6 +54,12 @@ _IN_BRACKETS = re.compile(r"(?P<text>.*\S)\s+\((?P<deduction>[^()]+)\)\.?", re.D
 """As students see it: "Say why. (proof −2)"."""
 _AT_THE_END = re.compile(rf"(?P<text>.*[\w.!?)])[:,;]?\s+{_MINUS}{_AMOUNT}\.?", _FLAGS)
 """As in "Off by one -1.5", but not in "Try n = -1"."""
+_IN_WORDS = re.compile(
+    rf"(?P<verb>(?:deduct|subtract|take off|abzug):?\s+)?{_AMOUNT}"
+    r"(?(verb)(?=$|\s|[:,;.!](?!\d))|\s+(?:off|deducted|deduction|abzug|abgezogen|abziehen)\b)",
+    _FLAGS,
+)
+"""A deduction without a sign, as in "5 off for style" and "deduct 2 for style"."""
 _SIGNED = re.compile(rf"\(?(?:(?P<plus>\+\s?)|{_MINUS})[.,]?[\d¼-¾⅐-⅞]", _FLAGS)
 _FURTHER_POINTS = re.compile(
     rf"(?:^|\n|[;,.:!] )(?:\+|{_MINUS}){_AMOUNT}:?\s+[^\W\d]|[\w.!:] \(?\+{_DECIMAL}[^\W\d]*%?\)?\.?$"
@@ -72,7 +78,23 @@ _OPENERS = words_in_all_languages(
 def read_line(line: str, assignment: Assignment) -> Meaning | Doubt:
     """Raises BadValue with the reason if the line cannot be applied."""
     line = line.strip()
-    return _with_deduction(line, assignment) or _with_points(line, assignment) or _words(line, assignment)
+    if deduction := _with_deduction(line, assignment):
+        return deduction
+    read = _with_points(line, assignment) or _words(line, assignment)
+    if deductions := _deductions_in_words(line, assignment):
+        others = read.meanings if isinstance(read, Doubt) else (read,)
+        return Doubt(_("Which do you mean?"), (*deductions, *others))
+    return read
+
+
+def _deductions_in_words(line: str, assignment: Assignment) -> list[Comment]:
+    """What a line such as "5 off for style" can deduct. It is never certain: "5 off by one errors"."""
+    found = _IN_WORDS.match(line)
+    try:
+        comments = _deductions(line, "", found, assignment) if found else ()
+    except BadValue:
+        return []
+    return [each for each in comments if each.deductions]
 
 
 def _with_deduction(line: str, assignment: Assignment) -> Comment | Doubt | None:
