@@ -415,16 +415,37 @@ async def give_grade(chat: Chat, values: Values) -> Reply:
     offers = []
     if has_outdated_deductions(grade):
         offers.append(chat.again(_("Remove the deductions from the feedback"), f"{grade.id} {grade.version}"))
+    better = await _better_attempt(chat, grade)
+    if better is not None:
+        offers.append(button(_("Grade the attempt that counts"), "grade", better.id))
     return saved_card(
         receipt,
         grade_saved(grade, to.names),
         *to.others,
         *grade_details(grade),
-        *([_("Another attempt is better, and that one counts.")] if grade.outdone else []),
+        *([_another_counts(better)] if grade.outdone else []),
         *([_("It was not handed in here.")] if grade.recorded else []),
         NOT_YET_RELEASED,
         buttons=[*offers, *await after_grading(chat, grade, to.everybody)],
     )
+
+
+async def _better_attempt(chat: Chat, grade: Grade) -> Grade | None:
+    """The grade that counts instead of this one. None if this one counts, or the other cannot be read now."""
+    if not grade.outdone:
+        return None
+    try:
+        grades = await chat.lms.grades_of(grade.assignment_id, [grade.student])
+    except LmsError as error:
+        log.info("cannot read the other attempts: %s %s", error.code, error.reason)
+        return None
+    return next((each for each in grades if not each.outdone and each.id != grade.id), None)
+
+
+def _another_counts(better: Grade | None) -> str:
+    if better is None:
+        return _("Another attempt is better, and that one counts.")
+    return _("Another attempt is better, and that one counts: {points}", points=grade_points(better))
 
 
 async def _remove_deductions(chat: Chat, submission_id: str, seen: str) -> Reply:
