@@ -158,17 +158,18 @@ async def preview_submission(chat: Chat, values: Values) -> Card:
         *await same_file_warnings(chat, files, earlier, assignment.id),
         *([quote(phrases.excerpt(words, SHOWN_CHARACTERS))] if words else []),
     ]
+    members = [] if team is None else [each.username for each in team.joined if not each.closed]
     shown = card(
         headline,
         *(_for_team(team) if team else _invitations(teams)),
         *_due(chat, assignment, lateness, now),
         *await _late_days(chat, assignment.id, lateness.late_days),
+        *_late_for_teammates(assignment, members, now),
         *([advice] if advice else []),
         *(_best_counts(assignment) or await replaced_attempt(chat, earlier, assignment.id)),
         *content,
     )
     shown = replace(shown, brief=card(headline, *content).text)
-    members = [] if team is None else [each.username for each in team.joined if not each.closed]
     penalty = "" if assignment.lateness is None else f"{lateness.percent}+{lateness.late_days}"
     basis = " ".join([penalty if lateness.late else IN_TIME, *members])
     return Card(shown, f"{basis}\n{assignment.title}")
@@ -375,6 +376,13 @@ def _for_team(team: Team) -> list[str]:
             )
         )
     return lines
+
+
+def _late_for_teammates(assignment: Assignment, members: Sequence[str], now: datetime) -> list[str]:
+    """A warning, because the card shows only the sender's penalty. `members` includes the sender."""
+    if len(members) < 2 or not assignment.rules.late or now <= assignment.everybodys_due:
+        return []
+    return [_("Each member's own due date and late days apply, so a teammate may lose points.")]
 
 
 def _shown_lateness(basis: str) -> Lateness | None:

@@ -7,7 +7,7 @@ from datetime import timedelta
 
 import pytest
 
-from bot.client import LmsError
+from bot.client import LatePolicy, LmsError
 from bot.commands.common.csv_files import BadSheet
 from bot.commands.grading.team_grades import parse_versions
 from bot.core.command import BASIS, BadFiles, BadValue, Card
@@ -158,3 +158,18 @@ def test_versions_of_a_team() -> None:
     for wrong in ("v0", "2", "v1.", "v1.x"):
         with pytest.raises(BadValue):
             parse_versions(wrong)
+
+
+async def test_the_card_of_late_work_warns_that_a_teammate_may_lose_points(chat: Chats, clock: Clock) -> None:
+    due, late = clock() + timedelta(hours=1), LatePolicy(10, timedelta(days=1))
+    await (await chat("grace")).run("newassignment", title="Clocks", points=10, due=due, late=late)
+    await set_teams(chat, "A1", "ada linus, edsger")
+
+    async def warns(student: str) -> bool:
+        shown = await card(await chat(student), "submit", assignment="A1", text="Ticks.")
+        return "a teammate may lose points" in shown.reply.text.plain
+
+    assert not await warns("ada")
+    clock.pass_by(timedelta(hours=2))
+    assert await warns("ada")
+    assert not await warns("edsger")
