@@ -102,6 +102,11 @@ async def preview_missing(chat: Chat, values: Values) -> Card:
         else _("Handed in nothing: {students}", students=", ".join(shown)),
         *phrases.and_more(len(students) - STUDENTS_SHOWN),
         *_still_with_time([names[student] for student in names if student in extended]),
+        *(
+            [_("It is extra credit, so it never counts as missing. Nobody needs 0 points for it.")]
+            if assignment.extra_credit
+            else []
+        ),
         _ARE_DRAFTS,
     )
     return Card(reply, ",".join(students))
