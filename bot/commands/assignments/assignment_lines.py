@@ -90,7 +90,7 @@ def state_words(chat: Chat, assignment: Assignment, own: OwnWork) -> list[str]:
     state = []
     if grade is not None and newest is not None and newest.graded and assignment.rules.best_attempt:
         state.append(_("best attempt {points}", points=grade_points(grade)))
-    elif grade is not None and newest is not None and grade.id == newest.id:
+    elif grade is not None and (newest is None or grade.id == newest.id):
         state.append(_("graded {points}", points=grade_points(grade)))
     elif not assignment.submissions and not open_:
         state.append(_("closed, not handed in"))

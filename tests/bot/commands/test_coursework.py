@@ -180,3 +180,11 @@ async def test_an_unknown_assignment_is_answered_with_the_open_ones(chat: Chats,
         await (await chat("ada")).run("assignments", assignment="A9")
     with pytest.raises(LmsError, match=r"There is no assignment A9\."):
         await (await chat("ada")).run("grades", assignment="A9")
+
+
+async def test_a_grade_without_a_submission_is_not_called_an_attempt(chat: Chats, clock: Clock) -> None:
+    assignment = await assign(chat, clock)
+    ada, grace = await chat("ada"), await chat("grace")
+    await grace.run("grade", submission=f"{assignment} ada", points=Marks(1000))
+    await grace.run("release", item="S1")
+    assert (await ada.run("assignments")).text.plain.split("; ")[1] == "graded 10 / 10"
