@@ -42,8 +42,8 @@ class ScoreChanges:
         return self.released + self.drafts
 
 
-_previewed: ContextVar[list[ScoreChanges] | None] = ContextVar("previewed score changes", default=None)
-_saved: ContextVar[list[ScoreChanges] | None] = ContextVar("saved score changes", default=None)
+_previewed: ContextVar[list[ScoreChanges] | None] = ContextVar("previewed_score_changes", default=None)
+_saved: ContextVar[list[ScoreChanges] | None] = ContextVar("saved_score_changes", default=None)
 
 
 @contextmanager
