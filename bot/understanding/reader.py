@@ -43,6 +43,7 @@ is stored as a question for the tutor."""
 REMARK_MIN = 0.5
 """Thanks and greetings start nothing. Below the floor, their reply offers the tutor."""
 CUTS_MAX = 4
+PARTS_MAX = 3
 HALVED_WORDS_MAX = 40
 _LATE_ANSWER = re.compile(r"[-+\d.,/ ]+|[a-j]([ ,]+[a-j])*\)?", re.IGNORECASE)
 """To a question of a quiz or a dialog that is no longer open."""
@@ -162,11 +163,11 @@ class _Message:
         named = name_assignments(sentence.text, sentence.words, self._names.assignments, spelling)
         return bool(named) and not any(each.ids for each in named)
 
-    def _parts(self, whole: Guess) -> tuple[Guess, ...]:
+    def _parts(self, whole: Guess, count_max: int = PARTS_MAX) -> tuple[Guess, ...]:
         """Of a message with several requests, or with a request and a question. Empty for any other message,
         and if a person gets all of its words."""
         text = whole.sentence.text
-        if len(text.split()) > HALVED_WORDS_MAX or end_of_address(whole.sentence):
+        if count_max < 2 or len(text.split()) > HALVED_WORDS_MAX or end_of_address(whole.sentence):
             return ()
         for cut in islice(_CUT.finditer(text), CUTS_MAX):
             halves = text[: cut.start()].rstrip(",; "), text[cut.end() :]
@@ -177,11 +178,14 @@ class _Message:
             first, second = map(self._guess, halves)
             if _sends_text(whole) and not _stands_before_text(first, second, whole):
                 continue
-            is_different = family(first.intent) != family(second.intent) or (
-                first.is_request and first.sentence.mentions and second.sentence.mentions
+            if not _asks_for_something(first):
+                continue
+            rest = self._parts(second, count_max - 1) or (second,)
+            is_different = family(first.intent) != family(rest[0].intent) or (
+                first.is_request and first.sentence.mentions and rest[0].sentence.mentions
             )
-            if is_different and _asks_for_something(first) and _asks_for_something(second):
-                return first, *(self._parts(second) or (second,))
+            if is_different and _asks_for_something(rest[0]):
+                return first, *rest
         return ()
 
     async def _all(self, parts: Sequence[Guess], whole: Guess) -> Reading | None:

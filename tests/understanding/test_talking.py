@@ -53,7 +53,7 @@ async def test_a_mistyped_date_is_not_taken_for_a_password(course: Course) -> No
 
 async def test_muting_a_topic_keeps_the_others_as_they_are(course: Course) -> None:
     amara = await course.sign_in("amara")
-    for message in ("mute the grade notifications", "mute materials"):
+    for message in ("mute the grade notifications", "mute notifications about materials"):
         assert (await amara.say(message)).startswith("Mute notifications?"), message
         await amara.press("Confirm")
     assert amara.state.settings.muted == ("materials", "grades")

@@ -146,7 +146,7 @@ async def _practise(chat: Chat, round_: Round | None, words: str) -> Reply:
     """Without a topic, the unfinished quizzes of the course are offered too."""
     if round_ is not None:
         return await continue_practice(chat, round_, words)
-    graded = []
+    graded: list[Button] = []
     for assignment in await find_quizzes(chat) if chat.role is Role.STUDENT and not words else ():
         is_open = not assignment_rules.refusal(assignment, chat.calendar)
         if (

@@ -15,7 +15,7 @@ from transformers import AutoModel, AutoTokenizer
 
 from bot.understanding.distill import ENCODER, frequent_words
 from bot.understanding.distress import wording
-from bot.understanding.distress.encoder import LAYERS, TOKENS_MAX
+from bot.understanding.distress.encoder import LAYERS, TOKENS_MAX, Floats
 from bot.understanding.distress.examples import Example, digest, examples
 from bot.understanding.distress.model import FILE, as_read, save
 from bot.understanding.intents import intents
@@ -53,7 +53,9 @@ class Classifier(torch.nn.Module):
         embeddings = self.bert.embeddings
         for name, rows in (("word_embeddings", list(pieces)), ("position_embeddings", range(TOKENS_MAX))):
             kept = getattr(embeddings, name).weight[rows].detach()
-            setattr(embeddings, name, torch.nn.Embedding(*kept.shape, _weight=kept, _freeze=True))
+            setattr(
+                embeddings, name, torch.nn.Embedding(len(kept), kept.shape[1], _weight=kept, _freeze=True)
+            )
         self.classifier = torch.nn.Linear(self.bert.config.hidden_size, 2)
 
     def forward(self, rows: Sequence[Sequence[int]]) -> torch.Tensor:
@@ -82,10 +84,11 @@ def small_tokenizer(texts: Sequence[str]) -> tuple[Tokenizer, list[int]]:
     return Tokenizer.from_str(json.dumps(described)), pieces
 
 
-def everyday_messages(random: Random) -> Iterator[Example]:
+def everyday_messages(random: Random, count: int | None = None) -> Iterator[Example]:
+    """From `count` of the example sentences of the commands, or from all."""
     variation = Variation(intents(), load_model().vocabulary, random)
     lines = [(intent, line) for intent in intents().values() for line in intent.examples]
-    for intent, line in random.sample(lines, EVERYDAY_MESSAGES):
+    for intent, line in random.sample(lines, count or len(lines)):
         message = variation.message(intent, line, noisy=False)[0]
         words = (
             _NAMES.get(word) or (random.choice(variation.terms) if "<" in word else word)
@@ -111,7 +114,7 @@ def varied(example: Example, everyday: Sequence[Example], random: Random) -> Exa
 
 
 def epoch(random: Random) -> list[Example]:
-    everyday = list(everyday_messages(random))
+    everyday = list(everyday_messages(random, EVERYDAY_MESSAGES))
     doubtful = [each for each in examples() if 0 < each.target < 1] * (DOUBTFUL_COPIES - 1)
     messages = [varied(each, everyday, random) for each in (*examples(), *doubtful, *everyday)]
     return [replace(each, text=as_read(each.text)) for each in random.sample(messages, len(messages))]
@@ -123,6 +126,14 @@ def batches(messages: Sequence[Example], tokenizer: Tokenizer, random: Random) -
     encoded.sort(key=lambda each: len(each[0]) + 3 * random.random())
     found: list[Batch] = [encoded[start : start + BATCH] for start in range(0, len(encoded), BATCH)]
     return random.sample(found, len(found))
+
+
+def train_wording(epochs: Sequence[Sequence[Example]]) -> Floats:
+    """It is quick, so it gets all everyday messages as well."""
+    random = Random(1)  # noqa: S311
+    everyday = [replace(each, text=as_read(each.text)) for each in everyday_messages(random)]
+    messages = [*everyday, *(each for one_epoch in epochs for each in one_epoch)]
+    return wording.train(random.sample(messages, len(messages)))
 
 
 def loss_of(model: Classifier, batch: Batch) -> torch.Tensor:
@@ -140,7 +151,7 @@ def main() -> None:
     tokenizer, pieces = small_tokenizer([*(each.text for each in examples()), *everyday])
     model = Classifier(pieces).train()
     epochs, trained_on = [epoch(random) for _epoch in range(EPOCHS)], digest()
-    by_wording = wording.train([each for messages in epochs for each in messages])
+    by_wording = train_wording(epochs)
     steps = [batch for messages in epochs for batch in batches(messages, tokenizer, random)]
     optimiser = torch.optim.AdamW([each for each in model.parameters() if each.requires_grad], fused=True)
     for step, batch in enumerate(steps):

@@ -56,4 +56,6 @@ class Encoder:
     def _normalised(self, name: str, states: Floats) -> Floats:
         centred = states - states.mean(-1, keepdims=True)
         scaled = centred / np.sqrt(centred.var(-1, keepdims=True) + 1e-12)
-        return scaled * self._weights[f"{name}.LayerNorm.weight"] + self._weights[f"{name}.LayerNorm.bias"]
+        gain, bias = (self._weights[f"{name}.LayerNorm.{part}"] for part in ("weight", "bias"))
+        normalised: Floats = scaled * gain + bias
+        return normalised

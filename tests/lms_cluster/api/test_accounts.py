@@ -68,7 +68,7 @@ async def test_a_sign_in_whose_answer_was_lost_is_tried_again_through_another_no
     nonce = b"n" * 32
     first = await sign_in(cluster, "n1", link_code=code, nonce=nonce)
     again = await sign_in(cluster, "n2", link_code=code, nonce=nonce)
-    assert (again.token, again.user) == (first.token, first.user)
+    assert (again.token, again.user.username) == (first.token, username)
     another = await refusal(sign_in(cluster, link_code=code, nonce=b"m" * 32))
     assert another.reason == "LINK_USED"
     short = await refusal(sign_in(cluster, link_code=code, nonce=b"n"))

@@ -61,6 +61,10 @@ class _Connection(apsw.Connection):
         _as_sqlite3(super().__init__, path, flags, vfs)
         self.cursor_factory = _Cursor
 
+    def create_function(self, name: str, arguments: int, function: Callable[..., Any]) -> None:
+        """As sqlite3's."""
+        self.create_scalar_function(name, function, arguments)
+
     def checkpoint_at(self, pages_max: int) -> None:
         """As SQLite does after a commit that leaves so many pages in the journal; what it meets then does not
         concern the commit."""

@@ -18,7 +18,7 @@ from bot.core.messages import Reply
 from lms_cluster.classroom.assignments.due_dates import DueDates
 from lms_cluster.classroom.questions.logistics_answers import AssignmentFacts
 from lms_cluster.classroom.questions.logistics_questions import Fact
-from lms_cluster.classroom.syllabus import late_days
+from lms_cluster.classroom.standing import late_days
 from lms_cluster.tutor_client import dispatcher
 from lms_cluster.tutor_client.dispatcher import QUESTIONS_AT_ONCE
 from protos import lms_pb2
