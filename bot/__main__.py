@@ -57,7 +57,7 @@ def _run(arguments: argparse.Namespace) -> int:
     _configure_logging(warnings_only=at_prompt or arguments.command in {"script", "sync"})
     try:
         config = from_addresses(arguments.nodes) if arguments.nodes else from_file(arguments.config)
-        config = replace(config, web_url=web_settings.url_from(os.environ))
+        config = replace(config, web_url=web_settings.url_from(os.environ) or config.web_url)
         if arguments.command == "sync":
             return _sync(config, arguments)
         chats = {"console": _console, "script": _script, "telegram": _telegram, "web": _web}

@@ -6,14 +6,13 @@ from __future__ import annotations
 import re
 import tomllib
 from collections.abc import Mapping
-from contextlib import suppress
 from dataclasses import dataclass, replace
-from ipaddress import ip_address
 from pathlib import Path
 from urllib.parse import urlsplit
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 from protos.shared.tls import CLIENT, Certificate
+from protos.shared.web_addresses import normalized_web_url
 
 TOKEN_VARIABLE = "TELEGRAM_BOT_TOKEN"  # noqa: S105 -- its name
 BASE_URL_VARIABLE = "TELEGRAM_BASE_URL"
@@ -55,6 +54,7 @@ def from_file(path: Path) -> Config:
         time_zone = _zone(table["time_zone"])
         is_encrypted = table.get("tls") and table.get("plaintext") != "use"
         certificate = Certificate(path.parent / table["tls"], CLIENT) if is_encrypted else None
+        web_url = _web_url(str(table["web_url"])) if "web_url" in table else ""
     except OSError as error:
         raise ConfigError(f"{error.filename or path}: {error.strerror}") from None
     except ZoneInfoNotFoundError as error:
@@ -64,9 +64,15 @@ def from_file(path: Path) -> Config:
         raise ConfigError(f"{path}: {error.args[0]} is missing") from None
     except (TypeError, ValueError) as error:
         raise ConfigError(f"{path}: {error}") from None
-    return replace(
-        _config(nodes, time_zone, str(path)), certificate=certificate, title=str(table.get("title", ""))
-    )
+    config = _config(nodes, time_zone, str(path))
+    return replace(config, certificate=certificate, title=str(table.get("title", "")), web_url=web_url)
+
+
+def _web_url(url: str) -> str:
+    try:
+        return normalized_web_url(url)
+    except ValueError as error:
+        raise ValueError(f"web_url {error}") from None
 
 
 def _zone(name: str) -> ZoneInfo:
@@ -139,12 +145,6 @@ def telegram_settings(environment: Mapping[str, str]) -> TelegramSettings:
     if not re.fullmatch(r"[1-9][0-9]{0,3}", limit) or int(limit) > FILE_LIMIT_MAX:
         raise ConfigError(f"{FILE_LIMIT_VARIABLE} must be a number of megabytes from 1 to {FILE_LIMIT_MAX}")
     return TelegramSettings(token, base_url, webhook_url, host, port, int(limit) * 1024 * 1024)
-
-
-def is_loopback(host: str) -> bool:
-    with suppress(ValueError):
-        return ip_address(host).is_loopback
-    return host == "localhost"
 
 
 def host_and_port(address: str, setting: str, example: str) -> tuple[str, int]:

@@ -8,6 +8,7 @@ tls = "tls"                       # a folder with certificates; false: connectio
 plaintext = "accept"              # only while the cluster changes to TLS; see docs/operators/encryption.md
 submissions_per_hour = 30         # optional: of one student
 uploads_per_hour = 250            # optional: of one user, in MB
+web_url = "https://class.example.org/"  # optional: the address of the web chat
 
 [[nodes]]
 id = "n1"
@@ -37,6 +38,7 @@ from typing import Any
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 from protos.shared.tls import CLIENT, Certificate
+from protos.shared.web_addresses import normalized_web_url
 from raft.runtime.secret import ClusterSecret
 
 NODE_ID = re.compile(r"[a-z][a-z0-9-]{0,31}")
@@ -116,6 +118,8 @@ class ClusterConfig:
     """What remains unencrypted in spite of `tls`."""
     needs_tls: bool = False
     """Whether connections leave the machine unencrypted, although the file does not say `tls = false`."""
+    web_url: str = ""
+    """The public address of the web chat, which ends with a slash; empty if unknown."""
 
     @property
     def addresses(self) -> dict[str, str]:
@@ -190,6 +194,7 @@ class _Table:
             "plaintext",
             "submissions_per_hour",
             "uploads_per_hour",
+            "web_url",
             "nodes",
         )
         tables = self.values.get("nodes")
@@ -217,7 +222,21 @@ class _Table:
             tls,
             self._plaintext(tls),
             "tls" not in self.values and not all(node.is_local for node in nodes),
+            web_url=self._web_url(),
         )
+
+    def table(self, key: str) -> _Table | None:
+        """The table [key]; None if there is none."""
+        values = self.values.get(key)
+        if values is not None and not isinstance(values, dict):
+            raise ConfigError(f"{self.place}.{key}: expected a table, [{key}]")
+        return None if values is None else _Table(f"{self.place}: {key}", values)
+
+    def _web_url(self) -> str:
+        try:
+            return normalized_web_url(self._text("web_url")) if "web_url" in self.values else ""
+        except ValueError as error:
+            raise ConfigError(f"{self.place}.web_url: {error}") from None
 
     def _require_distinct(self, nodes: Sequence[NodeConfig]) -> None:
         owners: dict[object, str] = {}
@@ -302,19 +321,23 @@ class _Table:
             raise ConfigError(f"{self.place}.time_zone: {name!r} is not a known time zone") from error
 
 
+def read_private(path: Path, what: str) -> str:
+    """The text of a file that only its owner can read, without surrounding space. Raises ConfigError."""
+    try:
+        mode = path.stat().st_mode
+        text = path.read_text(encoding="utf-8-sig")
+    except (OSError, UnicodeDecodeError) as error:
+        why = error.strerror if isinstance(error, OSError) else "not UTF-8"
+        raise ConfigError(f"{path}: {what} cannot be read ({why}); copy the file from another node") from None
+    if mode & 0o077:
+        raise ConfigError(f"{path}: other users can read {what}; run chmod 600 on it")
+    return text.strip()
+
+
 def read_secret(path: Path) -> ClusterSecret:
     """Raises ConfigError."""
     try:
-        mode = path.stat().st_mode
-        text = path.read_text(encoding="ascii")
-    except (OSError, UnicodeDecodeError) as error:
-        raise ConfigError(
-            f"{path}: the cluster's secret cannot be read ({error}); copy the file from another node"
-        ) from None
-    if mode & 0o077:
-        raise ConfigError(f"{path}: other users can read the cluster's secret; run chmod 600 on it")
-    try:
-        return ClusterSecret(text.strip())
+        return ClusterSecret(read_private(path, "the cluster's secret"))
     except ValueError as error:
         raise ConfigError(f"{path}: {error}") from None
 

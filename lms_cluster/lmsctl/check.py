@@ -5,18 +5,23 @@ from __future__ import annotations
 import argparse
 import sys
 import time
+from collections.abc import Callable, Mapping
+from concurrent.futures import ThreadPoolExecutor
 from enum import IntEnum
 from pathlib import Path
 from typing import Final
 
-from lms_cluster.config import CertificateExpired, ConfigError, load_config
+from lms_cluster.config import CertificateExpired, ClusterConfig, ConfigError, load_config
 from lms_cluster.operator_client import OperatorClient
-from protos.problems import NO_MAJORITY, in_english
+from protos.problems import NO_MAJORITY, Survey, Views, in_english
 from protos.shared.tls import CLIENT
 
 ELECTION_SECONDS: Final = 3.0
 """How long it waits for a leader. Monitoring systems wait ten seconds for a plugin."""
 PAUSE_SECONDS: Final = 0.3
+OUTSIDE_CHECKS: Final[Mapping[str, Callable[[ClusterConfig], list[str]]]] = {}
+"""Checks of the servers that the cluster uses, by their table in cluster.toml. Each takes at most five
+seconds, and returns a sentence for each problem."""
 
 
 class State(IntEnum):
@@ -45,17 +50,24 @@ def _check(arguments: argparse.Namespace) -> None:
 def check(config_file: Path) -> tuple[State, str]:
     """The state, and a line that ends with performance data. Needs no secret. Raises ConfigError."""
     config = load_config(config_file)
+    with ThreadPoolExecutor() as threads:
+        checks = {name: threads.submit(run, config) for name, run in OUTSIDE_CHECKS.items()}
+        views, found = _survey(config)
+        outside = [f"{name}: {sentence}" for name, each in checks.items() for sentence in each.result()]
+    up = sum(view is not None for view in views.values())
+    data = f"nodes={up};;;0;{len(views)} problems={len(found.problems) + len(outside)};;;0"
+    if not found.problems and not outside:
+        return State.OK, f"{up} of {len(views)} nodes and the tutor answer | {data}"
+    state = State.CRITICAL if any(each.critical for each in found.problems) else State.WARNING
+    return state, f"{'; '.join([*in_english(found.problems), *outside])} | {data}"
+
+
+def _survey(config: ClusterConfig) -> tuple[Views, Survey]:
     client = OperatorClient(config.addresses, None, config.certificate(CLIENT))
     deadline = time.monotonic() + ELECTION_SECONDS
     while True:
         views = client.statuses()
         found = client.survey(views)
         if not found.has(NO_MAJORITY) or not any(views.values()) or time.monotonic() >= deadline:
-            break
+            return views, found
         time.sleep(PAUSE_SECONDS)
-    up = sum(view is not None for view in views.values())
-    data = f"nodes={up};;;0;{len(views)} problems={len(found.problems)};;;0"
-    if not found.problems:
-        return State.OK, f"{up} of {len(views)} nodes and the tutor answer | {data}"
-    state = State.CRITICAL if any(each.critical for each in found.problems) else State.WARNING
-    return state, f"{'; '.join(in_english(found.problems))} | {data}"

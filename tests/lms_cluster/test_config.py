@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from bot.config import from_file
 from lms_cluster.config import (
     ClusterConfig,
     ConfigError,
@@ -49,6 +50,11 @@ def test_a_cluster_is_its_title_zone_tutor_and_nodes(tmp_path: Path) -> None:
     )
     assert config.node("n1") == NodeConfig("n1", "127.0.0.1:50051", tmp_path / "n1")
     assert config.node("n2").data == Path("/var/lib/homeroom/n2")
+
+
+def test_nodes_and_bots_read_the_same_address_of_the_web_chat(tmp_path: Path) -> None:
+    file = written(tmp_path, 'web_url = "https://Class.example.org:443/soils"' + GOOD)
+    assert load_config(file).web_url == from_file(file).web_url == "https://class.example.org/soils/"
 
 
 def test_a_node_may_say_where_its_metrics_are(tmp_path: Path) -> None:
@@ -120,6 +126,7 @@ def test_any_title_is_written_so_that_it_is_read_again(tmp_path: Path, title: st
         ("lms-2.school.example:50051", "127.0.0.1:50051", "have the same address"),
         ("[[nodes]]", "[[node]]", "unknown key 'node'"),
         ('data = "n1"', 'data = "n1"\nmetrics = "9101"', r'nodes\[0\].metrics: expected "host:port"'),
+        ("title =", 'web_url = "http://class.example.org"\ntitle =', "web_url: must begin with https"),
         ("title =", "title", "cluster.toml: "),
     ],
 )

@@ -27,7 +27,6 @@ from bot.adapters.web.visitors import (
     set_cookie,
 )
 from bot.commands.common import arguments
-from bot.config import is_loopback
 from bot.core.chat_state import ChatState
 from bot.core.command import signs_in
 from bot.core.completion import Completer
@@ -35,6 +34,7 @@ from bot.core.i18n import _, current_language, duration, set_language
 from bot.core.messages import FileRef, Incoming
 from bot.core.parser import LINE_CHARACTERS_MAX, BadLine, clean_line
 from bot.history import IDS_PER_SECOND, Json, Message
+from protos.shared.web_addresses import is_loopback
 
 POLL_SECONDS = 25.0
 """Proxies give up after a minute."""

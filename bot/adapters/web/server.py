@@ -25,10 +25,11 @@ from bot.adapters.web.responses import BODY_BYTES_MAX, Refusal
 from bot.adapters.web.settings import WebSettings
 from bot.adapters.web.visitors import ADAPTER, BROWSER, cookie_name, language_of
 from bot.client import LmsError
-from bot.config import ConfigError, is_loopback
+from bot.config import ConfigError
 from bot.core.command import BadValue
 from bot.core.i18n import _, set_language, set_time_zone
 from bot.private_files import make_private
+from protos.shared.web_addresses import is_loopback
 
 log = logging.getLogger(__name__)
 

@@ -4,22 +4,18 @@ from __future__ import annotations
 
 import argparse
 import json
-import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from bot.config import ConfigError, host_and_port, is_loopback
+from bot.config import ConfigError, host_and_port
+from protos.shared.web_addresses import is_loopback, normalized_web_url
 
 URL_VARIABLE = "HOMEROOM_WEB_URL"
 LISTEN_DEFAULT = "127.0.0.1:8080"
 HISTORY_DAYS_DEFAULT = 180
 HISTORY_DAYS_MAX = 3_650
-
-_PREFIX = re.compile(r"(/[\w~-][\w.~-]*)*", re.ASCII)
-_HOST = re.compile(r"[a-z0-9_.-]+|[0-9a-f:]+")
-_DEFAULT_PORTS = {"http": 80, "https": 443}
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,9 +62,7 @@ class WebSettings:
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     add = parser.add_argument
-    add(
-        "--url", metavar="ADDRESS", help=f"the address that users open (default: {URL_VARIABLE}, or --listen)"
-    )
+    add("--url", metavar="ADDRESS", help=f"the address that users open (default: {URL_VARIABLE}, web_url)")
     add("--listen", metavar="HOST:PORT", default=LISTEN_DEFAULT, help=f"default: {LISTEN_DEFAULT}")
     add("--certificate", type=Path, metavar="FILE", help="for TLS without a proxy: the chain, in PEM")
     add("--key", type=Path, metavar="FILE", help="the private key of the certificate, in PEM")
@@ -115,22 +109,10 @@ def from_arguments(arguments: argparse.Namespace, default_url: str) -> WebSettin
 
 def normalized_url(url: str, setting: str) -> str:
     """The address as browsers write it, with a slash at its end. Raises ConfigError."""
-    wrong = ConfigError(f"{setting} must be an address such as https://class.example.org/algorithms/")
     try:
-        parts = urlsplit(url)
-        port, host = parts.port, (parts.hostname or "").encode("idna").decode()
-    except ValueError:
-        raise wrong from None
-    prefix = parts.path.rstrip("/")
-    if parts.scheme not in _DEFAULT_PORTS or not (_HOST.fullmatch(host) and _PREFIX.fullmatch(prefix)):
-        raise wrong
-    if parts.query or parts.fragment or parts.username or port == 0:
-        raise wrong
-    if parts.scheme == "http" and not is_loopback(host):
-        raise ConfigError(f"{setting} must begin with https, because users send their passwords to it")
-    host = f"[{host}]" if ":" in host else host
-    shown_port = "" if port in {None, _DEFAULT_PORTS[parts.scheme]} else f":{port}"
-    return f"{parts.scheme}://{host}{shown_port}{prefix}/"
+        return normalized_web_url(url)
+    except ValueError as error:
+        raise ConfigError(f"{setting} {error}") from None
 
 
 def _demo_accounts(path: Path) -> tuple[DemoAccount, ...]:

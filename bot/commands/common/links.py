@@ -9,10 +9,10 @@ from urllib.parse import urlsplit
 import segno
 
 from bot.commands.routing import Chat
-from bot.config import is_loopback
 from bot.core.i18n import _
 from bot.core.messages import OutgoingFile
 from bot.core.richtext import Text, code, join
+from protos.shared.web_addresses import is_loopback
 
 QR_PIXELS = 24
 """The width of one square of a QR code. The picture is about 1,000 pixels wide, which fills a slide."""
