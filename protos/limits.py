@@ -82,6 +82,30 @@ QUIZ_ESSAY_CHARACTERS_MAX: Final = 4_000
 QUIZ_UNIT_CHARACTERS_MAX: Final = 30
 QUIZ_NUMBER: Final = re.compile(r"-?\d{1,24}(?:/[1-9]\d{0,23}|(?:\.\d{1,24})?(?:e-?\d{1,3})?)", re.ASCII)
 
+# Autograders
+DEFAULT_ENVIRONMENT: Final = "default"
+ENVIRONMENT_NAME: Final = re.compile(r"[a-z0-9][a-z0-9._-]{0,39}", re.ASCII)
+"""Also the name of a runner."""
+ENVIRONMENTS_MAX: Final = 20
+"""The environments of one runner."""
+TEST_COMMAND_CHARACTERS_MAX: Final = 1_000
+RUN_LIMITS_DEFAULT: Final = {"seconds": 60, "memory_megabytes": 512, "processes": 64, "disk_megabytes": 100}
+RUN_LIMITS_MAX: Final = {"seconds": 600, "memory_megabytes": 8192, "processes": 1024, "disk_megabytes": 2048}
+"""By the field of RunLimits."""
+RUNS_PER_DAY_MAX: Final = 1_000
+SCORE_UNIT: Final = 1_000_000
+"""The score of a test that is worth 1."""
+SCORE_MAX: Final = 1_000_000 * SCORE_UNIT
+"""No score in a report is further from 0."""
+REPORT_BYTES_MAX: Final = 128 * 1024
+"""A whole TestReport, serialized."""
+REPORT_TESTS_MAX: Final = 1_000
+TEST_NAME_CHARACTERS_MAX: Final = 300
+TEST_MESSAGE_CHARACTERS_MAX: Final = 1_000
+"""Also the limit of `failure_detail`."""
+TEST_OUTPUT_CHARACTERS_MAX: Final = 10_000
+"""Each `output`, and `stdout`."""
+
 # Lists
 PAGE_SIZE_MAX: Final = 100
 FILTER_PEOPLE_MAX: Final = 100

@@ -744,6 +744,153 @@ RAFT_MESSAGE_TYPE_SNAPSHOT: RaftMessageType.ValueType  # 9
 RAFT_MESSAGE_TYPE_TIMEOUT_NOW: RaftMessageType.ValueType  # 10
 Global___RaftMessageType: _TypeAlias = RaftMessageType  # noqa: Y015
 
+class _TestLayout:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _TestLayoutEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_TestLayout.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    TEST_LAYOUT_UNSPECIFIED: _TestLayout.ValueType  # 0
+    """In a request: Gradescope's if the archive has `run_autograder` and there is no command, otherwise JUnit."""
+    TEST_LAYOUT_GRADESCOPE: _TestLayout.ValueType  # 1
+    """`run_autograder` writes results/results.json."""
+    TEST_LAYOUT_JUNIT: _TestLayout.ValueType  # 2
+    """The command writes JUnit XML. Without a command, pytest runs."""
+
+class TestLayout(_TestLayout, metaclass=_TestLayoutEnumTypeWrapper):
+    """--- autograders ---
+    The scores of tests are in millionths, so that thirds add up. The points of a grade are in hundredths.
+    """
+
+TEST_LAYOUT_UNSPECIFIED: TestLayout.ValueType  # 0
+"""In a request: Gradescope's if the archive has `run_autograder` and there is no command, otherwise JUnit."""
+TEST_LAYOUT_GRADESCOPE: TestLayout.ValueType  # 1
+"""`run_autograder` writes results/results.json."""
+TEST_LAYOUT_JUNIT: TestLayout.ValueType  # 2
+"""The command writes JUnit XML. Without a command, pytest runs."""
+Global___TestLayout: _TypeAlias = TestLayout  # noqa: Y015
+
+class _TestVisibility:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _TestVisibilityEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_TestVisibility.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    TEST_VISIBILITY_UNSPECIFIED: _TestVisibility.ValueType  # 0
+    TEST_VISIBILITY_VISIBLE: _TestVisibility.ValueType  # 1
+    TEST_VISIBILITY_AFTER_DUE_DATE: _TestVisibility.ValueType  # 2
+    """When the last cut-off in the class has passed, extensions included. Without a cut-off, the last due date."""
+    TEST_VISIBILITY_AFTER_PUBLISHED: _TestVisibility.ValueType  # 3
+    """When the grade of the submission is released."""
+    TEST_VISIBILITY_HIDDEN: _TestVisibility.ValueType  # 4
+
+class TestVisibility(_TestVisibility, metaclass=_TestVisibilityEnumTypeWrapper):
+    """When students see a test. Unspecified: as the report says, or else as the settings say, or else visible."""
+
+TEST_VISIBILITY_UNSPECIFIED: TestVisibility.ValueType  # 0
+TEST_VISIBILITY_VISIBLE: TestVisibility.ValueType  # 1
+TEST_VISIBILITY_AFTER_DUE_DATE: TestVisibility.ValueType  # 2
+"""When the last cut-off in the class has passed, extensions included. Without a cut-off, the last due date."""
+TEST_VISIBILITY_AFTER_PUBLISHED: TestVisibility.ValueType  # 3
+"""When the grade of the submission is released."""
+TEST_VISIBILITY_HIDDEN: TestVisibility.ValueType  # 4
+Global___TestVisibility: _TypeAlias = TestVisibility  # noqa: Y015
+
+class _TestStatus:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _TestStatusEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_TestStatus.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    TEST_STATUS_UNSPECIFIED: _TestStatus.ValueType  # 0
+    TEST_STATUS_PASSED: _TestStatus.ValueType  # 1
+    TEST_STATUS_FAILED: _TestStatus.ValueType  # 2
+    TEST_STATUS_SKIPPED: _TestStatus.ValueType  # 3
+
+class TestStatus(_TestStatus, metaclass=_TestStatusEnumTypeWrapper): ...
+
+TEST_STATUS_UNSPECIFIED: TestStatus.ValueType  # 0
+TEST_STATUS_PASSED: TestStatus.ValueType  # 1
+TEST_STATUS_FAILED: TestStatus.ValueType  # 2
+TEST_STATUS_SKIPPED: TestStatus.ValueType  # 3
+Global___TestStatus: _TypeAlias = TestStatus  # noqa: Y015
+
+class _RunLimit:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _RunLimitEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_RunLimit.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    RUN_LIMIT_UNSPECIFIED: _RunLimit.ValueType  # 0
+    RUN_LIMIT_TIME: _RunLimit.ValueType  # 1
+    RUN_LIMIT_MEMORY: _RunLimit.ValueType  # 2
+    RUN_LIMIT_PROCESSES: _RunLimit.ValueType  # 3
+    RUN_LIMIT_DISK: _RunLimit.ValueType  # 4
+    RUN_LIMIT_OUTPUT: _RunLimit.ValueType  # 5
+
+class RunLimit(_RunLimit, metaclass=_RunLimitEnumTypeWrapper): ...
+
+RUN_LIMIT_UNSPECIFIED: RunLimit.ValueType  # 0
+RUN_LIMIT_TIME: RunLimit.ValueType  # 1
+RUN_LIMIT_MEMORY: RunLimit.ValueType  # 2
+RUN_LIMIT_PROCESSES: RunLimit.ValueType  # 3
+RUN_LIMIT_DISK: RunLimit.ValueType  # 4
+RUN_LIMIT_OUTPUT: RunLimit.ValueType  # 5
+Global___RunLimit: _TypeAlias = RunLimit  # noqa: Y015
+
+class _RunFailure:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _RunFailureEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_RunFailure.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    RUN_FAILURE_UNSPECIFIED: _RunFailure.ValueType  # 0
+    RUN_FAILURE_TESTS: _RunFailure.ValueType  # 1
+    """The tests wrote no results, or unreadable ones. The run is repeated when the tests change, and by a rerun."""
+    RUN_FAILURE_RUNNER: _RunFailure.ValueType  # 2
+    """The runner or its sandbox has failed. The run is repeated by itself, with growing pauses."""
+
+class RunFailure(_RunFailure, metaclass=_RunFailureEnumTypeWrapper):
+    """Why a run has no result. It never gives a zero."""
+
+RUN_FAILURE_UNSPECIFIED: RunFailure.ValueType  # 0
+RUN_FAILURE_TESTS: RunFailure.ValueType  # 1
+"""The tests wrote no results, or unreadable ones. The run is repeated when the tests change, and by a rerun."""
+RUN_FAILURE_RUNNER: RunFailure.ValueType  # 2
+"""The runner or its sandbox has failed. The run is repeated by itself, with growing pauses."""
+Global___RunFailure: _TypeAlias = RunFailure  # noqa: Y015
+
+class _TestRunState:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _TestRunStateEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_TestRunState.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    TEST_RUN_STATE_UNSPECIFIED: _TestRunState.ValueType  # 0
+    TEST_RUN_STATE_QUEUED: _TestRunState.ValueType  # 1
+    """It waits for a runner, or is running."""
+    TEST_RUN_STATE_DEFERRED: _TestRunState.ValueType  # 2
+    """The runs per day are used. It is queued at `starts_at`."""
+    TEST_RUN_STATE_SKIPPED: _TestRunState.ValueType  # 3
+    """It was deferred, and a later attempt has taken its place."""
+    TEST_RUN_STATE_FINISHED: _TestRunState.ValueType  # 4
+    TEST_RUN_STATE_FAILED: _TestRunState.ValueType  # 5
+    """The tests or the runner have failed. The work waits, and the instructors are notified."""
+
+class TestRunState(_TestRunState, metaclass=_TestRunStateEnumTypeWrapper): ...
+
+TEST_RUN_STATE_UNSPECIFIED: TestRunState.ValueType  # 0
+TEST_RUN_STATE_QUEUED: TestRunState.ValueType  # 1
+"""It waits for a runner, or is running."""
+TEST_RUN_STATE_DEFERRED: TestRunState.ValueType  # 2
+"""The runs per day are used. It is queued at `starts_at`."""
+TEST_RUN_STATE_SKIPPED: TestRunState.ValueType  # 3
+"""It was deferred, and a later attempt has taken its place."""
+TEST_RUN_STATE_FINISHED: TestRunState.ValueType  # 4
+TEST_RUN_STATE_FAILED: TestRunState.ValueType  # 5
+"""The tests or the runner have failed. The work waits, and the instructors are notified."""
+Global___TestRunState: _TypeAlias = TestRunState  # noqa: Y015
+
 @_typing.final
 class LoginRequest(_message.Message):
     """--- sessions ---
@@ -1558,6 +1705,9 @@ class Assignment(_message.Message):
     LATE_DAYS_USABLE_FIELD_NUMBER: _builtins.int
     DUTY_FIELD_NUMBER: _builtins.int
     PLACEMENT_FIELD_NUMBER: _builtins.int
+    AUTOGRADED_FIELD_NUMBER: _builtins.int
+    RUNS_PER_DAY_FIELD_NUMBER: _builtins.int
+    TEST_CRITERION_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     instructions: _builtins.str
     points: _builtins.int
@@ -1595,6 +1745,10 @@ class Assignment(_message.Message):
     """For a student: whether they still have to hand it in.
     Unspecified from nodes up to 0.3.0.
     """
+    autograded: _builtins.bool
+    """It has an autograder. AutograderSettings describes the other two. Not in responses to posts."""
+    runs_per_day: _builtins.int
+    test_criterion: _builtins.str
     @_builtins.property
     def due(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -1689,10 +1843,13 @@ class Assignment(_message.Message):
         late_days_usable: _builtins.int | None = ...,
         duty: Global___Duty.ValueType = ...,
         placement: Global___Placement | None = ...,
+        autograded: _builtins.bool = ...,
+        runs_per_day: _builtins.int = ...,
+        test_criterion: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "created_at", b"created_at", "cutoff", b"cutoff", "due", b"due", "extended_due", b"extended_due", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "lateness", b"lateness", "lateness_since", b"lateness_since", "opens", b"opens", "placement", b"placement"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "attempts_max", b"attempts_max", "best_attempt", b"best_attempt", "changes", b"changes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "due_section", b"due_section", "duty", b"duty", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "extra_credit", b"extra_credit", "files", b"files", "graded", b"graded", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "lateness", b"lateness", "lateness_since", b"lateness_since", "on_paper", b"on_paper", "opens", b"opens", "past_term", b"past_term", "placement", b"placement", "points", b"points", "questions", b"questions", "rubric", b"rubric", "section_dues", b"section_dues", "submissions", b"submissions", "team_max", b"team_max", "title", b"title", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "attempts_max", b"attempts_max", "autograded", b"autograded", "best_attempt", b"best_attempt", "changes", b"changes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "due_section", b"due_section", "duty", b"duty", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "extra_credit", b"extra_credit", "files", b"files", "graded", b"graded", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "lateness", b"lateness", "lateness_since", b"lateness_since", "on_paper", b"on_paper", "opens", b"opens", "past_term", b"past_term", "placement", b"placement", "points", b"points", "questions", b"questions", "rubric", b"rubric", "runs_per_day", b"runs_per_day", "section_dues", b"section_dues", "submissions", b"submissions", "team_max", b"team_max", "test_criterion", b"test_criterion", "title", b"title", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__late_days_max: _TypeAlias = _typing.Literal["late_days_max"]  # noqa: Y015
     _WhichOneofArgType__late_days_max: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max"]  # noqa: Y015
@@ -2385,6 +2542,7 @@ class Grade(_message.Message):
     OUTDONE_FIELD_NUMBER: _builtins.int
     ENDED_FIELD_NUMBER: _builtins.int
     ESSAY_ATTEMPT_FIELD_NUMBER: _builtins.int
+    BY_TESTS_FIELD_NUMBER: _builtins.int
     submission_id: _builtins.str
     assignment_id: _builtins.str
     assignment_title: _builtins.str
@@ -2419,6 +2577,10 @@ class Grade(_message.Message):
     """The best attempt counts, and that is another one."""
     ended: _builtins.bool
     """It was a zero for missing work, and has ended. It counts nowhere, and only its id or Filter.with_ended finds it."""
+    by_tests: _builtins.bool
+    """The points, or those of the autograder's criterion, come from the tests and follow a rerun. `grader` of a grade that no person
+    has given is who set the tests.
+    """
     @_builtins.property
     def graded_at(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -2462,10 +2624,11 @@ class Grade(_message.Message):
         outdone: _builtins.bool = ...,
         ended: _builtins.bool = ...,
         essay_attempt: Global___EssayAttempt | None = ...,
+        by_tests: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["essay_attempt", b"essay_attempt", "graded_at", b"graded_at", "released_at", b"released_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "assignment_title", b"assignment_title", "deducted_hundredths", b"deducted_hundredths", "ended", b"ended", "essay_attempt", b"essay_attempt", "excused", b"excused", "feedback", b"feedback", "files", b"files", "graded_at", b"graded_at", "grader", b"grader", "hundredths", b"hundredths", "hundredths_max", b"hundredths_max", "late_days", b"late_days", "late_percent", b"late_percent", "outdone", b"outdone", "points", b"points", "points_max", b"points_max", "recorded", b"recorded", "released", b"released", "released_at", b"released_at", "rubric", b"rubric", "student", b"student", "student_name", b"student_name", "submission_id", b"submission_id", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "assignment_title", b"assignment_title", "by_tests", b"by_tests", "deducted_hundredths", b"deducted_hundredths", "ended", b"ended", "essay_attempt", b"essay_attempt", "excused", b"excused", "feedback", b"feedback", "files", b"files", "graded_at", b"graded_at", "grader", b"grader", "hundredths", b"hundredths", "hundredths_max", b"hundredths_max", "late_days", b"late_days", "late_percent", b"late_percent", "outdone", b"outdone", "points", b"points", "points_max", b"points_max", "recorded", b"recorded", "released", b"released", "released_at", b"released_at", "rubric", b"rubric", "student", b"student", "student_name", b"student_name", "submission_id", b"submission_id", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -4190,6 +4353,10 @@ class Item(_message.Message):
     MATERIALS_WITH_HIDDEN_PARTS_FIELD_NUMBER: _builtins.int
     ORIGIN_FIELD_NUMBER: _builtins.int
     FILE_DECISION_FIELD_NUMBER: _builtins.int
+    AUTOGRADER_FIELD_NUMBER: _builtins.int
+    TEST_RUN_FIELD_NUMBER: _builtins.int
+    TRIAL_FIELD_NUMBER: _builtins.int
+    TEST_ENVIRONMENT_FIELD_NUMBER: _builtins.int
     id: _builtins.str
     """M1, A1, S1, Q1, N1, E1, R1 or T1. A grade has the id of its submission, users and progress have the username, an FAQ entry has the
     id of its question, statistics that of their assignment, an audit record its log index, a term its number, and the tutor's policy "tutor".
@@ -4263,6 +4430,14 @@ class Item(_message.Message):
     def origin(self) -> Global___Origin: ...
     @_builtins.property
     def file_decision(self) -> Global___FileDecision: ...
+    @_builtins.property
+    def autograder(self) -> Global___Autograder: ...
+    @_builtins.property
+    def test_run(self) -> Global___TestRun: ...
+    @_builtins.property
+    def trial(self) -> Global___Trial: ...
+    @_builtins.property
+    def test_environment(self) -> Global___TestEnvironment: ...
     def __init__(
         self,
         *,
@@ -4300,12 +4475,16 @@ class Item(_message.Message):
         materials_with_hidden_parts: Global___MaterialsWithHiddenParts | None = ...,
         origin: Global___Origin | None = ...,
         file_decision: Global___FileDecision | None = ...,
+        autograder: Global___Autograder | None = ...,
+        test_run: Global___TestRun | None = ...,
+        trial: Global___Trial | None = ...,
+        test_environment: Global___TestEnvironment | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "file_decision", b"file_decision", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "file_decision", b"file_decision", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "trial", b"trial", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "file_decision", b"file_decision", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "id", b"id", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "file_decision", b"file_decision", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "id", b"id", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "trial", b"trial", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "section", "erasure", "invitation", "join_request", "corrected_totals", "score_changes", "course_rules", "late_days", "behind", "scheduled", "division", "comment", "materials_with_hidden_parts", "origin", "file_decision"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "section", "erasure", "invitation", "join_request", "corrected_totals", "score_changes", "course_rules", "late_days", "behind", "scheduled", "division", "comment", "materials_with_hidden_parts", "origin", "file_decision", "autograder", "test_run", "trial", "test_environment"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_data) -> _WhichOneofReturnType_data | None: ...
 
@@ -5133,7 +5312,9 @@ class NewGrade(_message.Message):
     student: _builtins.str
     @_builtins.property
     def rubric(self) -> _containers.RepeatedCompositeFieldContainer[Global___RubricScore]:
-        """One score for each line of the assignment's rubric, or none. They add up to `points`."""
+        """One score for each line of the assignment's rubric, or none. They add up to `points`. If the autograder's criterion is left out, the
+        points from the tests are added; that fails with NOT_TESTED if there are none.
+        """
 
     @_builtins.property
     def files(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]: ...
@@ -7098,6 +7279,7 @@ class PostResponse(_message.Message):
     UNREAD_FIELD_NUMBER: _builtins.int
     PIECE_FIELD_NUMBER: _builtins.int
     SCORE_CHANGES_FIELD_NUMBER: _builtins.int
+    TEST_RUN_FIELD_NUMBER: _builtins.int
     index: _builtins.int
     """The log entry of the post. A dry run has none, and names the last entry that it has seen."""
     term: _builtins.int
@@ -7154,6 +7336,10 @@ class PostResponse(_message.Message):
         and others none.
         """
 
+    @_builtins.property
+    def test_run(self) -> Global___TestRun:
+        """For a submission to an assignment with an autograder."""
+
     def __init__(
         self,
         *,
@@ -7175,10 +7361,11 @@ class PostResponse(_message.Message):
         unread: Global___Text | None = ...,
         piece: Global___Piece | None = ...,
         score_changes: Global___ScoreChanges | None = ...,
+        test_run: Global___TestRun | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["effects", b"effects", "item", b"item", "piece", b"piece", "score_changes", b"score_changes", "term_effects", b"term_effects", "unread", b"unread"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["effects", b"effects", "item", b"item", "piece", b"piece", "score_changes", b"score_changes", "term_effects", b"term_effects", "test_run", b"test_run", "unread", b"unread"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["added", b"added", "changed", b"changed", "changes", b"changes", "effects", b"effects", "index", b"index", "item", b"item", "items", b"items", "link_codes", b"link_codes", "missing_files", b"missing_files", "piece", b"piece", "released", b"released", "score_changes", b"score_changes", "skipped_count", b"skipped_count", "skipped_files", b"skipped_files", "term", b"term", "term_effects", b"term_effects", "unchanged", b"unchanged", "unread", b"unread"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["added", b"added", "changed", b"changed", "changes", b"changes", "effects", b"effects", "index", b"index", "item", b"item", "items", b"items", "link_codes", b"link_codes", "missing_files", b"missing_files", "piece", b"piece", "released", b"released", "score_changes", b"score_changes", "skipped_count", b"skipped_count", "skipped_files", b"skipped_files", "term", b"term", "term_effects", b"term_effects", "test_run", b"test_run", "unchanged", b"unchanged", "unread", b"unread"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -9498,6 +9685,628 @@ class NewEmbeddedFiles(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___NewEmbeddedFiles: _TypeAlias = NewEmbeddedFiles  # noqa: Y015
+
+@_typing.final
+class RunLimits(_message.Message):
+    """For the whole run. In a request, 0 means the default. protos/limits.py has the defaults and the maximums."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SECONDS_FIELD_NUMBER: _builtins.int
+    MEMORY_MEGABYTES_FIELD_NUMBER: _builtins.int
+    PROCESSES_FIELD_NUMBER: _builtins.int
+    DISK_MEGABYTES_FIELD_NUMBER: _builtins.int
+    seconds: _builtins.int
+    memory_megabytes: _builtins.int
+    processes: _builtins.int
+    disk_megabytes: _builtins.int
+    def __init__(
+        self,
+        *,
+        seconds: _builtins.int = ...,
+        memory_megabytes: _builtins.int = ...,
+        processes: _builtins.int = ...,
+        disk_megabytes: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["disk_megabytes", b"disk_megabytes", "memory_megabytes", b"memory_megabytes", "processes", b"processes", "seconds", b"seconds"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___RunLimits: _TypeAlias = RunLimits  # noqa: Y015
+
+@_typing.final
+class AutograderSettings(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TESTS_FIELD_NUMBER: _builtins.int
+    LAYOUT_FIELD_NUMBER: _builtins.int
+    COMMAND_FIELD_NUMBER: _builtins.int
+    ENVIRONMENT_FIELD_NUMBER: _builtins.int
+    LIMITS_FIELD_NUMBER: _builtins.int
+    RUNS_PER_DAY_FIELD_NUMBER: _builtins.int
+    CRITERION_FIELD_NUMBER: _builtins.int
+    FULL_SCORE_FIELD_NUMBER: _builtins.int
+    VISIBILITY_FIELD_NUMBER: _builtins.int
+    layout: Global___TestLayout.ValueType
+    command: _builtins.str
+    """Only for the JUnit layout: a command for the shell."""
+    environment: _builtins.str
+    """The name of a TestEnvironment. Empty: "default"."""
+    runs_per_day: _builtins.int
+    """How many submissions of a student or team are tested within 24 hours. Further ones are accepted, and tested later. 0: no limit."""
+    criterion: _builtins.str
+    """The criterion of the rubric that the tests fill. Empty: they give all points of the assignment."""
+    full_score: _builtins.int
+    """The score that earns all these points. 0: for JUnit, the report's maximum. Gradescope's scores are then points, and are scaled down
+    only if the report's maximum is higher than the points.
+    """
+    visibility: Global___TestVisibility.ValueType
+    """For tests that have none of their own."""
+    @_builtins.property
+    def tests(self) -> Global___File:
+        """A zip archive. If it has only one folder at the top, that folder's content counts. The caller has uploaded it, unless the
+        assignment already has it. Staff download it with the assignment's id.
+        """
+
+    @_builtins.property
+    def limits(self) -> Global___RunLimits: ...
+    def __init__(
+        self,
+        *,
+        tests: Global___File | None = ...,
+        layout: Global___TestLayout.ValueType = ...,
+        command: _builtins.str = ...,
+        environment: _builtins.str = ...,
+        limits: Global___RunLimits | None = ...,
+        runs_per_day: _builtins.int = ...,
+        criterion: _builtins.str = ...,
+        full_score: _builtins.int = ...,
+        visibility: Global___TestVisibility.ValueType = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["limits", b"limits", "tests", b"tests"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["command", b"command", "criterion", b"criterion", "environment", b"environment", "full_score", b"full_score", "layout", b"layout", "limits", b"limits", "runs_per_day", b"runs_per_day", "tests", b"tests", "visibility", b"visibility"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___AutograderSettings: _TypeAlias = AutograderSettings  # noqa: Y015
+
+@_typing.final
+class NewAutograder(_message.Message):
+    """Gives an assignment tests, or changes them. Work without a result is tested with them. Results stay until NewRerun. Repeating the
+    current settings changes nothing. The response has the Autograder.
+    """
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    SETTINGS_FIELD_NUMBER: _builtins.int
+    REMOVE_FIELD_NUMBER: _builtins.int
+    assignment_id: _builtins.str
+    remove: _builtins.bool
+    """Instead of `settings`: removes the tests and their results. Grades stay. The response has no item."""
+    @_builtins.property
+    def settings(self) -> Global___AutograderSettings:
+        """All settings after the change."""
+
+    def __init__(
+        self,
+        *,
+        assignment_id: _builtins.str = ...,
+        settings: Global___AutograderSettings | None = ...,
+        remove: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["settings", b"settings"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "remove", b"remove", "settings", b"settings"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewAutograder: _TypeAlias = NewAutograder  # noqa: Y015
+
+@_typing.final
+class NewRerun(_message.Message):
+    """Tests all work that can count again, whatever the limit of runs per day. New points become drafts, so a released grade changes only
+    with the next release, and a person's grade stays. The response has the Autograder, and EVENT_KIND_RERUN_FINISHED follows.
+    """
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    assignment_id: _builtins.str
+    def __init__(
+        self,
+        *,
+        assignment_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewRerun: _TypeAlias = NewRerun  # noqa: Y015
+
+@_typing.final
+class NewTrial(_message.Message):
+    """Runs tests on a solution. It changes no grade, and students never see it. The response has the Trial, and
+    EVENT_KIND_TRIAL_FINISHED follows.
+    """
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    SETTINGS_FIELD_NUMBER: _builtins.int
+    FILES_FIELD_NUMBER: _builtins.int
+    POINTS_FIELD_NUMBER: _builtins.int
+    assignment_id: _builtins.str
+    """Empty before the assignment is published."""
+    points: _builtins.int
+    """Only without an assignment: the points that the tests can give. 0: the report's maximum."""
+    @_builtins.property
+    def settings(self) -> Global___AutograderSettings:
+        """Absent: those of the assignment."""
+
+    @_builtins.property
+    def files(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]:
+        """The solution."""
+
+    def __init__(
+        self,
+        *,
+        assignment_id: _builtins.str = ...,
+        settings: Global___AutograderSettings | None = ...,
+        files: _abc.Iterable[Global___File] | None = ...,
+        points: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["settings", b"settings"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "files", b"files", "points", b"points", "settings", b"settings"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewTrial: _TypeAlias = NewTrial  # noqa: Y015
+
+@_typing.final
+class Autograder(_message.Message):
+    """The tests of an assignment, for staff. Its id is that of the assignment. The counts are of the work that can count, with one for a team."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ASSIGNMENT_TITLE_FIELD_NUMBER: _builtins.int
+    SETTINGS_FIELD_NUMBER: _builtins.int
+    POINTS_FIELD_NUMBER: _builtins.int
+    HAS_SETUP_SCRIPT_FIELD_NUMBER: _builtins.int
+    ENVIRONMENT_EXISTS_FIELD_NUMBER: _builtins.int
+    TESTED_FIELD_NUMBER: _builtins.int
+    OUTDATED_FIELD_NUMBER: _builtins.int
+    WAITING_FIELD_NUMBER: _builtins.int
+    NO_RUNNER_FIELD_NUMBER: _builtins.int
+    FAILED_IDS_FIELD_NUMBER: _builtins.int
+    STOPPED_IDS_FIELD_NUMBER: _builtins.int
+    FAILED_FIELD_NUMBER: _builtins.int
+    STOPPED_FIELD_NUMBER: _builtins.int
+    FAILED_TESTS_FIELD_NUMBER: _builtins.int
+    RERUN_FIELD_NUMBER: _builtins.int
+    assignment_title: _builtins.str
+    points: _builtins.int
+    """The points that the tests can give: those of the criterion, or of the assignment."""
+    has_setup_script: _builtins.bool
+    """The archive has a setup.sh, which is not run."""
+    environment_exists: _builtins.bool
+    """Whether a runner has named the environment. It may be down."""
+    tested: _builtins.int
+    """Work with a result, and how much of it has the result of earlier tests or settings."""
+    outdated: _builtins.int
+    waiting: _builtins.int
+    """Work that is queued or deferred."""
+    no_runner: _builtins.bool
+    """No runner has taken the waiting work for some minutes."""
+    failed: _builtins.int
+    stopped: _builtins.int
+    @_builtins.property
+    def settings(self) -> Global___AutograderSettings:
+        """The layout, the environment and all limits are set."""
+
+    @_builtins.property
+    def failed_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The submissions whose run has failed, and those that a limit has stopped before there was a score. The first 20 of each."""
+
+    @_builtins.property
+    def stopped_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
+    @_builtins.property
+    def failed_tests(self) -> _containers.RepeatedCompositeFieldContainer[Global___FailedTest]:
+        """Only if it is requested by id: up to 10 tests, the one that most students fail first."""
+
+    @_builtins.property
+    def rerun(self) -> Global___Rerun:
+        """The latest rerun, if any."""
+
+    def __init__(
+        self,
+        *,
+        assignment_title: _builtins.str = ...,
+        settings: Global___AutograderSettings | None = ...,
+        points: _builtins.int = ...,
+        has_setup_script: _builtins.bool = ...,
+        environment_exists: _builtins.bool = ...,
+        tested: _builtins.int = ...,
+        outdated: _builtins.int = ...,
+        waiting: _builtins.int = ...,
+        no_runner: _builtins.bool = ...,
+        failed_ids: _abc.Iterable[_builtins.str] | None = ...,
+        stopped_ids: _abc.Iterable[_builtins.str] | None = ...,
+        failed: _builtins.int = ...,
+        stopped: _builtins.int = ...,
+        failed_tests: _abc.Iterable[Global___FailedTest] | None = ...,
+        rerun: Global___Rerun | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["rerun", b"rerun", "settings", b"settings"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_title", b"assignment_title", "environment_exists", b"environment_exists", "failed", b"failed", "failed_ids", b"failed_ids", "failed_tests", b"failed_tests", "has_setup_script", b"has_setup_script", "no_runner", b"no_runner", "outdated", b"outdated", "points", b"points", "rerun", b"rerun", "settings", b"settings", "stopped", b"stopped", "stopped_ids", b"stopped_ids", "tested", b"tested", "waiting", b"waiting"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Autograder: _TypeAlias = Autograder  # noqa: Y015
+
+@_typing.final
+class FailedTest(_message.Message):
+    """Of the attempt that counts for each student."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NAME_FIELD_NUMBER: _builtins.int
+    FAILED_FIELD_NUMBER: _builtins.int
+    STUDENTS_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
+    failed: _builtins.int
+    """The numbers of students who fail it, and who have a result for it."""
+    students: _builtins.int
+    def __init__(
+        self,
+        *,
+        name: _builtins.str = ...,
+        failed: _builtins.int = ...,
+        students: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["failed", b"failed", "name", b"name", "students", b"students"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___FailedTest: _TypeAlias = FailedTest  # noqa: Y015
+
+@_typing.final
+class Rerun(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    STARTED_AT_FIELD_NUMBER: _builtins.int
+    WAITING_FIELD_NUMBER: _builtins.int
+    CHANGED_FIELD_NUMBER: _builtins.int
+    CHANGES_FIELD_NUMBER: _builtins.int
+    waiting: _builtins.int
+    """The runs that have neither finished nor failed."""
+    changed: _builtins.int
+    """The number of students whose points from the tests have changed, and the first 100 by username."""
+    @_builtins.property
+    def started_at(self) -> _timestamp_pb2.Timestamp: ...
+    @_builtins.property
+    def changes(self) -> _containers.RepeatedCompositeFieldContainer[Global___RerunChange]: ...
+    def __init__(
+        self,
+        *,
+        started_at: _timestamp_pb2.Timestamp | None = ...,
+        waiting: _builtins.int = ...,
+        changed: _builtins.int = ...,
+        changes: _abc.Iterable[Global___RerunChange] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["started_at", b"started_at"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["changed", b"changed", "changes", b"changes", "started_at", b"started_at", "waiting", b"waiting"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Rerun: _TypeAlias = Rerun  # noqa: Y015
+
+@_typing.final
+class RerunChange(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    STUDENT_FIELD_NUMBER: _builtins.int
+    STUDENT_NAME_FIELD_NUMBER: _builtins.int
+    SUBMISSION_ID_FIELD_NUMBER: _builtins.int
+    BEFORE_FIELD_NUMBER: _builtins.int
+    AFTER_FIELD_NUMBER: _builtins.int
+    RELEASED_FIELD_NUMBER: _builtins.int
+    OVERRIDDEN_FIELD_NUMBER: _builtins.int
+    student: _builtins.str
+    student_name: _builtins.str
+    submission_id: _builtins.str
+    before: _builtins.int
+    """The points from the tests, in hundredths and before the late penalty. Absent: there was no score, or there is none now."""
+    after: _builtins.int
+    released: _builtins.bool
+    """The student sees a released grade, which stays until the new draft is released."""
+    overridden: _builtins.bool
+    """A person has given the points, so the grade stays."""
+    def __init__(
+        self,
+        *,
+        student: _builtins.str = ...,
+        student_name: _builtins.str = ...,
+        submission_id: _builtins.str = ...,
+        before: _builtins.int | None = ...,
+        after: _builtins.int | None = ...,
+        released: _builtins.bool = ...,
+        overridden: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_after", b"_after", "_before", b"_before", "after", b"after", "before", b"before"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_after", b"_after", "_before", b"_before", "after", b"after", "before", b"before", "overridden", b"overridden", "released", b"released", "student", b"student", "student_name", b"student_name", "submission_id", b"submission_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__after: _TypeAlias = _typing.Literal["after"]  # noqa: Y015
+    _WhichOneofArgType__after: _TypeAlias = _typing.Literal["_after", b"_after"]  # noqa: Y015
+    _WhichOneofReturnType__before: _TypeAlias = _typing.Literal["before"]  # noqa: Y015
+    _WhichOneofArgType__before: _TypeAlias = _typing.Literal["_before", b"_before"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__after) -> _WhichOneofReturnType__after | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__before) -> _WhichOneofReturnType__before | None: ...
+
+Global___RerunChange: _TypeAlias = RerunChange  # noqa: Y015
+
+@_typing.final
+class TestCase(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NAME_FIELD_NUMBER: _builtins.int
+    STATUS_FIELD_NUMBER: _builtins.int
+    SCORE_FIELD_NUMBER: _builtins.int
+    MAX_SCORE_FIELD_NUMBER: _builtins.int
+    MESSAGE_FIELD_NUMBER: _builtins.int
+    OUTPUT_FIELD_NUMBER: _builtins.int
+    VISIBILITY_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
+    status: Global___TestStatus.ValueType
+    score: _builtins.int
+    """In the JUnit layout, the maximum of a test is 1,000,000. A test may have neither."""
+    max_score: _builtins.int
+    message: _builtins.str
+    """For a failure: what was expected, in a few lines."""
+    output: _builtins.str
+    """Plain text, as all texts of a report."""
+    visibility: Global___TestVisibility.ValueType
+    def __init__(
+        self,
+        *,
+        name: _builtins.str = ...,
+        status: Global___TestStatus.ValueType = ...,
+        score: _builtins.int = ...,
+        max_score: _builtins.int = ...,
+        message: _builtins.str = ...,
+        output: _builtins.str = ...,
+        visibility: Global___TestVisibility.ValueType = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["max_score", b"max_score", "message", b"message", "name", b"name", "output", b"output", "score", b"score", "status", b"status", "visibility", b"visibility"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___TestCase: _TypeAlias = TestCase  # noqa: Y015
+
+@_typing.final
+class TestReport(_message.Message):
+    """Students get only the parts that they may see now, and nothing that depends on the others."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TESTS_FIELD_NUMBER: _builtins.int
+    SCORE_FIELD_NUMBER: _builtins.int
+    OUTPUT_FIELD_NUMBER: _builtins.int
+    VISIBILITY_FIELD_NUMBER: _builtins.int
+    STDOUT_FIELD_NUMBER: _builtins.int
+    STDOUT_VISIBILITY_FIELD_NUMBER: _builtins.int
+    EXCEEDED_FIELD_NUMBER: _builtins.int
+    FAILURE_FIELD_NUMBER: _builtins.int
+    FAILURE_DETAIL_FIELD_NUMBER: _builtins.int
+    DURATION_MS_FIELD_NUMBER: _builtins.int
+    score: _builtins.int
+    """A score for the whole run, instead of the sum of the tests. Students get it only with TEST_VISIBILITY_AFTER_PUBLISHED."""
+    output: _builtins.str
+    """A text about the whole run."""
+    visibility: Global___TestVisibility.ValueType
+    """Of `output`, of `exceeded`, and of the tests that have none."""
+    stdout: _builtins.str
+    """What the command has printed, and who sees it. Unspecified: hidden."""
+    stdout_visibility: Global___TestVisibility.ValueType
+    exceeded: Global___RunLimit.ValueType
+    """The limit that stopped the run. Without tests and `score`, the work then gets no points from the tests and waits for a person's grade."""
+    failure: Global___RunFailure.ValueType
+    """A report without tests, `score` and `exceeded` counts as RUN_FAILURE_TESTS."""
+    failure_detail: _builtins.str
+    """Only for staff: what has failed, in English."""
+    duration_ms: _builtins.int
+    """Only for staff."""
+    @_builtins.property
+    def tests(self) -> _containers.RepeatedCompositeFieldContainer[Global___TestCase]: ...
+    def __init__(
+        self,
+        *,
+        tests: _abc.Iterable[Global___TestCase] | None = ...,
+        score: _builtins.int | None = ...,
+        output: _builtins.str = ...,
+        visibility: Global___TestVisibility.ValueType = ...,
+        stdout: _builtins.str = ...,
+        stdout_visibility: Global___TestVisibility.ValueType = ...,
+        exceeded: Global___RunLimit.ValueType = ...,
+        failure: Global___RunFailure.ValueType = ...,
+        failure_detail: _builtins.str = ...,
+        duration_ms: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_score", b"_score", "score", b"score"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_score", b"_score", "duration_ms", b"duration_ms", "exceeded", b"exceeded", "failure", b"failure", "failure_detail", b"failure_detail", "output", b"output", "score", b"score", "stdout", b"stdout", "stdout_visibility", b"stdout_visibility", "tests", b"tests", "visibility", b"visibility"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__score: _TypeAlias = _typing.Literal["score"]  # noqa: Y015
+    _WhichOneofArgType__score: _TypeAlias = _typing.Literal["_score", b"_score"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__score) -> _WhichOneofReturnType__score | None: ...
+
+Global___TestReport: _TypeAlias = TestReport  # noqa: Y015
+
+@_typing.final
+class TestRun(_message.Message):
+    """The test run of a submission, with the submission's id. The members of a team have the same result."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SUBMISSION_ID_FIELD_NUMBER: _builtins.int
+    ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    ASSIGNMENT_TITLE_FIELD_NUMBER: _builtins.int
+    STUDENT_FIELD_NUMBER: _builtins.int
+    STUDENT_NAME_FIELD_NUMBER: _builtins.int
+    ATTEMPT_FIELD_NUMBER: _builtins.int
+    STATE_FIELD_NUMBER: _builtins.int
+    STARTS_AT_FIELD_NUMBER: _builtins.int
+    FINISHED_AT_FIELD_NUMBER: _builtins.int
+    REPORT_FIELD_NUMBER: _builtins.int
+    EARNED_FIELD_NUMBER: _builtins.int
+    OUTDATED_FIELD_NUMBER: _builtins.int
+    RUNS_LEFT_FIELD_NUMBER: _builtins.int
+    submission_id: _builtins.str
+    assignment_id: _builtins.str
+    assignment_title: _builtins.str
+    student: _builtins.str
+    student_name: _builtins.str
+    attempt: _builtins.int
+    state: Global___TestRunState.ValueType
+    """During a rerun, students keep the earlier result and its state."""
+    earned: _builtins.int
+    """Only for staff: the points that follow from the report, in hundredths and before the late penalty."""
+    outdated: _builtins.bool
+    """Only for staff: it is the result of earlier tests or settings."""
+    runs_left: _builtins.int
+    """Only in the response to a submission, if there is a limit: how many more are tested at once."""
+    @_builtins.property
+    def starts_at(self) -> _timestamp_pb2.Timestamp: ...
+    @_builtins.property
+    def finished_at(self) -> _timestamp_pb2.Timestamp: ...
+    @_builtins.property
+    def report(self) -> Global___TestReport:
+        """Absent until there is a result. For staff, also the report of a failure. In lists, it has no outputs and messages."""
+
+    def __init__(
+        self,
+        *,
+        submission_id: _builtins.str = ...,
+        assignment_id: _builtins.str = ...,
+        assignment_title: _builtins.str = ...,
+        student: _builtins.str = ...,
+        student_name: _builtins.str = ...,
+        attempt: _builtins.int = ...,
+        state: Global___TestRunState.ValueType = ...,
+        starts_at: _timestamp_pb2.Timestamp | None = ...,
+        finished_at: _timestamp_pb2.Timestamp | None = ...,
+        report: Global___TestReport | None = ...,
+        earned: _builtins.int | None = ...,
+        outdated: _builtins.bool = ...,
+        runs_left: _builtins.int | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_earned", b"_earned", "_runs_left", b"_runs_left", "earned", b"earned", "finished_at", b"finished_at", "report", b"report", "runs_left", b"runs_left", "starts_at", b"starts_at"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_earned", b"_earned", "_runs_left", b"_runs_left", "assignment_id", b"assignment_id", "assignment_title", b"assignment_title", "attempt", b"attempt", "earned", b"earned", "finished_at", b"finished_at", "outdated", b"outdated", "report", b"report", "runs_left", b"runs_left", "starts_at", b"starts_at", "state", b"state", "student", b"student", "student_name", b"student_name", "submission_id", b"submission_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__earned: _TypeAlias = _typing.Literal["earned"]  # noqa: Y015
+    _WhichOneofArgType__earned: _TypeAlias = _typing.Literal["_earned", b"_earned"]  # noqa: Y015
+    _WhichOneofReturnType__runs_left: _TypeAlias = _typing.Literal["runs_left"]  # noqa: Y015
+    _WhichOneofArgType__runs_left: _TypeAlias = _typing.Literal["_runs_left", b"_runs_left"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__earned) -> _WhichOneofReturnType__earned | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__runs_left) -> _WhichOneofReturnType__runs_left | None: ...
+
+Global___TestRun: _TypeAlias = TestRun  # noqa: Y015
+
+@_typing.final
+class Trial(_message.Message):
+    """Only its author reads it. Its id is V and a number. An author's newest 10 are kept."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    SETTINGS_FIELD_NUMBER: _builtins.int
+    HAS_SETUP_SCRIPT_FIELD_NUMBER: _builtins.int
+    ENVIRONMENT_EXISTS_FIELD_NUMBER: _builtins.int
+    STATE_FIELD_NUMBER: _builtins.int
+    REPORT_FIELD_NUMBER: _builtins.int
+    STUDENT_REPORT_FIELD_NUMBER: _builtins.int
+    EARNED_FIELD_NUMBER: _builtins.int
+    EARNED_MAX_FIELD_NUMBER: _builtins.int
+    assignment_id: _builtins.str
+    has_setup_script: _builtins.bool
+    environment_exists: _builtins.bool
+    state: Global___TestRunState.ValueType
+    """Queued, finished or failed. A trial is not repeated, and fails if no runner takes it for some minutes."""
+    earned: _builtins.int
+    """The points that the solution would get, in hundredths, and the points that the tests can give."""
+    earned_max: _builtins.int
+    @_builtins.property
+    def settings(self) -> Global___AutograderSettings: ...
+    @_builtins.property
+    def report(self) -> Global___TestReport: ...
+    @_builtins.property
+    def student_report(self) -> Global___TestReport:
+        """What a student would see before the due date."""
+
+    def __init__(
+        self,
+        *,
+        assignment_id: _builtins.str = ...,
+        settings: Global___AutograderSettings | None = ...,
+        has_setup_script: _builtins.bool = ...,
+        environment_exists: _builtins.bool = ...,
+        state: Global___TestRunState.ValueType = ...,
+        report: Global___TestReport | None = ...,
+        student_report: Global___TestReport | None = ...,
+        earned: _builtins.int | None = ...,
+        earned_max: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_earned", b"_earned", "earned", b"earned", "report", b"report", "settings", b"settings", "student_report", b"student_report"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_earned", b"_earned", "assignment_id", b"assignment_id", "earned", b"earned", "earned_max", b"earned_max", "environment_exists", b"environment_exists", "has_setup_script", b"has_setup_script", "report", b"report", "settings", b"settings", "state", b"state", "student_report", b"student_report"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__earned: _TypeAlias = _typing.Literal["earned"]  # noqa: Y015
+    _WhichOneofArgType__earned: _TypeAlias = _typing.Literal["_earned", b"_earned"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__earned) -> _WhichOneofReturnType__earned | None: ...
+
+Global___Trial: _TypeAlias = Trial  # noqa: Y015
+
+@_typing.final
+class TestEnvironment(_message.Message):
+    """An environment that runners have named. Its id is its name."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    DESCRIPTION_FIELD_NUMBER: _builtins.int
+    RUNNERS_FIELD_NUMBER: _builtins.int
+    description: _builtins.str
+    runners: _builtins.int
+    def __init__(
+        self,
+        *,
+        description: _builtins.str = ...,
+        runners: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["description", b"description", "runners", b"runners"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___TestEnvironment: _TypeAlias = TestEnvironment  # noqa: Y015
 
 NULLABLE_FIELD_NUMBER: _builtins.int
 nullable: _extension_dict._ExtensionFieldDescriptor[_descriptor_pb2.FieldOptions, _builtins.bool]

@@ -8,11 +8,13 @@ from pathlib import Path
 import pytest
 from google.protobuf.descriptor import ServiceDescriptor
 
-from protos import lms_pb2, raft_pb2, tutor_pb2
+from protos import lms_pb2, raft_pb2, runner_pb2, tutor_pb2
 
 README = Path(__file__).parents[1] / "protos" / "README.md"
 SERVICES = [
-    each for file in (lms_pb2, raft_pb2, tutor_pb2) for each in file.DESCRIPTOR.services_by_name.values()
+    each
+    for file in (lms_pb2, raft_pb2, runner_pb2, tutor_pb2)
+    for each in file.DESCRIPTOR.services_by_name.values()
 ]
 
 

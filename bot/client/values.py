@@ -32,6 +32,8 @@ __all__ = [
     "AssignmentRules",
     "AssumedScore",
     "Audit",
+    "Autograder",
+    "AutograderSettings",
     "Behind",
     "Citation",
     "Comment",
@@ -49,6 +51,7 @@ __all__ = [
     "EssayAttempt",
     "Extension",
     "ExtraAttempts",
+    "FailedTest",
     "File",
     "FileDecision",
     "FollowUp",
@@ -86,8 +89,13 @@ __all__ = [
     "Recipient",
     "Regrade",
     "RegradeMessage",
+    "Rerun",
+    "RerunChange",
     "RosterRow",
     "RubricLine",
+    "RunFailure",
+    "RunLimit",
+    "RunLimits",
     "Scheduled",
     "Section",
     "SectionDue",
@@ -97,9 +105,18 @@ __all__ = [
     "TeamMember",
     "Term",
     "TermEffects",
+    "TestCase",
+    "TestEnvironment",
+    "TestLayout",
+    "TestReport",
+    "TestRun",
+    "TestRunState",
+    "TestStatus",
+    "TestVisibility",
     "TextEdit",
     "TimeRequestState",
     "TotalPart",
+    "Trial",
     "Turn",
     "TutorPolicy",
     "Tutoring",
@@ -193,6 +210,9 @@ class AssignmentFields:
     late_days_usable: int | None = None
     duty: str = ""
     placement: Placement
+    autograded: bool = False
+    runs_per_day: int = 0
+    test_criterion: str = ""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -236,6 +256,39 @@ class Audit:
     command: str = ""
     detail_text: LazyText | None = None
     change: AssignmentChange | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Autograder:
+    id: str = ""
+    assignment_title: str = ""
+    settings: AutograderSettings
+    points: int = 0
+    has_setup_script: bool = False
+    environment_exists: bool = False
+    tested: int = 0
+    outdated: int = 0
+    waiting: int = 0
+    no_runner: bool = False
+    failed_ids: tuple[str, ...] = ()
+    stopped_ids: tuple[str, ...] = ()
+    failed: int = 0
+    stopped: int = 0
+    failed_tests: tuple[FailedTest, ...] = ()
+    rerun: Rerun | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class AutograderSettings:
+    tests: File
+    layout: TestLayout | None = None
+    command: str = ""
+    environment: str = ""
+    limits: RunLimits
+    runs_per_day: int = 0
+    criterion: str = ""
+    full_score: int = 0
+    visibility: TestVisibility | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -381,6 +434,13 @@ class ExtraAttempts:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class FailedTest:
+    name: str = ""
+    failed: int = 0
+    students: int = 0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class File:
     sha256: str = ""
     name: str = ""
@@ -447,6 +507,7 @@ class GradeFields:
     outdone: bool = False
     ended: bool = False
     essay_attempt: EssayAttempt | None = None
+    by_tests: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -825,6 +886,25 @@ class RegradeMessage:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class Rerun:
+    started_at: datetime
+    waiting: int = 0
+    changed: int = 0
+    changes: tuple[RerunChange, ...] = ()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class RerunChange:
+    student: str = ""
+    student_name: str = ""
+    submission_id: str = ""
+    before: int | None = None
+    after: int | None = None
+    released: bool = False
+    overridden: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class RosterRow:
     username: str = ""
     display_name: str = ""
@@ -845,6 +925,27 @@ class RubricScoreFields:
     criterion: str = ""
     points: int = 0
     hundredths: int = 0
+
+
+class RunFailure(Enum):
+    TESTS = "tests"
+    RUNNER = "runner"
+
+
+class RunLimit(Enum):
+    TIME = "time"
+    MEMORY = "memory"
+    PROCESSES = "processes"
+    DISK = "disk"
+    OUTPUT = "output"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class RunLimits:
+    seconds: int = 0
+    memory_megabytes: int = 0
+    processes: int = 0
+    disk_megabytes: int = 0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -984,6 +1085,81 @@ class TermEffects:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class TestCase:
+    name: str = ""
+    status: TestStatus
+    score: int = 0
+    max_score: int = 0
+    message: str = ""
+    output: str = ""
+    visibility: TestVisibility | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class TestEnvironment:
+    id: str = ""
+    description: str = ""
+    runners: int = 0
+
+
+class TestLayout(Enum):
+    GRADESCOPE = "gradescope"
+    JUNIT = "junit"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class TestReport:
+    tests: tuple[TestCase, ...] = ()
+    score: int | None = None
+    output: str = ""
+    visibility: TestVisibility | None = None
+    stdout: str = ""
+    stdout_visibility: TestVisibility | None = None
+    exceeded: RunLimit | None = None
+    failure: RunFailure | None = None
+    failure_detail: str = ""
+    duration_ms: int = 0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class TestRun:
+    submission_id: str = ""
+    assignment_id: str = ""
+    assignment_title: str = ""
+    student: str = ""
+    student_name: str = ""
+    attempt: int = 0
+    state: TestRunState
+    starts_at: datetime | None = None
+    finished_at: datetime | None = None
+    report: TestReport | None = None
+    earned: int | None = None
+    outdated: bool = False
+    runs_left: int | None = None
+
+
+class TestRunState(Enum):
+    QUEUED = "queued"
+    DEFERRED = "deferred"
+    SKIPPED = "skipped"
+    FINISHED = "finished"
+    FAILED = "failed"
+
+
+class TestStatus(Enum):
+    PASSED = "passed"
+    FAILED = "failed"
+    SKIPPED = "skipped"
+
+
+class TestVisibility(Enum):
+    VISIBLE = "visible"
+    AFTER_DUE_DATE = "after_due_date"
+    AFTER_PUBLISHED = "after_published"
+    HIDDEN = "hidden"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class TextEdit:
     edited_at: datetime
     author: str = ""
@@ -1024,6 +1200,20 @@ class TotalPart:
     excused: bool = False
     missing: bool = False
     may_be_late: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Trial:
+    id: str = ""
+    assignment_id: str = ""
+    settings: AutograderSettings
+    has_setup_script: bool = False
+    environment_exists: bool = False
+    state: TestRunState
+    report: TestReport | None = None
+    student_report: TestReport | None = None
+    earned: int | None = None
+    earned_max: int = 0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
