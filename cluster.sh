@@ -170,7 +170,7 @@ case "$command" in
     generate)
         need dev
         # Each one needs the files of those before it.
-        for module in protos bot.generate_values lms_cluster.generate bot.understanding bot.generate tests.docs; do
+        for module in protos bot.generate_values lms_cluster.generate bot.generate tests.docs; do
             echo "== $module"
             .venv/bin/python -m "$module"
         done

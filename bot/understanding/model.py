@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
-from functools import cache
 from pathlib import Path
 
 import numpy as np
@@ -14,7 +13,6 @@ from bot.understanding.features import Floats, Rows, intent_features, text_featu
 from bot.understanding.sentence import Sentence
 from bot.understanding.vocabulary import Vocabulary
 
-FILE = Path(__file__).with_name("model.npz")
 STEP = 0.06
 """Weights are stored as multiples of it."""
 
@@ -27,7 +25,9 @@ class Model:
     """A row for each feature, a column for each intent."""
     text_weights: NDArray[np.int8]
     digest: str
-    """The hash of the examples and settings that the model was built from."""
+    """The hash of the settings that the model was built with."""
+    learnt: NDArray[np.uint32]
+    """The sorted checksums of its examples."""
 
     def ranked(self, sentence: Sentence, allowed: Collection[str]) -> list[tuple[str, float]]:
         """The allowed intents with their probabilities, the most likely first."""
@@ -52,15 +52,16 @@ class Model:
             texts=np.frombuffer(texts.encode(), np.uint8),
             intent_weights=np.ascontiguousarray(self.intent_weights.T),
             text_weights=self.text_weights,
+            learnt=self.learnt,
         )
 
 
-@cache
-def load_model() -> Model:
-    with np.load(FILE) as stored:
+def read_model(path: Path) -> Model:
+    with np.load(path) as stored:
         digest, intents, words = stored["texts"].tobytes().decode().split("\n")
         weights = np.ascontiguousarray(stored["intent_weights"].T)
-        return Model(intents.split(), Vocabulary(words.split()), weights, stored["text_weights"], digest)
+        vocabulary = Vocabulary(words.split())
+        return Model(intents.split(), vocabulary, weights, stored["text_weights"], digest, stored["learnt"])
 
 
 def span_scores(weights: NDArray[np.int8] | Floats, rows: Rows) -> Floats:

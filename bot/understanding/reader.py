@@ -17,10 +17,11 @@ from bot.core.understanding import Reading, Sense
 from bot.understanding.address import end_of_address
 from bot.understanding.cards import plain_card
 from bot.understanding.course import Course, read_course
+from bot.understanding.current_model import load_model
 from bot.understanding.dialog_values import answered_values, corrected_values
 from bot.understanding.guess import FLOOR, FOR_INSTRUCTORS, Guess, guess
 from bot.understanding.intents import QUESTION, family, intents
-from bot.understanding.model import Model, load_model
+from bot.understanding.model import Model
 from bot.understanding.passwords import has_form_of_password, may_be_passphrase
 from bot.understanding.sentence import read_sentence
 from bot.understanding.unused import with_unused

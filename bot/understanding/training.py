@@ -1,12 +1,15 @@
-"""Builds the model from the example sentences. The same sentences give the same model."""
+"""Builds the model from the example sentences, or teaches it new ones. The same sentences give the same
+model."""
 
 from __future__ import annotations
 
 import hashlib
+import re
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
 from random import Random
+from zlib import crc32
 
 import numpy as np
 from numpy.typing import NDArray
@@ -35,7 +38,19 @@ BATCH = 32
 RATE = 0.7
 WEIGHT_MIN = 0.12
 """Smaller weights are dropped, which makes the file small."""
+TEXT_SCALE = 4
+"""Most weights for texts are small, and they count together."""
+REPEATED = 2500
+"""With new examples, so many similar old ones are repeated, and as many random ones."""
 _ROLES = (Role.STUDENT, Role.INSTRUCTOR, Role.ADMINISTRATOR)
+_WORD = re.compile(r"\w+")
+
+
+@dataclass(frozen=True, slots=True)
+class _Example:
+    intent: Intent
+    text: str
+    copies: int
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,24 +61,67 @@ class _Message:
     """The indexes of the tokens of its text."""
 
 
-def digest(intents: Mapping[str, Intent]) -> str:
-    learnt = [
-        (name, sorted(role.value for role in each.roles), each.examples) for name, each in intents.items()
-    ]
-    return hashlib.sha256(ascii((VERSION, learnt, synonyms())).encode()).hexdigest()
+def digest() -> str:
+    return hashlib.sha256(ascii((VERSION, synonyms())).encode()).hexdigest()
+
+
+def checksums(intents: Mapping[str, Intent]) -> NDArray[np.uint32]:
+    found = [_checksum(intent, example) for intent in intents.values() for example in intent.examples]
+    return np.sort(np.array(found, np.uint32))
 
 
 def train(intents: Mapping[str, Intent]) -> Model:
     random = Random(0)  # noqa: S311
     vocabulary = _vocabulary(intents)
-    messages = list(_messages(Variation(intents, vocabulary, random)))
-    return Model(
-        list(intents),
-        vocabulary,
-        _rounded(_intent_weights(messages, intents, vocabulary, random)),
-        _rounded(_text_weights(messages, vocabulary, random)),
-        digest(intents),
-    )
+    messages = list(_messages(Variation(intents, vocabulary, random), _copies(intents)))
+    intent_weights = np.zeros((ROWS, len(intents)), np.float32)
+    text_weights = np.zeros(ROWS, np.float32)
+    _learn_intents(intent_weights, messages, intents, intents, vocabulary, random)
+    _learn_texts(text_weights, messages, vocabulary, random)
+    return _model(intents, vocabulary, intent_weights, text_weights)
+
+
+def retrain(model: Model, intents: Mapping[str, Intent]) -> Model:
+    """Teaches the model the examples that it lacks, in seconds. Only the weights of their intents change, so
+    all other intents keep their order for every message. The vocabulary stays as it is."""
+    random = Random(0)  # noqa: S311
+    learnt, copies = set(model.learnt.tolist()), _copies(intents)
+    new = [each for each in copies if _checksum(each.intent, each.text) not in learnt]
+    old = [each for each in copies if _checksum(each.intent, each.text) in learnt]
+    changed = {each.intent.name for each in new}
+    lessons = [*new, *_repeated(old, new, random)] if new else []
+    messages = list(_messages(Variation(intents, model.vocabulary, random), lessons))
+    intent_weights = np.zeros((ROWS, len(intents)), np.float32)
+    for column, name in enumerate(intents):
+        if name in model.intents:
+            intent_weights[:, column] = model.intent_weights[:, model.intents.index(name)] * STEP
+    _learn_intents(intent_weights, messages, intents, changed, model.vocabulary, random)
+    text_weights = (model.text_weights * (STEP / TEXT_SCALE)).astype(np.float32)
+    if any("[" in each.text or "{text}" in each.text for each in new):
+        _learn_texts(text_weights, messages, model.vocabulary, random)
+    return _model(intents, model.vocabulary, intent_weights, text_weights)
+
+
+def _model(
+    intents: Mapping[str, Intent], vocabulary: Vocabulary, intent_weights: Floats, text_weights: Floats
+) -> Model:
+    weights = _rounded(intent_weights), _rounded(text_weights * TEXT_SCALE)
+    return Model(list(intents), vocabulary, *weights, digest(), checksums(intents))
+
+
+def _checksum(intent: Intent, example: str) -> int:
+    return crc32(f"{intent.name} {sorted(role.value for role in intent.roles)} {example}".encode())
+
+
+def _repeated(old: Sequence[_Example], new: Sequence[_Example], random: Random) -> list[_Example]:
+    """The old examples that the new ones are most easily confused with, and a sample of all."""
+    words = [set(_WORD.findall(each.text)) for each in old]
+    counts = Counter(word for each in words for word in each)
+    new_counts = Counter(word for each in new for word in set(_WORD.findall(each.text)))
+    likeness = [sum(new_counts[word] / counts[word] for word in sorted(each)) for each in words]
+    similar = sorted(range(len(old)), key=lambda at: -likeness[at])[:REPEATED]
+    sample = random.sample(range(len(old)), min(REPEATED, len(old)))
+    return [replace(old[at], copies=1) for at in (*similar, *sample)]
 
 
 def _vocabulary(intents: Mapping[str, Intent]) -> Vocabulary:
@@ -84,32 +142,48 @@ def _vocabulary(intents: Mapping[str, Intent]) -> Vocabulary:
     return Vocabulary(dict.fromkeys([*frequent, *synonyms(), *of_questions]))
 
 
-def _messages(variation: Variation) -> Iterator[_Message]:
-    for intent in variation.intents.values():
+def _copies(intents: Mapping[str, Intent]) -> list[_Example]:
+    found = []
+    for intent in intents.values():
         wanted = [min(COPIES + example.count("|"), COPIES_MAX) for example in intent.examples]
         factor = 1 if "." in intent.name else max(1, round(MESSAGES_MIN / sum(wanted)))
-        for example, copies in zip(intent.examples, wanted, strict=True):
-            for copy in range(copies * factor):
-                line, place = variation.message(intent, example, noisy=copy % 2 == 1)
-                tokens = read_sentence(line, Names(), variation.vocabulary).tokens
-                text = [at for at, token in enumerate(tokens) if token.start in place]
-                yield _Message(intent, [token.text for token in tokens], text)
-                if copy == 1 and (refusal := variation.negated(intent, line)):
-                    tokens = read_sentence(refusal, Names(), variation.vocabulary).tokens
-                    yield _Message(variation.intents[NONE], [token.text for token in tokens], ())
+        found += [
+            _Example(intent, text, copies * factor)
+            for text, copies in zip(intent.examples, wanted, strict=True)
+        ]
+    return found
 
 
-def _intent_weights(
-    messages: Sequence[_Message], intents: Mapping[str, Intent], vocabulary: Vocabulary, random: Random
-) -> Floats:
-    """Logistic regression by AdaGrad. A message competes only with the intents of one of its roles."""
+def _messages(variation: Variation, examples: Sequence[_Example]) -> Iterator[_Message]:
+    for example in examples:
+        intent = example.intent
+        for copy in range(example.copies):
+            line, place = variation.message(intent, example.text, noisy=copy % 2 == 1)
+            tokens = read_sentence(line, Names(), variation.vocabulary).tokens
+            text = [at for at, token in enumerate(tokens) if token.start in place]
+            yield _Message(intent, [token.text for token in tokens], text)
+            if copy == 1 and (refusal := variation.negated(intent, line)):
+                tokens = read_sentence(refusal, Names(), variation.vocabulary).tokens
+                yield _Message(variation.intents[NONE], [token.text for token in tokens], ())
+
+
+def _learn_intents(
+    weights: Floats,
+    messages: Sequence[_Message],
+    intents: Mapping[str, Intent],
+    changed: Collection[str],
+    vocabulary: Vocabulary,
+    random: Random,
+) -> None:
+    """Logistic regression by AdaGrad, for the weights of the changed intents. A message competes only with
+    the intents of one of its roles."""
     names = list(intents)
     closed = {role: [0 if role in each.roles else -np.inf for each in intents.values()] for role in _ROLES}
     cases = [
         (*intent_features(each.tokens, vocabulary), names.index(each.intent.name), each.intent.roles)
         for each in messages
     ]
-    weights = np.zeros((ROWS, len(names)), np.float32)
+    columns = slice(None) if len(changed) == len(names) else [names.index(name) for name in sorted(changed)]
     squares = np.full(ROWS, 1e-3, np.float32)
     for _epoch in range(EPOCHS):
         random.shuffle(cases)
@@ -120,10 +194,10 @@ def _intent_weights(
             current = weights[used]
             errors = softmax(inputs @ current + np.array(masks, np.float32))
             errors[range(len(right)), right] -= 1
-            gradient = inputs.T @ errors
+            gradient = inputs.T @ errors[:, columns]
             squares[used] += np.einsum("ij,ij->i", gradient, gradient) / 8
-            weights[used] = current - gradient * (RATE / np.sqrt(squares[used]))[:, None]
-    return weights
+            current[:, columns] -= gradient * (RATE / np.sqrt(squares[used]))[:, None]
+            weights[used] = current
 
 
 def _matrix(rows: Sequence[Rows], values: Sequence[Floats]) -> tuple[Rows, Floats]:
@@ -134,7 +208,9 @@ def _matrix(rows: Sequence[Rows], values: Sequence[Floats]) -> tuple[Rows, Float
     return used, inputs
 
 
-def _text_weights(messages: Sequence[_Message], vocabulary: Vocabulary, random: Random) -> Floats:
+def _learn_texts(
+    weights: Floats, messages: Sequence[_Message], vocabulary: Vocabulary, random: Random
+) -> None:
     """A softmax over all runs of tokens, and no text at all."""
     with_text = {each.intent.name for each in messages if each.text}
     cases = [
@@ -142,7 +218,6 @@ def _text_weights(messages: Sequence[_Message], vocabulary: Vocabulary, random: 
         for each in messages
         if each.intent.name in with_text
     ]
-    weights = np.zeros(ROWS, np.float32)
     for epoch in range(EPOCHS):
         random.shuffle(cases)
         for rows, text in cases:
@@ -153,8 +228,6 @@ def _text_weights(messages: Sequence[_Message], vocabulary: Vocabulary, random: 
             start, end = errors.sum(1), errors.sum(0)
             gradient = np.stack([start, start.cumsum() - end.cumsum() + end, end], axis=1)
             np.subtract.at(weights, rows, gradient[:, :, None] * np.float32(0.05 / (1 + epoch)))
-    # Most of these weights are small, and they count together.
-    return weights * 4
 
 
 def _rounded(weights: Floats) -> NDArray[np.int8]:

@@ -11,9 +11,9 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from bot.core.messages import Role
+from bot.understanding.current_model import load_model
 from bot.understanding.guess import FLOOR, guess
 from bot.understanding.intents import NONE, QUESTION, family, intents
-from bot.understanding.model import load_model
 from bot.understanding.names import Names
 from bot.understanding.reader import CORRECTION
 from bot.understanding.sentence import read_sentence

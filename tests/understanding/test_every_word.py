@@ -10,8 +10,8 @@ import pytest
 from bot.core import parser, plain_messages
 from bot.core.dialog import message_arg
 from bot.core.messages import Role
+from bot.understanding.current_model import load_model
 from bot.understanding.intents import intents
-from bot.understanding.model import load_model
 from bot.understanding.variation import Variation
 from protos.limits import QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 from tests.seeds import seeds

@@ -6,15 +6,20 @@ import json
 import subprocess
 import sys
 from dataclasses import replace
+from importlib.metadata import version
 
 import numpy as np
 import pytest
 
 from bot.core.messages import Role
 from bot.generate import full_registry
+from bot.understanding import training
+from bot.understanding.current_model import FILE, model_for
 from bot.understanding.intents import NONE, QUESTION, intents, value_names
-from bot.understanding.model import load_model
-from bot.understanding.training import digest, train
+from bot.understanding.model import read_model
+from bot.understanding.names import Names
+from bot.understanding.sentence import read_sentence
+from bot.understanding.training import checksums, digest, train
 from bot.understanding.values.source import REMARK, VALUES
 from bot.understanding.variation import FILLINGS, PLACEHOLDER
 from tests.understanding.__main__ import MESSAGES
@@ -22,8 +27,33 @@ from tests.understanding.course import Course
 from tests.understanding.measure import Case, Outcome, play, read_cases
 
 
-def test_the_model_was_built_from_the_current_examples() -> None:
-    assert load_model().digest == digest(intents()), "run `python -m bot.understanding`"
+def test_the_stored_model_has_the_current_features_and_in_a_release_all_examples() -> None:
+    stored = read_model(FILE)
+    assert stored.digest == digest(), "run `python -m bot.understanding`"
+    is_complete = np.array_equal(stored.learnt, checksums(intents()))
+    assert is_complete or ".dev" in version("homeroom"), "run `python -m bot.understanding`"
+
+
+def test_a_new_command_is_learnt_on_first_use_and_changes_no_other(tmp_path, monkeypatch) -> None:
+    few = {
+        name: replace(intents()[name], examples=intents()[name].examples[-9:])
+        for name in ("announce", "grades", NONE, QUESTION)
+    }
+    old = train(few)
+    old.save(file := tmp_path / "model.npz")
+    stored = file.read_bytes()
+    tips = replace(few["grades"], name="tips", examples=("(show|list) the reading tips", "any reading tips"))
+    declared = {"tips": tips} | {name: each for name, each in few.items() if name != "announce"}
+
+    new = model_for(declared, file)
+
+    assert new.ranked(read_sentence("reading tips please", Names(), new.vocabulary), declared)[0][0] == "tips"
+    assert new.intents == ["tips", "grades", NONE, QUESTION]
+    assert np.array_equal(new.intent_weights[:, 1:], old.intent_weights[:, 1:])
+    assert np.array_equal(new.text_weights, old.text_weights)
+    assert file.read_bytes() == stored
+    monkeypatch.delattr(training, "retrain")
+    assert np.array_equal(model_for(declared, file).intent_weights, new.intent_weights)
 
 
 def test_the_bot_starts_without_the_model() -> None:

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from bot.understanding.current_model import load_model
 from bot.understanding.mentions import Kind
-from bot.understanding.model import load_model
 from bot.understanding.names import Names
 from bot.understanding.sentence import read_sentence
 from protos.shared.names import Item

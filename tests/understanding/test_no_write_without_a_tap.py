@@ -10,8 +10,8 @@ import pytest
 from bot.core.chat_state import NEXT_MESSAGE
 from bot.core.messages import Role
 from bot.core.vocabulary import CONFIRM_WORDS
+from bot.understanding.current_model import load_model
 from bot.understanding.intents import intents
-from bot.understanding.model import load_model
 from bot.understanding.variation import Variation
 from tests.understanding.course import Course
 

@@ -9,8 +9,8 @@ from random import Random
 import pytest
 
 from bot.understanding.address import end_of_address, names_only_item
+from bot.understanding.current_model import load_model
 from bot.understanding.intents import intents
-from bot.understanding.model import load_model
 from bot.understanding.names import Names
 from bot.understanding.sentence import read_sentence
 from bot.understanding.values.texts import SENT_TEXTS
