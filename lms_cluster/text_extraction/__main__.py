@@ -11,7 +11,6 @@ import json
 import sys
 from collections.abc import Callable
 from functools import partial
-from importlib import import_module
 
 from lms_cluster.text_extraction import (
     SKIPPED_FILES_MAX,
@@ -22,6 +21,7 @@ from lms_cluster.text_extraction import (
 )
 from lms_cluster.text_extraction.archives import extraction_error
 from lms_cluster.text_extraction.packages import read_zip
+from lms_cluster.text_extraction.readers import read_sections
 from lms_cluster.text_extraction.structure import arrange
 from lms_cluster.text_extraction.text import clean
 from protos.material_formats import Format
@@ -29,27 +29,6 @@ from protos.shared.archives import ArchiveError
 from protos.shared.hidden_parts import student_file
 from protos.shared.process_limits import limit_resources
 
-READERS = {
-    Format.MARKDOWN: ("markdown", "read_markdown"),
-    Format.TEXT: ("text", "read_plain"),
-    Format.HTML: ("html", "read_html"),
-    Format.PDF: ("pdf", "read_pdf"),
-    Format.WORD: ("word", "read_word"),
-    Format.SLIDES: ("slides", "read_slides"),
-    Format.DOCUMENT: ("opendocument", "read_document"),
-    Format.PRESENTATION: ("opendocument", "read_slides"),
-    Format.RTF: ("text_formats", "read_rtf"),
-    Format.EPUB: ("packages", "read_epub"),
-    Format.LATEX: ("latex", "read_latex"),
-    Format.RST: ("text_formats", "read_rst"),
-    Format.NOTEBOOK: ("text_formats", "read_notebook"),
-    Format.CSV: ("tables", "read_csv"),
-    Format.WORKBOOK: ("tables", "read_workbook"),
-    Format.SRT: ("text_formats", "read_subtitles"),
-    Format.VTT: ("text_formats", "read_subtitles"),
-    Format.CODE: ("source_code", "read_code"),
-}
-"""A module is imported only for a file of its formats, since some parsers take long to load."""
 MARKDOWN = (Format.MARKDOWN, Format.NOTEBOOK)
 
 
@@ -76,9 +55,7 @@ def _read(format_: Format, content: bytes, skip: Callable[[str], None]) -> list[
     try:
         if format_ is Format.ZIP:
             return read_zip(content, partial(_read, skip=skip), skip)
-        content = student_file(format_, content).content
-        module, read = READERS[format_]
-        found: list[Section] = getattr(import_module(f"lms_cluster.text_extraction.{module}"), read)(content)
+        return read_sections(format_, student_file(format_, content).content)
     except MemoryError:
         raise ExtractionError("EXTRACTION_TOO_BIG") from None
     except RecursionError:
@@ -89,7 +66,6 @@ def _read(format_: Format, content: bytes, skip: Callable[[str], None]) -> list[
         raise
     except Exception as error:  # parsers fail in many ways on a file that is not as they expect
         raise ExtractionError("BROKEN_FILE", format=format_.upper()) from error
-    return found
 
 
 def answer_for(format_: Format, content: bytes) -> bytes:
