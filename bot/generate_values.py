@@ -34,6 +34,7 @@ if TYPE_CHECKING:
 '''
 _MESSAGES: Any = lms_pb2.DESCRIPTOR.message_types_by_name
 _ONLY_SENT = ("RosterRow",)
+_USED_AS_THEY_ARE = ("EventKind", "FoundChat")
 _OTHER_TYPES = {
     "Timestamp": "datetime",
     "Text": "LazyText",
@@ -86,7 +87,7 @@ def _answered(own: set[str]) -> dict[str, Any]:
     found: dict[str, Any] = {}
     while waiting:
         each = waiting.pop()
-        if each.name not in {*found, *own, *_OTHER_TYPES, "EventKind"}:
+        if each.name not in {*found, *own, *_OTHER_TYPES, *_USED_AS_THEY_ARE}:
             found[each.name] = each
             waiting += _types_of(getattr(each, "fields", ()))
     return {name: each for name, each in found.items() if name != "Item" and not name.endswith("Response")}

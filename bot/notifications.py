@@ -12,6 +12,7 @@ from bot.core.i18n import ngettext
 from bot.core.messages import AMBIGUOUS, NOTIFICATION_MARK, Button, Reply
 from bot.core.richtext import Span, Text, bold, join, lines, plain
 from protos import lms_pb2
+from protos.shared.topics import TOPIC_OF_EVENT
 
 DIGEST_BUTTONS_MAX = 10
 DIGEST_INTERVAL = timedelta(days=1)
@@ -36,8 +37,7 @@ def as_message(notice: Notice) -> Reply:
 
 def topic(event: Event) -> str:
     """The topic in the settings, for muting; empty if it cannot be muted."""
-    declared = notifications().get(event.kind)
-    return declared.muted_with if declared else ""
+    return TOPIC_OF_EVENT.get(event.kind, "")
 
 
 def is_question(event: Event) -> bool:

@@ -122,6 +122,8 @@ class Command(_message.Message):
     SET_SUPPORT_CONTACT_FIELD_NUMBER: _builtins.int
     CORRECT_GRADES_FIELD_NUMBER: _builtins.int
     RECORD_SYNC_FIELD_NUMBER: _builtins.int
+    SAVE_CHATS_FIELD_NUMBER: _builtins.int
+    HOLD_LEASE_FIELD_NUMBER: _builtins.int
     request_id: _builtins.str
     """Makes the command idempotent, together with its author."""
     token_sha256: _builtins.bytes
@@ -332,6 +334,12 @@ class Command(_message.Message):
     def correct_grades(self) -> _lms_pb2.NewGradeCorrection: ...
     @_builtins.property
     def record_sync(self) -> _lms_pb2.NewSyncRecords: ...
+    @_builtins.property
+    def save_chats(self) -> Global___SaveChats:
+        """Since version 11."""
+
+    @_builtins.property
+    def hold_lease(self) -> Global___HoldLease: ...
     def __init__(
         self,
         *,
@@ -430,16 +438,96 @@ class Command(_message.Message):
         set_support_contact: _lms_pb2.NewSupportContact | None = ...,
         correct_grades: _lms_pb2.NewGradeCorrection | None = ...,
         record_sync: _lms_pb2.NewSyncRecords | None = ...,
+        save_chats: Global___SaveChats | None = ...,
+        hold_lease: Global___HoldLease | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["accept_sent_time", b"accept_sent_time", "add_first_administrator", b"add_first_administrator", "add_user", b"add_user", "allow_attempt", b"allow_attempt", "announce", b"announce", "announce_opening", b"announce_opening", "answer", b"answer", "answer_quiz", b"answer_quiz", "ask", b"ask", "ask_to_join", b"ask_to_join", "change_assignment", b"change_assignment", "change_schedule", b"change_schedule", "change_staff", b"change_staff", "change_team_membership", b"change_team_membership", "claim", b"claim", "close_quiz", b"close_quiz", "correct", b"correct", "correct_grades", b"correct_grades", "create_assignment", b"create_assignment", "create_link_codes", b"create_link_codes", "create_session", b"create_session", "data", b"data", "decide_join_requests", b"decide_join_requests", "decide_time_request", b"decide_time_request", "delete_uploads", b"delete_uploads", "divide_grading", b"divide_grading", "edit_announcement", b"edit_announcement", "edit_answer", b"edit_answer", "end_session", b"end_session", "endorse", b"endorse", "erase", b"erase", "expire_join_requests", b"expire_join_requests", "follow_up", b"follow_up", "grade", b"grade", "grade_piece", b"grade_piece", "grade_team", b"grade_team", "grant_extension", b"grant_extension", "grant_late_days", b"grant_late_days", "import_grades", b"import_grades", "import_roster", b"import_roster", "link_group", b"link_group", "publish_material", b"publish_material", "publish_scheduled", b"publish_scheduled", "put_chunk", b"put_chunk", "put_file", b"put_file", "rate", b"rate", "read_material", b"read_material", "record_backup", b"record_backup", "record_short_answers", b"record_short_answers", "record_sync", b"record_sync", "record_transfer", b"record_transfer", "record_tutor_answer", b"record_tutor_answer", "reextract_material", b"reextract_material", "release", b"release", "remind_of_due", b"remind_of_due", "rename_user", b"rename_user", "replace_material", b"replace_material", "replace_password", b"replace_password", "reply_regrade", b"reply_regrade", "report_tutor_delay", b"report_tutor_delay", "request_regrade", b"request_regrade", "reset_administrator", b"reset_administrator", "reset_password", b"reset_password", "reset_time", b"reset_time", "resolve", b"resolve", "reveal", b"reveal", "review_totals", b"review_totals", "reword_question", b"reword_question", "schedule_announcement", b"schedule_announcement", "schedule_material", b"schedule_material", "send_personal_message", b"send_personal_message", "set_course_rules", b"set_course_rules", "set_disabled", b"set_disabled", "set_grade_weights", b"set_grade_weights", "set_invitation", b"set_invitation", "set_password", b"set_password", "set_section_due", b"set_section_due", "set_sections", b"set_sections", "set_support_contact", b"set_support_contact", "set_teams", b"set_teams", "set_tutoring", b"set_tutoring", "start_teaching", b"start_teaching", "start_term", b"start_term", "submit", b"submit", "withdraw", b"withdraw", "withdraw_assignment", b"withdraw_assignment", "withdraw_join_request", b"withdraw_join_request", "withdraw_material", b"withdraw_material"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["accept_sent_time", b"accept_sent_time", "add_first_administrator", b"add_first_administrator", "add_user", b"add_user", "allow_attempt", b"allow_attempt", "announce", b"announce", "announce_opening", b"announce_opening", "answer", b"answer", "answer_quiz", b"answer_quiz", "ask", b"ask", "ask_to_join", b"ask_to_join", "change_assignment", b"change_assignment", "change_schedule", b"change_schedule", "change_staff", b"change_staff", "change_team_membership", b"change_team_membership", "claim", b"claim", "close_quiz", b"close_quiz", "correct", b"correct", "correct_grades", b"correct_grades", "create_assignment", b"create_assignment", "create_link_codes", b"create_link_codes", "create_session", b"create_session", "data", b"data", "decide_join_requests", b"decide_join_requests", "decide_time_request", b"decide_time_request", "delete_uploads", b"delete_uploads", "divide_grading", b"divide_grading", "edit_announcement", b"edit_announcement", "edit_answer", b"edit_answer", "end_session", b"end_session", "endorse", b"endorse", "erase", b"erase", "expire_join_requests", b"expire_join_requests", "follow_up", b"follow_up", "grade", b"grade", "grade_piece", b"grade_piece", "grade_team", b"grade_team", "grant_extension", b"grant_extension", "grant_late_days", b"grant_late_days", "hold_lease", b"hold_lease", "import_grades", b"import_grades", "import_roster", b"import_roster", "link_group", b"link_group", "publish_material", b"publish_material", "publish_scheduled", b"publish_scheduled", "put_chunk", b"put_chunk", "put_file", b"put_file", "rate", b"rate", "read_material", b"read_material", "record_backup", b"record_backup", "record_short_answers", b"record_short_answers", "record_sync", b"record_sync", "record_transfer", b"record_transfer", "record_tutor_answer", b"record_tutor_answer", "reextract_material", b"reextract_material", "release", b"release", "remind_of_due", b"remind_of_due", "rename_user", b"rename_user", "replace_material", b"replace_material", "replace_password", b"replace_password", "reply_regrade", b"reply_regrade", "report_tutor_delay", b"report_tutor_delay", "request_regrade", b"request_regrade", "reset_administrator", b"reset_administrator", "reset_password", b"reset_password", "reset_time", b"reset_time", "resolve", b"resolve", "reveal", b"reveal", "review_totals", b"review_totals", "reword_question", b"reword_question", "save_chats", b"save_chats", "schedule_announcement", b"schedule_announcement", "schedule_material", b"schedule_material", "send_personal_message", b"send_personal_message", "set_course_rules", b"set_course_rules", "set_disabled", b"set_disabled", "set_grade_weights", b"set_grade_weights", "set_invitation", b"set_invitation", "set_password", b"set_password", "set_section_due", b"set_section_due", "set_sections", b"set_sections", "set_support_contact", b"set_support_contact", "set_teams", b"set_teams", "set_tutoring", b"set_tutoring", "start_teaching", b"start_teaching", "start_term", b"start_term", "submit", b"submit", "withdraw", b"withdraw", "withdraw_assignment", b"withdraw_assignment", "withdraw_join_request", b"withdraw_join_request", "withdraw_material", b"withdraw_material"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_sent_time", b"accept_sent_time", "add_first_administrator", b"add_first_administrator", "add_user", b"add_user", "allow_attempt", b"allow_attempt", "announce", b"announce", "announce_opening", b"announce_opening", "answer", b"answer", "answer_quiz", b"answer_quiz", "ask", b"ask", "ask_to_join", b"ask_to_join", "change_assignment", b"change_assignment", "change_schedule", b"change_schedule", "change_staff", b"change_staff", "change_team_membership", b"change_team_membership", "claim", b"claim", "close_quiz", b"close_quiz", "correct", b"correct", "correct_grades", b"correct_grades", "create_assignment", b"create_assignment", "create_link_codes", b"create_link_codes", "create_session", b"create_session", "data", b"data", "decide_join_requests", b"decide_join_requests", "decide_time_request", b"decide_time_request", "delete_uploads", b"delete_uploads", "divide_grading", b"divide_grading", "edit_announcement", b"edit_announcement", "edit_answer", b"edit_answer", "end_session", b"end_session", "endorse", b"endorse", "erase", b"erase", "expire_join_requests", b"expire_join_requests", "first_sent_ms", b"first_sent_ms", "follow_up", b"follow_up", "grade", b"grade", "grade_piece", b"grade_piece", "grade_team", b"grade_team", "grant_extension", b"grant_extension", "grant_late_days", b"grant_late_days", "import_grades", b"import_grades", "import_roster", b"import_roster", "keep_scores", b"keep_scores", "link_group", b"link_group", "made_ms", b"made_ms", "publish_material", b"publish_material", "publish_scheduled", b"publish_scheduled", "put_chunk", b"put_chunk", "put_file", b"put_file", "rate", b"rate", "read_material", b"read_material", "record_backup", b"record_backup", "record_short_answers", b"record_short_answers", "record_sync", b"record_sync", "record_transfer", b"record_transfer", "record_tutor_answer", b"record_tutor_answer", "reextract_material", b"reextract_material", "release", b"release", "remind_of_due", b"remind_of_due", "rename_user", b"rename_user", "replace_material", b"replace_material", "replace_password", b"replace_password", "reply_regrade", b"reply_regrade", "report_tutor_delay", b"report_tutor_delay", "request_id", b"request_id", "request_regrade", b"request_regrade", "reset_administrator", b"reset_administrator", "reset_password", b"reset_password", "reset_time", b"reset_time", "resolve", b"resolve", "reveal", b"reveal", "review_totals", b"review_totals", "reword_question", b"reword_question", "schedule_announcement", b"schedule_announcement", "schedule_material", b"schedule_material", "send_personal_message", b"send_personal_message", "set_course_rules", b"set_course_rules", "set_disabled", b"set_disabled", "set_grade_weights", b"set_grade_weights", "set_invitation", b"set_invitation", "set_password", b"set_password", "set_section_due", b"set_section_due", "set_sections", b"set_sections", "set_support_contact", b"set_support_contact", "set_teams", b"set_teams", "set_tutoring", b"set_tutoring", "start_teaching", b"start_teaching", "start_term", b"start_term", "submit", b"submit", "time_ms", b"time_ms", "token_sha256", b"token_sha256", "utc_offset_changes", b"utc_offset_changes", "version", b"version", "withdraw", b"withdraw", "withdraw_assignment", b"withdraw_assignment", "withdraw_join_request", b"withdraw_join_request", "withdraw_material", b"withdraw_material"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_sent_time", b"accept_sent_time", "add_first_administrator", b"add_first_administrator", "add_user", b"add_user", "allow_attempt", b"allow_attempt", "announce", b"announce", "announce_opening", b"announce_opening", "answer", b"answer", "answer_quiz", b"answer_quiz", "ask", b"ask", "ask_to_join", b"ask_to_join", "change_assignment", b"change_assignment", "change_schedule", b"change_schedule", "change_staff", b"change_staff", "change_team_membership", b"change_team_membership", "claim", b"claim", "close_quiz", b"close_quiz", "correct", b"correct", "correct_grades", b"correct_grades", "create_assignment", b"create_assignment", "create_link_codes", b"create_link_codes", "create_session", b"create_session", "data", b"data", "decide_join_requests", b"decide_join_requests", "decide_time_request", b"decide_time_request", "delete_uploads", b"delete_uploads", "divide_grading", b"divide_grading", "edit_announcement", b"edit_announcement", "edit_answer", b"edit_answer", "end_session", b"end_session", "endorse", b"endorse", "erase", b"erase", "expire_join_requests", b"expire_join_requests", "first_sent_ms", b"first_sent_ms", "follow_up", b"follow_up", "grade", b"grade", "grade_piece", b"grade_piece", "grade_team", b"grade_team", "grant_extension", b"grant_extension", "grant_late_days", b"grant_late_days", "hold_lease", b"hold_lease", "import_grades", b"import_grades", "import_roster", b"import_roster", "keep_scores", b"keep_scores", "link_group", b"link_group", "made_ms", b"made_ms", "publish_material", b"publish_material", "publish_scheduled", b"publish_scheduled", "put_chunk", b"put_chunk", "put_file", b"put_file", "rate", b"rate", "read_material", b"read_material", "record_backup", b"record_backup", "record_short_answers", b"record_short_answers", "record_sync", b"record_sync", "record_transfer", b"record_transfer", "record_tutor_answer", b"record_tutor_answer", "reextract_material", b"reextract_material", "release", b"release", "remind_of_due", b"remind_of_due", "rename_user", b"rename_user", "replace_material", b"replace_material", "replace_password", b"replace_password", "reply_regrade", b"reply_regrade", "report_tutor_delay", b"report_tutor_delay", "request_id", b"request_id", "request_regrade", b"request_regrade", "reset_administrator", b"reset_administrator", "reset_password", b"reset_password", "reset_time", b"reset_time", "resolve", b"resolve", "reveal", b"reveal", "review_totals", b"review_totals", "reword_question", b"reword_question", "save_chats", b"save_chats", "schedule_announcement", b"schedule_announcement", "schedule_material", b"schedule_material", "send_personal_message", b"send_personal_message", "set_course_rules", b"set_course_rules", "set_disabled", b"set_disabled", "set_grade_weights", b"set_grade_weights", "set_invitation", b"set_invitation", "set_password", b"set_password", "set_section_due", b"set_section_due", "set_sections", b"set_sections", "set_support_contact", b"set_support_contact", "set_teams", b"set_teams", "set_tutoring", b"set_tutoring", "start_teaching", b"start_teaching", "start_term", b"start_term", "submit", b"submit", "time_ms", b"time_ms", "token_sha256", b"token_sha256", "utc_offset_changes", b"utc_offset_changes", "version", b"version", "withdraw", b"withdraw", "withdraw_assignment", b"withdraw_assignment", "withdraw_join_request", b"withdraw_join_request", "withdraw_material", b"withdraw_material"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["create_session", "end_session", "add_user", "put_chunk", "put_file", "publish_material", "create_assignment", "submit", "grade", "release", "ask", "answer", "record_tutor_answer", "announce", "read_material", "add_first_administrator", "report_tutor_delay", "grant_extension", "import_grades", "request_regrade", "reply_regrade", "follow_up", "resolve", "endorse", "correct", "rate", "reveal", "import_roster", "create_link_codes", "set_password", "reset_password", "set_disabled", "remind_of_due", "record_transfer", "record_backup", "set_tutoring", "reset_administrator", "announce_opening", "withdraw", "delete_uploads", "reset_time", "start_teaching", "change_assignment", "withdraw_assignment", "withdraw_material", "replace_material", "set_grade_weights", "answer_quiz", "close_quiz", "grade_team", "change_team_membership", "set_teams", "allow_attempt", "start_term", "edit_announcement", "edit_answer", "reword_question", "rename_user", "replace_password", "link_group", "reextract_material", "accept_sent_time", "review_totals", "set_sections", "change_staff", "set_section_due", "erase", "set_course_rules", "grant_late_days", "schedule_material", "schedule_announcement", "change_schedule", "publish_scheduled", "set_invitation", "decide_join_requests", "ask_to_join", "withdraw_join_request", "expire_join_requests", "claim", "grade_piece", "divide_grading", "record_short_answers", "send_personal_message", "decide_time_request", "set_support_contact", "correct_grades", "record_sync"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["create_session", "end_session", "add_user", "put_chunk", "put_file", "publish_material", "create_assignment", "submit", "grade", "release", "ask", "answer", "record_tutor_answer", "announce", "read_material", "add_first_administrator", "report_tutor_delay", "grant_extension", "import_grades", "request_regrade", "reply_regrade", "follow_up", "resolve", "endorse", "correct", "rate", "reveal", "import_roster", "create_link_codes", "set_password", "reset_password", "set_disabled", "remind_of_due", "record_transfer", "record_backup", "set_tutoring", "reset_administrator", "announce_opening", "withdraw", "delete_uploads", "reset_time", "start_teaching", "change_assignment", "withdraw_assignment", "withdraw_material", "replace_material", "set_grade_weights", "answer_quiz", "close_quiz", "grade_team", "change_team_membership", "set_teams", "allow_attempt", "start_term", "edit_announcement", "edit_answer", "reword_question", "rename_user", "replace_password", "link_group", "reextract_material", "accept_sent_time", "review_totals", "set_sections", "change_staff", "set_section_due", "erase", "set_course_rules", "grant_late_days", "schedule_material", "schedule_announcement", "change_schedule", "publish_scheduled", "set_invitation", "decide_join_requests", "ask_to_join", "withdraw_join_request", "expire_join_requests", "claim", "grade_piece", "divide_grading", "record_short_answers", "send_personal_message", "decide_time_request", "set_support_contact", "correct_grades", "record_sync", "save_chats", "hold_lease"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_data) -> _WhichOneofReturnType_data | None: ...
 
 Global___Command: _TypeAlias = Command  # noqa: Y015
+
+@_typing.final
+class SaveChats(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CHATS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def chats(self) -> _containers.RepeatedCompositeFieldContainer[Global___SavedChat]: ...
+    def __init__(
+        self,
+        *,
+        chats: _abc.Iterable[Global___SavedChat] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["chats", b"chats"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___SaveChats: _TypeAlias = SaveChats  # noqa: Y015
+
+@_typing.final
+class SavedChat(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TOKEN_SHA256_FIELD_NUMBER: _builtins.int
+    KEY_SHA256_FIELD_NUMBER: _builtins.int
+    RECORD_FIELD_NUMBER: _builtins.int
+    token_sha256: _builtins.bytes
+    key_sha256: _builtins.bytes
+    @_builtins.property
+    def record(self) -> _lms_pb2.ChatRecord:
+        """Without its token and its key."""
+
+    def __init__(
+        self,
+        *,
+        token_sha256: _builtins.bytes = ...,
+        key_sha256: _builtins.bytes = ...,
+        record: _lms_pb2.ChatRecord | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["record", b"record"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["key_sha256", b"key_sha256", "record", b"record", "token_sha256", b"token_sha256"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___SavedChat: _TypeAlias = SavedChat  # noqa: Y015
+
+@_typing.final
+class HoldLease(_message.Message):
+    """HoldLeaseRequest describes the fields."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    KEY_SHA256_FIELD_NUMBER: _builtins.int
+    HOLDER_FIELD_NUMBER: _builtins.int
+    PLACE_FIELD_NUMBER: _builtins.int
+    EXPIRED_CHALLENGE_FIELD_NUMBER: _builtins.int
+    key_sha256: _builtins.bytes
+    holder: _builtins.bytes
+    place: _builtins.bytes
+    expired_challenge: _builtins.int
+    def __init__(
+        self,
+        *,
+        key_sha256: _builtins.bytes = ...,
+        holder: _builtins.bytes = ...,
+        place: _builtins.bytes = ...,
+        expired_challenge: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["expired_challenge", b"expired_challenge", "holder", b"holder", "key_sha256", b"key_sha256", "place", b"place"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___HoldLease: _TypeAlias = HoldLease  # noqa: Y015
 
 @_typing.final
 class DeleteUploads(_message.Message):

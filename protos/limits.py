@@ -133,3 +133,8 @@ SYNC_RECORDS_AT_ONCE: Final = 100
 SYNC_SETTINGS_BYTES_MAX: Final = 20_000
 WEIGHTS_ROUNDING_MAX: Final = 10
 """In hundredths of a percent: three times 33.3 is accepted for 100."""
+
+CHATS_AT_ONCE: Final = 200
+"""The records that one call saves or finds."""
+CHAT_KEY_BYTES: Final = 32
+CURSORS_AHEAD_MAX: Final = 50

@@ -8183,6 +8183,296 @@ class GetSupportContactResponse(_message.Message):
 Global___GetSupportContactResponse: _TypeAlias = GetSupportContactResponse  # noqa: Y015
 
 @_typing.final
+class ChatSettings(_message.Message):
+    """--- chats of bots ---
+
+    Times of day are "HH:MM". The nodes drop values that they do not know.
+    """
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    LANGUAGE_FIELD_NUMBER: _builtins.int
+    TIME_ZONE_FIELD_NUMBER: _builtins.int
+    MUTED_FIELD_NUMBER: _builtins.int
+    QUIET_FROM_FIELD_NUMBER: _builtins.int
+    QUIET_UNTIL_FIELD_NUMBER: _builtins.int
+    DIGEST_AT_FIELD_NUMBER: _builtins.int
+    WEEKLY_FIELD_NUMBER: _builtins.int
+    CHANGED_MS_FIELD_NUMBER: _builtins.int
+    language: _builtins.str
+    """The language that the user chose, such as "de"."""
+    time_zone: _builtins.str
+    """A name of the tz database; empty for the course's time zone."""
+    quiet_from: _builtins.str
+    quiet_until: _builtins.str
+    digest_at: _builtins.str
+    weekly: _builtins.bool
+    changed_ms: _builtins.int
+    """When the user last changed them, in Unix milliseconds. Earlier settings never replace later ones."""
+    @_builtins.property
+    def muted(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Topics without notifications, from protos/shared/topics.py."""
+
+    def __init__(
+        self,
+        *,
+        language: _builtins.str = ...,
+        time_zone: _builtins.str = ...,
+        muted: _abc.Iterable[_builtins.str] | None = ...,
+        quiet_from: _builtins.str = ...,
+        quiet_until: _builtins.str = ...,
+        digest_at: _builtins.str = ...,
+        weekly: _builtins.bool = ...,
+        changed_ms: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["changed_ms", b"changed_ms", "digest_at", b"digest_at", "language", b"language", "muted", b"muted", "quiet_from", b"quiet_from", "quiet_until", b"quiet_until", "time_zone", b"time_zone", "weekly", b"weekly"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ChatSettings: _TypeAlias = ChatSettings  # noqa: Y015
+
+@_typing.final
+class ChatRecord(_message.Message):
+    """The chat of one session, or of one request to join."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TOKEN_FIELD_NUMBER: _builtins.int
+    SERVICE_FIELD_NUMBER: _builtins.int
+    KEY_FIELD_NUMBER: _builtins.int
+    SEALED_FIELD_NUMBER: _builtins.int
+    SETTINGS_FIELD_NUMBER: _builtins.int
+    APP_LANGUAGE_FIELD_NUMBER: _builtins.int
+    CURSOR_FIELD_NUMBER: _builtins.int
+    AHEAD_FIELD_NUMBER: _builtins.int
+    USED_MS_FIELD_NUMBER: _builtins.int
+    token: _builtins.str
+    """That of the session or the request. A record with an unknown token is ignored. Never in responses."""
+    service: _builtins.str
+    """Such as "telegram"."""
+    key: _builtins.bytes
+    """32 bytes that only the bot can derive, by which it finds the record. The nodes store a digest. Never in responses."""
+    sealed: _builtins.bytes
+    """Encrypted by the bot. Without it, the stored key and content stay."""
+    app_language: _builtins.str
+    """The language of the user's app."""
+    cursor: _builtins.str
+    """The user has been shown all events before this cursor. It never moves back."""
+    used_ms: _builtins.int
+    """When the chat was last used, in Unix milliseconds; 0 if its session does not expire. It never moves back."""
+    @_builtins.property
+    def settings(self) -> Global___ChatSettings: ...
+    @_builtins.property
+    def ahead(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The cursors of later events that they have been shown."""
+
+    def __init__(
+        self,
+        *,
+        token: _builtins.str = ...,
+        service: _builtins.str = ...,
+        key: _builtins.bytes = ...,
+        sealed: _builtins.bytes = ...,
+        settings: Global___ChatSettings | None = ...,
+        app_language: _builtins.str = ...,
+        cursor: _builtins.str = ...,
+        ahead: _abc.Iterable[_builtins.str] | None = ...,
+        used_ms: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["settings", b"settings"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["ahead", b"ahead", "app_language", b"app_language", "cursor", b"cursor", "key", b"key", "sealed", b"sealed", "service", b"service", "settings", b"settings", "token", b"token", "used_ms", b"used_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ChatRecord: _TypeAlias = ChatRecord  # noqa: Y015
+
+@_typing.final
+class SaveChatsRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    RECORDS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def records(self) -> _containers.RepeatedCompositeFieldContainer[Global___ChatRecord]: ...
+    def __init__(
+        self,
+        *,
+        records: _abc.Iterable[Global___ChatRecord] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["records", b"records"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___SaveChatsRequest: _TypeAlias = SaveChatsRequest  # noqa: Y015
+
+@_typing.final
+class SaveChatsResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    def __init__(
+        self,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___SaveChatsResponse: _TypeAlias = SaveChatsResponse  # noqa: Y015
+
+@_typing.final
+class FindChatsRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    KEY_FIELD_NUMBER: _builtins.int
+    PAGE_TOKEN_FIELD_NUMBER: _builtins.int
+    ENDED_IN_FIELD_NUMBER: _builtins.int
+    key: _builtins.bytes
+    page_token: _builtins.str
+    ended_in: _builtins.str
+    """Instead of a key: a service. Finds the caller's chats there whose sessions have ended."""
+    def __init__(
+        self,
+        *,
+        key: _builtins.bytes = ...,
+        page_token: _builtins.str = ...,
+        ended_in: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["ended_in", b"ended_in", "key", b"key", "page_token", b"page_token"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___FindChatsRequest: _TypeAlias = FindChatsRequest  # noqa: Y015
+
+@_typing.final
+class FoundChat(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    RECORD_FIELD_NUMBER: _builtins.int
+    USER_FIELD_NUMBER: _builtins.int
+    HAS_ENDED_FIELD_NUMBER: _builtins.int
+    has_ended: _builtins.bool
+    """The record stays until the user's next sign-in with the same service."""
+    @_builtins.property
+    def record(self) -> Global___ChatRecord: ...
+    @_builtins.property
+    def user(self) -> Global___User:
+        """Absent while the request to join waits."""
+
+    def __init__(
+        self,
+        *,
+        record: Global___ChatRecord | None = ...,
+        user: Global___User | None = ...,
+        has_ended: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["record", b"record", "user", b"user"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["has_ended", b"has_ended", "record", b"record", "user", b"user"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___FoundChat: _TypeAlias = FoundChat  # noqa: Y015
+
+@_typing.final
+class FindChatsResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CHATS_FIELD_NUMBER: _builtins.int
+    NEXT_PAGE_TOKEN_FIELD_NUMBER: _builtins.int
+    next_page_token: _builtins.str
+    @_builtins.property
+    def chats(self) -> _containers.RepeatedCompositeFieldContainer[Global___FoundChat]:
+        """The oldest first."""
+
+    def __init__(
+        self,
+        *,
+        chats: _abc.Iterable[Global___FoundChat] | None = ...,
+        next_page_token: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["chats", b"chats", "next_page_token", b"next_page_token"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___FindChatsResponse: _TypeAlias = FindChatsResponse  # noqa: Y015
+
+@_typing.final
+class HoldLeaseRequest(_message.Message):
+    """A bot that does not hold the lease challenges the holder by this call, and the holder's next call ends the challenge. The nodes measure
+    no time: the holder acts only for a while after it has sent a successful call, and the challenger waits longer than that.
+    """
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    KEY_FIELD_NUMBER: _builtins.int
+    HOLDER_FIELD_NUMBER: _builtins.int
+    PLACE_FIELD_NUMBER: _builtins.int
+    EXPIRED_CHALLENGE_FIELD_NUMBER: _builtins.int
+    key: _builtins.bytes
+    """32 bytes that only these bots can derive."""
+    holder: _builtins.bytes
+    """Random, for each process."""
+    place: _builtins.bytes
+    """Equal for processes that cannot run at the same time. Such a process takes over at once."""
+    expired_challenge: _builtins.int
+    """A challenge for which the caller has waited long enough. If it is still open, the caller takes over."""
+    def __init__(
+        self,
+        *,
+        key: _builtins.bytes = ...,
+        holder: _builtins.bytes = ...,
+        place: _builtins.bytes = ...,
+        expired_challenge: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["expired_challenge", b"expired_challenge", "holder", b"holder", "key", b"key", "place", b"place"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___HoldLeaseRequest: _TypeAlias = HoldLeaseRequest  # noqa: Y015
+
+@_typing.final
+class HoldLeaseResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    IS_HELD_FIELD_NUMBER: _builtins.int
+    PREVIOUS_HOLDER_FIELD_NUMBER: _builtins.int
+    HAS_STANDBY_FIELD_NUMBER: _builtins.int
+    CHALLENGE_FIELD_NUMBER: _builtins.int
+    is_held: _builtins.bool
+    previous_holder: _builtins.bytes
+    """For the holder: the holder before it; empty for the first."""
+    has_standby: _builtins.bool
+    """For the holder: another bot has stood by within the last week."""
+    challenge: _builtins.int
+    """For others: the number of the open challenge."""
+    def __init__(
+        self,
+        *,
+        is_held: _builtins.bool = ...,
+        previous_holder: _builtins.bytes = ...,
+        has_standby: _builtins.bool = ...,
+        challenge: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["challenge", b"challenge", "has_standby", b"has_standby", "is_held", b"is_held", "previous_holder", b"previous_holder"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___HoldLeaseResponse: _TypeAlias = HoldLeaseResponse  # noqa: Y015
+
+@_typing.final
 class WatchRequest(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 

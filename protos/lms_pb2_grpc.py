@@ -89,6 +89,21 @@ class LmsServiceStub:
                 request_serializer=protos_dot_lms__pb2.GetSupportContactRequest.SerializeToString,
                 response_deserializer=protos_dot_lms__pb2.GetSupportContactResponse.FromString,
                 _registered_method=True)
+        self.SaveChats = channel.unary_unary(
+                '/lms.v1.LmsService/SaveChats',
+                request_serializer=protos_dot_lms__pb2.SaveChatsRequest.SerializeToString,
+                response_deserializer=protos_dot_lms__pb2.SaveChatsResponse.FromString,
+                _registered_method=True)
+        self.FindChats = channel.unary_unary(
+                '/lms.v1.LmsService/FindChats',
+                request_serializer=protos_dot_lms__pb2.FindChatsRequest.SerializeToString,
+                response_deserializer=protos_dot_lms__pb2.FindChatsResponse.FromString,
+                _registered_method=True)
+        self.HoldLease = channel.unary_unary(
+                '/lms.v1.LmsService/HoldLease',
+                request_serializer=protos_dot_lms__pb2.HoldLeaseRequest.SerializeToString,
+                response_deserializer=protos_dot_lms__pb2.HoldLeaseResponse.FromString,
+                _registered_method=True)
 
 
 class LmsServiceServicer:
@@ -167,6 +182,27 @@ class LmsServiceServicer:
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def SaveChats(self, request, context):
+        """Keeps what a bot needs to continue its chats after the loss of its disk. Each record has its own token. Idempotent.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def FindChats(self, request, context):
+        """Returns the records that were saved with a key. Needs a session only for `ended_in`.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def HoldLease(self, request, context):
+        """Decides which of several bots with one key may act. Needs no session.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
 
 def add_LmsServiceServicer_to_server(servicer, server):
     rpc_method_handlers = {
@@ -224,6 +260,21 @@ def add_LmsServiceServicer_to_server(servicer, server):
                     servicer.GetSupportContact,
                     request_deserializer=protos_dot_lms__pb2.GetSupportContactRequest.FromString,
                     response_serializer=protos_dot_lms__pb2.GetSupportContactResponse.SerializeToString,
+            ),
+            'SaveChats': grpc.unary_unary_rpc_method_handler(
+                    servicer.SaveChats,
+                    request_deserializer=protos_dot_lms__pb2.SaveChatsRequest.FromString,
+                    response_serializer=protos_dot_lms__pb2.SaveChatsResponse.SerializeToString,
+            ),
+            'FindChats': grpc.unary_unary_rpc_method_handler(
+                    servicer.FindChats,
+                    request_deserializer=protos_dot_lms__pb2.FindChatsRequest.FromString,
+                    response_serializer=protos_dot_lms__pb2.FindChatsResponse.SerializeToString,
+            ),
+            'HoldLease': grpc.unary_unary_rpc_method_handler(
+                    servicer.HoldLease,
+                    request_deserializer=protos_dot_lms__pb2.HoldLeaseRequest.FromString,
+                    response_serializer=protos_dot_lms__pb2.HoldLeaseResponse.SerializeToString,
             ),
     }
     generic_handler = grpc.method_handlers_generic_handler(
@@ -523,6 +574,87 @@ class LmsService:
             '/lms.v1.LmsService/GetSupportContact',
             protos_dot_lms__pb2.GetSupportContactRequest.SerializeToString,
             protos_dot_lms__pb2.GetSupportContactResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def SaveChats(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/lms.v1.LmsService/SaveChats',
+            protos_dot_lms__pb2.SaveChatsRequest.SerializeToString,
+            protos_dot_lms__pb2.SaveChatsResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def FindChats(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/lms.v1.LmsService/FindChats',
+            protos_dot_lms__pb2.FindChatsRequest.SerializeToString,
+            protos_dot_lms__pb2.FindChatsResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def HoldLease(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/lms.v1.LmsService/HoldLease',
+            protos_dot_lms__pb2.HoldLeaseRequest.SerializeToString,
+            protos_dot_lms__pb2.HoldLeaseResponse.FromString,
             options,
             channel_credentials,
             insecure,

@@ -52,6 +52,12 @@ class LmsServiceStub:
     """Returns the states of requests to join. A client asks for all its waiting users at once."""
     GetSupportContact: _grpc.UnaryUnaryMultiCallable[_lms_pb2.GetSupportContactRequest, _lms_pb2.GetSupportContactResponse]
     """Whom students in distress can contact. Public, and answered without a quorum too."""
+    SaveChats: _grpc.UnaryUnaryMultiCallable[_lms_pb2.SaveChatsRequest, _lms_pb2.SaveChatsResponse]
+    """Keeps what a bot needs to continue its chats after the loss of its disk. Each record has its own token. Idempotent."""
+    FindChats: _grpc.UnaryUnaryMultiCallable[_lms_pb2.FindChatsRequest, _lms_pb2.FindChatsResponse]
+    """Returns the records that were saved with a key. Needs a session only for `ended_in`."""
+    HoldLease: _grpc.UnaryUnaryMultiCallable[_lms_pb2.HoldLeaseRequest, _lms_pb2.HoldLeaseResponse]
+    """Decides which of several bots with one key may act. Needs no session."""
 
 @_typing.type_check_only
 class LmsServiceAsyncStub(LmsServiceStub):
@@ -74,6 +80,12 @@ class LmsServiceAsyncStub(LmsServiceStub):
     """Returns the states of requests to join. A client asks for all its waiting users at once."""
     GetSupportContact: _aio.UnaryUnaryMultiCallable[_lms_pb2.GetSupportContactRequest, _lms_pb2.GetSupportContactResponse]  # type: ignore[assignment]
     """Whom students in distress can contact. Public, and answered without a quorum too."""
+    SaveChats: _aio.UnaryUnaryMultiCallable[_lms_pb2.SaveChatsRequest, _lms_pb2.SaveChatsResponse]  # type: ignore[assignment]
+    """Keeps what a bot needs to continue its chats after the loss of its disk. Each record has its own token. Idempotent."""
+    FindChats: _aio.UnaryUnaryMultiCallable[_lms_pb2.FindChatsRequest, _lms_pb2.FindChatsResponse]  # type: ignore[assignment]
+    """Returns the records that were saved with a key. Needs a session only for `ended_in`."""
+    HoldLease: _aio.UnaryUnaryMultiCallable[_lms_pb2.HoldLeaseRequest, _lms_pb2.HoldLeaseResponse]  # type: ignore[assignment]
+    """Decides which of several bots with one key may act. Needs no session."""
 
 class LmsServiceServicer(metaclass=_abc_1.ABCMeta):
     @_abc_1.abstractmethod
@@ -159,6 +171,30 @@ class LmsServiceServicer(metaclass=_abc_1.ABCMeta):
         context: _ServicerContext,
     ) -> _typing.Union[_lms_pb2.GetSupportContactResponse, _abc.Awaitable[_lms_pb2.GetSupportContactResponse]]:
         """Whom students in distress can contact. Public, and answered without a quorum too."""
+
+    @_abc_1.abstractmethod
+    def SaveChats(
+        self,
+        request: _lms_pb2.SaveChatsRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lms_pb2.SaveChatsResponse, _abc.Awaitable[_lms_pb2.SaveChatsResponse]]:
+        """Keeps what a bot needs to continue its chats after the loss of its disk. Each record has its own token. Idempotent."""
+
+    @_abc_1.abstractmethod
+    def FindChats(
+        self,
+        request: _lms_pb2.FindChatsRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lms_pb2.FindChatsResponse, _abc.Awaitable[_lms_pb2.FindChatsResponse]]:
+        """Returns the records that were saved with a key. Needs a session only for `ended_in`."""
+
+    @_abc_1.abstractmethod
+    def HoldLease(
+        self,
+        request: _lms_pb2.HoldLeaseRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lms_pb2.HoldLeaseResponse, _abc.Awaitable[_lms_pb2.HoldLeaseResponse]]:
+        """Decides which of several bots with one key may act. Needs no session."""
 
 def add_LmsServiceServicer_to_server(servicer: LmsServiceServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...
 

@@ -25,14 +25,27 @@ from bench.apply.history import (
 from lms_cluster.api.auth import digest
 from protos import command_pb2 as log
 from protos import lms_pb2 as lms
+from protos.limits import CHATS_AT_ONCE
 from protos.tutor_pb2 import ShortAnswerSlot
 from storage.state.blobs import CHUNK_BYTES_MAX
 
 
 def send_everyday(course: LocalCourse, size: Size) -> None:
     """Sends the everyday commands to a course that `history.begin` has prepared."""
+    _chats(course, size)
     for part in (_files, _accounts, _joining, _assignments, _grading, _questions, _personal, _publications):
         part(course, size)
+
+
+def _chats(course: LocalCourse, size: Size) -> None:
+    for cursor in ("1.0", "2.0"):
+        record = lms.ChatRecord(service="telegram", sealed=bytes(100), cursor=cursor)
+        chats = [
+            log.SavedChat(token_sha256=digest(username), key_sha256=digest("bot"), record=record)
+            for username in size.usernames[:CHATS_AT_ONCE]
+        ]
+        course.send(CLUSTER, save_chats=log.SaveChats(chats=chats))
+    course.send(CLUSTER, hold_lease=log.HoldLease(key_sha256=digest("bot"), holder=b"first"))
 
 
 def _files(course: LocalCourse, size: Size) -> None:

@@ -48,8 +48,6 @@ Notify = Callable[[Event, Item, Calendar], Notice | None]
 class Notification:
     item: type
     write: Notify[Any]
-    muted_with: str
-    """What users turn off in /settings to get none; empty if they cannot."""
 
 
 class Options(TypedDict, total=False):
@@ -95,12 +93,13 @@ class Router:
         return declare
 
     def notification(
-        self, item: type[Item], *kinds: EventKind.ValueType, muted_with: str
+        self, item: type[Item], *kinds: EventKind.ValueType
     ) -> Callable[[Notify[Item]], Notify[Item]]:
-        """Makes the function write the notification for these kinds of events, which are about an `item`."""
+        """Makes the function write the notification for these kinds of events, which are about an `item`.
+        Each kind needs its topic in `protos.shared.topics`."""
 
         def declare(write: Notify[Item]) -> Notify[Item]:
-            self.notifications |= dict.fromkeys(kinds, Notification(item, write, muted_with))
+            self.notifications |= dict.fromkeys(kinds, Notification(item, write))
             return write
 
         return declare

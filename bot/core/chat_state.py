@@ -6,12 +6,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass, field, replace
-from datetime import datetime, time, timedelta
 from typing import Protocol
-from zoneinfo import ZoneInfo
 
 from bot.core.i18n import set_language, set_time_zone, using_language, using_time_zone
 from bot.core.messages import PERMISSIONS, FileRef, Reply, Role
+from protos.shared.chat_settings import Settings as Settings  # noqa: PLC0414 -- part of the state
 
 NEXT_MESSAGE = "next"
 """Instead of a message's id: ChatStore.on_reply returns the latest Reply.next_message."""
@@ -144,58 +143,6 @@ class Dialog:
     def is_offer(self) -> bool:
         """Whether this repeatable dialog is another meaning of a plain message, and has never run."""
         return bool(self.intent) and not self.first_sent
-
-
-@dataclass(frozen=True, slots=True)
-class Settings:
-    """Times of day are "HH:MM" in the chat's time zone. Empty values are not set."""
-
-    language: str = ""
-    """A key of i18n.LANGUAGES. Default: the language of the chat service."""
-    time_zone: str = ""
-    """A name of the tz database. Default: the course's time zone."""
-    muted: tuple[str, ...] = ()
-    """Topics without notifications."""
-    quiet_from: str = ""
-    quiet_until: str = ""
-    """Notifications in the quiet hours are sent when they end."""
-    weekly: bool = False
-    """An overview of the week on Mondays."""
-    digest_at: str = ""
-    """Notifications are sent together, once a day. What is due within a day is sent at once."""
-
-    def notify_at(
-        self, now: datetime, course_zone: ZoneInfo, *, waits_for_digest: bool, happened_at: datetime
-    ) -> datetime:
-        """When to send a notification; `now` means at once.
-
-        An event belongs to the first digest after it happened. If that digest was missed, it is sent at once.
-        """
-        zone = ZoneInfo(self.time_zone) if self.time_zone else course_zone
-        local = now.astimezone(zone)
-        if self.digest_at and waits_for_digest:
-            digest = _next(min(happened_at, now).astimezone(zone), time.fromisoformat(self.digest_time))
-            if digest > now:
-                return digest
-        if self.quiet_from and self._is_quiet(local.time()):
-            return _next(local, time.fromisoformat(self.quiet_until))
-        return now
-
-    def are_quiet_hours(self, now: datetime, course_zone: ZoneInfo) -> bool:
-        return self.notify_at(now, course_zone, waits_for_digest=False, happened_at=now) > now
-
-    @property
-    def digest_time(self) -> str:
-        """A digest within the quiet hours is sent when they end."""
-        if self.digest_at and self.quiet_from and self._is_quiet(time.fromisoformat(self.digest_at)):
-            return self.quiet_until
-        return self.digest_at
-
-    def _is_quiet(self, at: time) -> bool:
-        begin, end = time.fromisoformat(self.quiet_from), time.fromisoformat(self.quiet_until)
-        if begin <= end:
-            return begin <= at < end
-        return at >= begin or at < end
 
 
 @dataclass(frozen=True, slots=True)
@@ -337,11 +284,3 @@ def set_locale(state: ChatState) -> None:
     """Switch to changed settings within `using_locale`."""
     set_language(state.settings.language, state.language)
     set_time_zone(state.settings.time_zone)
-
-
-def _next(local: datetime, at: time) -> datetime:
-    """The next time when a clock in the zone of `local` shows `at`."""
-    today = datetime.combine(local.date(), at, local.tzinfo)
-    if today > local:
-        return today
-    return datetime.combine(local.date() + timedelta(days=1), at, local.tzinfo)

@@ -37,6 +37,10 @@ _CODES = (
     *("sha256", "code_sha256", "people_sha256", "staged_sha256", "token_sha256"),
     *("code", "nonce", "token", "tokens"),
 )
+_OF_CHATS = (
+    *("service", "ended_in", "key", "sealed", "ahead", "holder", "place", "language", "app_language"),
+    *("time_zone", "muted", "quiet_from", "quiet_until", "digest_at"),
+)
 _NOT_STORED = (
     *("password", "old_password", "new_password", "link_code", "cursor", "page_token"),
     *("GetRequest.id", "LoginRequest.username", "UploadHeader.name"),
@@ -65,6 +69,7 @@ LENGTHS: Mapping[str, int] = {
     "unit": limits.QUIZ_UNIT_CHARACTERS_MAX,
     "wording": limits.QUESTION_CHARACTERS_MAX,
     "words": limits.QUESTION_CHARACTERS_MAX,
+    **dict.fromkeys(_OF_CHATS, NAME),
     "Comment.text": limits.COMMENT_CHARACTERS_MAX,
     "CorrectSpellingRequest.text": limits.QUESTION_CHARACTERS_MAX,
     "FileDecision.content": NAME,
@@ -96,10 +101,13 @@ COUNTS: Mapping[str, int] = {
     **dict.fromkeys(_SHORT_LISTS, FEW),
     **dict.fromkeys(_LONG_LISTS, CLASS),
     **dict.fromkeys(("origins", "decisions"), limits.SYNC_RECORDS_AT_ONCE),
+    "ahead": limits.CURSORS_AHEAD_MAX,
     "embedded": limits.EMBEDDED_FILES_MAX,
     "graders": limits.GRADERS_MAX,
     "grades": limits.GRADES_MAX,
+    "muted": FEW,
     "people": limits.FILTER_PEOPLE_MAX,
+    "records": limits.CHATS_AT_ONCE,
     "renames": limits.RENAMES_MAX,
     "tokens": limits.JOIN_CHECKS_MAX,
 }

@@ -7,6 +7,7 @@ from contextlib import aclosing
 from dataclasses import replace
 
 from lms_cluster.api.auth import Caller, Sessions, session_token_sha256
+from lms_cluster.api.chats import Chats
 from lms_cluster.api.errors import Context, client_streaming, server_streaming, unary
 from lms_cluster.api.events import EventStreams
 from lms_cluster.api.files import FileTransfers
@@ -71,6 +72,7 @@ class LmsService(LmsServiceServicer):
         events: EventStreams,
         spelling: Spelling,
         joining: Joining,
+        chats: Chats,
     ) -> None:
         self._sessions = sessions
         self._writes = writes
@@ -79,6 +81,7 @@ class LmsService(LmsServiceServicer):
         self._events = events
         self._spelling = spelling
         self._joining = joining
+        self._chats = chats
         self._admission = Admission(CALLS_MAX, "NODE_BUSY")
 
     @unary
@@ -111,6 +114,23 @@ class LmsService(LmsServiceServicer):
     ) -> lms.GetSupportContactResponse:
         with self._admission.admitted():
             return await self._reads.support_contact(_call_deadline(context, READ_SECONDS))
+
+    @unary
+    async def SaveChats(self, request: lms.SaveChatsRequest, context: Context) -> lms.SaveChatsResponse:  # noqa: N802
+        with self._admission.admitted():
+            return await self._chats.save(request, _call_deadline(context, POST_SECONDS))
+
+    @unary
+    async def FindChats(self, request: lms.FindChatsRequest, context: Context) -> lms.FindChatsResponse:  # noqa: N802
+        with self._admission.admitted():
+            token_sha256 = _token_sha256(context) if request.ended_in else b""
+            return await self._chats.find(request, token_sha256, _call_deadline(context, READ_SECONDS))
+
+    @unary
+    async def HoldLease(self, request: lms.HoldLeaseRequest, context: Context) -> lms.HoldLeaseResponse:  # noqa: N802
+        # Also on a busy node: the bot stops without its lease.
+        caller = Caller.of(context.peer(), context.invocation_metadata())
+        return await self._chats.hold_lease(request, caller, _call_deadline(context, POST_SECONDS))
 
     @unary
     async def Post(self, request: lms.PostRequest, context: Context) -> lms.PostResponse:  # noqa: N802

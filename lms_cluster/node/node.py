@@ -22,6 +22,7 @@ from lms_cluster.api.account_writes import AccountWrites
 from lms_cluster.api.admin_service import AdminService, ClusterStatus
 from lms_cluster.api.auth import PasswordCheck, Passwords, Sessions
 from lms_cluster.api.backups import Backups
+from lms_cluster.api.chats import Chats
 from lms_cluster.api.events import EventFeed, EventStreams
 from lms_cluster.api.files import FileTransfers
 from lms_cluster.api.joining import Joining
@@ -382,6 +383,7 @@ class Services:
             EventStreams(self.reader, self._feed, self._student_files),
             Spelling(self.reader, tutor),
             Joining(proposer, self.reader),
+            Chats(proposer, self.reader),
         )
         self._admin = AdminService(
             raft_node,

@@ -148,6 +148,19 @@ def set_support_contact(story: Story) -> None:
     story.send("set_support_contact", text=story.mark(anybody))
 
 
+@move()
+def save_chats(story: Story) -> None:
+    owner = story.pick(story.students)
+
+    def marked(*names: str) -> dict[str, Any]:
+        return {name: story.mark(lambda reader: reader is owner) for name in names}
+
+    settings = marked("language", "time_zone", "quiet_from", "quiet_until", "digest_at")
+    record = marked("token", "service", "app_language", "cursor")
+    record |= {"ahead": [story.mark()], "settings": {**settings, "muted": list(marked("topic").values())}}
+    story.send("save_chats", chats=[{"token_sha256": token(owner.username), "record": record}])
+
+
 @move(2)
 def set_sections(story: Story) -> None:
     student, section = story.pick(story.students), story.pick(SECTIONS)

@@ -13,9 +13,7 @@ from bot.core.phrases import item_label
 from protos import lms_pb2 as lms
 
 
-@router.notification(
-    Announcement, lms.EVENT_KIND_ANNOUNCEMENT, lms.EVENT_KIND_ANNOUNCEMENT_EDITED, muted_with="announcements"
-)
+@router.notification(Announcement, lms.EVENT_KIND_ANNOUNCEMENT, lms.EVENT_KIND_ANNOUNCEMENT_EDITED)
 def announced(event: Event, announcement: Announcement, calendar: Calendar) -> Notice:
     if event.kind == lms.EVENT_KIND_ANNOUNCEMENT:
         headline = _("Announcement by {author}", author=announcement.author)

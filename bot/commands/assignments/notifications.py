@@ -22,7 +22,7 @@ from protos import lms_pb2 as lms
 from protos.shared.deadlines import has_passed
 
 
-@router.notification(Assignment, lms.EVENT_KIND_ASSIGNMENT_PUBLISHED, muted_with="assignments")
+@router.notification(Assignment, lms.EVENT_KIND_ASSIGNMENT_PUBLISHED)
 def published(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
     title = phrases.quoted(assignment.title)
     if assignment.questions:
@@ -31,7 +31,7 @@ def published(event: Event, assignment: Assignment, calendar: Calendar) -> Notic
     return _assignment(headline, assignment, calendar)
 
 
-@router.notification(Assignment, lms.EVENT_KIND_ASSIGNMENT_OPENED, muted_with="assignments")
+@router.notification(Assignment, lms.EVENT_KIND_ASSIGNMENT_OPENED)
 def opened(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
     title = phrases.quoted(assignment.title)
     if assignment.questions:
@@ -40,7 +40,7 @@ def opened(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
     return _assignment(headline, assignment, calendar)
 
 
-@router.notification(Assignment, lms.EVENT_KIND_ASSIGNMENT_CHANGED, muted_with="assignments")
+@router.notification(Assignment, lms.EVENT_KIND_ASSIGNMENT_CHANGED)
 def changed(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
     headline = _("{assignment} has changed", assignment=phrases.quoted(assignment.title))
     change = of_event(event, assignment.changes, lambda each: each.changed_at)
@@ -51,7 +51,7 @@ def changed(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
     return Notice(headline, lines(*details), open_item_button("assignments", assignment.id, assignment.title))
 
 
-@router.notification(Assignment, lms.EVENT_KIND_ASSIGNMENT_WITHDRAWN, muted_with="assignments")
+@router.notification(Assignment, lms.EVENT_KIND_ASSIGNMENT_WITHDRAWN)
 def withdrawn(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
     headline = _("{assignment} was withdrawn", assignment=phrases.quoted(assignment.title))
     details = _(
@@ -60,7 +60,7 @@ def withdrawn(event: Event, assignment: Assignment, calendar: Calendar) -> Notic
     return Notice(headline, details, menu_button("assignments"))
 
 
-@router.notification(Extension, lms.EVENT_KIND_EXTENSION_GRANTED, muted_with="assignments")
+@router.notification(Extension, lms.EVENT_KIND_EXTENSION_GRANTED)
 def extended(event: Event, extension: Extension, calendar: Calendar) -> Notice:
     headline = _(
         "Your due date for {assignment} has changed", assignment=phrases.item_label(extension.assignment_id)
@@ -69,14 +69,14 @@ def extended(event: Event, extension: Extension, calendar: Calendar) -> Notice:
     return Notice(headline, details, open_item_button("assignments", extension.assignment_id))
 
 
-@router.notification(Assignment, lms.EVENT_KIND_SECTION_DUE_CHANGED, muted_with="assignments")
+@router.notification(Assignment, lms.EVENT_KIND_SECTION_DUE_CHANGED)
 def moved_for_section(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
     headline = _("Your due date for {assignment} has changed", assignment=phrases.quoted(assignment.title))
     details = _("Due {when}", when=calendar.due(assignment.due))
     return Notice(headline, details, open_item_button("assignments", assignment.id, assignment.title))
 
 
-@router.notification(Assignment, lms.EVENT_KIND_ATTEMPT_ALLOWED, muted_with="assignments")
+@router.notification(Assignment, lms.EVENT_KIND_ATTEMPT_ALLOWED)
 def attempt_allowed(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
     title = phrases.quoted(assignment.title)
     if assignment.questions:
@@ -87,7 +87,7 @@ def attempt_allowed(event: Event, assignment: Assignment, calendar: Calendar) ->
     return Notice(headline, due, hand_in)
 
 
-@router.notification(Assignment, lms.EVENT_KIND_DUE_SOON, muted_with="reminders")
+@router.notification(Assignment, lms.EVENT_KIND_DUE_SOON)
 def due_soon(event: Event, assignment: Assignment, calendar: Calendar) -> Notice | None:
     title = phrases.quoted(assignment.title)
     # The notification may be late, if the user has just signed in again.

@@ -11,7 +11,7 @@ from bot.core.i18n import _
 from protos import lms_pb2 as lms
 
 
-@router.notification(Term, lms.EVENT_KIND_TERM_ENDED, lms.EVENT_KIND_TERM_STARTED, muted_with="announcements")
+@router.notification(Term, lms.EVENT_KIND_TERM_ENDED, lms.EVENT_KIND_TERM_STARTED)
 def term_changed(event: Event, term: Term, calendar: Calendar) -> Notice:
     """Notifies the students of a term that has ended, and the instructors of one that has started."""
     if term.ended_at is not None:

@@ -18,7 +18,7 @@ from bot.core.richtext import lines
 from protos import lms_pb2 as lms
 
 
-@router.notification(GradeWeights, lms.EVENT_KIND_GRADE_WEIGHTS_CHANGED, muted_with="grades")
+@router.notification(GradeWeights, lms.EVENT_KIND_GRADE_WEIGHTS_CHANGED)
 def weights_changed(event: Event, weights: GradeWeights, calendar: Calendar) -> Notice:
     if not weights.groups:
         return Notice(_("There is no course total any more"), "", menu_button("grades"))
@@ -26,7 +26,7 @@ def weights_changed(event: Event, weights: GradeWeights, calendar: Calendar) -> 
     return Notice(_("How your course total is calculated"), details, menu_button("grades"))
 
 
-@router.notification(CorrectedTotals, lms.EVENT_KIND_TOTALS_CORRECTED, muted_with="")
+@router.notification(CorrectedTotals, lms.EVENT_KIND_TOTALS_CORRECTED)
 def totals_corrected(event: Event, corrected: CorrectedTotals, calendar: Calendar) -> Notice | None:
     if not corrected.count:
         return None

@@ -16,7 +16,7 @@ from bot.core.score_changes import KEEP_SCORES, ScoreChanges, change_lines
 from protos import lms_pb2 as lms
 
 
-@router.notification(ScoreChanges, lms.EVENT_KIND_GRADES_OUTDATED, muted_with="")
+@router.notification(ScoreChanges, lms.EVENT_KIND_GRADES_OUTDATED)
 def grades_outdated(event: Event, outdated: ScoreChanges, calendar: Calendar) -> Notice | None:
     correct = button(_("Correct all"), "correctgrades", f"count={outdated.count + outdated.earlier_work}")
     less_late = ngettext(

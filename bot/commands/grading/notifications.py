@@ -15,7 +15,7 @@ from bot.core.richtext import Text
 from protos import lms_pb2 as lms
 
 
-@router.notification(Grade, lms.EVENT_KIND_GRADE_RELEASED, muted_with="grades")
+@router.notification(Grade, lms.EVENT_KIND_GRADE_RELEASED)
 def released(event: Event, grade: Grade, calendar: Calendar) -> Notice:
     if grade.excused:
         headline = _("You are excused from {title}", title=grade.assignment_title)
@@ -29,7 +29,7 @@ def released(event: Event, grade: Grade, calendar: Calendar) -> Notice:
     return _grade_notice(grade, headline, excerpt_of(grade.feedback))
 
 
-@router.notification(Grade, lms.EVENT_KIND_GRADE_RECALCULATED, muted_with="grades")
+@router.notification(Grade, lms.EVENT_KIND_GRADE_RECALCULATED)
 def recalculated(event: Event, grade: Grade, calendar: Calendar) -> Notice:
     headline = _(
         "Your score for {title} is now {points} of {points_max}",
@@ -40,7 +40,7 @@ def recalculated(event: Event, grade: Grade, calendar: Calendar) -> Notice:
     return _grade_notice(grade, headline, _("It was recalculated because a date or a rule has changed."))
 
 
-@router.notification(Assignment, lms.EVENT_KIND_ZERO_ENDED, muted_with="grades")
+@router.notification(Assignment, lms.EVENT_KIND_ZERO_ENDED)
 def zero_ended(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
     headline = _("Your 0 points for {title} no longer count", title=assignment.title)
     return Notice(headline, _("They were for missing work, and it is no longer missing."))
@@ -52,7 +52,7 @@ def _grade_notice(grade: Grade, headline: str, details: Text | str) -> Notice:
     return Notice(headline, details, Button(_("Grades"), f"grades:{grade.assignment_id}"))
 
 
-@router.notification(Regrade, lms.EVENT_KIND_REGRADE_REQUESTED, muted_with="submissions")
+@router.notification(Regrade, lms.EVENT_KIND_REGRADE_REQUESTED)
 def regrade_requested(event: Event, regrade: Regrade, calendar: Calendar) -> Notice:
     message = of_event(
         event, [each for each in regrade.messages if each.by_student], lambda each: each.written_at
@@ -68,7 +68,7 @@ def regrade_requested(event: Event, regrade: Regrade, calendar: Calendar) -> Not
     )
 
 
-@router.notification(Regrade, lms.EVENT_KIND_REGRADE_REPLIED, muted_with="grades")
+@router.notification(Regrade, lms.EVENT_KIND_REGRADE_REPLIED)
 def regrade_replied(event: Event, regrade: Regrade, calendar: Calendar) -> Notice:
     replies = [each for each in regrade.messages if not each.by_student]
     message = of_event(event, replies, lambda each: each.written_at)

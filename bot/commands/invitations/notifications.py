@@ -11,7 +11,7 @@ from bot.core.i18n import _
 from protos import lms_pb2 as lms
 
 
-@router.notification(Invitation, lms.EVENT_KIND_JOIN_REQUESTED, muted_with="")
+@router.notification(Invitation, lms.EVENT_KIND_JOIN_REQUESTED)
 def join_requested(event: Event, invitation: Invitation, calendar: Calendar) -> Notice | None:
     """The notice has no count, which would be out of date in seconds while a class arrives."""
     if not invitation.waiting:

@@ -16,18 +16,18 @@ from bot.core.phrases import and_more, quoted
 from protos import lms_pb2 as lms
 
 
-@router.notification(Material, lms.EVENT_KIND_MATERIAL_PUBLISHED, muted_with="materials")
+@router.notification(Material, lms.EVENT_KIND_MATERIAL_PUBLISHED)
 def published(event: Event, material: Material, calendar: Calendar) -> Notice:
     headline = _("New material {material}", material=quoted(material.title))
     return Notice(headline, "", open_item_button("materials", material.id, material.title))
 
 
-@router.notification(Material, lms.EVENT_KIND_MATERIAL_WITHDRAWN, muted_with="materials")
+@router.notification(Material, lms.EVENT_KIND_MATERIAL_WITHDRAWN)
 def withdrawn(event: Event, material: Material, calendar: Calendar) -> Notice:
     return Notice(_("{material} was withdrawn", material=quoted(material.title)))
 
 
-@router.notification(MaterialsWithHiddenParts, lms.EVENT_KIND_HIDDEN_PARTS_FOUND, muted_with="")
+@router.notification(MaterialsWithHiddenParts, lms.EVENT_KIND_HIDDEN_PARTS_FOUND)
 def hidden_parts_found(event: Event, found: MaterialsWithHiddenParts, calendar: Calendar) -> Notice:
     headline = ngettext(
         "{count} material has comments, solutions or hidden cells",
@@ -41,7 +41,7 @@ def hidden_parts_found(event: Event, found: MaterialsWithHiddenParts, calendar: 
     return Notice(headline, "\n".join([advice, *found.titles, *and_more(found.count - len(found.titles))]))
 
 
-@router.notification(Material, lms.EVENT_KIND_MATERIAL_UPDATED, muted_with="materials")
+@router.notification(Material, lms.EVENT_KIND_MATERIAL_UPDATED)
 def updated(event: Event, material: Material, calendar: Calendar) -> Notice:
     headline = _("{material} was updated", material=quoted(material.title))
     return Notice(headline, "", open_item_button("materials", material.id, material.title))

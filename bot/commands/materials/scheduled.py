@@ -194,7 +194,7 @@ def _why_stopped(item: Scheduled) -> str:
     )
 
 
-@router.notification(Scheduled, lms.EVENT_KIND_SCHEDULED_STOPPED, muted_with="")
+@router.notification(Scheduled, lms.EVENT_KIND_SCHEDULED_STOPPED)
 def stopped(event: Event, item: Scheduled, calendar: Calendar) -> Notice | None:
     if not item.stopped:
         return None

@@ -10,7 +10,7 @@ from bot.core.i18n import _
 from protos import lms_pb2 as lms
 
 
-@router.notification(User, lms.EVENT_KIND_USER_RENAMED, muted_with="")
+@router.notification(User, lms.EVENT_KIND_USER_RENAMED)
 def renamed(event: Event, user: User, calendar: Calendar) -> Notice:
     headline = _("Your name in this course is now {name}", name=user.display_name)
     details = _("Your user name is {username}. Use it when you sign in.", username=user.username)

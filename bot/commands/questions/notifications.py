@@ -17,7 +17,7 @@ from bot.core.richtext import Text, lines, quote
 from protos import lms_pb2 as lms
 
 
-@router.notification(Query, lms.EVENT_KIND_QUERY_ASKED, muted_with="questions")
+@router.notification(Query, lms.EVENT_KIND_QUERY_ASKED)
 def asked(event: Event, query: Query, calendar: Calendar) -> Notice:
     to_files = ((Button(_("Open the attachments"), f"questions:{query.id}"),),) if query.files else ()
     if query.is_personal:
@@ -33,7 +33,7 @@ def asked(event: Event, query: Query, calendar: Calendar) -> Notice:
     )
 
 
-@router.notification(Query, lms.EVENT_KIND_QUERY_FOLLOWED_UP, muted_with="questions")
+@router.notification(Query, lms.EVENT_KIND_QUERY_FOLLOWED_UP)
 def followed_up(event: Event, query: Query, calendar: Calendar) -> Notice:
     follow_up = of_event(event, query.follow_ups, lambda each: each.asked_at)
     words = follow_up.text if follow_up else ""
@@ -50,7 +50,7 @@ def followed_up(event: Event, query: Query, calendar: Calendar) -> Notice:
     )
 
 
-@router.notification(Query, lms.EVENT_KIND_ANSWER_DOUBTED, muted_with="questions")
+@router.notification(Query, lms.EVENT_KIND_ANSWER_DOUBTED)
 def doubted(event: Event, query: Query, calendar: Calendar) -> Notice:
     details = lines(*earlier_turns(query), excerpt_of(query.text))
     return _in_thread(_doubted(query), details, query, "answer")
@@ -62,7 +62,7 @@ def _doubted(query: Query) -> str:
     return _("A student rated the tutor's answer to {query} as wrong", query=_label(query))
 
 
-@router.notification(Query, lms.EVENT_KIND_QUERY_ANSWERED, muted_with="answers")
+@router.notification(Query, lms.EVENT_KIND_QUERY_ANSWERED)
 def answered(event: Event, query: Query, calendar: Calendar) -> Notice:
     answer = of_event(event, query.answers, lambda each: each.answered_at)
     files = file_lines(answer.files if answer else ())
@@ -84,7 +84,7 @@ def answered(event: Event, query: Query, calendar: Calendar) -> Notice:
     return Notice(headline, details, answer_buttons(query), ASKS_ON, unfinished_answer(query, calendar))
 
 
-@router.notification(Query, lms.EVENT_KIND_TIME_REQUEST_DECIDED, muted_with="answers")
+@router.notification(Query, lms.EVENT_KIND_TIME_REQUEST_DECIDED)
 def decided(event: Event, query: Query, calendar: Calendar) -> Notice | None:
     if (request := query.time_request) is None:
         return None
@@ -104,7 +104,7 @@ def _in_thread(headline: str, details: Text | str, query: Query, on_reply: str =
     return Notice(headline, details, opens, f"{on_reply}:{query.id}")
 
 
-@router.notification(Query, lms.EVENT_KIND_ANSWER_EDITED, muted_with="answers")
+@router.notification(Query, lms.EVENT_KIND_ANSWER_EDITED)
 def edited(event: Event, query: Query, calendar: Calendar) -> Notice:
     headline = _("An answer to your question {query} was corrected", query=_label(query))
     edited = next((each for each in query.answers if edit_of_event(event, each.edits)), None)
@@ -114,7 +114,7 @@ def edited(event: Event, query: Query, calendar: Calendar) -> Notice:
     return _in_thread(headline, words, query)
 
 
-@router.notification(Query, lms.EVENT_KIND_ANSWER_REVIEWED, muted_with="answers")
+@router.notification(Query, lms.EVENT_KIND_ANSWER_REVIEWED)
 def reviewed(event: Event, query: Query, calendar: Calendar) -> Notice:
     corrections = [each for each in query.answers if each.correction]
     valid = corrections[-1] if corrections else query.tutor_answer
@@ -126,7 +126,7 @@ def reviewed(event: Event, query: Query, calendar: Calendar) -> Notice:
     )
 
 
-@router.notification(Query, lms.EVENT_KIND_TUTOR_DELAYED, muted_with="answers")
+@router.notification(Query, lms.EVENT_KIND_TUTOR_DELAYED)
 def tutor_delayed(event: Event, query: Query, calendar: Calendar) -> Notice | None:
     if query.answers:
         return None  # The answer has its own notification.
@@ -135,7 +135,7 @@ def tutor_delayed(event: Event, query: Query, calendar: Calendar) -> Notice | No
     return Notice(headline, details, handover_button(query))
 
 
-@router.notification(Query, lms.EVENT_KIND_TUTOR_OFF, muted_with="answers")
+@router.notification(Query, lms.EVENT_KIND_TUTOR_OFF)
 def tutor_off(event: Event, query: Query, calendar: Calendar) -> Notice | None:
     if query.answers:
         return None  # The answer has its own notification.

@@ -15,7 +15,7 @@ from bot.core.richtext import lines
 from protos import lms_pb2 as lms
 
 
-@router.notification(User, lms.EVENT_KIND_ACCOUNT_CHANGED, muted_with="")
+@router.notification(User, lms.EVENT_KIND_ACCOUNT_CHANGED)
 def account_changed(event: Event, user: User, calendar: Calendar) -> Notice:
     if user.role == Role.STUDENT.value:
         details = describe_place(user) or [_("You are in no section now.")]

@@ -24,7 +24,7 @@ from protos import lms_pb2 as lms
 ASSIGNMENTS_MAX = 10
 
 
-@router.notification(Submission, lms.EVENT_KIND_SUBMISSION_RECEIVED, muted_with="submissions")
+@router.notification(Submission, lms.EVENT_KIND_SUBMISSION_RECEIVED)
 def received(event: Event, submission: Submission, calendar: Calendar) -> Notice:
     title = phrases.item_label(submission.assignment_id)
     headline = _("{student} handed in {assignment}", student=student_names_of(submission), assignment=title)
@@ -42,7 +42,7 @@ def received(event: Event, submission: Submission, calendar: Calendar) -> Notice
     return Notice(headline, details, Button(_("Grade"), f"submissions:{submission.id}"))
 
 
-@router.notification(Submission, lms.EVENT_KIND_SENT_TIME_ACCEPTED, muted_with="assignments")
+@router.notification(Submission, lms.EVENT_KIND_SENT_TIME_ACCEPTED)
 def sent_time_accepted(event: Event, submission: Submission, calendar: Calendar) -> Notice:
     headline = _(
         "Your work for {assignment} counts as handed in when it was sent",
@@ -52,7 +52,7 @@ def sent_time_accepted(event: Event, submission: Submission, calendar: Calendar)
     return Notice(headline, details, open_work_button(submission, for_staff=False))
 
 
-@router.notification(Submission, lms.EVENT_KIND_QUIZ_HANDED_IN, muted_with="assignments")
+@router.notification(Submission, lms.EVENT_KIND_QUIZ_HANDED_IN)
 def quiz_handed_in(event: Event, submission: Submission, calendar: Calendar) -> Notice:
     headline = _(
         "{quiz} has closed, and the answers that you gave count",

@@ -14,7 +14,7 @@ from bot.core.richtext import lines
 from protos import lms_pb2 as lms
 
 
-@router.notification(CourseRules, lms.EVENT_KIND_LATE_DAYS_CHANGED, muted_with="assignments")
+@router.notification(CourseRules, lms.EVENT_KIND_LATE_DAYS_CHANGED)
 def budget_changed(event: Event, rules: CourseRules, calendar: Calendar) -> Notice:
     if not rules.late_days.days:
         return Notice(_("There are no free late days any more"), "", menu_button("assignments"))
@@ -22,12 +22,12 @@ def budget_changed(event: Event, rules: CourseRules, calendar: Calendar) -> Noti
     return Notice(headline, lines(*details), menu_button("latedays"))
 
 
-@router.notification(LateDays, lms.EVENT_KIND_LATE_DAYS_GRANTED, muted_with="assignments")
+@router.notification(LateDays, lms.EVENT_KIND_LATE_DAYS_GRANTED)
 def granted(event: Event, days: LateDays, calendar: Calendar) -> Notice:
     return Notice(_("An instructor has changed your late days"), left_line(days), menu_button("latedays"))
 
 
-@router.notification(CourseRules, lms.EVENT_KIND_LETTERS_CHANGED, muted_with="grades")
+@router.notification(CourseRules, lms.EVENT_KIND_LETTERS_CHANGED)
 def letters_changed(event: Event, rules: CourseRules, calendar: Calendar) -> Notice:
     if not rules.letters.letters:
         return Notice(_("There are no letter grades any more"), "", menu_button("grades"))

@@ -19,7 +19,7 @@ from bot.core.phrases import item_label
 from protos import lms_pb2 as lms
 
 
-@router.notification(Team, lms.EVENT_KIND_TEAM_CHANGED, muted_with="assignments")
+@router.notification(Team, lms.EVENT_KIND_TEAM_CHANGED)
 def team_changed(event: Event, team: Team, calendar: Calendar) -> Notice:
     title = item_label(team.assignment_id, team.assignment_title)
     names = member_names(team.joined)
@@ -40,7 +40,7 @@ def team_changed(event: Event, team: Team, calendar: Calendar) -> Notice:
     return Notice(headline, details, buttons=tuple((each,) for each in team_buttons(team)))
 
 
-@router.notification(Assignment, lms.EVENT_KIND_TEAM_SIZE_CHANGED, muted_with="assignments")
+@router.notification(Assignment, lms.EVENT_KIND_TEAM_SIZE_CHANGED)
 def size_changed(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
     title = item_label(assignment.id, assignment.title)
     if assignment.team_max < 2:
@@ -50,7 +50,7 @@ def size_changed(event: Event, assignment: Assignment, calendar: Calendar) -> No
     return Notice(headline, details, menu_button("team", assignment.id))
 
 
-@router.notification(Submission, lms.EVENT_KIND_TEAM_SUBMITTED, muted_with="assignments")
+@router.notification(Submission, lms.EVENT_KIND_TEAM_SUBMITTED)
 def submitted(event: Event, submission: Submission, calendar: Calendar) -> Notice:
     headline = _(
         "{student} handed in {assignment} for your team",

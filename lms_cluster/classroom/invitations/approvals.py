@@ -22,6 +22,7 @@ from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import ExpireJoinRequests
 from protos.limits import JOIN_REQUESTS_MAX
+from storage.state.models.chats import Chat
 from storage.state.models.invitations import JoinRequest
 from storage.state.models.people import Session, User
 from storage.state.sets import among, insert_rows, records, tuples, values
@@ -204,6 +205,8 @@ def _open_sessions(
             if place >= signed_out.get(username, 0) and row.token_sha256 not in in_use
         ),
     )
+    owner = Session.select(Session.user).where(Session.token_sha256 == Chat.token_sha256)
+    Chat.update(user=owner).where(Chat.user.is_null()).execute()
 
 
 def _reject(ids: Sequence[str], newest: int) -> int:

@@ -10,6 +10,7 @@ from bot import generate
 from bot.app import menus
 from bot.client import User
 from bot.commands.chat.help import usage
+from bot.commands.chat.settings import TOPIC_NAMES
 from bot.commands.routing import labels, notifications
 from bot.commands.topics import TOPICS
 from bot.core import parser, phrases
@@ -20,6 +21,7 @@ from bot.core.conversation import ChatConversation
 from bot.core.i18n import LANGUAGES, using_language
 from bot.core.messages import PERMISSIONS, Incoming, Reply, Role
 from protos import lms_pb2
+from protos.shared.topics import TOPIC_OF_EVENT
 from tests.bot.commands.chatting import Chat
 from tests.bot.place import Place
 
@@ -117,6 +119,8 @@ def test_the_topics_of_the_help_name_only_commands_that_exist(registry: Registry
 def test_every_kind_of_event_has_a_notification() -> None:
     edits_a_message = lms_pb2.EVENT_KIND_ANSWER_COMPLETED
     assert notifications().keys() == set(lms_pb2.EventKind.values()) - {0, edits_a_message}
+    assert TOPIC_OF_EVENT.keys() == notifications().keys()
+    assert set(TOPIC_OF_EVENT.values()) == {"", *TOPIC_NAMES}
 
 
 def test_help_explains_each_command_as_the_reference_does(registry: Registry) -> None:

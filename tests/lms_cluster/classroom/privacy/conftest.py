@@ -48,6 +48,8 @@ def _enroll(course: Course) -> None:
     name = lms.NewName(username="zqxformer", new_username=HER, display_name="Zqxfirst Zqxlast")
     course.accepted("root", rename_user=name)
     course.accepted("", create_session=CreateSession(username=HER, token_sha256=token(HER)))
+    record = {"service": "telegram", "sealed": b"zqxchat"}
+    course.accepted("", save_chats={"chats": [{"token_sha256": token(HER), "record": record}]})
     course.accepted("root", set_sections={"usernames": [HER, "cleo"], "sections": ["Lab"]})
     codes = [{"username": each, "code_sha256": token(f"link of {each}")} for each in (HER, "cleo")]
     course.accepted("root", create_link_codes={"codes": codes, "lifetime_ms": HOUR_MS})

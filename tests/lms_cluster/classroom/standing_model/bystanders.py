@@ -101,6 +101,8 @@ def _accounts(run: Run) -> Iterator[Example]:
     guest = {"introduction": "Guest", "display_name": "Guest", "username": "guest"}
     run.course.accepted("", ask_to_join={"code": invitation.code, "token_sha256": token("guest"), **guest})
     yield "", "withdraw_join_request", {"token_sha256": token("guest")}
+    yield "", "save_chats", {"chats": [{"token_sha256": token("grace"), "record": {"service": "web"}}]}
+    yield "", "hold_lease", {"key_sha256": token("bot"), "holder": b"first"}
     yield "", "expire_join_requests", {}
     yield "grace", "link_group", {"title": "The class", "token_sha256": token("group")}
     yield "root", "change_staff", {"username": "alan", "role": lms.ROLE_ASSISTANT}

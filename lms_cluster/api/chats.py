@@ -1,0 +1,129 @@
+"""SaveChats, FindChats and HoldLease: the calls by which one bot can continue for another.
+
+Only what changes a row reaches the log.
+"""
+
+from __future__ import annotations
+
+import re
+from dataclasses import replace
+from functools import partial
+from hashlib import sha256
+
+from lms_cluster.api.auth import Caller, digest
+from lms_cluster.api.limits import Deadline, HourlyUse
+from lms_cluster.classroom.chats.leases import lease_changes, lease_state, stored_lease
+from lms_cluster.classroom.chats.records import changed_rows, chats_with_key, ended_chats
+from lms_cluster.classroom.operations import COMMANDS
+from lms_cluster.classroom.permissions import principal_of
+from lms_cluster.errors import invalid_field, lms_error
+from lms_cluster.node.replication import Proposer, Reader
+from protos import lms_pb2 as lms
+from protos.command_pb2 import Command, HoldLease, SaveChats, SavedChat
+from protos.limits import CHAT_KEY_BYTES
+from protos.shared.settings_messages import language_tag, settings_message, settings_of
+from storage.state.history import applied_index
+
+NEW_LEASES_PER_ADDRESS_MAX = 20
+LEASE_WRITES_PER_ADDRESS_MAX = 2_000
+"""Both limits count the last hour. A bot with a standby needs about 200 writes."""
+AHEAD_MS_MAX = 24 * 3_600_000
+"""How far a bot's clock is believed to be ahead."""
+
+_SERVICE = re.compile(r"[a-z]{1,20}")
+_NUMBER = re.compile(r"[0-9]{0,18}")
+
+
+class Chats:
+    def __init__(self, proposer: Proposer, reader: Reader) -> None:
+        self._proposer = proposer
+        self._reader = reader
+        self._new_leases = HourlyUse(NEW_LEASES_PER_ADDRESS_MAX)
+        self._lease_writes = HourlyUse(LEASE_WRITES_PER_ADDRESS_MAX)
+
+    async def save(self, request: lms.SaveChatsRequest, deadline: Deadline) -> lms.SaveChatsResponse:
+        """Raises LmsError."""
+        now_ms = self._reader.now_ms()
+        await self._reader.barrier(deadline)
+
+        def changed() -> list[SavedChat]:
+            chats = [_saved_chat(record, now_ms) for record in request.records]
+            tokens = {row["token_sha256"] for row in changed_rows(chats, applied_index() + 1, now_ms)}
+            return [chat for chat in chats if chat.token_sha256 in tokens]
+
+        if chats := await self._reader.read(changed):
+            await self._proposer.propose_new(Command(save_chats=SaveChats(chats=chats)), b"", deadline)
+        return lms.SaveChatsResponse()
+
+    async def find(
+        self, request: lms.FindChatsRequest, token_sha256: bytes, deadline: Deadline
+    ) -> lms.FindChatsResponse:
+        """Raises LmsError."""
+        if not _NUMBER.fullmatch(request.page_token):
+            raise invalid_field("page_token", "UNKNOWN_PAGE")
+        after = int(request.page_token or 0)
+        await self._reader.barrier(deadline)
+        if request.ended_in:
+            return await self._reader.read(
+                lambda: ended_chats(principal_of(token_sha256).username, request.ended_in, after)
+            )
+        return await self._reader.read(partial(chats_with_key, _key_sha256(request.key), after))
+
+    async def hold_lease(
+        self, request: lms.HoldLeaseRequest, caller: Caller, deadline: Deadline
+    ) -> lms.HoldLeaseResponse:
+        """Raises LmsError."""
+        data = HoldLease(
+            key_sha256=_key_sha256(request.key),
+            holder=_checked("holder", request.holder),
+            place=_checked("place", request.place),
+            expired_challenge=request.expired_challenge,
+        )
+        await self._reader.barrier(deadline)
+        lease = self._reader.read_now(partial(stored_lease, data))
+        if lease is None or lease_changes(lease, data, 1, 0):
+            command = Command(hold_lease=data)
+            await self._proposer.require_nodes_for(COMMANDS["hold_lease"], command)
+            _count(self._lease_writes if lease else self._new_leases, caller)
+            await self._proposer.propose_new(command, b"", deadline)
+            lease = self._reader.read_now(partial(stored_lease, data))
+        return lease_state(lease, data, self._reader.now_ms()) if lease else lms.HoldLeaseResponse()
+
+
+def _count(limit: HourlyUse, caller: Caller) -> None:
+    """The call needs no session, so the log has to be protected. Raises LmsError NODE_BUSY."""
+    if seconds := limit.seconds_until(caller.address, 1):
+        raise lms_error("NODE_BUSY", retry_seconds=max(1.0, seconds))
+    limit.add(caller.address, 1)
+
+
+def _saved_chat(record: lms.ChatRecord, now_ms: int) -> SavedChat:
+    """Raises LmsError INVALID_FIELD."""
+    if not _SERVICE.fullmatch(record.service):
+        raise invalid_field("service", "EMPTY")
+    settings = settings_of(record.settings)
+    settings = replace(settings, changed_ms=min(settings.changed_ms, now_ms + AHEAD_MS_MAX))
+    return SavedChat(
+        token_sha256=digest(record.token),
+        key_sha256=_key_sha256(record.key) if record.sealed else b"",
+        record=lms.ChatRecord(
+            service=record.service,
+            sealed=record.sealed,
+            settings=settings_message(settings),
+            app_language=language_tag(record.app_language),
+            cursor=record.cursor,
+            ahead=record.ahead,
+            used_ms=record.used_ms,
+        ),
+    )
+
+
+def _key_sha256(key: bytes) -> bytes:
+    return sha256(_checked("key", key)).digest()
+
+
+def _checked(field: str, value: bytes) -> bytes:
+    """Raises LmsError INVALID_FIELD."""
+    if len(value) != CHAT_KEY_BYTES:
+        raise invalid_field(field, "WRONG_LENGTH", expected=CHAT_KEY_BYTES, sent=len(value))
+    return value

@@ -1,0 +1,1 @@
+"""What bots keep in the cluster."""

@@ -1,0 +1,61 @@
+"""What bots keep in the cluster, so that another bot can continue: their chats, and which bot acts."""
+
+from __future__ import annotations
+
+from peewee import BigIntegerField, BlobField, BooleanField, ForeignKeyField, IntegerField, TextField
+
+from storage.state.columns import PastTimeField
+from storage.state.connection import BaseModel
+from storage.state.models.people import User
+from storage.state.personal import Fate, Owned, impersonal, secret
+
+
+class Chat(BaseModel):
+    """The chat of a session or of a request to join; lms.v1.ChatRecord describes it. After the session has
+    ended, the row stays until the user's next sign-in with the same service."""
+
+    number = IntegerField(primary_key=True)
+    token_sha256 = secret(BlobField(unique=True))
+    user = ForeignKeyField(User, column_name="username", object_id_name="user_id", null=True)
+    user_id: str | None
+    """None while the request to join waits."""
+    service = impersonal(TextField())
+    key_sha256 = secret(BlobField(index=True))
+    sealed = secret(BlobField())
+    app_language = impersonal(TextField())
+    seen_index = BigIntegerField()
+    seen_place = IntegerField()
+    """With `seen_index`, the cursor."""
+    ahead = impersonal(TextField())
+    """Cursors, separated by spaces."""
+    used_ms = PastTimeField()
+    language = impersonal(TextField())
+    time_zone = impersonal(TextField())
+    muted = impersonal(TextField())
+    """Topics, separated by spaces."""
+    quiet_from = impersonal(TextField())
+    quiet_until = impersonal(TextField())
+    digest = impersonal(TextField())
+    weekly = BooleanField()
+    changed_ms = BigIntegerField()
+    """When the user last changed the settings, by the bot's clock."""
+
+    class Meta:
+        since = 10
+        personal = Owned("user", Fate.DELETED)
+
+
+class Lease(BaseModel):
+    """Which of the bots with one key may act; lms.v1.HoldLeaseRequest describes it."""
+
+    key_sha256 = secret(BlobField(primary_key=True))
+    holder = impersonal(BlobField())
+    place = impersonal(BlobField())
+    previous_holder = impersonal(BlobField())
+    challenge = BigIntegerField()
+    """The log index of the open challenge; 0 if there is none."""
+    standby_ms = PastTimeField()
+    """When a holder last ended a challenge; 0 if none has."""
+
+    class Meta:
+        since = 10
