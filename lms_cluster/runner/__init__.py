@@ -1,0 +1,1 @@
+"""The runner: takes runs from the cluster, and runs their tests in a sandbox."""
