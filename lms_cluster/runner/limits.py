@@ -10,6 +10,8 @@ from dataclasses import dataclass
 from enum import Enum, auto
 from typing import Final
 
+from protos.limits import RUN_LIMITS_DEFAULT
+
 MB: Final = 1024 * 1024
 FILES_MAX: Final = 20_000
 """Even an empty file takes memory."""
@@ -34,11 +36,11 @@ class Limit(Enum):
 class Limits:
     """Each holds for all processes of a run together."""
 
-    seconds: float = 60
-    memory_mb: int = 1024
-    processes: int = 256
+    seconds: float = RUN_LIMITS_DEFAULT["seconds"]
+    memory_mb: int = RUN_LIMITS_DEFAULT["memory_megabytes"]
+    processes: int = RUN_LIMITS_DEFAULT["processes"]
     """Threads count too."""
-    disk_mb: int = 256
+    disk_mb: int = RUN_LIMITS_DEFAULT["disk_megabytes"]
     output_mb: int = 8
 
 

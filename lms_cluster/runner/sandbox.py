@@ -35,6 +35,8 @@ from lms_cluster.runner.system_calls import MACHINES, seccomp_filter
 
 POLL_SECONDS: Final = 0.05
 START_SECONDS: Final = 60.0
+WAIT_SECONDS_MAX: Final = 90.0
+"""How long a run may wait for a CPU. Its claim ends soon after that."""
 STOP_SECONDS: Final = 60.0
 OUTPUT_BYTES_KEPT: Final = 16 * 1024
 """Of the start of the output, and again of its end."""
@@ -76,21 +78,15 @@ class SandboxError(Exception):
 
 
 @dataclass(frozen=True, slots=True)
-class File:
-    content: bytes
-    is_executable: bool = False
-
-
-@dataclass(frozen=True, slots=True)
 class Task:
     command: Sequence[str]
     folder: str = "/tmp"  # noqa: S108 (inside the sandbox)
     """The working directory."""
-    files: Mapping[str, File] = field(default_factory=dict)
-    """By absolute path."""
+    files: Mapping[str, bytes] = field(default_factory=dict)
+    """By absolute path. All are executable, since many zip archives have lost that mark."""
     empty_folders: Sequence[str] = ()
-    results: str = ""
-    """The absolute path of the files to read afterwards. It may have wildcards."""
+    results: Sequence[str] = ()
+    """The absolute paths of the files to read afterwards. They may have wildcards."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -98,7 +94,7 @@ class Outcome:
     exceeded: Limit | None
     exit_status: int
     output: bytes
-    results: Sequence[bytes]
+    results: Mapping[str, bytes]
 
 
 @dataclass(frozen=True, slots=True)
@@ -106,7 +102,7 @@ class Sandbox:
     environment: Environment
     cgroup: Cgroup | None = None
 
-    def check(self, limits: Limits) -> None:
+    def check(self) -> None:
         """Raises SandboxError, which says how to get a working sandbox."""
         if sys.platform != "linux" or platform.machine() not in MACHINES:
             raise SandboxError(
@@ -118,14 +114,14 @@ class Sandbox:
         if not shutil.which("bwrap"):
             raise SandboxError("bubblewrap is not installed. Install it, as with apt install bubblewrap.")
         try:
-            self.run(Task(["true"]), limits)
+            self.run(Task(["true"]), Limits())
         except SandboxError as error:
             raise SandboxError(
                 f"{error}\nThe sandbox needs bubblewrap 0.8 or later and user namespaces, which containers "
                 "and Ubuntu restrict. docs/operators/runner.md says how to allow them."
             ) from None
         for python in self.environment.pythons:
-            if (outcome := self.run(Task([str(python), "-S", "-c", ""]), limits)).exit_status:
+            if (outcome := self.run(Task([str(python), "-S", "-c", ""]), Limits())).exit_status:
                 raise SandboxError(
                     f"{python} does not start in the sandbox: {outcome.output.decode(errors='replace')}\n"
                     "Let all users read its environment, as with chmod -R a+rX."
@@ -141,8 +137,8 @@ class Sandbox:
             raise SandboxError(f"The sandbox failed: {error}") from error
 
     def _run(self, task: Task, limits: Limits, cancelled: Event, stack: ExitStack) -> Outcome:
-        files = {**{path: File(content) for path, content in _SETTINGS.items()}, **task.files}
-        input_bytes = sum(len(file.content) + _PAGE_BYTES for file in files.values())
+        files = {**_SETTINGS, **task.files}
+        input_bytes = sum(len(content) + _PAGE_BYTES for content in files.values())
         cgroup = self.cgroup and stack.enter_context(self.cgroup.for_run(limits, input_bytes))
         line, their_line = map(stack.enter_context, socket.socketpair())
         line.setsockopt(socket.SOL_SOCKET, socket.SO_PASSCRED, 1)
@@ -175,7 +171,7 @@ class Sandbox:
         line.sendall(b"\n")
         exceeded = running.watch(meter, limits, cancelled)
         running.stop()
-        results = read_matching(root, task.results) if task.results else []
+        results = read_matching(root, task.results)
         if cgroup and cgroup.ran_out_of_memory():
             exceeded = Limit.MEMORY
         elif not exceeded and (results is None or running.output_bytes > limits.output_mb * MB):
@@ -186,7 +182,7 @@ class Sandbox:
             raise SandboxError("The runner's machine ran out of memory.")
         if not exceeded and not line.recv(1):
             raise SandboxError("Something outside the sandbox killed the run.")
-        return Outcome(exceeded, process.returncode, running.output, results or [])
+        return Outcome(exceeded, process.returncode, running.output, results or {})
 
     def _bubblewrap(self, disk_bytes: int, rules: int) -> list[str]:
         program = Path(shutil.which("bwrap") or "/usr/bin/bwrap")
@@ -224,16 +220,16 @@ def _as_nobody(program: Path, sources: Mapping[Path, Path]) -> list[str]:
     return [*command, "unshare", "--fork", "--setgid", _NOBODY, "--setuid", _NOBODY, "/bwrap"]
 
 
-def _pack(files: Mapping[str, File], folders: Sequence[str], target: IO[bytes]) -> None:
+def _pack(files: Mapping[str, bytes], folders: Sequence[str], target: IO[bytes]) -> None:
     with tarfile.open(fileobj=target, mode="w", format=tarfile.GNU_FORMAT, encoding="utf-8") as archive:
         for path in folders:
             entry = tarfile.TarInfo(path.lstrip("/"))
             entry.type, entry.mode = tarfile.DIRTYPE, 0o755
             archive.addfile(entry)
-        for path, file in files.items():
+        for path, content in files.items():
             entry = tarfile.TarInfo(path.lstrip("/"))
-            entry.size, entry.mode = len(file.content), 0o755 if file.is_executable else 0o644
-            archive.addfile(entry, io.BytesIO(file.content))
+            entry.size, entry.mode = len(content), 0o755
+            archive.addfile(entry, io.BytesIO(content))
     target.seek(0)
 
 
@@ -269,7 +265,7 @@ class _Running:
     def watch(self, meter: Meter, limits: Limits, cancelled: Event) -> Limit | None:
         """Returns when the command has ended or exceeded a limit. Raises SandboxError."""
         due = time.monotonic() + POLL_SECONDS
-        deadline = due + 4 * limits.seconds + START_SECONDS
+        deadline = due + limits.seconds + WAIT_SECONDS_MAX
         while self._read(max(0, due - time.monotonic())) != b"":  # bubblewrap keeps the pipe open
             if self.output_bytes > limits.output_mb * MB:
                 return Limit.OUTPUT

@@ -21,7 +21,7 @@ import pytest
 from lms_cluster.runner import sandbox as sandbox_module
 from lms_cluster.runner.environments import Environment
 from lms_cluster.runner.limits import Limit, Limits
-from lms_cluster.runner.sandbox import OUTPUT_BYTES_KEPT, File, Outcome, Sandbox, SandboxError, Task
+from lms_cluster.runner.sandbox import OUTPUT_BYTES_KEPT, Outcome, Sandbox, SandboxError, Task
 from tests.lms_cluster.runner import as_user
 from tests.sandboxes import require_sandbox
 
@@ -73,10 +73,10 @@ def wait_until(condition: Callable[[], object]) -> None:
 
 
 def test_a_run_gets_its_files_and_returns_its_output_and_results(run: Run) -> None:
-    script = File(b"#!/bin/sh\ncat ../in/*; echo err >/dev/stderr; id -un >b.txt; echo 1 >a.txt; exit 3", True)
-    files = {"/work/go": script, "/in/größe.txt": File(b"out\n")}
-    outcome = run(Task(["./go"], "/work", files, results="/work/*.txt"))
-    assert outcome == Outcome(None, 3, b"out\nerr\n", [b"1\n", b"student\n"])
+    script = b"#!/bin/sh\ncat ../in/*; echo err >/dev/stderr; id -un >b.txt; echo 1 >a.txt; exit 3"
+    files = {"/work/go": script, "/in/größe.txt": b"out\n"}
+    outcome = run(Task(["./go"], "/work", files, results=["/work/*.txt"]))
+    assert outcome == Outcome(None, 3, b"out\nerr\n", {"/work/a.txt": b"1\n", "/work/b.txt": b"student\n"})
 
 
 HOLD_20_MB = "dd if=/dev/zero bs=20M count=1 | sleep 60"
@@ -104,7 +104,7 @@ def test_a_limit_holds_for_the_whole_run_and_the_next_is_unharmed(run: Run, scri
     assert outcome.exceeded is limit
     assert len(outcome.output) < 2 * OUTPUT_BYTES_KEPT + 10
     assert not processes_named(name)
-    assert SANDBOX.run(shell("ls -A /tmp /dev/shm | grep -c '^a'"), LIMITS) == Outcome(None, 1, b"0\n", [])
+    assert SANDBOX.run(shell("ls -A /tmp /dev/shm | grep -c '^a'"), LIMITS) == Outcome(None, 1, b"0\n", {})
 
 
 def test_the_kernel_refuses_processes_beyond_the_limit_also_for_root(run: Run) -> None:
@@ -120,7 +120,7 @@ def test_memory_that_processes_share_counts_once() -> None:
         "    if not os.fork(): time.sleep(0.3); os._exit(0)\nfor _ in range(4): os.wait()"
     )
     outcome = Sandbox(Environment.own()).run(Task(["python3", "-S", "-c", program]), LIMITS)
-    assert outcome == Outcome(None, 0, b"", [])
+    assert outcome == Outcome(None, 0, b"", {})
 
 
 def test_a_run_sees_no_file_variable_or_process_of_the_runner(
@@ -161,18 +161,18 @@ print(libc.memfd_create(b"a", 0), libc.shmget(0, 4096, 0o600), libc.msgget(0, 0o
 multiprocessing.Lock(), os.openpty(), socket.create_server(("localhost", 0))
 """
     outcome = Sandbox(Environment.own()).run(Task(["python3", "-S", "-c", program]), LIMITS)
-    assert outcome == Outcome(None, 0, b"-1 -1 -1\n", [])
+    assert outcome == Outcome(None, 0, b"-1 -1 -1\n", {})
 
 
 def test_results_are_only_regular_files_of_the_run(run: Run, tmp_path: Path) -> None:
     (tmp_path / "r").write_text("zqxsecret")
     script = f"mkdir a b c d d/r; ln -s {tmp_path}/r a/r; ln -s {tmp_path} e; mkfifo b/r; echo own >c/r"
-    assert run(shell(script, results="/tmp/*/r")).results == [b"own\n"]
+    assert run(shell(script, results=["/tmp/*/r"])).results == {"/tmp/c/r": b"own\n"}
 
 
 def test_a_huge_result_is_too_much_output() -> None:
-    outcome = SANDBOX.run(shell("truncate -s 64M r", results="/tmp/r"), LIMITS)
-    assert (outcome.exceeded, outcome.results) == (Limit.OUTPUT, [])
+    outcome = SANDBOX.run(shell("truncate -s 64M r", results=["/tmp/r"]), LIMITS)
+    assert (outcome.exceeded, outcome.results) == (Limit.OUTPUT, {})
 
 
 def test_a_run_that_kills_all_it_can_still_has_an_outcome() -> None:
@@ -207,14 +207,14 @@ def test_an_interrupted_run_has_no_outcome(how: str) -> None:
 
 
 def test_the_check_says_how_to_get_a_sandbox(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    Sandbox(Environment.own()).check(LIMITS)
+    Sandbox(Environment.own()).check()
     monkeypatch.setenv("PATH", str(tmp_path))
     with pytest.raises(SandboxError, match="apt install bubblewrap"):
-        SANDBOX.check(LIMITS)
+        SANDBOX.check()
     (tmp_path / "bwrap").write_text("#!/bin/sh\necho No permissions; exit 1")
     (tmp_path / "bwrap").chmod(0o755)
     with pytest.raises(SandboxError, match=r"(?s)user namespaces"):
-        SANDBOX.check(LIMITS)
+        SANDBOX.check()
     monkeypatch.setattr(sandbox_module.platform, "machine", lambda: "arm64")
     with pytest.raises(SandboxError, match="needs Linux"):
-        SANDBOX.check(LIMITS)
+        SANDBOX.check()

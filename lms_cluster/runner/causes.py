@@ -1,0 +1,46 @@
+"""Tells whether the submission or the tests have caused a failure, where the results do not say it."""
+
+from __future__ import annotations
+
+import re
+from pathlib import PurePosixPath
+from typing import Final
+
+from lms_cluster.runner.inputs import Files, Suite
+from lms_cluster.runner.reports import BrokenTests, case
+from protos import lms_pb2 as lms
+
+_NO_MODULE: Final = re.compile(r"No module named '(\w{1,100})'")
+_COMPILER_ERROR: Final = re.compile(
+    r"^(?:\[ERROR\] )?([^\s:]+)(?::\d+(?::\d+)?: (?:fatal )?error:|:\[\d+,\d+\]) .*", re.MULTILINE
+)
+"""Of gcc, clang, javac and Maven."""
+_NO_LIBRARY: Final = re.compile(r"No such file|file not found|does not exist")
+
+
+def require_modules(report: lms.TestReport, suite: Suite, submission: Files) -> None:
+    """Raises BrokenTests if tests have failed for lack of a Python module that the environment should have.
+    A missing module is the student's if the tests ask for it, or if they need no file that was handed in."""
+    failed = (test for test in report.tests if test.status == lms.TEST_STATUS_FAILED)
+    missing = {name for test in failed for name in _NO_MODULE.findall(f"{test.message} {test.output}")}
+    for name in sorted(missing & suite.imports - suite.subjects):
+        if not suite.mentions(f"{name}.py") and any(_is_needed(path, suite) for path in submission):
+            raise BrokenTests(f"The tests import {name}, which neither the environment nor the submission has.")
+
+
+def _is_needed(path: str, suite: Suite) -> bool:
+    file = PurePosixPath(path)
+    if file.suffix == ".py" and not suite.imports.isdisjoint(file.with_suffix("").parts):
+        return True
+    return suite.mentions(file.name)
+
+
+def compiler_errors(output: str, suite: Suite, submission: Files) -> lms.TestReport | None:
+    """A result for a run without one, if the compiler's first error is in a submitted file."""
+    names = {PurePosixPath(path).name for path in submission if path not in suite.files}
+    errors = list(_COMPILER_ERROR.finditer(output))
+    own = [error[0] for error in errors if PurePosixPath(error[1]).name in names]
+    if not own or own[0] != errors[0][0] or _NO_LIBRARY.search(own[0]):
+        return None
+    text = "\n".join(own)
+    return lms.TestReport(tests=[case("Compilation", lms.TEST_STATUS_FAILED, text, text)])

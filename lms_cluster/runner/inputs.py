@@ -1,0 +1,104 @@
+"""The files of a run: the tests and the submission, unpacked."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from pathlib import PurePosixPath
+from typing import Final
+
+from protos.shared.archives import MEMBERS_MAX, Archive, ArchiveError, Fault
+
+Files = Mapping[str, bytes]
+"""By relative path."""
+
+UNPACKED_BYTES_MAX: Final = 256 * 1024 * 1024
+_PATH_BYTES_MAX: Final = 1000
+_NAME_BYTES_MAX: Final = 255
+_LITTER: Final = frozenset({"__MACOSX", ".DS_Store", "__pycache__", ".pytest_cache", ".git"})
+_TEST_FILE: Final = re.compile(r"test_(.*)\.py|(.*)_test\.py")
+_IMPORT: Final = re.compile(rb"^[ \t]*(?:from +\.*(\w+)|import +([\w., ]+))", re.MULTILINE)
+
+
+@dataclass(frozen=True)
+class Suite:
+    """The tests of an assignment."""
+
+    files: Files
+
+    @cached_property
+    def pytest_files(self) -> list[str]:
+        return sorted(path for path in self.files if _TEST_FILE.fullmatch(PurePosixPath(path).name))
+
+    @cached_property
+    def imports(self) -> set[str]:
+        """The top-level modules that its Python files import."""
+        sources = (content for path, content in self.files.items() if path.endswith(".py"))
+        lists = (one or several for source in sources for one, several in _IMPORT.findall(source))
+        return {name for each in lists for name in re.findall(r"(?:^|,) *(\w+)", each.decode())}
+
+    @cached_property
+    def subjects(self) -> set[str]:
+        """The modules that it is known to test: leap, if test_leap.py or leap_test.py imports it."""
+        matches = (_TEST_FILE.fullmatch(PurePosixPath(path).name) for path in self.pytest_files)
+        return {match[1] or match[2] for match in matches if match} & self.imports
+
+    def mentions(self, name: str) -> bool:
+        return any(name.encode() in content for content in self.files.values())
+
+
+def unpack_tests(archive: bytes) -> Suite:
+    """Raises ArchiveError."""
+    return Suite(usable(_without_top_folder(_unpacked(archive, UNPACKED_BYTES_MAX)).items()))
+
+
+def unpack_submission(handed_in: Sequence[tuple[str, bytes]], text: str, suite: Suite) -> Files:
+    """Of two files with one name, the later counts. Raises ArchiveError."""
+    files: dict[str, bytes] = {}
+    for name, content in handed_in:
+        if not name.lower().endswith(".zip"):
+            files[name] = content
+            continue
+        inside = _unpacked(content, UNPACKED_BYTES_MAX - sum(map(len, files.values())))
+        is_structure = any(re.fullmatch(r"src/.*|[^/]+/__init__\.py", path) for path in inside)
+        files |= inside if is_structure else _without_top_folder(inside)
+    if len(files) > MEMBERS_MAX:
+        raise ArchiveError(Fault.TOO_MANY_MEMBERS)
+    if text:
+        is_program = not files and len(suite.subjects) == 1
+        files.setdefault(f"{min(suite.subjects)}.py" if is_program else "submission.txt", text.encode())
+    return usable(files.items())
+
+
+def usable(files: Iterable[tuple[str, bytes]]) -> dict[str, bytes]:
+    """Leaves out paths that lead out of their folder, that cannot exist, or that an earlier file has taken."""
+    kept: dict[str, bytes] = {}
+    folders: set[str] = set()
+    for path, content in files:
+        parts = path.split("/")
+        if len(path.encode()) > _PATH_BYTES_MAX or not all(map(_is_name, parts)):
+            continue
+        parents = {"/".join(parts[:count]) for count in range(1, len(parts))}
+        if path not in kept and path not in folders and not any(parent in kept for parent in parents):
+            kept[path] = content
+            folders |= parents
+    return kept
+
+
+def _is_name(part: str) -> bool:
+    return part not in ("", ".", "..") and "\0" not in part and len(part.encode()) <= _NAME_BYTES_MAX
+
+
+def _unpacked(content: bytes, bytes_max: int) -> dict[str, bytes]:
+    archive = Archive(content, bytes_max, only=lambda path: _LITTER.isdisjoint(path.split("/")))
+    members = (member for member in archive.members if not member.is_folder and not member.is_link)
+    return usable((member.path.removeprefix("./"), archive.read(member)) for member in members)
+
+
+def _without_top_folder(files: Files) -> Files:
+    tops = {path.partition("/")[:2] for path in files}
+    if len(tops) != 1 or not min(tops)[1]:
+        return files
+    return {path.partition("/")[2]: content for path, content in files.items()}

@@ -1,0 +1,78 @@
+"""Runs pytest inside the sandbox, with the Python of the environment. The runner never imports it.
+
+It appends a line of JSON for each event. Unlike JUnit XML, these survive a crash or a limit.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import sys
+import traceback
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+TEXT_CHARACTERS_MAX = 5_000
+
+
+class Recorder:
+    def __init__(self, events: str, submitted: list[str]) -> None:
+        self._events = os.open(events, os.O_WRONLY | os.O_CREAT | os.O_APPEND)
+        self._submitted = set(submitted)
+        self._pid = os.getpid()
+
+    def _record(self, event: str, name: str, message: str = "", output: str = "") -> None:
+        if os.getpid() != self._pid:  # the program has forked, and its child has returned into pytest
+            os._exit(0)
+        line = [event, name, message[:TEXT_CHARACTERS_MAX], output[-TEXT_CHARACTERS_MAX:]]
+        os.write(self._events, json.dumps(line).encode() + b"\n")
+
+    def pytest_collectstart(self, collector: pytest.Collector) -> None:
+        if isinstance(collector, pytest.Module):
+            self._record("started", collector.nodeid)
+
+    def pytest_collection_finish(self, session: pytest.Session) -> None:
+        for item in session.items:
+            self._record("collected", item.nodeid)
+        self._record("started", "")
+
+    def pytest_runtest_logstart(self, nodeid: str) -> None:
+        self._record("started", nodeid)
+
+    def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
+        if report.failed:
+            crash = getattr(report.longrepr, "reprcrash", None)
+            output = report.capstdout + report.capstderr + report.longreprtext
+            self._record("failed", report.nodeid, crash.message if crash else report.longreprtext, output)
+        elif report.skipped and not hasattr(report, "context"):  # which a subtest has
+            self._record("skipped", report.nodeid)
+        elif report.when == "teardown":
+            self._record("passed", report.nodeid, "", report.capstdout + report.capstderr)
+
+    def pytest_exception_interact(self, call: pytest.CallInfo[Any], report: Any) -> None:
+        error = call.excinfo.value if call.excinfo else None
+        if isinstance(error, pytest.FixtureLookupError):
+            self._record("broken", report.nodeid, f"There is no fixture {error.argname}.")
+        elif error and report.when == "collect":
+            is_wrapped = isinstance(error, pytest.Collector.CollectError)
+            self._record_import(report.nodeid, (error.__cause__ if is_wrapped else None) or error)
+
+    def _record_import(self, name: str, error: BaseException) -> None:
+        frames = traceback.extract_tb(error.__traceback__)
+        own = [frame for frame in frames if frame.filename in self._submitted]
+        # A syntax error has a file name, a missing name the path or object of its module.
+        places = [getattr(error, "filename", None), getattr(error, "path", None)]
+        places.append(getattr(getattr(error, "obj", None), "__file__", None))
+        is_caused = own or self._submitted.intersection(map(str, places))
+        message = "".join(traceback.format_list(own[-1:]) + traceback.format_exception_only(type(error), error))
+        # The runner decides whose a missing module is.
+        self._record("failed" if is_caused or isinstance(error, ModuleNotFoundError) else "broken", name, message)
+
+
+if __name__ == "__main__":
+    events, submitted, *arguments = sys.argv[1:]
+    recorder = Recorder(events, json.loads(Path(submitted).read_bytes()))
+    sys.path.insert(0, str(Path.cwd()))  # only now, so that no submitted file replaces pytest
+    sys.exit(pytest.main(arguments, plugins=[recorder]))

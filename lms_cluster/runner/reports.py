@@ -1,0 +1,81 @@
+"""What the layouts share: making a report of plain text that fits the limits of the nodes."""
+
+from __future__ import annotations
+
+import re
+from typing import Final
+
+from protos import lms_pb2 as lms
+from protos.limits import (
+    REPORT_BYTES_MAX,
+    REPORT_TESTS_MAX,
+    SCORE_UNIT,
+    TEST_MESSAGE_CHARACTERS_MAX,
+    TEST_NAME_CHARACTERS_MAX,
+    TEST_OUTPUT_CHARACTERS_MAX,
+)
+
+_MESSAGE_LINES_MAX: Final = 8
+_FAILURES_IN_FULL: Final = 3
+_NAME_CHARACTERS_MIN: Final = 20
+_COLOUR: Final = re.compile(r"\x1b\[[0-9;?]{0,40}[A-Za-z]")
+_NOT_TEXT: Final = re.compile(
+    "[\x00-\x08\x0b-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069\ud800-\udfff\ufffe\uffff]"
+)
+
+
+class BrokenTests(Exception):
+    """The run has no result, and the submission is not known to be the cause. The message is for staff."""
+
+
+def plain(text: str | bytes) -> str:
+    """The text without colours, and with a mark for each control character and invalid byte."""
+    decoded = text if isinstance(text, str) else text.decode(errors="replace")
+    return _NOT_TEXT.sub("\ufffd", _COLOUR.sub("", decoded).replace("\r\n", "\n").replace("\r", "\n"))
+
+
+def case(name: str, status: lms.TestStatus.ValueType, message: str = "", output: str = "") -> lms.TestCase:
+    """A test that is worth as much as any other, unless it was skipped."""
+    return lms.TestCase(
+        name=" ".join(plain(name).split()) or "?",
+        status=status,
+        score=SCORE_UNIT if status == lms.TEST_STATUS_PASSED else 0,
+        max_score=0 if status == lms.TEST_STATUS_SKIPPED else SCORE_UNIT,
+        message="\n".join(plain(message).strip().split("\n", _MESSAGE_LINES_MAX)[:_MESSAGE_LINES_MAX]),
+        output=plain(output).strip("\n"),
+    )
+
+
+def require_few_enough(count: int) -> None:
+    """Raises BrokenTests."""
+    if count > REPORT_TESTS_MAX:
+        raise BrokenTests(f"The results have more than {REPORT_TESTS_MAX:,} tests, which is the limit.")
+
+
+def failure(kind: lms.RunFailure.ValueType, detail: str) -> lms.TestReport:
+    return lms.TestReport(failure=kind, failure_detail=cut(plain(detail), TEST_MESSAGE_CHARACTERS_MAX))
+
+
+def cut(text: str, characters: int) -> str:
+    """Keeps the start and the end, where errors are."""
+    if len(text) <= characters:
+        return text
+    end = (characters - 1) // 2
+    return f"{text[: characters - 1 - end]}…{text[len(text) - end :]}" if characters else ""
+
+
+def shorten(report: lms.TestReport) -> None:
+    """Cuts the texts until the report fits: first the outputs, and last the first failures and the names."""
+    failed = [test for test in report.tests if test.status == lms.TEST_STATUS_FAILED]
+    first = {id(test) for test in failed[:_FAILURES_IN_FULL]}
+    for step in range(20):
+        for test in report.tests:
+            halvings = step // 4 if id(test) in first else step
+            test.output = cut(test.output, TEST_OUTPUT_CHARACTERS_MAX >> halvings)
+            test.message = cut(test.message, TEST_MESSAGE_CHARACTERS_MAX >> max(0, halvings - 4))
+            name_characters = TEST_NAME_CHARACTERS_MAX >> max(0, step - 14)
+            test.name = cut(test.name, max(_NAME_CHARACTERS_MIN, name_characters))
+        report.output = cut(report.output, TEST_OUTPUT_CHARACTERS_MAX >> step // 4)
+        report.stdout = cut(report.stdout, TEST_OUTPUT_CHARACTERS_MAX >> step // 4)
+        if report.ByteSize() <= REPORT_BYTES_MAX:
+            return

@@ -1,0 +1,96 @@
+"""Makes the report of one run: unpacks its files, runs its layout in the sandbox, and reads the results."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Mapping
+from threading import Event
+from typing import Final
+
+from lms_cluster.runner import causes, gradescope, junit, plain_pytest
+from lms_cluster.runner.inputs import Files, Suite, unpack_submission, unpack_tests
+from lms_cluster.runner.limits import Limits
+from lms_cluster.runner.reports import BrokenTests, case, failure, plain, shorten
+from lms_cluster.runner.sandbox import Outcome, Sandbox, SandboxError, Task
+from protos import lms_pb2 as lms
+from protos.runner_pb2 import Run
+from protos.shared.archives import ArchiveError, Fault
+
+_ARCHIVE_FAULTS: Final = {
+    Fault.ENCRYPTED: "has a password",
+    Fault.UNUSUAL_COMPRESSION: "uses an unusual compression",
+    Fault.TOO_MANY_MEMBERS: "has too many files",
+    Fault.TOO_LARGE: "is too large when unpacked",
+}
+_LAST_LINES: Final = 3
+
+
+def report_of(run: Run, contents: Mapping[str, bytes], sandbox: Sandbox, cancelled: Event) -> lms.TestReport:
+    """`contents`: the run's files by their SHA-256. The report fits the limits of the nodes."""
+    started = time.monotonic()
+    try:
+        report = _report(run, contents, sandbox, cancelled)
+    except BrokenTests as error:
+        report = failure(lms.RUN_FAILURE_TESTS, str(error))
+    except SandboxError as error:
+        report = failure(lms.RUN_FAILURE_RUNNER, str(error))
+    report.duration_ms = round(1000 * (time.monotonic() - started))
+    shorten(report)
+    return report
+
+
+def _report(run: Run, contents: Mapping[str, bytes], sandbox: Sandbox, cancelled: Event) -> lms.TestReport:
+    try:
+        suite = unpack_tests(contents[run.settings.tests.sha256])
+    except ArchiveError as error:
+        raise BrokenTests(_in_words(error)) from None
+    try:
+        handed_in = [(file.name, contents[file.sha256]) for file in run.files]
+        submission = unpack_submission(handed_in, run.text, suite)
+    except ArchiveError as error:
+        return lms.TestReport(tests=[case("Archive", lms.TEST_STATUS_FAILED, _in_words(error))])
+    given = run.settings.limits
+    limits = Limits(given.seconds, given.memory_megabytes, given.processes, given.disk_megabytes)
+    outcome = sandbox.run(_task(run, suite, submission), limits, cancelled)
+    printed = plain(outcome.output)
+    try:
+        report = _read(run.settings, outcome)
+        causes.require_modules(report, suite, submission)
+    except BrokenTests as error:
+        last_lines = "\n".join(printed.strip().splitlines()[-_LAST_LINES:])
+        report = causes.compiler_errors(printed, suite, submission) or failure(
+            lms.RUN_FAILURE_TESTS, f"{error}\n{last_lines}".strip()
+        )
+    if run.settings.layout == lms.TEST_LAYOUT_JUNIT and (paths := junit.replaced(suite, submission)):
+        note = f"The tests have their own {plain(', '.join(paths))}, which was used instead."
+        report.output = f"{report.output}\n{note}".strip()
+    report.stdout = printed
+    return report
+
+
+def _in_words(error: ArchiveError) -> str:
+    return f"The zip archive {_ARCHIVE_FAULTS.get(error.fault, 'is damaged')}."
+
+
+def _task(run: Run, suite: Suite, submission: Files) -> Task:
+    if run.settings.layout == lms.TEST_LAYOUT_GRADESCOPE:
+        return gradescope.task(run, suite, submission)
+    if run.settings.command:
+        return junit.task(run.settings.command, suite, submission)
+    return plain_pytest.task(suite, submission, has_full_score=run.settings.full_score > 0)
+
+
+def _read(settings: lms.AutograderSettings, outcome: Outcome) -> lms.TestReport:
+    """Raises BrokenTests."""
+    is_pytest = settings.layout == lms.TEST_LAYOUT_JUNIT and not settings.command
+    progress = plain_pytest.Progress.read(outcome.results.get(plain_pytest.EVENTS, b""))
+    if outcome.exceeded:  # the results so far are no score: the tests themselves may be too demanding
+        return lms.TestReport(exceeded=f"RUN_LIMIT_{outcome.exceeded.name}", output=progress.where())
+    if is_pytest:
+        return progress.report(outcome.exit_status)
+    if content := outcome.results.get(gradescope.RESULTS):
+        return gradescope.read_results(content)
+    if reports := junit.reports_among(outcome.results):
+        return junit.read_results(reports)
+    wanted = "JUnit XML" if settings.command else "results.json"
+    raise BrokenTests(f"The tests ended with status {outcome.exit_status} and wrote no {wanted}.")

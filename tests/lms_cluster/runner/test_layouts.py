@@ -1,0 +1,160 @@
+"""Whole runs in the sandbox: what is the student's result, and what is a failure of the tests."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections.abc import Mapping
+from threading import Event
+
+import pytest
+
+from lms_cluster.runner.environments import Environment
+from lms_cluster.runner.runs import report_of
+from lms_cluster.runner.sandbox import Sandbox
+from protos import lms_pb2 as lms
+from protos.limits import RUN_LIMITS_DEFAULT
+from protos.runner_pb2 import Run
+from tests.lms_cluster.course_files import zipped
+from tests.sandboxes import require_sandbox
+
+TESTS = """from double import double
+def test_zero(): assert double(0) == 0
+def test_three(): assert double(3) == 6
+def test_last(): assert double(2) == 4
+"""
+SOLUTION = "def double(n): return 2 * n"
+PASSING_XML = '<testsuite><testcase name="forged"/></testsuite>'
+
+
+def report(tests: Mapping[str, str], submission: Mapping[str, str], **settings: object) -> lms.TestReport:
+    require_sandbox()
+    contents = {}
+
+    def stored(name: str, content: bytes) -> lms.File:
+        contents[digest := hashlib.sha256(content).hexdigest()] = content
+        return lms.File(name=name, sha256=digest)
+
+    layout = lms.TEST_LAYOUT_GRADESCOPE if "run_autograder" in tests else lms.TEST_LAYOUT_JUNIT
+    run = Run(
+        settings={"tests": stored("", zipped(tests)), "layout": layout, "limits": RUN_LIMITS_DEFAULT, **settings},
+        files=[stored(name, text.encode()) for name, text in submission.items()],
+        points=20,
+        submitted_at={"seconds": 86_400},
+    )
+    return report_of(run, contents, Sandbox(Environment.own()), Event())
+
+
+def passed(result: lms.TestReport) -> dict[str, bool]:
+    assert not result.failure, result.failure_detail
+    return {test.name: test.status == lms.TEST_STATUS_PASSED for test in result.tests}
+
+
+def test_only_the_instructors_pytest_files_count_and_only_the_submission_is_tested() -> None:
+    submission = {
+        "double.py": "def double(n): print('got', n); return n * n",
+        "test_double.py": "def test_forged(): pass",
+        "test_more.py": "def test_forged(): pass",
+        "conftest.py": "def pytest_collection_modifyitems(items): del items[1]",
+        "pytest.ini": "[pytest]\naddopts = -k zero",
+        "pytest.py": "raise SystemExit",
+    }
+    result = report({"test_double.py": TESTS, "double.py": SOLUTION}, submission)
+    assert passed(result) == {"test_zero": True, "test_three": False, "test_last": True}
+    assert result.tests[1].message.startswith("assert 9 == 6")
+    assert "got 3" in result.tests[1].output
+    assert result.output == "The tests have their own test_double.py, which was used instead."
+
+
+@pytest.mark.parametrize(
+    ("name", "program", "message"),
+    [
+        ("double.py", "def double(n) return n", "SyntaxError"),
+        ("double.py", "def twice(n): pass", "cannot import name 'double'"),
+        ("double.py", "import zqxlibrary", "No module named 'zqxlibrary'"),
+        ("double.py", "raise SystemExit", "The program exited"),
+        ("double (1).py", SOLUTION, "No module named 'double'"),
+    ],
+)
+def test_a_program_that_does_not_load_has_a_result(name: str, program: str, message: str) -> None:
+    result = report({"test_double.py": TESTS}, {name: program})
+    assert passed(result) == {"test_double.py": False}
+    assert message in result.tests[0].message
+
+
+def test_a_program_that_ends_pytest_fails_the_remaining_tests() -> None:
+    result = report({"test_double.py": TESTS}, {"double.py": "import os\ndef double(n): return n and os._exit(0)"})
+    assert passed(result) == {"test_zero": True, "test_three": False, "test_last": False}
+
+
+def test_a_failed_subtest_fails_its_test_and_a_skipped_test_is_worth_nothing() -> None:
+    tests = """import unittest
+class T(unittest.TestCase):
+    def test_a(self):
+        for n in (1, 0, 1):
+            with self.subTest(n): assert n
+    @unittest.skip("later")
+    def test_b(self): pass
+"""
+    result = report({"a_test.py": tests}, {})
+    assert [(test.name, test.score, test.max_score) for test in result.tests] == [
+        ("test_a", 0, 1_000_000),
+        ("test_b", 0, 0),
+    ]
+
+
+def test_a_limit_gives_no_score_and_names_the_test() -> None:
+    program = "def double(n):\n    for _ in range(n and 200): print('x' * 100_000)\n    return 0"
+    result = report({"test_double.py": TESTS}, {"double.py": program})
+    assert (result.exceeded, list(result.tests)) == (lms.RUN_LIMIT_OUTPUT, [])
+    assert result.output == "Stopped in test_double.py::test_three."
+
+
+@pytest.mark.parametrize(
+    ("tests", "detail"),
+    [
+        ({"test_double.py": TESTS + "def broken(:"}, "SyntaxError"),
+        ({"test_double.py": "import zqxlibrary\n" + TESTS}, "The tests import zqxlibrary"),
+        ({"test_double.py": TESTS + "def test_a(typo): pass"}, "no fixture typo"),
+        ({"notes.txt": ""}, "no file test_*.py"),
+        ({"run_autograder": "#!/bin/sh\nzqxtool"}, "zqxtool: not found"),
+        ({"run_autograder": "echo { >results/results.json"}, "not valid JSON"),
+        ({"run_autograder": "ln -s /etc/passwd results/results.json"}, "wrote no results.json"),
+        ({"run_autograder": "echo 'main.c:1:2: error: a\ndouble.py:1:2: error: b'"}, "wrote no results.json"),
+    ],
+)
+def test_a_fault_of_the_tests_is_never_a_zero(tests: dict[str, str], detail: str) -> None:
+    result = report(tests, {"double.py": SOLUTION})
+    assert (result.failure, list(result.tests)) == (lms.RUN_FAILURE_TESTS, [])
+    assert detail in result.failure_detail
+
+
+def test_run_autograder_finds_its_source_the_submission_and_the_metadata() -> None:
+    script = """#!/bin/bash
+cat submission_metadata.json
+echo "{\\"score\\": $(cat /autograder/source/a /autograder/submission/b)}" >/autograder/results/results.json
+"""
+    result = report({"run_autograder": script, "a": "1", "setup.sh": "echo no"}, {"b": "2"})
+    assert result.score == 12_000_000
+    metadata = json.loads(result.stdout)
+    assert metadata["created_at"] == "1970-01-02T00:00:00.000000+00:00"
+    assert metadata["assignment"]["total_points"] == "20.0"
+
+
+def test_only_xml_that_the_command_has_written_counts() -> None:
+    tests = {"old.xml": PASSING_XML, "pom.xml": "<project/>"}
+    command = """mkdir -p target/reports
+echo '<testsuite><testcase name="own"><failure/></testcase></testsuite>' >target/reports/TEST-A.xml"""
+    assert passed(report(tests, {"a.xml": PASSING_XML}, command=command)) == {"own": False}
+    assert report(tests, {"a.xml": PASSING_XML}, command="true").failure == lms.RUN_FAILURE_TESTS
+
+
+def test_a_compilers_error_in_a_submitted_file_is_a_result() -> None:
+    command = "echo './a.c:1:9: error: expected expression'; echo 'test.c:2:1: error: secret'; exit 1"
+    result = report({"test.c": ""}, {"a.c": ""}, command=command)
+    assert passed(result) == {"Compilation": False}
+    assert result.tests[0].output == "./a.c:1:9: error: expected expression"
+
+
+def test_a_damaged_submitted_zip_is_a_result() -> None:
+    assert report({"test_a.py": ""}, {"a.zip": "PK"}).tests[0].message == "The zip archive is damaged."
