@@ -56,7 +56,9 @@ def main() -> None:
     )
     try:
         sandboxes = _sandboxes(arguments)
-        offered = [api.Environment(name=name, description=_describe(each)) for name, each in sandboxes.items()]
+        offered = [
+            api.Environment(name=name, description=_describe(each)) for name, each in sandboxes.items()
+        ]
         if arguments.check:
             print("The sandbox works.", *(f"{each.name}: {each.description}" for each in offered), sep="\n")
         else:
@@ -64,7 +66,9 @@ def main() -> None:
     except (CannotStart, SandboxError, Refused, OSError) as error:
         parser.exit(CANNOT_WORK, f"No code is run. {error}\n")
     except NotAdmitted:
-        parser.exit(CANNOT_WORK, "The cluster does not know this token. Create one with lmsctl runners add.\n")
+        parser.exit(
+            CANNOT_WORK, "The cluster does not know this token. Create one with lmsctl runners add.\n"
+        )
 
 
 def _parser() -> argparse.ArgumentParser:

@@ -25,7 +25,9 @@ def require_modules(report: lms.TestReport, suite: Suite, submission: Files) -> 
     missing = {name for test in failed for name in _NO_MODULE.findall(f"{test.message} {test.output}")}
     for name in sorted(missing & suite.imports - suite.subjects):
         if not suite.mentions(f"{name}.py") and any(_is_needed(path, suite) for path in submission):
-            raise BrokenTests(f"The tests import {name}, which neither the environment nor the submission has.")
+            raise BrokenTests(
+                f"The tests import {name}, which neither the environment nor the submission has."
+            )
 
 
 def _is_needed(path: str, suite: Suite) -> bool:

@@ -73,7 +73,7 @@ def unpack_submission(handed_in: Sequence[tuple[str, bytes]], text: str, suite: 
 
 
 def usable(files: Iterable[tuple[str, bytes]]) -> dict[str, bytes]:
-    """Leaves out paths that lead out of their folder, that cannot exist, or that an earlier file has taken."""
+    """Leaves out paths that lead out of their folder, cannot exist, or collide with an earlier one."""
     kept: dict[str, bytes] = {}
     folders: set[str] = set()
     for path, content in files:

@@ -107,7 +107,7 @@ class Meter:
         with suppress(FileNotFoundError, ProcessLookupError):
             opened = os.open(folder, os.O_RDONLY | os.O_DIRECTORY, dir_fd=self._root)
             try:
-                return [name for name in os.listdir(opened) if name.isdigit()]
+                return [name for name in os.listdir(opened) if name.isdigit()]  # noqa: PTH208
             finally:
                 os.close(opened)
         return []

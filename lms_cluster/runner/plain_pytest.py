@@ -69,9 +69,9 @@ class Progress:
                 progress.fault = progress.fault or f"{name}: {message}"
             elif event in _STATUSES:
                 progress.running = ""
-                message = message.replace(f"{WORK}/", "")
+                test = case(name, _STATUSES[event], message.replace(f"{WORK}/", ""), output)
                 # "passed" also follows a failure, when the test's fixtures have been cleaned up.
-                progress.ended.setdefault(name, case(name, _STATUSES[event], message, output))
+                progress.ended.setdefault(name, test)
             require_few_enough(max(len(progress.collected), len(progress.ended)))
         return progress
 

@@ -22,6 +22,7 @@ class Recorder:
         self._events = os.open(events, os.O_WRONLY | os.O_CREAT | os.O_APPEND)
         self._submitted = set(submitted)
         self._pid = os.getpid()
+        self._file = ""
 
     def _record(self, event: str, name: str, message: str = "", output: str = "") -> None:
         if os.getpid() != self._pid:  # the program has forked, and its child has returned into pytest
@@ -31,7 +32,12 @@ class Recorder:
 
     def pytest_collectstart(self, collector: pytest.Collector) -> None:
         if isinstance(collector, pytest.Module):
-            self._record("started", collector.nodeid)
+            self._file = collector.nodeid
+            self._record("started", self._file)
+
+    def pytest_internalerror(self, excinfo: pytest.ExceptionInfo[BaseException]) -> None:
+        """As after sys.exit() in an imported module."""
+        self._record_import(self._file, excinfo.value)
 
     def pytest_collection_finish(self, session: pytest.Session) -> None:
         for item in session.items:
@@ -66,9 +72,13 @@ class Recorder:
         places = [getattr(error, "filename", None), getattr(error, "path", None)]
         places.append(getattr(getattr(error, "obj", None), "__file__", None))
         is_caused = own or self._submitted.intersection(map(str, places))
-        message = "".join(traceback.format_list(own[-1:]) + traceback.format_exception_only(type(error), error))
+        message = "".join(
+            traceback.format_list(own[-1:]) + traceback.format_exception_only(type(error), error)
+        )
         # The runner decides whose a missing module is.
-        self._record("failed" if is_caused or isinstance(error, ModuleNotFoundError) else "broken", name, message)
+        self._record(
+            "failed" if is_caused or isinstance(error, ModuleNotFoundError) else "broken", name, message
+        )
 
 
 if __name__ == "__main__":

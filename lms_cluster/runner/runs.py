@@ -85,7 +85,8 @@ def _read(settings: lms.AutograderSettings, outcome: Outcome) -> lms.TestReport:
     is_pytest = settings.layout == lms.TEST_LAYOUT_JUNIT and not settings.command
     progress = plain_pytest.Progress.read(outcome.results.get(plain_pytest.EVENTS, b""))
     if outcome.exceeded:  # the results so far are no score: the tests themselves may be too demanding
-        return lms.TestReport(exceeded=f"RUN_LIMIT_{outcome.exceeded.name}", output=progress.where())
+        limit = lms.RunLimit.Value(f"RUN_LIMIT_{outcome.exceeded.name}")
+        return lms.TestReport(exceeded=limit, output=progress.where())
     if is_pytest:
         return progress.report(outcome.exit_status)
     if content := outcome.results.get(gradescope.RESULTS):

@@ -18,6 +18,7 @@ from protos.shared.tls_switch import LOOPBACK, Forwarder
 CLIENT = "client"
 """The name of the certificate for bots and operators."""
 TUTOR = "tutor"
+RUNNER = "runner"
 RESERVED_NAMES = frozenset({AUTHORITY, CLIENT, TUTOR})
 """These certificates have files of their own, so no node can have such an id."""
 

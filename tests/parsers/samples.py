@@ -194,3 +194,13 @@ at = "2027-02-19 18:00"
 PATHS = (
     "week01/notes.md\nWeek 2 - Logs/02_slides.v2.md\nweek03/hw1-solution.py\nmaterials/a b.txt\nREADME.md\n"
 )
+
+
+RESULTS_JSON = """{"output": "<p>a &lt; b</p>", "output_format": "html", "visibility": "hidden", "tests": [
+{"name": "sum", "number": "1.1", "score": 0.5, "max_score": 2, "output": "Test Failed: 1 != 2"}]}"""
+JUNIT_XML = """<?xml version="1.0"?><testsuite><testcase classname="A" name="sum">
+<failure message="1 != 2&#10;">trace &#x1b;</failure></testcase><testcase><skipped/></testcase></testsuite>"""
+PYTEST_EVENTS = """["collected", "a.py::sum", "", ""]
+["started", "a.py::sum", "", ""]
+["failed", "a.py::sum", "assert 1 == 2", "trace"]
+"""

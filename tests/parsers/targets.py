@@ -35,6 +35,9 @@ from bot.core.messages import OutgoingFile
 from bot.core.parser import LINE_CHARACTERS_MAX, BadLine, parse_arguments
 from bot.python_check.pasted import find_python, last_line_of_traceback
 from lms_cluster.classroom.invitations.introductions import read_introduction
+from lms_cluster.runner import gradescope, junit
+from lms_cluster.runner.plain_pytest import Progress
+from lms_cluster.runner.reports import BrokenTests
 from lms_cluster.text_extraction import ExtractionError
 from lms_cluster.text_extraction.__main__ import extract
 from protos.limits import INTRODUCTION_CHARACTERS_MAX, QUESTION_CHARACTERS_MAX
@@ -49,7 +52,7 @@ from tests.parsers import samples
 from tutor.inline_code import constructs
 from tutor.question_type import parse_question
 
-REFUSALS = (BadValue, BadLine, CannotCheck, ExtractionError)
+REFUSALS = (BadValue, BadLine, BrokenTests, CannotCheck, ExtractionError)
 """The errors that a user gets explained."""
 
 CALENDAR = Calendar(lambda: NOW, ZoneInfo("America/New_York"))
@@ -167,6 +170,9 @@ PARSERS = (
     _typed("grading-line", partial(read_line, assignment=ESSAY), "src/a.py:12 “2 b”:3 -2 proof: Why?"),
     Parser("panel-md", partial(_for_panel, "a.md"), [samples.MARKDOWN, r"\[x^2\] <sub>\(y\)</sub> ~~z~~"]),
     Parser("panel-ipynb", partial(_for_panel, "a.ipynb"), [samples.NOTEBOOK]),
+    Parser("results-gradescope", gradescope.read_results, [samples.RESULTS_JSON]),
+    Parser("results-junit", lambda content: junit.read_results([content]), [samples.JUNIT_XML]),
+    Parser("results-pytest", lambda content: Progress.read(content).report(1), [samples.PYTEST_EVENTS]),
     _typed("rubric", assignment_rules.rubric, "clarity:8, the proof:12"),
     _typed("penalty", assignment_rules.late, "10%/day"),
     _typed(

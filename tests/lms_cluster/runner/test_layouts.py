@@ -37,7 +37,12 @@ def report(tests: Mapping[str, str], submission: Mapping[str, str], **settings: 
 
     layout = lms.TEST_LAYOUT_GRADESCOPE if "run_autograder" in tests else lms.TEST_LAYOUT_JUNIT
     run = Run(
-        settings={"tests": stored("", zipped(tests)), "layout": layout, "limits": RUN_LIMITS_DEFAULT, **settings},
+        settings={
+            "tests": stored("", zipped(tests)),
+            "layout": layout,
+            "limits": RUN_LIMITS_DEFAULT,
+            **settings,
+        },
         files=[stored(name, text.encode()) for name, text in submission.items()],
         points=20,
         submitted_at={"seconds": 86_400},
@@ -71,8 +76,8 @@ def test_only_the_instructors_pytest_files_count_and_only_the_submission_is_test
     [
         ("double.py", "def double(n) return n", "SyntaxError"),
         ("double.py", "def twice(n): pass", "cannot import name 'double'"),
-        ("double.py", "import zqxlibrary", "No module named 'zqxlibrary'"),
-        ("double.py", "raise SystemExit", "The program exited"),
+        pytest.param("double.py", "import zqxlibrary", "named 'zqxlibrary'", marks=pytest.mark.long),
+        ("double.py", "raise SystemExit", "SystemExit"),
         ("double (1).py", SOLUTION, "No module named 'double'"),
     ],
 )
@@ -83,7 +88,9 @@ def test_a_program_that_does_not_load_has_a_result(name: str, program: str, mess
 
 
 def test_a_program_that_ends_pytest_fails_the_remaining_tests() -> None:
-    result = report({"test_double.py": TESTS}, {"double.py": "import os\ndef double(n): return n and os._exit(0)"})
+    result = report(
+        {"test_double.py": TESTS}, {"double.py": "import os\ndef double(n): return n and os._exit(0)"}
+    )
     assert passed(result) == {"test_zero": True, "test_three": False, "test_last": False}
 
 
@@ -115,7 +122,7 @@ def test_a_limit_gives_no_score_and_names_the_test() -> None:
     [
         ({"test_double.py": TESTS + "def broken(:"}, "SyntaxError"),
         ({"test_double.py": "import zqxlibrary\n" + TESTS}, "The tests import zqxlibrary"),
-        ({"test_double.py": TESTS + "def test_a(typo): pass"}, "no fixture typo"),
+        pytest.param({"test_a.py": "def test_a(typo): pass"}, "no fixture typo", marks=pytest.mark.long),
         ({"notes.txt": ""}, "no file test_*.py"),
         ({"run_autograder": "#!/bin/sh\nzqxtool"}, "zqxtool: not found"),
         ({"run_autograder": "echo { >results/results.json"}, "not valid JSON"),

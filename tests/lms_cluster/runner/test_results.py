@@ -105,7 +105,9 @@ def test_pytest_events_without_a_result_are_no_score(content: bytes) -> None:
 
 
 @pytest.mark.parametrize(("count", "letter"), [(1, "a"), (30, "a"), (1000, "\U0001f600")])
-def test_a_report_is_cut_to_the_limits_and_keeps_its_scores_and_first_failure(count: int, letter: str) -> None:
+def test_a_report_is_cut_to_the_limits_and_keeps_its_scores_and_first_failure(
+    count: int, letter: str
+) -> None:
     text = letter * (11_000 if count < 100 else 400)
     report = lms.TestReport(tests=[case(text, FAILED, text, text)] * count, stdout=text, output=text)
     shorten(report)

@@ -41,7 +41,11 @@ def shell(script: str, **more: object) -> Task:
     return Task(["bash", "-c", script], **more)
 
 
-@pytest.fixture(params=["own", "ordinary"] if os.geteuid() == 0 else ["own"])
+OTHER_USERS = ["ordinary"] if os.geteuid() == 0 else []
+"""A runner that is root starts its sandbox in another way."""
+
+
+@pytest.fixture(params=["own", *(pytest.param(each, marks=pytest.mark.long) for each in OTHER_USERS)])
 def user(request: pytest.FixtureRequest) -> str:
     return request.param
 
@@ -72,6 +76,7 @@ def wait_until(condition: Callable[[], object]) -> None:
         time.sleep(0.02)
 
 
+@pytest.mark.parametrize("user", ["own", *OTHER_USERS])
 def test_a_run_gets_its_files_and_returns_its_output_and_results(run: Run) -> None:
     script = b"#!/bin/sh\ncat ../in/*; echo err >/dev/stderr; id -un >b.txt; echo 1 >a.txt; exit 3"
     files = {"/work/go": script, "/in/größe.txt": b"out\n"}
@@ -97,7 +102,9 @@ HOLD_20_MB = "dd if=/dev/zero bs=20M count=1 | sleep 60"
         ("yes | head -c 20M", Limit.OUTPUT),
     ],
 )
-def test_a_limit_holds_for_the_whole_run_and_the_next_is_unharmed(run: Run, script: str, limit: Limit) -> None:
+def test_a_limit_holds_for_the_whole_run_and_the_next_is_unharmed(
+    run: Run, script: str, limit: Limit
+) -> None:
     name = secrets.token_hex(8)
     limits = replace(LIMITS, seconds=0.2) if limit is Limit.TIME else LIMITS
     outcome = run(shell(f"(exec -a {name} setsid sleep 60) & {script}"), limits)
@@ -128,15 +135,18 @@ def test_a_run_sees_no_file_variable_or_process_of_the_runner(
 ) -> None:
     (tmp_path / "token").write_text("zqxsecret")
     monkeypatch.setenv("HOMEROOM_TOKEN", "zqxsecret")
-    script = f"cat {tmp_path}/token /proc/*/root{tmp_path}/token {__file__} /proc/*/environ; env; echo /proc/[0-9]*"
-    output = run(shell(script)).output
+    script = f"cat {tmp_path}/token /proc/*/root{tmp_path}/token {__file__} /proc/*/environ"
+    output = run(shell(f"{script}; env; echo /proc/[0-9]*")).output
     assert b"zqxsecret" not in output
     assert output.endswith(b"\n/proc/1 /proc/%s\n" % output.split(b"/")[-1].strip())
     assert output.count(b"No such file") == 3
 
 
+@pytest.mark.parametrize("user", ["own", *OTHER_USERS])
 def test_a_run_has_no_privileges_and_can_write_only_to_its_own_disk(run: Run) -> None:
-    script = "grep -E 'CapEff|NoNewPrivs' /proc/self/status; unshare -U true || echo refused; cat /proc/mounts"
+    script = (
+        "grep -E 'CapEff|NoNewPrivs' /proc/self/status; unshare -U true || echo refused; cat /proc/mounts"
+    )
     output = run(shell(script)).output.decode()
     assert output.startswith("CapEff:\t0000000000000000\nNoNewPrivs:\t1\n")
     mounts = [line.split() for line in output.partition("refused\n")[2].splitlines()]
