@@ -54,6 +54,7 @@ When all nodes run, on one of the machines:
 For the web chat, on one machine, behind a reverse proxy that forwards its address to 127.0.0.1:8080:
   echo HOMEROOM_WEB_URL=https://YOUR-ADDRESS/ | sudo tee {target}/web.env
   sudo systemctl enable --now homeroom-web
+To test programs, set up a runner: see docs/operators/runner.md.
 For Prometheus, {folder}/{rules} has alert rules."""
 _TUTOR_STEP: Final = """\
 On the machine of the tutor, {host}:
@@ -153,17 +154,22 @@ def _prepare(arguments: argparse.Namespace) -> None:
     if unusable:
         print(_TRIAL_STEPS.format(folder=folder, why=unusable, first=next(iter(nodes))))
     else:
-        _write_services(arguments, tutors, tls, next(iter(nodes)))
+        _write_services(arguments, tutors, tls, nodes)
     if tls:
         print(
             f"Keep {authority_key_file(folder)} and this folder in a safe place, to renew the certificates."
         )
 
 
-def _write_services(arguments: argparse.Namespace, tutors: Sequence[str], tls: str, first_node: str) -> None:
+def _write_services(
+    arguments: argparse.Namespace, tutors: Sequence[str], tls: str, nodes: Mapping[str, str]
+) -> None:
     """Writes the files for systemd and Docker, and prints how to install them. Raises OSError."""
     folder: Path = arguments.folder
-    values = {"bin": arguments.bin, "data": arguments.data, "first": first_node}
+    values = {"bin": arguments.bin, "data": arguments.data, "first": next(iter(nodes))}
+    values["runner_options"] = f"--nodes {','.join(nodes.values())}" + (
+        f" --tls {FOLDER}-runner" if tls else ""
+    )
 
     def write(template: str, name: str, **further: str) -> None:
         text = Template((TEMPLATES / template).read_text(encoding="utf-8"))

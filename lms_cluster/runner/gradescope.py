@@ -8,6 +8,7 @@ import re
 from collections.abc import Mapping
 from datetime import UTC
 from decimal import Decimal, InvalidOperation
+from pathlib import Path
 from typing import Any, Final, Literal
 
 from lms_cluster.runner.inputs import Files, Suite
@@ -18,6 +19,8 @@ from protos.limits import SCORE_MAX, SCORE_UNIT
 from protos.runner_pb2 import Run
 
 RESULTS: Final = "/autograder/results/results.json"
+UNCONFINED: Final = "/autograder/results/unconfined"
+"""confine.py creates it if it cannot work."""
 
 _VISIBILITIES: Final = {
     "visible": lms.TEST_VISIBILITY_VISIBLE,
@@ -36,12 +39,13 @@ def task(run: Run, suite: Suite, submission: Files) -> Task:
         raise BrokenTests("The tests have no file run_autograder.")
     files = {
         "/autograder/run_autograder": suite.files["run_autograder"],
+        "/autograder/confine": Path(__file__).with_name("confine.py").read_bytes(),
         "/autograder/submission_metadata.json": json.dumps(_metadata(run)).encode(),
         **{f"/autograder/source/{path}": content for path, content in suite.files.items()},
         **{f"/autograder/submission/{path}": content for path, content in submission.items()},
     }
     folders = ("/autograder/results", "/autograder/submission")
-    return Task(["/autograder/run_autograder"], "/autograder", files, folders, [RESULTS])
+    return Task(["/autograder/run_autograder"], "/autograder", files, folders, [RESULTS, UNCONFINED])
 
 
 def _metadata(run: Run) -> dict[str, object]:

@@ -89,6 +89,8 @@ def _read(settings: lms.AutograderSettings, outcome: Outcome) -> lms.TestReport:
         return lms.TestReport(exceeded=limit, output=progress.where())
     if is_pytest:
         return progress.report(outcome.exit_status)
+    if gradescope.UNCONFINED in outcome.results:
+        raise BrokenTests("/autograder/confine needs Landlock, which the runner's kernel does not offer.")
     if content := outcome.results.get(gradescope.RESULTS):
         return gradescope.read_results(content)
     if reports := junit.reports_among(outcome.results):

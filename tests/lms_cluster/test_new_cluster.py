@@ -14,7 +14,7 @@ from cryptography import x509
 from lms_cluster.config import ConfigError, load_config, read_secret
 from lms_cluster.lmsctl import main
 
-PROGRAMS = ("homeroom-node", "homeroom-tutor", "homeroom-bot", "lmsctl")
+PROGRAMS = ("homeroom-node", "homeroom-runner", "homeroom-tutor", "homeroom-bot", "lmsctl")
 NODES = ("--node", "n1=10.0.0.1", "--node", "n2=10.0.0.2:6000", "--node", "n3=[fd00::3]")
 
 
@@ -76,7 +76,7 @@ def test_systemd_accepts_the_services(tmp_path: Path, monkeypatch: pytest.Monkey
     prepare(monkeypatch, folder, *NODES, "--bin", str(programs))
     (folder / "homeroom-node@.service").rename(folder / "homeroom-node@n1.service")
     units = sorted(map(str, folder.glob("homeroom-*")))
-    assert len(units) == 6
+    assert len(units) == 7
     done = subprocess.run(["systemd-analyze", "verify", *units], capture_output=True, text=True, check=False)
     assert (done.returncode, done.stderr) == (0, "")
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ctypes
 import hashlib
 import json
 from collections.abc import Mapping
@@ -146,6 +147,24 @@ echo "{\\"score\\": $(cat /autograder/source/a /autograder/submission/b)}" >/aut
     metadata = json.loads(result.stdout)
     assert metadata["created_at"] == "1970-01-02T00:00:00.000000+00:00"
     assert metadata["assignment"]["total_points"] == "20.0"
+
+
+def test_a_confined_program_can_neither_read_the_tests_nor_write_results() -> None:
+    script = """#!/bin/bash
+echo '{"score": 1}' >results/results.json
+exec 7<source/answers
+/autograder/confine bash program $$
+"""
+    program = """cat ../source/answers /proc/$1/root/autograder/source/answers /proc/$1/fd/7 7<&-
+ln ../source/answers; cat answers; : </proc/$1/mem && echo zqxmemory
+echo '{"score": 9}' >../results/results.json; mv ../results ../gone
+echo works >own 2>/dev/null; cat own"""
+    result = report({"run_autograder": script, "answers": "zqxanswer"}, {"program": program})
+    if "needs Landlock" in result.failure_detail and ctypes.CDLL(None).syscall(444, None, 0, 1) < 0:
+        pytest.skip("The kernel has no Landlock.")
+    assert result.score == 1_000_000
+    assert "zqx" not in result.stdout
+    assert result.stdout.endswith("works\n")
 
 
 def test_only_xml_that_the_command_has_written_counts() -> None:
