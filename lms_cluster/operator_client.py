@@ -6,11 +6,13 @@ since all of them are idempotent.
 
 from __future__ import annotations
 
+import secrets
 import time
 from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, suppress
 from functools import partial
+from hashlib import sha256
 from queue import Empty, SimpleQueue
 from typing import TypeVar
 
@@ -159,6 +161,26 @@ class OperatorClient:
     def reset_time(self, request_id: str, seconds: float = RETRY_SECONDS) -> lms.ResetTimeResponse:
         """Raises OperationRefused."""
         return self._ask(lambda stub: stub.ResetTime, lms.ResetTimeRequest(request_id=request_id), seconds)
+
+    def add_runner(self, name: str, seconds: float = RETRY_SECONDS) -> str:
+        """Returns the runner's new token. The cluster gets only its digest. Raises OperationRefused."""
+        token = secrets.token_urlsafe(32)
+        self._change_runner(name, sha256(token.encode()).digest(), seconds)
+        return token
+
+    def remove_runner(self, name: str, seconds: float = RETRY_SECONDS) -> None:
+        """Raises OperationRefused."""
+        self._change_runner(name, b"", seconds)
+
+    def _change_runner(self, name: str, token_sha256: bytes, seconds: float) -> None:
+        request = lms.ChangeRunnerRequest(
+            request_id=secrets.token_hex(16), name=name, token_sha256=token_sha256
+        )
+        self._ask(lambda stub: stub.ChangeRunner, request, seconds)
+
+    def runners(self, seconds: float = RETRY_SECONDS) -> list[lms.RegisteredRunner]:
+        """Raises OperationRefused."""
+        return list(self._ask(lambda stub: stub.ListRunners, lms.ListRunnersRequest(), seconds).runners)
 
     def verify_receipt(
         self, node_id: str, receipt: lms.VerifyReceiptRequest

@@ -11,6 +11,7 @@ from google.protobuf import message as _message
 from google.protobuf import timestamp_pb2 as _timestamp_pb2
 from google.protobuf.internal import containers as _containers
 from protos import lms_pb2 as _lms_pb2
+from protos import runner_pb2 as _runner_pb2
 from protos import tutor_pb2 as _tutor_pb2
 import builtins as _builtins
 import sys
@@ -124,6 +125,13 @@ class Command(_message.Message):
     RECORD_SYNC_FIELD_NUMBER: _builtins.int
     SAVE_CHATS_FIELD_NUMBER: _builtins.int
     HOLD_LEASE_FIELD_NUMBER: _builtins.int
+    SET_AUTOGRADER_FIELD_NUMBER: _builtins.int
+    RERUN_TESTS_FIELD_NUMBER: _builtins.int
+    START_TRIAL_FIELD_NUMBER: _builtins.int
+    RECORD_TEST_RESULT_FIELD_NUMBER: _builtins.int
+    REPORT_MISSING_RUNNER_FIELD_NUMBER: _builtins.int
+    CHANGE_RUNNER_FIELD_NUMBER: _builtins.int
+    RECORD_ENVIRONMENTS_FIELD_NUMBER: _builtins.int
     request_id: _builtins.str
     """Makes the command idempotent, together with its author."""
     token_sha256: _builtins.bytes
@@ -340,6 +348,20 @@ class Command(_message.Message):
 
     @_builtins.property
     def hold_lease(self) -> Global___HoldLease: ...
+    @_builtins.property
+    def set_autograder(self) -> Global___SetAutograder: ...
+    @_builtins.property
+    def rerun_tests(self) -> _lms_pb2.NewRerun: ...
+    @_builtins.property
+    def start_trial(self) -> Global___StartTrial: ...
+    @_builtins.property
+    def record_test_result(self) -> Global___RecordTestResult: ...
+    @_builtins.property
+    def report_missing_runner(self) -> Global___ReportMissingRunner: ...
+    @_builtins.property
+    def change_runner(self) -> _lms_pb2.ChangeRunnerRequest: ...
+    @_builtins.property
+    def record_environments(self) -> Global___RecordEnvironments: ...
     def __init__(
         self,
         *,
@@ -440,12 +462,19 @@ class Command(_message.Message):
         record_sync: _lms_pb2.NewSyncRecords | None = ...,
         save_chats: Global___SaveChats | None = ...,
         hold_lease: Global___HoldLease | None = ...,
+        set_autograder: Global___SetAutograder | None = ...,
+        rerun_tests: _lms_pb2.NewRerun | None = ...,
+        start_trial: Global___StartTrial | None = ...,
+        record_test_result: Global___RecordTestResult | None = ...,
+        report_missing_runner: Global___ReportMissingRunner | None = ...,
+        change_runner: _lms_pb2.ChangeRunnerRequest | None = ...,
+        record_environments: Global___RecordEnvironments | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["accept_sent_time", b"accept_sent_time", "add_first_administrator", b"add_first_administrator", "add_user", b"add_user", "allow_attempt", b"allow_attempt", "announce", b"announce", "announce_opening", b"announce_opening", "answer", b"answer", "answer_quiz", b"answer_quiz", "ask", b"ask", "ask_to_join", b"ask_to_join", "change_assignment", b"change_assignment", "change_schedule", b"change_schedule", "change_staff", b"change_staff", "change_team_membership", b"change_team_membership", "claim", b"claim", "close_quiz", b"close_quiz", "correct", b"correct", "correct_grades", b"correct_grades", "create_assignment", b"create_assignment", "create_link_codes", b"create_link_codes", "create_session", b"create_session", "data", b"data", "decide_join_requests", b"decide_join_requests", "decide_time_request", b"decide_time_request", "delete_uploads", b"delete_uploads", "divide_grading", b"divide_grading", "edit_announcement", b"edit_announcement", "edit_answer", b"edit_answer", "end_session", b"end_session", "endorse", b"endorse", "erase", b"erase", "expire_join_requests", b"expire_join_requests", "follow_up", b"follow_up", "grade", b"grade", "grade_piece", b"grade_piece", "grade_team", b"grade_team", "grant_extension", b"grant_extension", "grant_late_days", b"grant_late_days", "hold_lease", b"hold_lease", "import_grades", b"import_grades", "import_roster", b"import_roster", "link_group", b"link_group", "publish_material", b"publish_material", "publish_scheduled", b"publish_scheduled", "put_chunk", b"put_chunk", "put_file", b"put_file", "rate", b"rate", "read_material", b"read_material", "record_backup", b"record_backup", "record_short_answers", b"record_short_answers", "record_sync", b"record_sync", "record_transfer", b"record_transfer", "record_tutor_answer", b"record_tutor_answer", "reextract_material", b"reextract_material", "release", b"release", "remind_of_due", b"remind_of_due", "rename_user", b"rename_user", "replace_material", b"replace_material", "replace_password", b"replace_password", "reply_regrade", b"reply_regrade", "report_tutor_delay", b"report_tutor_delay", "request_regrade", b"request_regrade", "reset_administrator", b"reset_administrator", "reset_password", b"reset_password", "reset_time", b"reset_time", "resolve", b"resolve", "reveal", b"reveal", "review_totals", b"review_totals", "reword_question", b"reword_question", "save_chats", b"save_chats", "schedule_announcement", b"schedule_announcement", "schedule_material", b"schedule_material", "send_personal_message", b"send_personal_message", "set_course_rules", b"set_course_rules", "set_disabled", b"set_disabled", "set_grade_weights", b"set_grade_weights", "set_invitation", b"set_invitation", "set_password", b"set_password", "set_section_due", b"set_section_due", "set_sections", b"set_sections", "set_support_contact", b"set_support_contact", "set_teams", b"set_teams", "set_tutoring", b"set_tutoring", "start_teaching", b"start_teaching", "start_term", b"start_term", "submit", b"submit", "withdraw", b"withdraw", "withdraw_assignment", b"withdraw_assignment", "withdraw_join_request", b"withdraw_join_request", "withdraw_material", b"withdraw_material"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["accept_sent_time", b"accept_sent_time", "add_first_administrator", b"add_first_administrator", "add_user", b"add_user", "allow_attempt", b"allow_attempt", "announce", b"announce", "announce_opening", b"announce_opening", "answer", b"answer", "answer_quiz", b"answer_quiz", "ask", b"ask", "ask_to_join", b"ask_to_join", "change_assignment", b"change_assignment", "change_runner", b"change_runner", "change_schedule", b"change_schedule", "change_staff", b"change_staff", "change_team_membership", b"change_team_membership", "claim", b"claim", "close_quiz", b"close_quiz", "correct", b"correct", "correct_grades", b"correct_grades", "create_assignment", b"create_assignment", "create_link_codes", b"create_link_codes", "create_session", b"create_session", "data", b"data", "decide_join_requests", b"decide_join_requests", "decide_time_request", b"decide_time_request", "delete_uploads", b"delete_uploads", "divide_grading", b"divide_grading", "edit_announcement", b"edit_announcement", "edit_answer", b"edit_answer", "end_session", b"end_session", "endorse", b"endorse", "erase", b"erase", "expire_join_requests", b"expire_join_requests", "follow_up", b"follow_up", "grade", b"grade", "grade_piece", b"grade_piece", "grade_team", b"grade_team", "grant_extension", b"grant_extension", "grant_late_days", b"grant_late_days", "hold_lease", b"hold_lease", "import_grades", b"import_grades", "import_roster", b"import_roster", "link_group", b"link_group", "publish_material", b"publish_material", "publish_scheduled", b"publish_scheduled", "put_chunk", b"put_chunk", "put_file", b"put_file", "rate", b"rate", "read_material", b"read_material", "record_backup", b"record_backup", "record_environments", b"record_environments", "record_short_answers", b"record_short_answers", "record_sync", b"record_sync", "record_test_result", b"record_test_result", "record_transfer", b"record_transfer", "record_tutor_answer", b"record_tutor_answer", "reextract_material", b"reextract_material", "release", b"release", "remind_of_due", b"remind_of_due", "rename_user", b"rename_user", "replace_material", b"replace_material", "replace_password", b"replace_password", "reply_regrade", b"reply_regrade", "report_missing_runner", b"report_missing_runner", "report_tutor_delay", b"report_tutor_delay", "request_regrade", b"request_regrade", "rerun_tests", b"rerun_tests", "reset_administrator", b"reset_administrator", "reset_password", b"reset_password", "reset_time", b"reset_time", "resolve", b"resolve", "reveal", b"reveal", "review_totals", b"review_totals", "reword_question", b"reword_question", "save_chats", b"save_chats", "schedule_announcement", b"schedule_announcement", "schedule_material", b"schedule_material", "send_personal_message", b"send_personal_message", "set_autograder", b"set_autograder", "set_course_rules", b"set_course_rules", "set_disabled", b"set_disabled", "set_grade_weights", b"set_grade_weights", "set_invitation", b"set_invitation", "set_password", b"set_password", "set_section_due", b"set_section_due", "set_sections", b"set_sections", "set_support_contact", b"set_support_contact", "set_teams", b"set_teams", "set_tutoring", b"set_tutoring", "start_teaching", b"start_teaching", "start_term", b"start_term", "start_trial", b"start_trial", "submit", b"submit", "withdraw", b"withdraw", "withdraw_assignment", b"withdraw_assignment", "withdraw_join_request", b"withdraw_join_request", "withdraw_material", b"withdraw_material"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_sent_time", b"accept_sent_time", "add_first_administrator", b"add_first_administrator", "add_user", b"add_user", "allow_attempt", b"allow_attempt", "announce", b"announce", "announce_opening", b"announce_opening", "answer", b"answer", "answer_quiz", b"answer_quiz", "ask", b"ask", "ask_to_join", b"ask_to_join", "change_assignment", b"change_assignment", "change_schedule", b"change_schedule", "change_staff", b"change_staff", "change_team_membership", b"change_team_membership", "claim", b"claim", "close_quiz", b"close_quiz", "correct", b"correct", "correct_grades", b"correct_grades", "create_assignment", b"create_assignment", "create_link_codes", b"create_link_codes", "create_session", b"create_session", "data", b"data", "decide_join_requests", b"decide_join_requests", "decide_time_request", b"decide_time_request", "delete_uploads", b"delete_uploads", "divide_grading", b"divide_grading", "edit_announcement", b"edit_announcement", "edit_answer", b"edit_answer", "end_session", b"end_session", "endorse", b"endorse", "erase", b"erase", "expire_join_requests", b"expire_join_requests", "first_sent_ms", b"first_sent_ms", "follow_up", b"follow_up", "grade", b"grade", "grade_piece", b"grade_piece", "grade_team", b"grade_team", "grant_extension", b"grant_extension", "grant_late_days", b"grant_late_days", "hold_lease", b"hold_lease", "import_grades", b"import_grades", "import_roster", b"import_roster", "keep_scores", b"keep_scores", "link_group", b"link_group", "made_ms", b"made_ms", "publish_material", b"publish_material", "publish_scheduled", b"publish_scheduled", "put_chunk", b"put_chunk", "put_file", b"put_file", "rate", b"rate", "read_material", b"read_material", "record_backup", b"record_backup", "record_short_answers", b"record_short_answers", "record_sync", b"record_sync", "record_transfer", b"record_transfer", "record_tutor_answer", b"record_tutor_answer", "reextract_material", b"reextract_material", "release", b"release", "remind_of_due", b"remind_of_due", "rename_user", b"rename_user", "replace_material", b"replace_material", "replace_password", b"replace_password", "reply_regrade", b"reply_regrade", "report_tutor_delay", b"report_tutor_delay", "request_id", b"request_id", "request_regrade", b"request_regrade", "reset_administrator", b"reset_administrator", "reset_password", b"reset_password", "reset_time", b"reset_time", "resolve", b"resolve", "reveal", b"reveal", "review_totals", b"review_totals", "reword_question", b"reword_question", "save_chats", b"save_chats", "schedule_announcement", b"schedule_announcement", "schedule_material", b"schedule_material", "send_personal_message", b"send_personal_message", "set_course_rules", b"set_course_rules", "set_disabled", b"set_disabled", "set_grade_weights", b"set_grade_weights", "set_invitation", b"set_invitation", "set_password", b"set_password", "set_section_due", b"set_section_due", "set_sections", b"set_sections", "set_support_contact", b"set_support_contact", "set_teams", b"set_teams", "set_tutoring", b"set_tutoring", "start_teaching", b"start_teaching", "start_term", b"start_term", "submit", b"submit", "time_ms", b"time_ms", "token_sha256", b"token_sha256", "utc_offset_changes", b"utc_offset_changes", "version", b"version", "withdraw", b"withdraw", "withdraw_assignment", b"withdraw_assignment", "withdraw_join_request", b"withdraw_join_request", "withdraw_material", b"withdraw_material"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_sent_time", b"accept_sent_time", "add_first_administrator", b"add_first_administrator", "add_user", b"add_user", "allow_attempt", b"allow_attempt", "announce", b"announce", "announce_opening", b"announce_opening", "answer", b"answer", "answer_quiz", b"answer_quiz", "ask", b"ask", "ask_to_join", b"ask_to_join", "change_assignment", b"change_assignment", "change_runner", b"change_runner", "change_schedule", b"change_schedule", "change_staff", b"change_staff", "change_team_membership", b"change_team_membership", "claim", b"claim", "close_quiz", b"close_quiz", "correct", b"correct", "correct_grades", b"correct_grades", "create_assignment", b"create_assignment", "create_link_codes", b"create_link_codes", "create_session", b"create_session", "data", b"data", "decide_join_requests", b"decide_join_requests", "decide_time_request", b"decide_time_request", "delete_uploads", b"delete_uploads", "divide_grading", b"divide_grading", "edit_announcement", b"edit_announcement", "edit_answer", b"edit_answer", "end_session", b"end_session", "endorse", b"endorse", "erase", b"erase", "expire_join_requests", b"expire_join_requests", "first_sent_ms", b"first_sent_ms", "follow_up", b"follow_up", "grade", b"grade", "grade_piece", b"grade_piece", "grade_team", b"grade_team", "grant_extension", b"grant_extension", "grant_late_days", b"grant_late_days", "hold_lease", b"hold_lease", "import_grades", b"import_grades", "import_roster", b"import_roster", "keep_scores", b"keep_scores", "link_group", b"link_group", "made_ms", b"made_ms", "publish_material", b"publish_material", "publish_scheduled", b"publish_scheduled", "put_chunk", b"put_chunk", "put_file", b"put_file", "rate", b"rate", "read_material", b"read_material", "record_backup", b"record_backup", "record_environments", b"record_environments", "record_short_answers", b"record_short_answers", "record_sync", b"record_sync", "record_test_result", b"record_test_result", "record_transfer", b"record_transfer", "record_tutor_answer", b"record_tutor_answer", "reextract_material", b"reextract_material", "release", b"release", "remind_of_due", b"remind_of_due", "rename_user", b"rename_user", "replace_material", b"replace_material", "replace_password", b"replace_password", "reply_regrade", b"reply_regrade", "report_missing_runner", b"report_missing_runner", "report_tutor_delay", b"report_tutor_delay", "request_id", b"request_id", "request_regrade", b"request_regrade", "rerun_tests", b"rerun_tests", "reset_administrator", b"reset_administrator", "reset_password", b"reset_password", "reset_time", b"reset_time", "resolve", b"resolve", "reveal", b"reveal", "review_totals", b"review_totals", "reword_question", b"reword_question", "save_chats", b"save_chats", "schedule_announcement", b"schedule_announcement", "schedule_material", b"schedule_material", "send_personal_message", b"send_personal_message", "set_autograder", b"set_autograder", "set_course_rules", b"set_course_rules", "set_disabled", b"set_disabled", "set_grade_weights", b"set_grade_weights", "set_invitation", b"set_invitation", "set_password", b"set_password", "set_section_due", b"set_section_due", "set_sections", b"set_sections", "set_support_contact", b"set_support_contact", "set_teams", b"set_teams", "set_tutoring", b"set_tutoring", "start_teaching", b"start_teaching", "start_term", b"start_term", "start_trial", b"start_trial", "submit", b"submit", "time_ms", b"time_ms", "token_sha256", b"token_sha256", "utc_offset_changes", b"utc_offset_changes", "version", b"version", "withdraw", b"withdraw", "withdraw_assignment", b"withdraw_assignment", "withdraw_join_request", b"withdraw_join_request", "withdraw_material", b"withdraw_material"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["create_session", "end_session", "add_user", "put_chunk", "put_file", "publish_material", "create_assignment", "submit", "grade", "release", "ask", "answer", "record_tutor_answer", "announce", "read_material", "add_first_administrator", "report_tutor_delay", "grant_extension", "import_grades", "request_regrade", "reply_regrade", "follow_up", "resolve", "endorse", "correct", "rate", "reveal", "import_roster", "create_link_codes", "set_password", "reset_password", "set_disabled", "remind_of_due", "record_transfer", "record_backup", "set_tutoring", "reset_administrator", "announce_opening", "withdraw", "delete_uploads", "reset_time", "start_teaching", "change_assignment", "withdraw_assignment", "withdraw_material", "replace_material", "set_grade_weights", "answer_quiz", "close_quiz", "grade_team", "change_team_membership", "set_teams", "allow_attempt", "start_term", "edit_announcement", "edit_answer", "reword_question", "rename_user", "replace_password", "link_group", "reextract_material", "accept_sent_time", "review_totals", "set_sections", "change_staff", "set_section_due", "erase", "set_course_rules", "grant_late_days", "schedule_material", "schedule_announcement", "change_schedule", "publish_scheduled", "set_invitation", "decide_join_requests", "ask_to_join", "withdraw_join_request", "expire_join_requests", "claim", "grade_piece", "divide_grading", "record_short_answers", "send_personal_message", "decide_time_request", "set_support_contact", "correct_grades", "record_sync", "save_chats", "hold_lease"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["create_session", "end_session", "add_user", "put_chunk", "put_file", "publish_material", "create_assignment", "submit", "grade", "release", "ask", "answer", "record_tutor_answer", "announce", "read_material", "add_first_administrator", "report_tutor_delay", "grant_extension", "import_grades", "request_regrade", "reply_regrade", "follow_up", "resolve", "endorse", "correct", "rate", "reveal", "import_roster", "create_link_codes", "set_password", "reset_password", "set_disabled", "remind_of_due", "record_transfer", "record_backup", "set_tutoring", "reset_administrator", "announce_opening", "withdraw", "delete_uploads", "reset_time", "start_teaching", "change_assignment", "withdraw_assignment", "withdraw_material", "replace_material", "set_grade_weights", "answer_quiz", "close_quiz", "grade_team", "change_team_membership", "set_teams", "allow_attempt", "start_term", "edit_announcement", "edit_answer", "reword_question", "rename_user", "replace_password", "link_group", "reextract_material", "accept_sent_time", "review_totals", "set_sections", "change_staff", "set_section_due", "erase", "set_course_rules", "grant_late_days", "schedule_material", "schedule_announcement", "change_schedule", "publish_scheduled", "set_invitation", "decide_join_requests", "ask_to_join", "withdraw_join_request", "expire_join_requests", "claim", "grade_piece", "divide_grading", "record_short_answers", "send_personal_message", "decide_time_request", "set_support_contact", "correct_grades", "record_sync", "save_chats", "hold_lease", "set_autograder", "rerun_tests", "start_trial", "record_test_result", "report_missing_runner", "change_runner", "record_environments"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_data) -> _WhichOneofReturnType_data | None: ...
 
@@ -1285,6 +1314,160 @@ class RecordBackup(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___RecordBackup: _TypeAlias = RecordBackup  # noqa: Y015
+
+@_typing.final
+class TestArchive(_message.Message):
+    """What the accepting node has found in an archive of tests."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    IS_READABLE_FIELD_NUMBER: _builtins.int
+    HAS_RUN_AUTOGRADER_FIELD_NUMBER: _builtins.int
+    HAS_SETUP_SCRIPT_FIELD_NUMBER: _builtins.int
+    HAS_PYTEST_FILES_FIELD_NUMBER: _builtins.int
+    is_readable: _builtins.bool
+    has_run_autograder: _builtins.bool
+    has_setup_script: _builtins.bool
+    has_pytest_files: _builtins.bool
+    def __init__(
+        self,
+        *,
+        is_readable: _builtins.bool = ...,
+        has_run_autograder: _builtins.bool = ...,
+        has_setup_script: _builtins.bool = ...,
+        has_pytest_files: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["has_pytest_files", b"has_pytest_files", "has_run_autograder", b"has_run_autograder", "has_setup_script", b"has_setup_script", "is_readable", b"is_readable"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___TestArchive: _TypeAlias = TestArchive  # noqa: Y015
+
+@_typing.final
+class SetAutograder(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    REQUEST_FIELD_NUMBER: _builtins.int
+    ARCHIVE_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def request(self) -> _lms_pb2.NewAutograder: ...
+    @_builtins.property
+    def archive(self) -> Global___TestArchive: ...
+    def __init__(
+        self,
+        *,
+        request: _lms_pb2.NewAutograder | None = ...,
+        archive: Global___TestArchive | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["archive", b"archive", "request", b"request"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["archive", b"archive", "request", b"request"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___SetAutograder: _TypeAlias = SetAutograder  # noqa: Y015
+
+@_typing.final
+class StartTrial(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    REQUEST_FIELD_NUMBER: _builtins.int
+    ARCHIVE_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def request(self) -> _lms_pb2.NewTrial: ...
+    @_builtins.property
+    def archive(self) -> Global___TestArchive: ...
+    def __init__(
+        self,
+        *,
+        request: _lms_pb2.NewTrial | None = ...,
+        archive: Global___TestArchive | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["archive", b"archive", "request", b"request"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["archive", b"archive", "request", b"request"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___StartTrial: _TypeAlias = StartTrial  # noqa: Y015
+
+@_typing.final
+class RecordTestResult(_message.Message):
+    """Changes nothing unless the run still has this ticket."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    RUN_ID_FIELD_NUMBER: _builtins.int
+    TICKET_FIELD_NUMBER: _builtins.int
+    REPORT_FIELD_NUMBER: _builtins.int
+    WAS_INTERRUPTED_FIELD_NUMBER: _builtins.int
+    run_id: _builtins.str
+    """The id of a trial, or of the submission of whoever handed in."""
+    ticket: _builtins.int
+    was_interrupted: _builtins.bool
+    """Several claims have lapsed, and the leader has written the report."""
+    @_builtins.property
+    def report(self) -> _lms_pb2.TestReport: ...
+    def __init__(
+        self,
+        *,
+        run_id: _builtins.str = ...,
+        ticket: _builtins.int = ...,
+        report: _lms_pb2.TestReport | None = ...,
+        was_interrupted: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["report", b"report"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["report", b"report", "run_id", b"run_id", "ticket", b"ticket", "was_interrupted", b"was_interrupted"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___RecordTestResult: _TypeAlias = RecordTestResult  # noqa: Y015
+
+@_typing.final
+class ReportMissingRunner(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ENVIRONMENT_FIELD_NUMBER: _builtins.int
+    environment: _builtins.str
+    def __init__(
+        self,
+        *,
+        environment: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["environment", b"environment"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ReportMissingRunner: _TypeAlias = ReportMissingRunner  # noqa: Y015
+
+@_typing.final
+class RecordEnvironments(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TOKEN_SHA256_FIELD_NUMBER: _builtins.int
+    ENVIRONMENTS_FIELD_NUMBER: _builtins.int
+    token_sha256: _builtins.bytes
+    """Of the runner's token."""
+    @_builtins.property
+    def environments(self) -> _containers.RepeatedCompositeFieldContainer[_runner_pb2.Environment]: ...
+    def __init__(
+        self,
+        *,
+        token_sha256: _builtins.bytes = ...,
+        environments: _abc.Iterable[_runner_pb2.Environment] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["environments", b"environments", "token_sha256", b"token_sha256"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___RecordEnvironments: _TypeAlias = RecordEnvironments  # noqa: Y015
 
 @_typing.final
 class FieldViolation(_message.Message):

@@ -141,6 +141,13 @@ class _KindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Kind.ValueType],
     """Only for instructors: from which entries of the course's folder the items came."""
     KIND_FILE_DECISION: _Kind.ValueType  # 466
     """Only for instructors: their answers about files of the course's folder."""
+    KIND_AUTOGRADER: _Kind.ValueType  # 760
+    """Only for staff: the tests of assignments."""
+    KIND_TEST_RUN: _Kind.ValueType  # 761
+    """One item for each submission that is tested."""
+    KIND_TRIAL: _Kind.ValueType  # 762
+    """Only for staff: their own trials, and the environments in which tests can run."""
+    KIND_TEST_ENVIRONMENT: _Kind.ValueType  # 763
 
 class Kind(_Kind, metaclass=_KindEnumTypeWrapper): ...
 
@@ -199,6 +206,13 @@ KIND_ORIGIN: Kind.ValueType  # 465
 """Only for instructors: from which entries of the course's folder the items came."""
 KIND_FILE_DECISION: Kind.ValueType  # 466
 """Only for instructors: their answers about files of the course's folder."""
+KIND_AUTOGRADER: Kind.ValueType  # 760
+"""Only for staff: the tests of assignments."""
+KIND_TEST_RUN: Kind.ValueType  # 761
+"""One item for each submission that is tested."""
+KIND_TRIAL: Kind.ValueType  # 762
+"""Only for staff: their own trials, and the environments in which tests can run."""
+KIND_TEST_ENVIRONMENT: Kind.ValueType  # 763
 Global___Kind: _TypeAlias = Kind  # noqa: Y015
 
 class _Consistency:
@@ -557,6 +571,15 @@ class _EventKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_EventKind.V
     """For instructors: a scheduled item was not published at its time. See Scheduled.stopped."""
     EVENT_KIND_QUIZ_HANDED_IN: _EventKind.ValueType  # 620
     """For a student: a quiz has closed, and their unfinished attempt with an essay waits for its grade."""
+    EVENT_KIND_TEST_RUN_FINISHED: _EventKind.ValueType  # 760
+    """For a student: their work has its first result, or its run has failed. The item is the TestRun."""
+    EVENT_KIND_TEST_RUN_DELAYED: _EventKind.ValueType  # 761
+    """For a student: no runner takes their work, which goes on waiting. The item is the TestRun."""
+    EVENT_KIND_TRIAL_FINISHED: _EventKind.ValueType  # 762
+    EVENT_KIND_RERUN_FINISHED: _EventKind.ValueType  # 763
+    """For whoever started it. The item is the Autograder."""
+    EVENT_KIND_TESTS_BLOCKED: _EventKind.ValueType  # 764
+    """For instructors: work gets no points, see Autograder.failed, stopped, zeros_wait and no_runner. Once a day for each of them."""
 
 class EventKind(_EventKind, metaclass=_EventKindEnumTypeWrapper):
     """--- events ---"""
@@ -639,6 +662,15 @@ EVENT_KIND_SCHEDULED_STOPPED: EventKind.ValueType  # 472
 """For instructors: a scheduled item was not published at its time. See Scheduled.stopped."""
 EVENT_KIND_QUIZ_HANDED_IN: EventKind.ValueType  # 620
 """For a student: a quiz has closed, and their unfinished attempt with an essay waits for its grade."""
+EVENT_KIND_TEST_RUN_FINISHED: EventKind.ValueType  # 760
+"""For a student: their work has its first result, or its run has failed. The item is the TestRun."""
+EVENT_KIND_TEST_RUN_DELAYED: EventKind.ValueType  # 761
+"""For a student: no runner takes their work, which goes on waiting. The item is the TestRun."""
+EVENT_KIND_TRIAL_FINISHED: EventKind.ValueType  # 762
+EVENT_KIND_RERUN_FINISHED: EventKind.ValueType  # 763
+"""For whoever started it. The item is the Autograder."""
+EVENT_KIND_TESTS_BLOCKED: EventKind.ValueType  # 764
+"""For instructors: work gets no points, see Autograder.failed, stopped, zeros_wait and no_runner. Once a day for each of them."""
 Global___EventKind: _TypeAlias = EventKind  # noqa: Y015
 
 class _NodeRole:
@@ -6992,6 +7024,9 @@ class PostRequest(_message.Message):
     SUPPORT_CONTACT_FIELD_NUMBER: _builtins.int
     GRADE_CORRECTION_FIELD_NUMBER: _builtins.int
     SYNC_RECORDS_FIELD_NUMBER: _builtins.int
+    AUTOGRADER_FIELD_NUMBER: _builtins.int
+    RERUN_FIELD_NUMBER: _builtins.int
+    TRIAL_FIELD_NUMBER: _builtins.int
     FIRST_SENT_FIELD_NUMBER: _builtins.int
     MADE_AT_FIELD_NUMBER: _builtins.int
     PREVIEW_FIELD_NUMBER: _builtins.int
@@ -7157,6 +7192,12 @@ class PostRequest(_message.Message):
     @_builtins.property
     def sync_records(self) -> Global___NewSyncRecords: ...
     @_builtins.property
+    def autograder(self) -> Global___NewAutograder: ...
+    @_builtins.property
+    def rerun(self) -> Global___NewRerun: ...
+    @_builtins.property
+    def trial(self) -> Global___NewTrial: ...
+    @_builtins.property
     def first_sent(self) -> _timestamp_pb2.Timestamp:
         """For a retry long after the first attempt: when that was. Outcomes are not kept for ever, and without this time the retry of a
         request whose outcome is deleted would have a second effect. With it, the retry is refused with REQUEST_TOO_OLD.
@@ -7242,16 +7283,19 @@ class PostRequest(_message.Message):
         support_contact: Global___NewSupportContact | None = ...,
         grade_correction: Global___NewGradeCorrection | None = ...,
         sync_records: Global___NewSyncRecords | None = ...,
+        autograder: Global___NewAutograder | None = ...,
+        rerun: Global___NewRerun | None = ...,
+        trial: Global___NewTrial | None = ...,
         first_sent: _timestamp_pb2.Timestamp | None = ...,
         made_at: _timestamp_pb2.Timestamp | None = ...,
         preview: _builtins.bool = ...,
         keep_scores: _builtins.bool = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "claim", b"claim", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "rating", b"rating", "reading", b"reading", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "time_decision", b"time_decision", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "autograder", b"autograder", "claim", b"claim", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "rating", b"rating", "reading", b"reading", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "claim", b"claim", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "keep_scores", b"keep_scores", "link_codes", b"link_codes", "made_at", b"made_at", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "preview", b"preview", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "rating", b"rating", "reading", b"reading", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "request_id", b"request_id", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "time_decision", b"time_decision", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "autograder", b"autograder", "claim", b"claim", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "keep_scores", b"keep_scores", "link_codes", b"link_codes", "made_at", b"made_at", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "preview", b"preview", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "rating", b"rating", "reading", b"reading", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "request_id", b"request_id", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "grade_import", "regrade", "regrade_reply", "follow_up", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "team_submission", "team_grade", "team_membership", "teams", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "group", "sent_time_acceptance", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "scheduled_material", "scheduled_announcement", "schedule_change", "invitation", "join_decisions", "claim", "piece_grade", "division", "personal_message", "time_decision", "support_contact", "grade_correction", "sync_records"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "grade_import", "regrade", "regrade_reply", "follow_up", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "team_submission", "team_grade", "team_membership", "teams", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "group", "sent_time_acceptance", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "scheduled_material", "scheduled_announcement", "schedule_change", "invitation", "join_decisions", "claim", "piece_grade", "division", "personal_message", "time_decision", "support_contact", "grade_correction", "sync_records", "autograder", "rerun", "trial"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_data) -> _WhichOneofReturnType_data | None: ...
 
@@ -10121,7 +10165,7 @@ Global___NewRerun: _TypeAlias = NewRerun  # noqa: Y015
 
 @_typing.final
 class NewTrial(_message.Message):
-    """Runs tests on a solution. It changes no grade, and students never see it. The response has the Trial, and
+    """Runs tests on a solution. Students never see it. The response has the Trial, and
     EVENT_KIND_TRIAL_FINISHED follows.
     """
 
@@ -10180,6 +10224,7 @@ class Autograder(_message.Message):
     STOPPED_FIELD_NUMBER: _builtins.int
     FAILED_TESTS_FIELD_NUMBER: _builtins.int
     RERUN_FIELD_NUMBER: _builtins.int
+    ZEROS_WAIT_FIELD_NUMBER: _builtins.int
     assignment_title: _builtins.str
     points: _builtins.int
     """The points that the tests can give: those of the criterion, or of the assignment."""
@@ -10193,9 +10238,11 @@ class Autograder(_message.Message):
     waiting: _builtins.int
     """Work that is queued or deferred."""
     no_runner: _builtins.bool
-    """No runner has taken the waiting work for some minutes."""
+    """There is no runner for the waiting work."""
     failed: _builtins.int
     stopped: _builtins.int
+    zeros_wait: _builtins.int
+    """Work that has scored 0 and has no grade, because these tests have given points to no trial and no submission yet."""
     @_builtins.property
     def settings(self) -> Global___AutograderSettings:
         """The layout, the environment and all limits are set."""
@@ -10232,10 +10279,11 @@ class Autograder(_message.Message):
         stopped: _builtins.int = ...,
         failed_tests: _abc.Iterable[Global___FailedTest] | None = ...,
         rerun: Global___Rerun | None = ...,
+        zeros_wait: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["rerun", b"rerun", "settings", b"settings"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_title", b"assignment_title", "environment_exists", b"environment_exists", "failed", b"failed", "failed_ids", b"failed_ids", "failed_tests", b"failed_tests", "has_setup_script", b"has_setup_script", "no_runner", b"no_runner", "outdated", b"outdated", "points", b"points", "rerun", b"rerun", "settings", b"settings", "stopped", b"stopped", "stopped_ids", b"stopped_ids", "tested", b"tested", "waiting", b"waiting"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_title", b"assignment_title", "environment_exists", b"environment_exists", "failed", b"failed", "failed_ids", b"failed_ids", "failed_tests", b"failed_tests", "has_setup_script", b"has_setup_script", "no_runner", b"no_runner", "outdated", b"outdated", "points", b"points", "rerun", b"rerun", "settings", b"settings", "stopped", b"stopped", "stopped_ids", b"stopped_ids", "tested", b"tested", "waiting", b"waiting", "zeros_wait", b"zeros_wait"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -10405,7 +10453,7 @@ class TestReport(_message.Message):
     FAILURE_DETAIL_FIELD_NUMBER: _builtins.int
     DURATION_MS_FIELD_NUMBER: _builtins.int
     score: _builtins.int
-    """A score for the whole run, instead of the sum of the tests. Students get it only with TEST_VISIBILITY_AFTER_PUBLISHED."""
+    """A score for the whole run, instead of the sum of the tests. Only for staff, because it can include hidden tests."""
     output: _builtins.str
     """A text about the whole run."""
     visibility: Global___TestVisibility.ValueType
@@ -10539,7 +10587,7 @@ class Trial(_message.Message):
     has_setup_script: _builtins.bool
     environment_exists: _builtins.bool
     state: Global___TestRunState.ValueType
-    """Queued, finished or failed. A trial is not repeated, and fails if no runner takes it for some minutes."""
+    """Queued, finished or failed. A trial fails if there is no runner for it."""
     earned: _builtins.int
     """The points that the solution would get, in hundredths, and the points that the tests can give."""
     earned_max: _builtins.int
@@ -10573,6 +10621,109 @@ class Trial(_message.Message):
     def WhichOneof(self, oneof_group: _WhichOneofArgType__earned) -> _WhichOneofReturnType__earned | None: ...
 
 Global___Trial: _TypeAlias = Trial  # noqa: Y015
+
+@_typing.final
+class ChangeRunnerRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    REQUEST_ID_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    TOKEN_SHA256_FIELD_NUMBER: _builtins.int
+    request_id: _builtins.str
+    """8 to 64 characters, the same for every attempt."""
+    name: _builtins.str
+    """Up to 40 of a-z, 0-9, ".", "_" and "-"."""
+    token_sha256: _builtins.bytes
+    """The SHA-256 of the token, which the operator chooses. Empty: removes the runner."""
+    def __init__(
+        self,
+        *,
+        request_id: _builtins.str = ...,
+        name: _builtins.str = ...,
+        token_sha256: _builtins.bytes = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["name", b"name", "request_id", b"request_id", "token_sha256", b"token_sha256"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ChangeRunnerRequest: _TypeAlias = ChangeRunnerRequest  # noqa: Y015
+
+@_typing.final
+class ChangeRunnerResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    def __init__(
+        self,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ChangeRunnerResponse: _TypeAlias = ChangeRunnerResponse  # noqa: Y015
+
+@_typing.final
+class ListRunnersRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    def __init__(
+        self,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ListRunnersRequest: _TypeAlias = ListRunnersRequest  # noqa: Y015
+
+@_typing.final
+class ListRunnersResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    RUNNERS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def runners(self) -> _containers.RepeatedCompositeFieldContainer[Global___RegisteredRunner]: ...
+    def __init__(
+        self,
+        *,
+        runners: _abc.Iterable[Global___RegisteredRunner] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["runners", b"runners"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ListRunnersResponse: _TypeAlias = ListRunnersResponse  # noqa: Y015
+
+@_typing.final
+class RegisteredRunner(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NAME_FIELD_NUMBER: _builtins.int
+    ENVIRONMENTS_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
+    @_builtins.property
+    def environments(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Empty until it has connected."""
+
+    def __init__(
+        self,
+        *,
+        name: _builtins.str = ...,
+        environments: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["environments", b"environments", "name", b"name"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___RegisteredRunner: _TypeAlias = RegisteredRunner  # noqa: Y015
 
 @_typing.final
 class TestEnvironment(_message.Message):

@@ -755,6 +755,16 @@ class AdminServiceStub:
                 request_serializer=protos_dot_lms__pb2.CutLinksRequest.SerializeToString,
                 response_deserializer=protos_dot_lms__pb2.CutLinksResponse.FromString,
                 _registered_method=True)
+        self.ChangeRunner = channel.unary_unary(
+                '/lms.v1.AdminService/ChangeRunner',
+                request_serializer=protos_dot_lms__pb2.ChangeRunnerRequest.SerializeToString,
+                response_deserializer=protos_dot_lms__pb2.ChangeRunnerResponse.FromString,
+                _registered_method=True)
+        self.ListRunners = channel.unary_unary(
+                '/lms.v1.AdminService/ListRunners',
+                request_serializer=protos_dot_lms__pb2.ListRunnersRequest.SerializeToString,
+                response_deserializer=protos_dot_lms__pb2.ListRunnersResponse.FromString,
+                _registered_method=True)
 
 
 class AdminServiceServicer:
@@ -872,6 +882,19 @@ class AdminServiceServicer:
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def ChangeRunner(self, request, context):
+        """Adds a runner, replaces its token, or removes it.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def ListRunners(self, request, context):
+        """Missing associated documentation comment in .proto file."""
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
 
 def add_AdminServiceServicer_to_server(servicer, server):
     rpc_method_handlers = {
@@ -949,6 +972,16 @@ def add_AdminServiceServicer_to_server(servicer, server):
                     servicer.CutLinks,
                     request_deserializer=protos_dot_lms__pb2.CutLinksRequest.FromString,
                     response_serializer=protos_dot_lms__pb2.CutLinksResponse.SerializeToString,
+            ),
+            'ChangeRunner': grpc.unary_unary_rpc_method_handler(
+                    servicer.ChangeRunner,
+                    request_deserializer=protos_dot_lms__pb2.ChangeRunnerRequest.FromString,
+                    response_serializer=protos_dot_lms__pb2.ChangeRunnerResponse.SerializeToString,
+            ),
+            'ListRunners': grpc.unary_unary_rpc_method_handler(
+                    servicer.ListRunners,
+                    request_deserializer=protos_dot_lms__pb2.ListRunnersRequest.FromString,
+                    response_serializer=protos_dot_lms__pb2.ListRunnersResponse.SerializeToString,
             ),
     }
     generic_handler = grpc.method_handlers_generic_handler(
@@ -1361,6 +1394,60 @@ class AdminService:
             '/lms.v1.AdminService/CutLinks',
             protos_dot_lms__pb2.CutLinksRequest.SerializeToString,
             protos_dot_lms__pb2.CutLinksResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def ChangeRunner(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/lms.v1.AdminService/ChangeRunner',
+            protos_dot_lms__pb2.ChangeRunnerRequest.SerializeToString,
+            protos_dot_lms__pb2.ChangeRunnerResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def ListRunners(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/lms.v1.AdminService/ListRunners',
+            protos_dot_lms__pb2.ListRunnersRequest.SerializeToString,
+            protos_dot_lms__pb2.ListRunnersResponse.FromString,
             options,
             channel_credentials,
             insecure,

@@ -245,6 +245,9 @@ class AdminServiceStub:
     """Only in clusters on one machine whose operator has allowed it, for demonstrations: until the call ends, this node exchanges no Raft
     messages with the given nodes. The response means that the links are cut.
     """
+    ChangeRunner: _grpc.UnaryUnaryMultiCallable[_lms_pb2.ChangeRunnerRequest, _lms_pb2.ChangeRunnerResponse]
+    """Adds a runner, replaces its token, or removes it."""
+    ListRunners: _grpc.UnaryUnaryMultiCallable[_lms_pb2.ListRunnersRequest, _lms_pb2.ListRunnersResponse]
 
 @_typing.type_check_only
 class AdminServiceAsyncStub(AdminServiceStub):
@@ -291,6 +294,9 @@ class AdminServiceAsyncStub(AdminServiceStub):
     """Only in clusters on one machine whose operator has allowed it, for demonstrations: until the call ends, this node exchanges no Raft
     messages with the given nodes. The response means that the links are cut.
     """
+    ChangeRunner: _aio.UnaryUnaryMultiCallable[_lms_pb2.ChangeRunnerRequest, _lms_pb2.ChangeRunnerResponse]  # type: ignore[assignment]
+    """Adds a runner, replaces its token, or removes it."""
+    ListRunners: _aio.UnaryUnaryMultiCallable[_lms_pb2.ListRunnersRequest, _lms_pb2.ListRunnersResponse]  # type: ignore[assignment]
 
 class AdminServiceServicer(metaclass=_abc_1.ABCMeta):
     """GetClusterStatus and VerifyReceipt are public. SaveBackup needs the session token of an administrator, and the other calls the cluster's
@@ -424,5 +430,20 @@ class AdminServiceServicer(metaclass=_abc_1.ABCMeta):
         """Only in clusters on one machine whose operator has allowed it, for demonstrations: until the call ends, this node exchanges no Raft
         messages with the given nodes. The response means that the links are cut.
         """
+
+    @_abc_1.abstractmethod
+    def ChangeRunner(
+        self,
+        request: _lms_pb2.ChangeRunnerRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lms_pb2.ChangeRunnerResponse, _abc.Awaitable[_lms_pb2.ChangeRunnerResponse]]:
+        """Adds a runner, replaces its token, or removes it."""
+
+    @_abc_1.abstractmethod
+    def ListRunners(
+        self,
+        request: _lms_pb2.ListRunnersRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lms_pb2.ListRunnersResponse, _abc.Awaitable[_lms_pb2.ListRunnersResponse]]: ...
 
 def add_AdminServiceServicer_to_server(servicer: AdminServiceServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...

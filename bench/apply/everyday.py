@@ -8,6 +8,7 @@ from bench.apply.course import CLUSTER, LocalCourse, day_ms, on_day
 from bench.apply.history import (
     ADMINISTRATOR,
     ASSISTANT,
+    DRAFTED,
     ESSAYS,
     INSTRUCTOR,
     PASSWORD_HASH,
@@ -23,9 +24,11 @@ from bench.apply.history import (
     sign_in,
 )
 from lms_cluster.api.auth import digest
+from lms_cluster.classroom.autograding.queue import waiting_runs
 from protos import command_pb2 as log
 from protos import lms_pb2 as lms
 from protos.limits import CHATS_AT_ONCE
+from protos.runner_pb2 import Environment
 from protos.tutor_pb2 import ShortAnswerSlot
 from storage.state.blobs import CHUNK_BYTES_MAX
 
@@ -33,6 +36,7 @@ from storage.state.blobs import CHUNK_BYTES_MAX
 def send_everyday(course: LocalCourse, size: Size) -> None:
     """Sends the everyday commands to a course that `history.begin` has prepared."""
     _chats(course, size)
+    _autograding(course, size)
     for part in (_files, _accounts, _joining, _assignments, _grading, _questions, _personal, _publications):
         part(course, size)
 
@@ -46,6 +50,30 @@ def _chats(course: LocalCourse, size: Size) -> None:
         ]
         course.send(CLUSTER, save_chats=log.SaveChats(chats=chats))
     course.send(CLUSTER, hold_lease=log.HoldLease(key_sha256=digest("bot"), holder=b"first"))
+
+
+def _autograding(course: LocalCourse, size: Size) -> None:
+    runner = digest("runner")
+    course.send(CLUSTER, change_runner=lms.ChangeRunnerRequest(name="lab", token_sha256=runner))
+    named = log.RecordEnvironments(token_sha256=runner, environments=[Environment(name="default")])
+    course.send(CLUSTER, record_environments=named)
+    settings = lms.AutograderSettings(tests=course.upload(INSTRUCTOR, "tests.zip", b"tests"), runs_per_day=5)
+    archive = log.TestArchive(is_readable=True, has_pytest_files=True)
+    tests = log.SetAutograder(
+        request=lms.NewAutograder(assignment_id=DRAFTED, settings=settings), archive=archive
+    )
+    course.send(INSTRUCTOR, "everybody has handed in", set_autograder=tests)
+    course.send(CLUSTER, report_missing_runner=log.ReportMissingRunner(environment="default"))
+    with course.classroom.reading():
+        waiting = waiting_runs(course.now_ms)
+    for each in waiting:
+        is_last = each is waiting[-1]
+        cases = [lms.TestCase(name=f"test_{number}", score=int(is_last), max_score=1) for number in range(20)]
+        result = log.RecordTestResult(run_id=each.id, ticket=each.ticket, report=lms.TestReport(tests=cases))
+        course.send(CLUSTER, "the first with points" if is_last else "", record_test_result=result)
+    trial = lms.NewTrial(assignment_id=DRAFTED, files=[settings.tests])
+    course.send(INSTRUCTOR, start_trial=log.StartTrial(request=trial))
+    course.send(INSTRUCTOR, rerun_tests=lms.NewRerun(assignment_id=DRAFTED))
 
 
 def _files(course: LocalCourse, size: Size) -> None:

@@ -276,6 +276,7 @@ class Autograder:
     stopped: int = 0
     failed_tests: tuple[FailedTest, ...] = ()
     rerun: Rerun | None = None
+    zeros_wait: int = 0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

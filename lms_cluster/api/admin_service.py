@@ -18,6 +18,7 @@ from lms_cluster.api.limits import Admission, Deadline
 from lms_cluster.api.link_cuts import LinkCuts
 from lms_cluster.api.raft_watch import ROLES, RaftWatch
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.autograding.runners import all_runners
 from lms_cluster.classroom.people.accounts import count_users
 from lms_cluster.classroom.people.erased_users import last_erasure
 from lms_cluster.classroom.permissions import principal_of
@@ -25,13 +26,13 @@ from lms_cluster.classroom.questions.tutoring import count_pending_tutor_queries
 from lms_cluster.classroom.rules_versions import RULES_VERSION
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.config import NODE_ID, is_address
-from lms_cluster.errors import LmsError, invalid, invalid_field, lms_error, not_leader, violation
+from lms_cluster.errors import LmsError, invalid, invalid_field, lms_error, violation
 from lms_cluster.node.backup_times import BackupRecord
 from lms_cluster.node.cluster_rules import ClusterRules
 from lms_cluster.node.health import Alarms, DiskMonitor
 from lms_cluster.node.incidents import read_incidents
 from lms_cluster.node.problems import NodeProblems
-from lms_cluster.node.replication import Proposer, Reader, new_command
+from lms_cluster.node.replication import Proposer, Reader, new_command, not_leader_error
 from lms_cluster.tutor_client.client import TutorClient
 from lms_cluster.tutor_client.servers import TutorServer
 from protos import lms_pb2 as lms
@@ -220,6 +221,27 @@ class AdminService(AdminServiceServicer):
         record = Command(record_backup=RecordBackup(node_id=self._node_id))
         await self._proposer.propose_new(record, token_sha256, deadline)
         return await self._backups.save(deadline)
+
+    # --- runners ---
+
+    @unary
+    async def ChangeRunner(  # noqa: N802
+        self, request: lms.ChangeRunnerRequest, context: Context
+    ) -> lms.ChangeRunnerResponse:
+        self._require_secret(context)
+        fields = Fields()
+        fields.request_id(request.request_id)
+        fields.done()
+        command = new_command(request.request_id, b"")
+        command.change_runner.CopyFrom(request)
+        await self._proposer.propose(command, _deadline(context))
+        return lms.ChangeRunnerResponse()
+
+    @unary
+    async def ListRunners(self, request: lms.ListRunnersRequest, context: Context) -> lms.ListRunnersResponse:  # noqa: N802
+        self._require_secret(context)
+        await self._reader.barrier(_deadline(context))
+        return lms.ListRunnersResponse(runners=await self._reader.read(all_runners))
 
     # --- accounts and receipts ---
 
@@ -415,10 +437,7 @@ class MembershipChanges:
         return self._not_leader() if reason in ("not_leader", "no_leader") else lms_error("NO_QUORUM")
 
     def _not_leader(self) -> LmsError:
-        status = self._raft_node.status()
-        return not_leader(
-            status.leader_id or "", dict(status.membership.addresses).get(status.leader_id or "", "")
-        )
+        return not_leader_error(self._raft_node.status())
 
 
 def remaining_change(wanted: MembershipChange, membership: Membership) -> MembershipChange:

@@ -78,7 +78,9 @@ class FileTransfers:
                 yield response
             return
         if request.own_data and not request.sha256:
-            data = await self._reader.read(lambda: own_data(principal_of(token_sha256)))
+            data = await self._reader.read(
+                lambda: own_data(principal_of(token_sha256), self._reader.now_ms())
+            )
             document = lms.File(sha256=sha256(data).hexdigest(), name="data.json", size=len(data))
             for response in _responses(document, data):
                 yield response

@@ -56,7 +56,14 @@ MEANING_AT_ONCE = 16
 SUBJECT_WORDS_MAX = 5
 """So few words without a question mark name a subject. More ask a question."""
 ABOUT_THE_CLASS = frozenset(
-    {lms.KIND_DIVISION, lms.KIND_GAP, lms.KIND_JOIN_REQUEST, lms.KIND_QUIZ, lms.KIND_STATISTICS}
+    {
+        lms.KIND_AUTOGRADER,
+        lms.KIND_DIVISION,
+        lms.KIND_GAP,
+        lms.KIND_JOIN_REQUEST,
+        lms.KIND_QUIZ,
+        lms.KIND_STATISTICS,
+    }
 )
 """Even one such item can take the rows of everybody, which is too long for the event loop."""
 SEARCHED_BY_MEANING = frozenset({lms.KIND_MATERIAL, lms.KIND_FAQ, lms.KIND_QUERY})

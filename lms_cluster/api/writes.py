@@ -12,6 +12,7 @@ from functools import partial
 
 from lms_cluster.api.account_writes import AccountWrites, has_stored_outcome
 from lms_cluster.api.auth import require_permission
+from lms_cluster.api.autograder_archives import stored_archive
 from lms_cluster.api.limits import Deadline
 from lms_cluster.classroom.operations import POSTS, CommandType
 from lms_cluster.classroom.permissions import principal_of
@@ -32,6 +33,7 @@ HOUR_MS = 3_600_000
 
 NOTHING_EXTRACTED = Extracted([], [], 0)
 _WITH_TEXT = ("material", "material_version", "scheduled_material")
+_WITH_TESTS = ("autograder", "trial")
 
 
 class Writes:
@@ -66,6 +68,8 @@ class Writes:
         command = self._proposer.command_for(request, token_sha256)
         if kind in _WITH_TEXT:
             return await self._post_material(request, command, deadline)
+        if kind in _WITH_TESTS:
+            return await self._post_tests(kind, request, command, deadline)
         await self._require_session(token_sha256, deadline)
         declared, data = POSTS[kind], getattr(request, kind)
         if declared.prepare is None:
@@ -169,6 +173,19 @@ class Writes:
         )
         response.MergeFrom(await self._proposer.propose(command, deadline))
         return response
+
+    async def _post_tests(
+        self, kind: str, request: lms.PostRequest, command: Command, deadline: Deadline
+    ) -> lms.PostResponse:
+        """Proposes a request with what its archive of tests contains."""
+        name, data = POSTS[kind].name, getattr(request, kind)
+        await require_permission(self._reader, command.token_sha256, name, deadline)
+        part = getattr(command, name)
+        part.request.CopyFrom(data)
+        part.archive.CopyFrom(await self._reader.read(partial(stored_archive, data.settings.tests.sha256)))
+        if request.preview:
+            return await self._previews.run(command, deadline)
+        return await self._proposer.propose(command, deadline)
 
     async def _extracted(self, file: lms.File, deadline: Deadline) -> Extracted:
         if not self._reader.read_now(lambda: blobs.file_exists(file.sha256)):

@@ -20,6 +20,7 @@ from protos.limits import FILE_BYTES_MAX, FILES_MAX
 from storage.state import blobs
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.models.assignments import AssignmentFile
+from storage.state.models.autograding import TrialFile
 from storage.state.models.files import StoredFile
 from storage.state.models.grading import FeedbackFile
 from storage.state.models.questions import QuestionFile
@@ -135,6 +136,6 @@ def _files_of(owner: ForeignKeyField) -> CompiledSelect[Any]:
     return CompiledSelect(rows.order_by(owner, table.place))
 
 
-def file_message(row: AssignmentFile | SubmissionFile | FeedbackFile | QuestionFile) -> lms.File:
+def file_message(row: AssignmentFile | SubmissionFile | FeedbackFile | QuestionFile | TrialFile) -> lms.File:
     """`row` is joined with its StoredFile."""
     return lms.File(sha256=row.file_id, name=row.name, media_type=row.media_type, size=row.file.size)

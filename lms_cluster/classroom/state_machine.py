@@ -7,6 +7,7 @@ import hashlib
 from google.protobuf.message import Message
 
 from lms_cluster.classroom.audit import record_action
+from lms_cluster.classroom.autograding.queue import queue_new_work
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.grading.draft_guard import require_no_draft
 from lms_cluster.classroom.names import names_by_rules
@@ -127,6 +128,8 @@ def _run_by_current_rules(declared: CommandType, data: Message, context: ApplyCo
     disclosures = quiz_disclosures(context.now_ms) if is_by_staff else {}
     with recording() as touched:
         accepted = declared.handler(data, context)
+    if touched.to_test:
+        queue_new_work(touched.to_test, accepted, context)
     if disclosures:
         require_no_new_disclosure(disclosures, context.now_ms)
     if touched.released and not context.releases_drafts:

@@ -7,7 +7,16 @@ import sys
 from pathlib import Path
 
 from lms_cluster.config import ConfigError
-from lms_cluster.lmsctl import certificates, check, classroom, cluster, new_cluster, stopped_node, watch
+from lms_cluster.lmsctl import (
+    certificates,
+    check,
+    classroom,
+    cluster,
+    new_cluster,
+    runners,
+    stopped_node,
+    watch,
+)
 from lms_cluster.lmsctl.cluster import CommandFailed
 from lms_cluster.node.data_dir import DataDirError
 from lms_cluster.operator_client import OperationRefused
@@ -18,7 +27,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(prog="lmsctl", description="Manage a classroom's cluster.")
     parser.add_argument("--config", type=Path, default=Path("cluster.toml"), help="cluster.toml by default")
     areas = parser.add_subparsers(required=True, metavar="COMMAND")
-    for group in (new_cluster, certificates, stopped_node, cluster, check, classroom, watch):
+    for group in (new_cluster, certificates, stopped_node, cluster, check, classroom, runners, watch):
         group.add_commands(areas)
     arguments = parser.parse_args()
     try:

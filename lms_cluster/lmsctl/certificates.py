@@ -17,7 +17,7 @@ from cryptography.x509.oid import NameOID
 
 from lms_cluster.config import CLUSTER_FILE, ClusterConfig, load_config
 from lms_cluster.lmsctl.cluster import CommandFailed
-from protos.shared.tls import AUTHORITY, CLIENT, RESERVED_NAMES, TUTOR
+from protos.shared.tls import AUTHORITY, CLIENT, RESERVED_NAMES, RUNNER, TUTOR
 from storage.files import write_atomically
 
 TLS_FOLDER: Final = "tls"
@@ -73,7 +73,7 @@ def write_certificates(folder: Path, config: ClusterConfig) -> Path:
     _write_certificate(certificate_file, _sign(issuer, key, issuer, key, (), now, AUTHORITY_LIFETIME))
     hosts = {node.id: (node.host,) for node in config.nodes}
     tutors = tuple(dict.fromkeys(address.rpartition(":")[0] for address in config.tutors))
-    for name, own_hosts in {**hosts, TUTOR: tutors, CLIENT: ()}.items():
+    for name, own_hosts in {**hosts, TUTOR: tutors, CLIENT: (), RUNNER: ()}.items():
         own_key = ec.generate_private_key(ec.SECP256R1())
         certificate = _sign(_name(name), own_key, issuer, key, own_hosts, now, LIFETIME)
         _write_key(target / f"{name}.key", own_key)

@@ -28,6 +28,7 @@ from lms_cluster.api.files import FileTransfers
 from lms_cluster.api.joining import Joining
 from lms_cluster.api.link_cuts import LinkCuts
 from lms_cluster.api.lms_service import LmsService, Reads
+from lms_cluster.api.runner_service import RunnerService
 from lms_cluster.api.spelling import Spelling
 from lms_cluster.api.student_files import StudentFiles
 from lms_cluster.api.writes import Writes
@@ -62,8 +63,9 @@ from lms_cluster.tutor_client.client import TutorClient
 from lms_cluster.tutor_client.dispatcher import DelayReporter, TutorDispatcher
 from lms_cluster.tutor_client.meaning_search import IndexKeeper, MeaningSearch
 from lms_cluster.tutor_client.short_answers import ShortAnswerWriter
-from protos import lms_pb2_grpc, raft_pb2_grpc
+from protos import lms_pb2_grpc, raft_pb2_grpc, runner_pb2_grpc
 from protos.shared.tls import Certificate, Listening, start_server
+from protos.shared.tls_roles import runner_fence
 from raft import Config, NodeId, Role
 from raft.runtime.grpc_transport import SERVER_OPTIONS, PeerTransport
 from raft.runtime.metrics import Metrics
@@ -292,7 +294,7 @@ class Node:
 
     def _compose_server(self, raft: RaftServicer) -> grpc.aio.Server:
         options = (*SERVER_OPTIONS, ("grpc.max_concurrent_streams", STREAMS_MAX))
-        server = grpc.aio.server(options=options)
+        server = grpc.aio.server(options=options, interceptors=runner_fence(self._certificate))
         services = cast("grpc.aio.Server", UnregisteredMethods(server))
         self._services.add_to(services)
         raft_pb2_grpc.add_RaftServiceServicer_to_server(raft, services)
@@ -397,6 +399,7 @@ class Services:
             folder,
             rules,
         )
+        self.runners = RunnerService(raft_node, self.reader, proposer)
         self.background: dict[str, Callable[[], Coroutine[Any, Any, None]]] = {
             "feed": self._feed.run,
             "tutor dispatch": self._dispatch.run,
@@ -408,6 +411,7 @@ class Services:
             },
             "reextraction": Reextractor(raft_node, self.reader, proposer).run,
             "reminders": reminders.run,
+            "test runs": self.runners.watch,
             "uploads": UploadCleaner(raft_node, self.reader, proposer, clock).run,
         }
         """Tasks that run until they are cancelled."""
@@ -417,11 +421,13 @@ class Services:
     def add_to(self, server: grpc.aio.Server) -> None:
         lms_pb2_grpc.add_LmsServiceServicer_to_server(self._lms, server)
         lms_pb2_grpc.add_AdminServiceServicer_to_server(self._admin, server)
+        runner_pb2_grpc.add_RunnerServiceServicer_to_server(self.runners, server)
 
     def applied(self) -> None:
         """Entries were applied. Called on the event loop."""
         self._feed.notify()
         self._dispatch.notify()
+        self.runners.notify()
 
     async def forget_erased(self) -> None:
         """After an erasure: clears the caches of this node and of the tutor."""

@@ -29,14 +29,14 @@ from lms_cluster.classroom.rules_versions import (
 )
 from lms_cluster.classroom.standing.earlier_work import exact_until_ms
 from lms_cluster.classroom.times import changes_in, instant_ms, utc_offset_changes
-from lms_cluster.errors import LmsError, lms_error
+from lms_cluster.errors import LmsError, lms_error, not_leader
 from lms_cluster.node.clocks import ClockMonitor
 from lms_cluster.node.cluster_rules import ClusterRules
 from lms_cluster.node.health import DISK_ALMOST_FULL, DiskMonitor, disk_almost_full
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command, Outcome
 from protos.shared.deadlines import exact_until
-from raft import Index, NodeId, NotProposed, OutcomeUnknown, ReadUnavailable
+from raft import Index, NodeId, NotProposed, OutcomeUnknown, ReadUnavailable, Status
 from raft.runtime.raft_node import RaftNode
 from storage.state.blobs import read_file
 from storage.state.classroom import Classroom
@@ -56,6 +56,11 @@ def new_command(request_id: str, token_sha256: bytes) -> Command:
     """A command without its data. `token_sha256` is empty for commands of the cluster itself."""
     now_ms = time.time_ns() // 1_000_000
     return Command(request_id=request_id, token_sha256=token_sha256, time_ms=now_ms, version=RULES_VERSION)
+
+
+def not_leader_error(status: Status) -> LmsError:
+    leader = status.leader_id or ""
+    return not_leader(leader, dict(status.membership.addresses).get(leader, ""))
 
 
 class Proposer:

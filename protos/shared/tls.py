@@ -19,7 +19,9 @@ CLIENT = "client"
 """The name of the certificate for bots and operators."""
 TUTOR = "tutor"
 RUNNER = "runner"
-RESERVED_NAMES = frozenset({AUTHORITY, CLIENT, TUTOR})
+"""The name of the certificate for runners, with which they can call nothing but RunnerService."""
+RUNNER = "runner"
+RESERVED_NAMES = frozenset({AUTHORITY, CLIENT, RUNNER, TUTOR})
 """These certificates have files of their own, so no node can have such an id."""
 
 Options = Sequence[tuple[str, Any]]

@@ -23,6 +23,8 @@ class Touched:
     """For these, the students' work that is not late may be affected as well."""
     recorded: set[int] = field(default_factory=set)
     """The numbers of the recorded submissions whose grade was written or released."""
+    to_test: set[int] = field(default_factory=set)
+    """The numbers of the new attempts at assignments with an autograder."""
     released: set[tuple[int, int]] = field(default_factory=set)
     """The submission and version of each grade that was released."""
     scoring: dict[int, tuple[int, bool]] = field(default_factory=dict)
@@ -83,6 +85,12 @@ _WATCHES: Final = (
         "submission",
         ("UPDATE OF submitted_ms, attempt, team_submission",),
         f"SELECT touch(past_term, {{row}}.student, number) {_OF_ROW};",
+    ),
+    _Watch(
+        "submission",
+        ("INSERT",),
+        "SELECT touch_to_test(NEW.number) FROM autograder WHERE assignment = NEW.assignment;",
+        when="NEW.attempt > 0",
     ),
     # Late days depend on a grade only if it is released and the best attempt counts or there is an excuse.
     _Watch("grade_version", ("INSERT",), _RELEASE, when="NEW.released_ms IS NOT NULL"),
@@ -169,6 +177,11 @@ def _touch_recorded(submission: int) -> None:
         touched.recorded.add(submission)
 
 
+def _touch_to_test(submission: int) -> None:
+    if (touched := _touched.get()) is not None:
+        touched.to_test.add(submission)
+
+
 def _touch_released(submission: int, version: int) -> None:
     if (touched := _touched.get()) is not None:
         touched.released.add((submission, version))
@@ -181,7 +194,7 @@ def _touch_scoring(assignment: int, maximum: int, best_attempt: int) -> None:
 
 def watch_tables(database: SqliteDatabase) -> None:
     """Call it once for the writing connection, when the schema is up to date."""
-    for function in (_touch, _touch_recorded, _touch_released, _touch_scoring):
+    for function in (_touch, _touch_recorded, _touch_to_test, _touch_released, _touch_scoring):
         database.connection().create_function(function.__name__.removeprefix("_"), -1, function)
     for place, (table, events, statements, when) in enumerate(_WATCHES):
         for event in events:

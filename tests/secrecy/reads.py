@@ -113,7 +113,7 @@ def _download(story: Story, reader: Person, hidden: set[str]) -> None:
                 reader, f"a download of {id_}", file_of(principal, id_, file.sha256, story.course.now_ms)
             )
     with suppress(LmsError):
-        story.check(reader, "the export", own_data(principal))
+        story.check(reader, "the export", own_data(principal, story.course.now_ms))
     for _, file in story.random.sample(files, min(SAMPLE, len(files))):
         with suppress(LmsError):
             own_file(principal, file.sha256)

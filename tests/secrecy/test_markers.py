@@ -15,7 +15,7 @@ from lms_cluster.classroom.operations import COMMANDS
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command
 from tests.lms_cluster.course import Course
-from tests.secrecy import course_moves, coursework_moves, question_moves, reads  # noqa: F401
+from tests.secrecy import autograder_moves, course_moves, coursework_moves, question_moves, reads  # noqa: F401
 from tests.secrecy.other_commands import ABOUT_OWN_ACCOUNT, WITHOUT_TEXT, send_random
 from tests.secrecy.story import MOVES, NotPossible, Story
 from tests.seeds import seeds

@@ -25,6 +25,7 @@ from protos import tutor_pb2
 from protos.shared.keepalive import SERVER_KEEPALIVE_OPTIONS
 from protos.shared.text_caches import clear_text_caches
 from protos.shared.tls import Certificate, Listening, start_server
+from protos.shared.tls_roles import runner_fence
 from protos.tutor_pb2_grpc import TutorServiceServicer, add_TutorServiceServicer_to_server
 from tutor.answer import with_short_answers
 from tutor.backends.base import GenerationFailed, ServerUnavailable
@@ -456,7 +457,8 @@ async def listen(
             ("grpc.max_receive_message_length", MAX_MESSAGE_BYTES),
             ("grpc.so_reuseport", 0),
             *SERVER_KEEPALIVE_OPTIONS,
-        ]
+        ],
+        interceptors=runner_fence(certificate),
     )
     queue = AnswerQueue(queue_limit)
     add_TutorServiceServicer_to_server(TutorServicer(queue, loader, certificate), server)

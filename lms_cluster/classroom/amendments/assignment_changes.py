@@ -27,6 +27,9 @@ from lms_cluster.classroom.assignments.assignments import (
     put_parts,
     require_changeable,
 )
+from lms_cluster.classroom.autograding.points import follows_maximum
+from lms_cluster.classroom.autograding.queue import follow_assignment
+from lms_cluster.classroom.autograding.settings import autograder_of
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.files import all_attached
@@ -104,6 +107,7 @@ def change_assignment(data: lms.NewAssignmentChange, context: ApplyContext) -> l
             move_answers(assignment, before.quiz, after.quiz, context.version) if moves else before.quiz
         )
         quiz_grades = regrade_quiz(assignment, old_quiz, context)
+    follow_assignment(assignment, context)
     context.detail = ", ".join(fields)
     attempts = _newest_attempts(assignment)
     maybe_late = _submitted_after(attempts, min(old.due_ms, assignment.due_ms)) if "due" in fields else []
@@ -157,6 +161,9 @@ def _checked(
     check_rules(data, fields.moment("due", data.due), fields, context)
     if data.quiz == before.quiz and (data.points < before.points or data.rubric != before.rubric):
         _check_given_points(data, assignment, fields)
+    criterion = autograder.settings.criterion if (autograder := autograder_of(assignment)) else ""
+    if criterion and criterion not in [line.criterion for line in data.rubric]:
+        fields.wrong("rubric", "CRITERION_HAS_TESTS", criterion=criterion)
     if len(data.files) > FILES_MAX:
         fields.wrong("files", "TOO_HIGH", max=FILES_MAX, sent=len(data.files))
     # The author has not uploaded the files of other instructors, which stay.
@@ -192,7 +199,7 @@ def _check_given_points(data: lms.NewAssignment, assignment: Assignment, fields:
     current = (Submission.assignment == assignment.number) & (is_newest() | is_newest(released=True))
     earned = 100 * GradeVersion.points + GradeVersion.hundredths
     grades = GradeVersion.select(earned, GradeVersion.submission).join(Submission).where(current)
-    grades = grades.where(earned <= assignment.maximum)
+    grades = grades.where(earned <= assignment.maximum, ~follows_maximum(assignment))
     highest, number = max(grades.tuples().iterator(), default=(0, 0))
     if 100 * data.points < highest:
         submission = ids.SUBMISSION.id(number)

@@ -53,6 +53,7 @@ from protos.shared.hidden_parts import student_text
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment, AssignmentFile, Extension, ExtraAttempt, RubricLine
+from storage.state.models.autograding import Autograder
 from storage.state.models.people import User
 from storage.state.models.submissions import Submission
 
@@ -76,6 +77,7 @@ NEW_CONTENT_FIELDS = {
 }
 """The version of the rules that added each field, for creating and for changing an assignment."""
 _assignment = CompiledSelect(Assignment.select().where(Assignment.number == PARAMETER))
+_autograders = CompiledSelect(Autograder.select().where(Autograder.assignment.in_(LIST_PARAMETER)))
 
 
 def _describe_section(item: lms.Assignment, dates: DueDates) -> None:
@@ -328,9 +330,12 @@ def _check_rubric(data: lms.NewAssignment, fields: Fields) -> None:
         fields.wrong("rubric", "RUBRIC_TOTAL", points=data.points, sent=total)
 
 
-def _files_of_item(item: lms.Item, _: Search) -> ItemFiles:
+def _files_of_item(item: lms.Item, search: Search) -> ItemFiles:
     earlier = [each.file for each in item.assignment.earlier_files]
-    return ItemFiles(item.assignment.files, earlier, embedded_files(item.assignment.placement))
+    named = list(embedded_files(item.assignment.placement))
+    if search.principal.is_staff:
+        named += [row.settings.tests for row in _autograders.rows([ids.ASSIGNMENT.number(item.id)])]
+    return ItemFiles(item.assignment.files, earlier, named)
 
 
 @collection(
@@ -417,7 +422,17 @@ def find_assignments(search: Search) -> list[lms.Item]:
             earlier = earlier_files(row.number, item.assignment.files)
             item.assignment.earlier_files.extend(earlier[-EARLIER_FILES_MAX:])
         found.append(item)
-    return found
+    return _with_autograders(found, shown)
+
+
+def _with_autograders(items: list[lms.Item], shown: list[int]) -> list[lms.Item]:
+    """Adds what students may know of the tests, for the assignments with these numbers."""
+    tested = {ids.ASSIGNMENT.id(row.assignment_id): row.settings for row in _autograders.rows(shown)}
+    for item in items:
+        if (tests := tested.get(item.id)) is not None:
+            item.assignment.autograded = True
+            item.assignment.runs_per_day, item.assignment.test_criterion = tests.runs_per_day, tests.criterion
+    return items
 
 
 def extra_attempts(assignment: Assignment) -> list[lms.ExtraAttempts]:

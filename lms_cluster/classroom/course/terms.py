@@ -9,6 +9,7 @@ from __future__ import annotations
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignment_versions import current_version
 from lms_cluster.classroom.assignments.assignments import add_assignment, check_rules
+from lms_cluster.classroom.autograding.autograders import copy_autograder
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.course.sync_records import carry_into_new_term
 from lms_cluster.classroom.course.term_dates import assignments_in_term, move_dates
@@ -78,6 +79,7 @@ def start_term(data: lms.NewTerm, context: ApplyContext) -> lms.PostResponse:
     for assignment, content in zip(assignments, copies, strict=True):
         settings = {name: value for name, value in assignment.__data__.items() if name not in _NOT_COPIED}
         copy = add_assignment(content, content.files, context, settings)
+        copy_autograder(assignment, copy)
         new_ids[ids.ASSIGNMENT.id(assignment.number)] = ids.ASSIGNMENT.id(copy.number)
     copy_weights(new_ids, ended.number, context)
     carry_into_new_term(new_ids)

@@ -120,15 +120,17 @@ def count_uses(piece: int) -> None:
 
 
 def after_deductions(
-    comments: Sequence[lms.Comment], assignment: Assignment
+    comments: Sequence[lms.Comment], assignment: Assignment, tested: Mapping[str, int | None]
 ) -> tuple[int, Mapping[str, int]]:
     """The total and the score of each criterion, in hundredths of a point and at least 0. There are no scores
-    if a deduction is from the total, or from a criterion that the rubric no longer has."""
+    if a deduction is from the total, or from a criterion that the rubric no longer has. A criterion that the
+    tests fill starts with its points in `tested`."""
     deducted: Counter[str] = Counter()
     for comment in comments:
         for each in comment.deductions:
             deducted[each.criterion] += each.amount
-    scores = {name: max(0, most - deducted.pop(name, 0)) for name, most in maximums(assignment).items()}
+    start = {**maximums(assignment), **tested}
+    scores = {name: max(0, (most or 0) - deducted.pop(name, 0)) for name, most in start.items()}
     total = sum(scores.values()) if scores else assignment.maximum
     return max(0, total - deducted.total()), {} if deducted else scores
 

@@ -13,6 +13,7 @@ from lms_cluster.classroom.assignments.assignments import (
     existing_assignment,
     existing_student,
 )
+from lms_cluster.classroom.autograding.points import criterion_points
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.deadlines.opening import has_opened
 from lms_cluster.classroom.files import all_attached, file_message
@@ -166,6 +167,7 @@ def _marks_of(version: GradeVersion) -> Marks:
         version.late_days,
         version.excused,
         version.for_student,
+        version.by_tests,
     )
 
 
@@ -236,6 +238,7 @@ def grade(data: lms.NewGrade, context: ApplyContext) -> lms.PostResponse:
         require_allowed(context.author, lms.PERMISSION_RELEASE, "release")
     submission = _submission_to_grade(data)
     assignment = submission.assignment
+    data, by_tests = _with_tested_criterion(data, submission)
     fields = Fields()
     scores = checked_points(data, submission.assignment, fields)
     if data.keep_feedback and not data.feedback_only:
@@ -258,6 +261,7 @@ def grade(data: lms.NewGrade, context: ApplyContext) -> lms.PostResponse:
     else:
         excused = Marks(0, context.author.username, context.now_ms, excused=True)
         marks = excused if data.excused else _marks_now(hundredths_of(data), submission, context)
+        marks = marks._replace(by_tests=by_tests)
         feedback = new if newest is None else _kept_feedback(newest, new)
     version = previous + 1
     scores_from = previous if data.feedback_only else 0
@@ -277,6 +281,25 @@ def grade(data: lms.NewGrade, context: ApplyContext) -> lms.PostResponse:
     if assignment.best_attempt and context.version >= STANDING_VERSION:
         item.grade.outdone = submission.number in outdone_attempts([submission], released=False)
     return context.accepted(item)
+
+
+def _with_tested_criterion(data: lms.NewGrade, submission: Submission) -> tuple[lms.NewGrade, bool]:
+    """Adds the points from the tests if the rubric's scores lack them. Also returns whether the grade has
+    these points, and so follows the tests. Raises LmsError NOT_TESTED."""
+    if not data.rubric or not (tested := criterion_points(submission.assignment, submission.number)):
+        return data, False
+    ((criterion, earned),) = tested.items()
+    for score in data.rubric:
+        if score.criterion == criterion:
+            return data, hundredths_of(score) == earned
+    if earned is None:
+        raise lms_error("NOT_TESTED", submission=ids.SUBMISSION.id(submission.number), criterion=criterion)
+    completed = lms.NewGrade()
+    completed.CopyFrom(data)
+    completed.rubric.add(criterion=criterion, points=earned // 100, hundredths=earned % 100)
+    # Points beyond the limit are refused anyway, and must fit into their field until then.
+    completed.points, completed.hundredths = divmod(min(hundredths_of(data), 1 << 30) + earned, 100)
+    return completed, True
 
 
 def existing_submission(submission_id: str) -> Submission:
@@ -450,6 +473,7 @@ def _grade_item(
         points_max=0 if row.excused else assignment.points,
         hundredths_max=0 if row.excused else assignment.hundredths,
         excused=row.excused,
+        by_tests=row.by_tests,
         recorded=submission.is_recorded,
         ended=submission.is_ended_zero,
         feedback=row.feedback,

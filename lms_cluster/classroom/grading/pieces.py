@@ -6,6 +6,7 @@ from collections.abc import Mapping, Sequence
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import existing_assignment, require_not_withdrawn
+from lms_cluster.classroom.autograding.points import criterion_points
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.grading import comments
 from lms_cluster.classroom.grading.division import ungraded_pieces
@@ -85,7 +86,8 @@ class _Queue:
             chosen = comments.chosen_comments(piece)
             described.submission_id = ids.SUBMISSION.id(self.ungraded[piece][0])
             described.comments.extend(chosen)
-            described.earned, scores = comments.after_deductions(chosen, self._assignment)
+            tested = criterion_points(self._assignment, self.ungraded[piece][0])
+            described.earned, scores = comments.after_deductions(chosen, self._assignment, tested)
             for attempt in essay_attempts({piece: self._assignment.number}).values():
                 # Comments deduct from the essays only.
                 deducted = self._assignment.maximum - described.earned
@@ -160,6 +162,9 @@ def grade_piece(data: lms.NewPieceGrade, context: ApplyContext) -> lms.PostRespo
     queue = _Queue(assignment, context)
     piece = queue.take(submission)
     shown = queue.describe(piece)
+    for criterion, earned in criterion_points(assignment, queue.ungraded[piece][0]).items():
+        if earned is None and not data.HasField("grade"):
+            raise lms_error("NOT_TESTED", submission=shown.submission_id, criterion=criterion)
     new = _with_typed_points(data.grade, shown.comments) if data.HasField("grade") else _as_shown(data, shown)
     items = []
     for number in queue.ungraded.pop(piece):

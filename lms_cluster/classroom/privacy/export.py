@@ -8,15 +8,19 @@ from collections.abc import Iterator, Mapping
 from datetime import UTC, datetime, timedelta
 from typing import Any, Final
 
+from google.protobuf.json_format import MessageToDict
 from peewee import Expression, Field, ForeignKeyField, ModelSelect, Tuple
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.autograding.run_items import find_test_runs
+from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.permissions import EVERYONE, Principal, wrong_role
 from lms_cluster.classroom.privacy.owned_rows import belongs_to, file_columns, owned_models
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from storage.state.connection import BaseModel
 from storage.state.models.assignments import Assignment, Extension
+from storage.state.models.autograding import SubmissionRun
 from storage.state.models.files import StoredFile
 from storage.state.models.grading import FeedbackFile, GradeVersion, Regrade, RubricScore
 from storage.state.models.materials import Material
@@ -25,6 +29,7 @@ from storage.state.models.questions import AnswerRating, Query, TimeRequest
 from storage.state.models.submissions import Submission
 from storage.state.models.teams import Team
 from storage.state.personal import Content, content_of
+from storage.state.sets import values
 
 _EPOCH: Final = datetime(1970, 1, 1, tzinfo=UTC)
 _IDS: Final[Mapping[Any, ids.IdKind]] = {
@@ -44,7 +49,7 @@ _ENUMS: Final[Mapping[Field, Any]] = {
 }
 
 
-def own_data(principal: Principal) -> bytes:
+def own_data(principal: Principal, now_ms: int) -> bytes:
     """The user's rows as JSON, grouped by table. Raises LmsError WRONG_ROLE."""
     names = dict(User.select(User.username, User.display_name).tuples().iterator())
     names[principal.username] = principal.username
@@ -56,7 +61,17 @@ def own_data(principal: Principal) -> bytes:
             dict(item for cell in zip(columns, row, strict=True) for item in _items(*cell, names))
             for row in ordered.tuples().iterator()
         ]
+    tables["test_run"] = list(_test_runs(principal, now_ms))
     return json.dumps({name: rows for name, rows in tables.items() if rows}, ensure_ascii=False).encode()
+
+
+def _test_runs(principal: Principal, now_ms: int) -> Iterator[dict[str, Any]]:
+    """Reads them as a Get does, so that hidden tests stay hidden."""
+    own = values(
+        SubmissionRun.select(SubmissionRun.submission).where(belongs_to(SubmissionRun, [principal.username]))
+    )
+    for item in find_test_runs(Search(principal, True, now_ms, keys=tuple(own), limit=len(own))):
+        yield MessageToDict(item.test_run, preserving_proto_field_name=True)
 
 
 def own_file(principal: Principal, sha256: str) -> lms.File:

@@ -29,6 +29,7 @@ class Marks(NamedTuple):
     excused: bool = False
     """There are neither points nor a penalty."""
     for_student: bool = False
+    by_tests: bool = False
 
 
 class StoredGrade(NamedTuple):
@@ -42,6 +43,7 @@ class StoredGrade(NamedTuple):
     late_days: int
     excused: bool
     for_student: bool
+    by_tests: bool
     submission: int
     version: int
     feedback: str
@@ -83,6 +85,7 @@ _MARKS = (
     GradeVersion.late_days,
     GradeVersion.excused,
     GradeVersion.for_student,
+    GradeVersion.by_tests,
 )
 """The columns for the fields of Marks, except `earned`."""
 _VERSION = (GradeVersion.submission, GradeVersion.version, GradeVersion.feedback, GradeVersion.released_ms)

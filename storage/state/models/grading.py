@@ -46,6 +46,8 @@ class GradeVersion(BaseModel):
     """The free late days with which the late penalty was calculated."""
     for_student = since(9, BooleanField(default=False))
     """Given to the student, not to an attempt: the grades of earlier attempts no longer count."""
+    by_tests = since(10, BooleanField(default=False))
+    """The points, or those of the autograder's criterion, are the tests' and follow them."""
 
     @property
     def earned(self) -> int:

@@ -8,17 +8,21 @@ from typing import Any
 import pytest
 from google.protobuf.descriptor import Descriptor, FieldDescriptor
 from google.protobuf.message import Message
+from google.protobuf.message_factory import GetMessageClass
 
 from lms_cluster.api.admin_service import AdminService
 from lms_cluster.api.field_limits import COUNTS, LENGTHS, REQUEST_BYTES_MAX, declared_limit
 from lms_cluster.api.lms_service import LmsService
 from lms_cluster.api.request_checks import check_request
+from lms_cluster.api.runner_service import RunnerService
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
+from protos import runner_pb2
 
 FieldPath = tuple[FieldDescriptor, ...]
 LETTERS = {FieldDescriptor.TYPE_STRING: "é", FieldDescriptor.TYPE_BYTES: b"x"}
-METHODS = [method for service in lms.DESCRIPTOR.services_by_name.values() for method in service.methods]
+SERVICES = [*lms.DESCRIPTOR.services_by_name.values(), *runner_pb2.DESCRIPTOR.services_by_name.values()]
+METHODS = [method for service in SERVICES for method in service.methods]
 
 
 def paths_in(message: Descriptor, above: FieldPath = ()) -> Iterator[FieldPath]:
@@ -39,7 +43,7 @@ def request_with(path: FieldPath, entries: list[Any]) -> Message:
         if field.message_type and field.message_type.GetOptions().map_entry:
             value = {each.get("key", str(at)): each.get("value", "") for at, each in enumerate(entries)}
         entries = [{field.name: value}]
-    return getattr(lms, path[0].containing_type.name)(**entries[0])
+    return GetMessageClass(path[0].containing_type)(**entries[0])
 
 
 def refused_fields(request: Message) -> list[str]:
@@ -83,7 +87,7 @@ def test_a_refusal_names_the_row_as_the_rules_do() -> None:
 
 
 def test_every_call_has_a_decorator_that_checks_its_requests() -> None:
-    services = {"LmsService": LmsService, "AdminService": AdminService}
+    services = {"LmsService": LmsService, "AdminService": AdminService, "RunnerService": RunnerService}
     for method in METHODS:
         handler = getattr(services[method.containing_service.name], method.name)
         assert handler.__globals__.get("check_request") is check_request, method.name

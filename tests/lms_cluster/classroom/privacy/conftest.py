@@ -72,8 +72,15 @@ def _work(course: Course) -> None:
     course.accepted("grace", set_course_rules={"late_days": {"days": 3}})
     course.accepted("grace", grant_late_days={"student": HER, "days": 1})
     course.accepted("", remind_of_due={"assignment_id": "A1", "student": HER})
+    tests = {
+        "assignment_id": "A1",
+        "settings": {"tests": course.upload("grace", b"tests"), "command": "make"},
+    }
+    course.accepted("grace", set_autograder={"request": tests, "archive": {"is_readable": True}})
     file = course.upload(HER, b"zqxessayfile", "zqxfilename.txt")
     course.accepted(HER, submit={"assignment_id": "A1", "text": "zqxessay", "files": [file]})
+    report = {"tests": [{"name": "test_essay", "output": "zqxprinted"}]}
+    course.accepted("", record_test_result={"run_id": "S1", "ticket": len(course.log), "report": report})
     course.accepted("grace", allow_attempt={"assignment_id": "A1", "student": HER})
     marks = course.upload("grace", b"zqxfeedbackfile", "marks.txt")
     grade = {"submission_id": "S1", "points": 15, "rubric": [{"criterion": "All", "points": 15}]}

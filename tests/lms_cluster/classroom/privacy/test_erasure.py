@@ -16,6 +16,7 @@ from protos import lms_pb2 as lms
 from storage.state.classroom import Classroom
 from storage.state.connection import BaseModel
 from storage.state.models import MODELS
+from storage.state.models.autograding import Trial, TrialFile
 from storage.state.models.course import TermStudent
 from storage.state.models.grading import KeptPenalty, MissingWorkZero
 from storage.state.models.grading_queue import Claim, EvenGrader
@@ -62,8 +63,8 @@ def test_the_marked_student_has_a_row_in_every_table_that_people_own(marked: Cou
     """If this fails, let her use the new feature, with a marker in each text."""
     with marked.classroom.reading():
         empty = [m for m, _ in owned_models() if not m.select().where(belongs_to(m, [HER])).exists()]
-    # Claim and EvenGrader are of graders. Only an upgrade leaves a KeptPenalty. She misses no work.
-    assert set(empty) == {TermStudent, Claim, EvenGrader, KeptPenalty, MissingWorkZero}
+    # Claims, shares and trials are of staff. Only an upgrade leaves a KeptPenalty. She misses no work.
+    assert set(empty) == {TermStudent, Claim, EvenGrader, KeptPenalty, MissingWorkZero, Trial, TrialFile}
 
 
 def test_nothing_of_her_is_left_and_every_node_agrees(marked: Course, tmp_path: Path) -> None:

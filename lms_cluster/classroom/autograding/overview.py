@@ -1,0 +1,123 @@
+"""An autograder as staff read it: its settings, the state of the class's work, and the latest rerun."""
+
+from __future__ import annotations
+
+from collections import Counter
+
+from peewee import fn
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.autograding.queue import counting_work, runs
+from lms_cluster.classroom.autograding.results import rerun_waiting
+from lms_cluster.classroom.autograding.runners import environment_exists
+from lms_cluster.classroom.autograding.settings import part_of
+from lms_cluster.classroom.context import Search
+from lms_cluster.classroom.names import shown_names
+from lms_cluster.classroom.operations import collection
+from lms_cluster.classroom.permissions import STAFF
+from lms_cluster.classroom.standing.stored_grades import stored_grades
+from lms_cluster.classroom.submissions.claims import PIECE
+from lms_cluster.classroom.times import timestamp
+from protos import lms_pb2 as lms
+from storage.state.models.assignments import Assignment
+from storage.state.models.autograding import Autograder, SubmissionRun
+from storage.state.models.submissions import Submission
+from storage.state.sets import among, tuples
+
+IDS_SHOWN = 20
+FAILED_TESTS_SHOWN = 10
+CHANGES_SHOWN = 100
+
+
+@collection(
+    lms.KIND_AUTOGRADER,
+    ids=ids.ASSIGNMENT,
+    noun="autograder",
+    see_all=STAFF,
+    action="see autograders",
+    events=[lms.EVENT_KIND_RERUN_FINISHED, lms.EVENT_KIND_TESTS_BLOCKED],
+)
+def find_autograders(search: Search) -> list[lms.Item]:
+    items = []
+    for row in list(
+        search.page(Autograder.select(Autograder, Assignment).join(Assignment), Autograder.assignment)
+    ):
+        items.append(autograder_item(row, row.assignment))
+        if search.in_full:
+            items[-1].autograder.failed_tests.extend(_failed_tests(row.assignment))
+    return items
+
+
+def autograder_item(row: Autograder, assignment: Assignment) -> lms.Item:
+    data = lms.Autograder(
+        assignment_title=assignment.title,
+        settings=row.settings,
+        points=part_of(assignment, row.settings).points,
+        has_setup_script=row.has_setup_script,
+        environment_exists=environment_exists(row.environment),
+        rerun=_rerun(row, assignment) if row.rerun_ms else None,
+    )
+    run = SubmissionRun
+    states = run.ticket, run.delayed, fn.LENGTH(run.failure), run.finished_ms, run.version, run.score
+    rows = runs(PIECE, run.submission, *states).where(counting_work(assignment))
+    pieces = {piece: rest for piece, *rest in tuples(rows.order_by(run.submission.desc()))}
+    failed, stopped = [], []
+    for number, ticket, delayed, has_failed, finished_ms, version, score in sorted(pieces.values()):
+        data.tested += bool(finished_ms)
+        data.outdated += bool(finished_ms) and version != row.version
+        data.no_runner |= bool(delayed)
+        if has_failed:
+            failed.append(ids.SUBMISSION.id(number))
+        elif ticket:
+            data.waiting += 1
+        elif score is None:
+            stopped.append(ids.SUBMISSION.id(number))
+        elif version == row.version and not row.proven:
+            data.zeros_wait += 1
+    data.failed, data.stopped = len(failed), len(stopped)
+    data.failed_ids.extend(failed[:IDS_SHOWN])
+    data.stopped_ids.extend(stopped[:IDS_SHOWN])
+    return lms.Item(id=ids.ASSIGNMENT.id(assignment.number), autograder=data)
+
+
+def _rerun(row: Autograder, assignment: Assignment) -> lms.Rerun:
+    run = SubmissionRun
+    differs = run.in_rerun & (fn.COALESCE(run.earned, -1) != fn.COALESCE(run.earned_before, -1))
+    rows = runs(Submission.student, run.submission, run.earned_before, run.earned)
+    changes = sorted(tuples(rows.where(counting_work(assignment), differs)))
+    shown = changes[:CHANGES_SHOWN]
+    names = shown_names(student for student, *_ in shown)
+    versions = stored_grades(among(Submission.number, [each[1] for each in shown]))
+    released = {grade.submission for grade in versions if grade.released_ms is not None}
+    by_tests = {grade.submission: grade.by_tests for grade in versions}
+    rerun = lms.Rerun(
+        started_at=timestamp(row.rerun_ms),
+        waiting=rerun_waiting(assignment.number),
+        changed=len({student for student, *_ in changes}),
+    )
+    for student, number, before, after in shown:
+        rerun.changes.add(
+            student=student,
+            student_name=names[student],
+            submission_id=ids.SUBMISSION.id(number),
+            before=before,
+            after=after,
+            released=number in released,
+            overridden=not by_tests.get(number, True),
+        )
+    return rerun
+
+
+def _failed_tests(assignment: Assignment) -> list[lms.FailedTest]:
+    """Of several attempts that can count, that with the highest score is taken."""
+    run = SubmissionRun
+    rows = runs(Submission.student, run.submission).where(counting_work(assignment), run.finished_ms > 0)
+    best = dict(tuples(rows.order_by(run.score, run.submission)))
+    failed: Counter[str] = Counter()
+    students: Counter[str] = Counter()
+    for (content,) in run.select(run.report).where(among(run.submission, best.values())).tuples().iterator():
+        tests = lms.TestReport.FromString(content).tests
+        students.update({test.name for test in tests})
+        failed.update({test.name for test in tests if test.status == lms.TEST_STATUS_FAILED})
+    most = sorted(failed, key=lambda name: (-failed[name], name))[:FAILED_TESTS_SHOWN]
+    return [lms.FailedTest(name=name, failed=failed[name], students=students[name]) for name in most]

@@ -1,0 +1,140 @@
+"""The points from the tests, and the draft grades that follow from them.
+
+A grade with `by_tests` follows the tests, always as a new draft. Every other grade is a person's, and stays.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from peewee import Expression, fn
+
+from lms_cluster.classroom.autograding.reports import Score, points_for
+from lms_cluster.classroom.autograding.settings import autograder_of, part_of
+from lms_cluster.classroom.context import ApplyContext, without_index
+from lms_cluster.classroom.standing.penalties import Penalties
+from lms_cluster.classroom.standing.stored_grades import Marks, NewVersion, newest_grades, write_versions
+from storage.state.connection import LIST_PARAMETER, CompiledSelect
+from storage.state.models.assignments import Assignment
+from storage.state.models.autograding import Autograder, SubmissionRun
+from storage.state.models.grading import FeedbackFile, GradeVersion, RubricScore
+from storage.state.models.submissions import Submission
+from storage.state.sets import among, delete_rows, tuples, update_rows
+
+
+def can_count() -> Expression:
+    """A condition on Submission joined with Assignment: no later attempt replaces it."""
+    later = Submission.alias()
+    is_later = (later.assignment == Submission.assignment) & (later.student == Submission.student)
+    is_later &= without_index(later.attempt) > Submission.attempt
+    condition: Expression = Assignment.best_attempt | ~fn.EXISTS(later.select(later.number).where(is_later))
+    return condition
+
+
+def _is_untouched() -> Expression:
+    """A condition on Submission: nobody has added to its grade or released it."""
+    version = GradeVersion.alias()
+    by_person = ~version.by_tests | version.released_ms.is_null(False) | (version.feedback != "")
+    condition: Expression = ~fn.EXISTS(
+        version.select().where(version.submission == Submission.number, by_person)
+    )
+    for table in (RubricScore, FeedbackFile):
+        condition &= ~fn.EXISTS(table.select().where(table.submission == Submission.number))
+    return condition
+
+
+_untouched_drafts = CompiledSelect(
+    GradeVersion.select(GradeVersion.submission, GradeVersion.version)
+    .join(Submission)
+    .where(GradeVersion.submission.in_(LIST_PARAMETER), _is_untouched())
+)
+
+
+def follows_maximum(assignment: Assignment) -> Expression:
+    """A condition on a graded Submission: its draft changes with the assignment's points."""
+    tested = SubmissionRun.select(SubmissionRun.submission).join(Submission)
+    condition: Expression = Submission.number.in_(tested.where(Submission.assignment == assignment.number))
+    return condition & _is_untouched()
+
+
+def withdraw_drafts(submissions: Sequence[int]) -> None:
+    """Deletes the grades that only the tests have written, so that no release includes them."""
+    drafts = _untouched_drafts.tuples(list(submissions)).fetchall() if submissions else []
+    delete_rows((GradeVersion.submission, GradeVersion.version), drafts)
+
+
+def follow_results(
+    autograder: Autograder, assignment: Assignment, context: ApplyContext, only: Sequence[int] | None = None
+) -> None:
+    """Updates the points and the grades of all tested submissions, or `only` of those with these numbers."""
+    settings = autograder.settings
+    part = part_of(assignment, settings)
+    work = Submission.assignment == assignment.number if only is None else among(Submission.number, only)
+    run = SubmissionRun
+    columns = run.submission, Submission.student, Submission.submitted_ms, can_count()
+    rows = run.select(*columns, run.version, run.score, run.max_score, run.earned)
+    rows = rows.join(Submission).join(Assignment).where(work, run.finished_ms > 0).order_by(run.submission)
+    changed, counting, without_grade = [], {}, []
+    for number, student, submitted_ms, counts, version, score, maximum, stored in tuples(rows):
+        if version != autograder.version:
+            # The settings belong to other tests, so the points wait for a rerun.
+            earned = stored and min(stored, 100 * part.points)
+        else:
+            earned = points_for(Score(score, maximum), settings, part.points) if autograder.proven else None
+        if earned != stored:
+            changed.append((earned, number))
+        if earned is not None and counts:
+            counting[number] = student, submitted_ms, earned
+        if number not in counting or part.place is not None:
+            without_grade.append(number)
+    update_rows([run.earned], [run.submission], changed)
+    withdraw_drafts(without_grade)
+    if counting:
+        _write_drafts(autograder, assignment, part.place, counting, context)
+
+
+def _write_drafts(
+    autograder: Autograder,
+    assignment: Assignment,
+    place: int | None,
+    work: dict[int, tuple[str, int, int]],
+    context: ApplyContext,
+) -> None:
+    """`work` has the student, the time and the points from the tests, by submission. `place` is that of the
+    rubric's line that they fill."""
+    grades = newest_grades(among(Submission.number, work))
+    scores: dict[int, dict[int, int]] = {}
+    if place is not None:
+        key = RubricScore.submission, RubricScore.version, RubricScore.place
+        rows = RubricScore.select(*key, 100 * RubricScore.points + RubricScore.hundredths)
+        for number, version, line, score in tuples(rows.where(among(RubricScore.submission, grades))):
+            if version == grades[number].version:
+                scores.setdefault(number, {})[line] = score
+    penalties = Penalties([assignment.number], {student for student, _, _ in work.values()})
+    drafts = []
+    for number, (student, submitted_ms, from_tests) in work.items():
+        grade, lines = grades.get(number), scores.get(number, {})
+        if (grade is not None and not grade.by_tests) or (place is not None and not lines):
+            continue
+        if place is not None:
+            lines[place] = from_tests
+        earned = sum(lines.values()) if lines else from_tests
+        penalty = penalties.of(assignment, student, submitted_ms, earned)
+        marks = Marks(earned, autograder.author_id, context.now_ms, *penalty, by_tests=True)
+        if grade is None:
+            drafts.append(NewVersion(number, 1, marks))
+        elif earned != grade.earned:
+            marks = marks._replace(grader=grade.grader, for_student=grade.for_student)
+            draft = NewVersion(number, grade.version + 1, marks, grade.feedback, sorted(lines.items()))
+            drafts.append(draft._replace(files_from=grade.version))
+    write_versions(drafts)
+
+
+def criterion_points(assignment: Assignment, submission: int) -> dict[str, int | None]:
+    """If the tests fill one of several criteria: their points for it in hundredths, or None if it has none
+    yet. Otherwise the result is empty."""
+    autograder = autograder_of(assignment)
+    if autograder is None or part_of(assignment, autograder.settings).place is None:
+        return {}
+    earned = SubmissionRun.select(SubmissionRun.earned).where(SubmissionRun.submission == submission)
+    return {autograder.settings.criterion: earned.scalar()}

@@ -1,0 +1,112 @@
+"""Runners, which an operator adds and removes, and the environments that they name."""
+
+from __future__ import annotations
+
+from peewee import fn
+
+from lms_cluster.classroom.autograding.settings import check_short_name
+from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.operations import AuditPolicy, collection, command
+from lms_cluster.classroom.permissions import CLUSTER, STAFF
+from lms_cluster.classroom.validation import Fields
+from lms_cluster.errors import lms_error
+from protos import lms_pb2 as lms
+from protos.command_pb2 import RecordEnvironments
+from protos.limits import ENVIRONMENTS_MAX, TITLE_CHARACTERS_MAX
+from storage.state.connection import PARAMETER, CompiledSelect, CompiledStatement
+from storage.state.models.autograding import Runner, RunnerEnvironment
+from storage.state.sets import insert_rows, tuples, values
+
+_DIGEST_BYTES = 32
+_name = CompiledStatement(Runner.select(Runner.name).where(Runner.token_sha256 == PARAMETER))
+_environments = CompiledSelect(
+    RunnerEnvironment.select(RunnerEnvironment.name, RunnerEnvironment.description).where(
+        RunnerEnvironment.runner == PARAMETER
+    )
+)
+
+
+def runner_name(token_sha256: bytes) -> str:
+    """Raises LmsError UNKNOWN_RUNNER."""
+    if (row := _name.first(token_sha256)) is None:
+        raise lms_error("UNKNOWN_RUNNER")
+    return str(row[0])
+
+
+def environments_of(runner: str) -> dict[str, str]:
+    """Their descriptions, by name."""
+    return dict(_environments.tuples(runner).fetchall())
+
+
+def environment_exists(name: str) -> bool:
+    return bool(RunnerEnvironment.select().where(RunnerEnvironment.name == name).exists())
+
+
+def all_runners() -> list[lms.RegisteredRunner]:
+    names = values(Runner.select(Runner.name).order_by(Runner.name))
+    return [lms.RegisteredRunner(name=name, environments=sorted(environments_of(name))) for name in names]
+
+
+@command(
+    "change_runner",
+    roles=CLUSTER,
+    action="add or remove a runner",
+    label="the operator changes the runners",
+    audit=AuditPolicy.OPERATOR,
+    since=11,
+)
+def change_runner(data: lms.ChangeRunnerRequest, context: ApplyContext) -> lms.PostResponse:
+    fields = Fields()
+    check_short_name("name", data.name, fields)
+    if len(data.token_sha256) not in {0, _DIGEST_BYTES}:
+        fields.wrong("token_sha256", "WRONG_LENGTH", expected=_DIGEST_BYTES, sent=len(data.token_sha256))
+    fields.done()
+    if data.token_sha256:
+        Runner.insert(name=data.name, token_sha256=data.token_sha256).on_conflict_replace().execute()
+    elif not Runner.delete().where(Runner.name == data.name).execute():
+        raise lms_error("NO_SUCH_RUNNER", name=data.name)
+    RunnerEnvironment.delete().where(RunnerEnvironment.runner == data.name).execute()
+    context.detail = f"{'+' if data.token_sha256 else '-'}{data.name}"
+    return context.accepted()
+
+
+def check_environments(data: RecordEnvironments) -> None:
+    """Raises LmsError INVALID_FIELD."""
+    fields = Fields(named_max=5)
+    if len(data.environments) > ENVIRONMENTS_MAX:
+        fields.wrong("environments", "TOO_MANY", max=ENVIRONMENTS_MAX, sent=len(data.environments))
+    for each in data.environments:
+        check_short_name("name", each.name, fields)
+        fields.line("description", each.description, TITLE_CHARACTERS_MAX, optional=True)
+    fields.done()
+
+
+@command(
+    "record_environments",
+    roles=CLUSTER,
+    action="record the environments of a runner",
+    label="a runner names its environments",
+    once=False,
+    since=11,
+)
+def record_environments(data: RecordEnvironments, context: ApplyContext) -> lms.PostResponse:
+    runner = runner_name(data.token_sha256)
+    check_environments(data)
+    RunnerEnvironment.delete().where(RunnerEnvironment.runner == runner).execute()
+    named = {each.name: each.description for each in data.environments}
+    insert_rows(RunnerEnvironment._meta.sorted_fields, [(runner, *each) for each in sorted(named.items())])
+    return context.accepted()
+
+
+@collection(
+    lms.KIND_TEST_ENVIRONMENT, noun="environment", see_all=STAFF, action="see the environments for tests"
+)
+def find_environments(search: Search) -> list[lms.Item]:
+    name = RunnerEnvironment.name
+    rows = RunnerEnvironment.select(name, fn.MAX(RunnerEnvironment.description), fn.COUNT(name)).group_by(
+        name
+    )
+    return [
+        lms.Item(id=id_, test_environment=lms.TestEnvironment(description=description, runners=count))
+        for id_, description, count in tuples(search.page(rows, name))
+    ]

@@ -1,0 +1,121 @@
+"""Trials: an instructor runs tests on a solution, and sees what a student would."""
+
+from __future__ import annotations
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.assignments.assignments import existing_assignment
+from lms_cluster.classroom.autograding.queue import TRIAL
+from lms_cluster.classroom.autograding.reports import points_for, score_of
+from lms_cluster.classroom.autograding.runners import environment_exists
+from lms_cluster.classroom.autograding.settings import (
+    checked_settings,
+    existing_autograder,
+    give_same_results,
+    part_of,
+)
+from lms_cluster.classroom.autograding.visibility import shown_report
+from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.files import all_attached
+from lms_cluster.classroom.operations import collection, command
+from lms_cluster.classroom.permissions import INSTRUCTOR, STAFF
+from lms_cluster.classroom.validation import Fields
+from protos import lms_pb2 as lms
+from protos.command_pb2 import StartTrial
+from protos.limits import POINTS_MAX, SCORE_UNIT
+from storage.state.models.autograding import Trial, TrialFile
+from storage.state.sets import insert_rows, values
+
+TRIALS_KEPT = 10
+"""Of each author."""
+
+
+@command(
+    "start_trial",
+    posted="trial",
+    roles=INSTRUCTOR,
+    assistants=lms.PERMISSION_ASSIGNMENTS,
+    action="try tests",
+    label="{author} tries tests",
+    fingerprint=lambda data: data.request,
+    since=11,
+)
+def start_trial(data: StartTrial, context: ApplyContext) -> lms.PostResponse:
+    request = data.request
+    assignment = existing_assignment(request.assignment_id) if request.assignment_id else None
+    if assignment is None or request.HasField("settings"):
+        settings = checked_settings(request.settings, data.archive, assignment, context)
+        has_setup_script = data.archive.has_setup_script
+    else:
+        autograder = existing_autograder(assignment)
+        settings, has_setup_script = autograder.settings, autograder.has_setup_script
+    fields = Fields()
+    fields.points("points", request.points, POINTS_MAX)
+    if not request.files:
+        fields.wrong("files", "EMPTY")
+    files = all_attached(request.files, context, fields)
+    trial = Trial.create(
+        author=context.author.username,
+        assignment=assignment,
+        tests=settings.tests.sha256,
+        environment=settings.environment,
+        content=settings.SerializeToString(deterministic=True),
+        has_setup_script=has_setup_script,
+        points=request.points if assignment is None else part_of(assignment, settings).points,
+        started_ms=context.now_ms,
+        ticket=context.index,
+    )
+    rows = [
+        (trial.number, place, file.sha256, file.name, file.media_type) for place, file in enumerate(files)
+    ]
+    insert_rows(TrialFile._meta.sorted_fields, rows)
+    own = Trial.select(Trial.number).where(Trial.author == trial.author_id).order_by(Trial.number)
+    oldest = values(own)[:-TRIALS_KEPT]
+    TrialFile.delete().where(TrialFile.trial.in_(oldest)).execute()
+    Trial.delete().where(Trial.number.in_(oldest)).execute()
+    return context.accepted(_item(trial, in_full=False))
+
+
+def finish_trial(trial: Trial, report: lms.TestReport, context: ApplyContext) -> None:
+    trial.ticket, trial.report = 0, report.SerializeToString(deterministic=True)
+    trial.save()
+    context.notify_each(lms.EVENT_KIND_TRIAL_FINISHED, [(TRIAL.id(trial.number), trial.author_id)])
+
+
+def has_given_points(trial: Trial, settings: lms.AutograderSettings) -> bool:
+    """Whether the trial shows that tests with these settings can be passed."""
+    reached = score_of(lms.TestReport.FromString(trial.report), settings).reached
+    return give_same_results(trial.settings, settings) and (reached or 0) > 0
+
+
+@collection(
+    lms.KIND_TRIAL, ids=TRIAL, see_own=STAFF, action="see trials", events=[lms.EVENT_KIND_TRIAL_FINISHED]
+)
+def find_trials(search: Search) -> list[lms.Item]:
+    rows = Trial.select().where(Trial.author == search.principal.username, Trial.number > (search.after or 0))
+    if search.keys is not None:
+        rows = rows.where(Trial.number.in_(search.keys))
+    page = rows.order_by(Trial.number).limit(search.limit)
+    return [_item(row, in_full=search.keys is not None) for row in list(page)]
+
+
+def _item(row: Trial, *, in_full: bool) -> lms.Item:
+    trial = lms.Trial(
+        assignment_id="" if row.assignment_id is None else ids.ASSIGNMENT.id(row.assignment_id),
+        settings=row.settings,
+        has_setup_script=row.has_setup_script,
+        environment_exists=environment_exists(row.environment),
+        state=lms.TEST_RUN_STATE_QUEUED,
+        earned_max=100 * row.points,
+    )
+    if not row.ticket:
+        report = lms.TestReport.FromString(row.report)
+        trial.state = lms.TEST_RUN_STATE_FAILED if report.failure else lms.TEST_RUN_STATE_FINISHED
+        score = score_of(report, trial.settings)
+        points = row.points or min(-(-(score.maximum or score.reached or 0) // SCORE_UNIT), POINTS_MAX)
+        trial.earned_max = 100 * max(points, 0)
+        if points > 0 and (earned := points_for(score, trial.settings, points)) is not None:
+            trial.earned = earned
+        if in_full:
+            trial.report.CopyFrom(report)
+            trial.student_report.CopyFrom(shown_report(report, trial.settings))
+    return lms.Item(id=TRIAL.id(row.number), trial=trial)
