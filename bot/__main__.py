@@ -116,7 +116,10 @@ async def _telegram(config: Config, arguments: argparse.Namespace) -> int:
 
 
 async def _web(config: Config, arguments: argparse.Namespace) -> int:
-    await run_web(config, arguments.state, web_settings.from_arguments(arguments, config.web_url))
+    settings = web_settings.from_arguments(arguments, config.web_url)
+    if config.ways.provider and settings.url != (registered := from_file(arguments.config).web_url):
+        raise ConfigError(f"the provider sends people back to web_url, {registered}, not to {settings.url}")
+    await run_web(config, arguments.state, settings)
     return 0
 
 

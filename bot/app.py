@@ -33,6 +33,7 @@ from bot.core.dates import Calendar
 from bot.core.engine import Engine
 from bot.core.messages import Adapter, Incoming, Role
 from bot.core.shown_answers import ShownAnswers
+from bot.core.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
 from bot.draft_reminders import DraftReminders
 from bot.erased_people import ErasedPeople
 from bot.notifier import Notifier
@@ -58,6 +59,7 @@ class Classroom:
     registry: Registry
     shown_answers: ShownAnswers
     calendar: Calendar
+    ways: SignInWays = PASSWORDS_AND_LINKS
 
 
 @asynccontextmanager
@@ -67,8 +69,8 @@ async def open_classroom(config: Config) -> AsyncIterator[Classroom]:
     try:
         calendar = Calendar(lambda: datetime.now(UTC), config.time_zone)
         shown_answers = ShownAnswers()
-        registry = build_registry(client, calendar, shown_answers, config.title, config.web_url)
-        yield Classroom(client, registry, shown_answers, calendar)
+        registry = build_registry(client, calendar, shown_answers, config.title, config.web_url, config.ways)
+        yield Classroom(client, registry, shown_answers, calendar, config.ways)
     finally:
         if watching:
             watching.cancel()
@@ -100,7 +102,7 @@ async def run_adapter(
     notifier = Notifier(classroom.client, adapter, store, classroom.shown_answers, classroom.calendar, engine)
     for chat, password in (passwords or {}).items():
         engine.passwords.add(chat, password)
-    approvals = Approvals(classroom.client, store, engine)
+    approvals = Approvals(classroom.client, store, engine, classroom.ways)
     active: set[str] = set()
 
     async def handle(incoming: Incoming) -> None:

@@ -19,6 +19,7 @@ from bot.core.conversation import send_with_retry
 from bot.core.engine import Engine
 from bot.core.i18n import _
 from bot.core.messages import ChatGone, Reply
+from bot.core.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
 from bot.notifications import as_message
 from bot.store import BotStore, StoreFailed
 
@@ -28,7 +29,10 @@ POLL_SECONDS = 1.0
 
 
 class Approvals:
-    def __init__(self, client: LmsClient, store: BotStore, engine: Engine) -> None:
+    def __init__(
+        self, client: LmsClient, store: BotStore, engine: Engine, ways: SignInWays = PASSWORDS_AND_LINKS
+    ) -> None:
+        self._ways = ways
         self._client = client
         self._store = store
         self._engine = engine
@@ -100,7 +104,7 @@ class Approvals:
                 session = Session.of(user, token, granted.cursor)
                 # An open dialog can only be one to sign in or to join.
                 state = replace(state, session=session, dialog=None, past_term=0, past_term_name="")
-                welcome = as_message(approved(user))
+                welcome = as_message(approved(user, self._ways))
                 await self._send(chat, replace(welcome, menu=session.roles, reader=user.username))
         self._store.save(chat, state)
         self._engine.on_reader(chat, state.session)

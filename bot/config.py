@@ -8,9 +8,11 @@ import tomllib
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from pathlib import Path
+from typing import Any
 from urllib.parse import urlsplit
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
+from bot.core.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
 from protos.shared.tls import CLIENT, Certificate
 from protos.shared.web_addresses import normalized_web_url
 
@@ -25,6 +27,7 @@ FILE_LIMIT_MAX = 2000
 WEBHOOK_LISTEN_DEFAULT = "127.0.0.1:8443"
 
 _ADDRESS = re.compile(r"([A-Za-z0-9.-]+|\[[0-9a-fA-F:]+\]):([0-9]{1,5})")
+_BOT_NAME = re.compile(r"[A-Za-z0-9_]{0,32}")
 _TOKEN = re.compile(r"[0-9]+:[A-Za-z0-9_-]+")
 
 
@@ -44,6 +47,7 @@ class Config:
     """The title of the course; empty if unknown."""
     web_url: str = ""
     """The public address of the web chat, which ends with a slash; empty if unknown."""
+    ways: SignInWays = PASSWORDS_AND_LINKS
 
 
 def from_file(path: Path) -> Config:
@@ -55,6 +59,7 @@ def from_file(path: Path) -> Config:
         is_encrypted = table.get("tls") and table.get("plaintext") != "use"
         certificate = Certificate(path.parent / table["tls"], CLIENT) if is_encrypted else None
         web_url = _web_url(str(table["web_url"])) if "web_url" in table else ""
+        ways = _ways(table)
     except OSError as error:
         raise ConfigError(f"{error.filename or path}: {error.strerror}") from None
     except ZoneInfoNotFoundError as error:
@@ -65,7 +70,16 @@ def from_file(path: Path) -> Config:
     except (TypeError, ValueError) as error:
         raise ConfigError(f"{path}: {error}") from None
     config = _config(nodes, time_zone, str(path))
-    return replace(config, certificate=certificate, title=str(table.get("title", "")), web_url=web_url)
+    return replace(
+        config, certificate=certificate, title=str(table.get("title", "")), web_url=web_url, ways=ways
+    )
+
+
+def _ways(table: Mapping[str, Any]) -> SignInWays:
+    bot, sign_in = str(table.get("telegram_bot", "")).removeprefix("@"), dict(table.get("sign_in", {}))
+    if not _BOT_NAME.fullmatch(bot):
+        raise ValueError('telegram_bot must be the user name of the bot, such as "class_bot"')
+    return SignInWays(str(sign_in["name"]) if sign_in else "", sign_in.get("passwords") is not False, bot)
 
 
 def _web_url(url: str) -> str:

@@ -13,7 +13,7 @@ from functools import partial
 from pathlib import Path
 from zoneinfo import ZoneInfo
 
-from bot.client import LmsClient, LmsError
+from bot.client import LmsClient, LmsError, Session
 from bot.commands.folders.folder import Folder, read_directory
 from bot.commands.sync.answers import LIST, Answer, Target, Verb, has_numbers, with_answer
 from bot.commands.sync.export import exported_files
@@ -30,6 +30,8 @@ from bot.core.references import plain_titles
 from bot.core.score_changes import collecting, describe_score_changes
 
 _YES = frozenset({"y", "yes"})
+
+LINK_PREFIX = "/start "
 
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
@@ -61,7 +63,7 @@ async def run_sync(config: Config, arguments: argparse.Namespace, password: str)
     client = LmsClient(config.nodes, config.certificate)
     try:
         folder = _read(root, export=arguments.export)
-        session = await client.login(*_credentials(arguments.user, password))
+        session = await _sign_in(client, config, arguments.user, password)
         lms = client.as_user(session.token)
         try:
             if session.user.role != "instructor" or session.user.assistant:
@@ -211,6 +213,17 @@ async def _tell(progress: str) -> None:
 def _show(lines: Sequence[str]) -> None:
     for line in lines:
         print("".join(each if each.isprintable() else " " for each in plain_titles(line)), flush=True)
+
+
+async def _sign_in(client: LmsClient, config: Config, username: str, password: str) -> Session:
+    """With a provider, the line of `/whoami link` can stand for the password."""
+    if not config.ways.passwords and not (username or password) and sys.stdin.isatty():
+        password = getpass.getpass("Type /whoami link in the chat, and paste its line with /start: ")
+    if not (config.ways.provider and password.startswith(LINK_PREFIX)):
+        username, password = _credentials(username, password)
+    if config.ways.provider and password.startswith(LINK_PREFIX):
+        return await client.login_by_link(password.removeprefix(LINK_PREFIX).strip())
+    return await client.login(username, password)
 
 
 def _credentials(username: str, password: str) -> tuple[str, str]:

@@ -9,6 +9,9 @@ plaintext = "accept"              # only while the cluster changes to TLS; see d
 submissions_per_hour = 30         # optional: of one student
 uploads_per_hour = 250            # optional: of one user, in MB
 web_url = "https://class.example.org/"  # optional: the address of the web chat
+telegram_bot = "class_bot"        # optional: its user name, for the button that links Telegram
+
+[sign_in]                         # optional: see docs/operators/sign-in.md
 
 [[nodes]]
 id = "n1"
@@ -35,10 +38,11 @@ from enum import Enum
 from itertools import product
 from pathlib import Path
 from typing import Any
+from urllib.parse import urlsplit
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 from protos.shared.tls import CLIENT, Certificate
-from protos.shared.web_addresses import normalized_web_url
+from protos.shared.web_addresses import is_loopback, normalized_web_url
 from raft.runtime.secret import ClusterSecret
 
 NODE_ID = re.compile(r"[a-z][a-z0-9-]{0,31}")
@@ -102,6 +106,49 @@ class HourlyLimits:
 DEFAULT_LIMITS = HourlyLimits()
 
 
+class RosterField(Enum):
+    USERNAME = "username"
+    EMAIL = "email"
+    STUDENT_NUMBER = "student_number"
+
+
+@dataclass(frozen=True, slots=True)
+class SignInConfig:
+    """The OpenID provider."""
+
+    issuer: str
+    client_id: str
+    secret_file: Path
+    redirect_uri: str
+    match: RosterField
+    claim: str
+    pattern: str = "{}"
+    """The form of the claim, with {} for the value in the roster."""
+    scopes: tuple[str, ...] = ("openid", "profile", "email")
+    passwords: bool = True
+    """False: only administrators have passwords."""
+
+    def read_secret(self) -> str:
+        """Raises ConfigError."""
+        if secret := read_private(self.secret_file, "the client secret"):
+            return secret
+        raise ConfigError(f"{self.secret_file}: the client secret is empty")
+
+
+def is_provider_url(url: str, *, allows_local: bool) -> bool:
+    """Whether it begins with https, or with `allows_local`, is on loopback."""
+    try:
+        parts = urlsplit(url)
+        host = parts.hostname if parts.port != 0 else None
+    except ValueError:
+        return False
+    is_plain = (
+        url.isascii() and url.isprintable() and " " not in url and not (parts.fragment or parts.username)
+    )
+    is_local = allows_local and parts.scheme == "http" and is_loopback(host or "")
+    return bool(host) and is_plain and (parts.scheme == "https" or is_local)
+
+
 @dataclass(frozen=True, slots=True)
 class ClusterConfig:
     title: str
@@ -120,6 +167,12 @@ class ClusterConfig:
     """Whether connections leave the machine unencrypted, although the file does not say `tls = false`."""
     web_url: str = ""
     """The public address of the web chat, which ends with a slash; empty if unknown."""
+    sign_in: SignInConfig | None = None
+
+    @property
+    def allows_passwords(self) -> bool:
+        """For others than administrators."""
+        return self.sign_in is None or self.sign_in.passwords
 
     @property
     def addresses(self) -> dict[str, str]:
@@ -195,6 +248,8 @@ class _Table:
             "submissions_per_hour",
             "uploads_per_hour",
             "web_url",
+            "telegram_bot",
+            "sign_in",
             "nodes",
         )
         tables = self.values.get("nodes")
@@ -223,6 +278,42 @@ class _Table:
             self._plaintext(tls),
             "tls" not in self.values and not all(node.is_local for node in nodes),
             web_url=self._web_url(),
+            sign_in=sign_in.sign_in(folder, self._web_url()) if (sign_in := self.table("sign_in")) else None,
+        )
+
+    def sign_in(self, folder: Path, web_url: str) -> SignInConfig:
+        self._only(
+            "name", "issuer", "client_id", "secret_file", "match", "claim", "pattern", "scopes", "passwords"
+        )
+        self._text("name")
+        if not web_url:
+            raise ConfigError(f"{self.place}: needs web_url, above the first table")
+        issuer = self._text("issuer")
+        if not is_provider_url(issuer, allows_local=True) or "?" in issuer:
+            raise ConfigError(f"{self.place}.issuer: expected an address that begins with https")
+        fields = {each.value: each for each in RosterField}
+        if (match := fields.get(self._text("match"))) is None:
+            raise ConfigError(f"{self.place}.match: expected one of {', '.join(fields)}")
+        usual = {RosterField.USERNAME: "preferred_username", RosterField.EMAIL: "email"}.get(match)
+        optional = _Table(
+            self.place, {"claim": usual, "pattern": "{}", "scopes": "profile email"} | self.values
+        )
+        if optional._text("pattern").count("{}") != 1:
+            raise ConfigError(
+                f'{self.place}.pattern: expected a text with one {{}}, such as "{{}}@example.edu"'
+            )
+        if type(passwords := self.values.get("passwords", True)) is not bool:
+            raise ConfigError(f"{self.place}.passwords: expected true or false")
+        return SignInConfig(
+            issuer,
+            self._text("client_id"),
+            self._path("secret_file", folder),
+            web_url,
+            match,
+            optional._text("claim"),
+            optional._text("pattern"),
+            tuple(dict.fromkeys(["openid", *optional._text("scopes").split()])),
+            passwords,
         )
 
     def table(self, key: str) -> _Table | None:

@@ -38,6 +38,9 @@ class Command(_message.Message):
     KEEP_SCORES_FIELD_NUMBER: _builtins.int
     CREATE_SESSION_FIELD_NUMBER: _builtins.int
     END_SESSION_FIELD_NUMBER: _builtins.int
+    SIGN_IN_BY_PROVIDER_FIELD_NUMBER: _builtins.int
+    CONNECT_PROVIDER_FIELD_NUMBER: _builtins.int
+    CREATE_OWN_LINK_FIELD_NUMBER: _builtins.int
     ADD_USER_FIELD_NUMBER: _builtins.int
     PUT_CHUNK_FIELD_NUMBER: _builtins.int
     PUT_FILE_FIELD_NUMBER: _builtins.int
@@ -158,6 +161,12 @@ class Command(_message.Message):
     def create_session(self) -> Global___CreateSession: ...
     @_builtins.property
     def end_session(self) -> Global___EndSession: ...
+    @_builtins.property
+    def sign_in_by_provider(self) -> Global___SignInByProvider: ...
+    @_builtins.property
+    def connect_provider(self) -> Global___ConnectProvider: ...
+    @_builtins.property
+    def create_own_link(self) -> Global___CreateOwnLink: ...
     @_builtins.property
     def add_user(self) -> Global___AddUser: ...
     @_builtins.property
@@ -375,6 +384,9 @@ class Command(_message.Message):
         keep_scores: _builtins.bool = ...,
         create_session: Global___CreateSession | None = ...,
         end_session: Global___EndSession | None = ...,
+        sign_in_by_provider: Global___SignInByProvider | None = ...,
+        connect_provider: Global___ConnectProvider | None = ...,
+        create_own_link: Global___CreateOwnLink | None = ...,
         add_user: Global___AddUser | None = ...,
         put_chunk: Global___PutChunk | None = ...,
         put_file: Global___PutFile | None = ...,
@@ -470,11 +482,11 @@ class Command(_message.Message):
         change_runner: _lms_pb2.ChangeRunnerRequest | None = ...,
         record_environments: Global___RecordEnvironments | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["accept_sent_time", b"accept_sent_time", "add_first_administrator", b"add_first_administrator", "add_user", b"add_user", "allow_attempt", b"allow_attempt", "announce", b"announce", "announce_opening", b"announce_opening", "answer", b"answer", "answer_quiz", b"answer_quiz", "ask", b"ask", "ask_to_join", b"ask_to_join", "change_assignment", b"change_assignment", "change_runner", b"change_runner", "change_schedule", b"change_schedule", "change_staff", b"change_staff", "change_team_membership", b"change_team_membership", "claim", b"claim", "close_quiz", b"close_quiz", "correct", b"correct", "correct_grades", b"correct_grades", "create_assignment", b"create_assignment", "create_link_codes", b"create_link_codes", "create_session", b"create_session", "data", b"data", "decide_join_requests", b"decide_join_requests", "decide_time_request", b"decide_time_request", "delete_uploads", b"delete_uploads", "divide_grading", b"divide_grading", "edit_announcement", b"edit_announcement", "edit_answer", b"edit_answer", "end_session", b"end_session", "endorse", b"endorse", "erase", b"erase", "expire_join_requests", b"expire_join_requests", "follow_up", b"follow_up", "grade", b"grade", "grade_piece", b"grade_piece", "grade_team", b"grade_team", "grant_extension", b"grant_extension", "grant_late_days", b"grant_late_days", "hold_lease", b"hold_lease", "import_grades", b"import_grades", "import_roster", b"import_roster", "link_group", b"link_group", "publish_material", b"publish_material", "publish_scheduled", b"publish_scheduled", "put_chunk", b"put_chunk", "put_file", b"put_file", "rate", b"rate", "read_material", b"read_material", "record_backup", b"record_backup", "record_environments", b"record_environments", "record_short_answers", b"record_short_answers", "record_sync", b"record_sync", "record_test_result", b"record_test_result", "record_transfer", b"record_transfer", "record_tutor_answer", b"record_tutor_answer", "reextract_material", b"reextract_material", "release", b"release", "remind_of_due", b"remind_of_due", "rename_user", b"rename_user", "replace_material", b"replace_material", "replace_password", b"replace_password", "reply_regrade", b"reply_regrade", "report_missing_runner", b"report_missing_runner", "report_tutor_delay", b"report_tutor_delay", "request_regrade", b"request_regrade", "rerun_tests", b"rerun_tests", "reset_administrator", b"reset_administrator", "reset_password", b"reset_password", "reset_time", b"reset_time", "resolve", b"resolve", "reveal", b"reveal", "review_totals", b"review_totals", "reword_question", b"reword_question", "save_chats", b"save_chats", "schedule_announcement", b"schedule_announcement", "schedule_material", b"schedule_material", "send_personal_message", b"send_personal_message", "set_autograder", b"set_autograder", "set_course_rules", b"set_course_rules", "set_disabled", b"set_disabled", "set_grade_weights", b"set_grade_weights", "set_invitation", b"set_invitation", "set_password", b"set_password", "set_section_due", b"set_section_due", "set_sections", b"set_sections", "set_support_contact", b"set_support_contact", "set_teams", b"set_teams", "set_tutoring", b"set_tutoring", "start_teaching", b"start_teaching", "start_term", b"start_term", "start_trial", b"start_trial", "submit", b"submit", "withdraw", b"withdraw", "withdraw_assignment", b"withdraw_assignment", "withdraw_join_request", b"withdraw_join_request", "withdraw_material", b"withdraw_material"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["accept_sent_time", b"accept_sent_time", "add_first_administrator", b"add_first_administrator", "add_user", b"add_user", "allow_attempt", b"allow_attempt", "announce", b"announce", "announce_opening", b"announce_opening", "answer", b"answer", "answer_quiz", b"answer_quiz", "ask", b"ask", "ask_to_join", b"ask_to_join", "change_assignment", b"change_assignment", "change_runner", b"change_runner", "change_schedule", b"change_schedule", "change_staff", b"change_staff", "change_team_membership", b"change_team_membership", "claim", b"claim", "close_quiz", b"close_quiz", "connect_provider", b"connect_provider", "correct", b"correct", "correct_grades", b"correct_grades", "create_assignment", b"create_assignment", "create_link_codes", b"create_link_codes", "create_own_link", b"create_own_link", "create_session", b"create_session", "data", b"data", "decide_join_requests", b"decide_join_requests", "decide_time_request", b"decide_time_request", "delete_uploads", b"delete_uploads", "divide_grading", b"divide_grading", "edit_announcement", b"edit_announcement", "edit_answer", b"edit_answer", "end_session", b"end_session", "endorse", b"endorse", "erase", b"erase", "expire_join_requests", b"expire_join_requests", "follow_up", b"follow_up", "grade", b"grade", "grade_piece", b"grade_piece", "grade_team", b"grade_team", "grant_extension", b"grant_extension", "grant_late_days", b"grant_late_days", "hold_lease", b"hold_lease", "import_grades", b"import_grades", "import_roster", b"import_roster", "link_group", b"link_group", "publish_material", b"publish_material", "publish_scheduled", b"publish_scheduled", "put_chunk", b"put_chunk", "put_file", b"put_file", "rate", b"rate", "read_material", b"read_material", "record_backup", b"record_backup", "record_environments", b"record_environments", "record_short_answers", b"record_short_answers", "record_sync", b"record_sync", "record_test_result", b"record_test_result", "record_transfer", b"record_transfer", "record_tutor_answer", b"record_tutor_answer", "reextract_material", b"reextract_material", "release", b"release", "remind_of_due", b"remind_of_due", "rename_user", b"rename_user", "replace_material", b"replace_material", "replace_password", b"replace_password", "reply_regrade", b"reply_regrade", "report_missing_runner", b"report_missing_runner", "report_tutor_delay", b"report_tutor_delay", "request_regrade", b"request_regrade", "rerun_tests", b"rerun_tests", "reset_administrator", b"reset_administrator", "reset_password", b"reset_password", "reset_time", b"reset_time", "resolve", b"resolve", "reveal", b"reveal", "review_totals", b"review_totals", "reword_question", b"reword_question", "save_chats", b"save_chats", "schedule_announcement", b"schedule_announcement", "schedule_material", b"schedule_material", "send_personal_message", b"send_personal_message", "set_autograder", b"set_autograder", "set_course_rules", b"set_course_rules", "set_disabled", b"set_disabled", "set_grade_weights", b"set_grade_weights", "set_invitation", b"set_invitation", "set_password", b"set_password", "set_section_due", b"set_section_due", "set_sections", b"set_sections", "set_support_contact", b"set_support_contact", "set_teams", b"set_teams", "set_tutoring", b"set_tutoring", "sign_in_by_provider", b"sign_in_by_provider", "start_teaching", b"start_teaching", "start_term", b"start_term", "start_trial", b"start_trial", "submit", b"submit", "withdraw", b"withdraw", "withdraw_assignment", b"withdraw_assignment", "withdraw_join_request", b"withdraw_join_request", "withdraw_material", b"withdraw_material"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_sent_time", b"accept_sent_time", "add_first_administrator", b"add_first_administrator", "add_user", b"add_user", "allow_attempt", b"allow_attempt", "announce", b"announce", "announce_opening", b"announce_opening", "answer", b"answer", "answer_quiz", b"answer_quiz", "ask", b"ask", "ask_to_join", b"ask_to_join", "change_assignment", b"change_assignment", "change_runner", b"change_runner", "change_schedule", b"change_schedule", "change_staff", b"change_staff", "change_team_membership", b"change_team_membership", "claim", b"claim", "close_quiz", b"close_quiz", "correct", b"correct", "correct_grades", b"correct_grades", "create_assignment", b"create_assignment", "create_link_codes", b"create_link_codes", "create_session", b"create_session", "data", b"data", "decide_join_requests", b"decide_join_requests", "decide_time_request", b"decide_time_request", "delete_uploads", b"delete_uploads", "divide_grading", b"divide_grading", "edit_announcement", b"edit_announcement", "edit_answer", b"edit_answer", "end_session", b"end_session", "endorse", b"endorse", "erase", b"erase", "expire_join_requests", b"expire_join_requests", "first_sent_ms", b"first_sent_ms", "follow_up", b"follow_up", "grade", b"grade", "grade_piece", b"grade_piece", "grade_team", b"grade_team", "grant_extension", b"grant_extension", "grant_late_days", b"grant_late_days", "hold_lease", b"hold_lease", "import_grades", b"import_grades", "import_roster", b"import_roster", "keep_scores", b"keep_scores", "link_group", b"link_group", "made_ms", b"made_ms", "publish_material", b"publish_material", "publish_scheduled", b"publish_scheduled", "put_chunk", b"put_chunk", "put_file", b"put_file", "rate", b"rate", "read_material", b"read_material", "record_backup", b"record_backup", "record_environments", b"record_environments", "record_short_answers", b"record_short_answers", "record_sync", b"record_sync", "record_test_result", b"record_test_result", "record_transfer", b"record_transfer", "record_tutor_answer", b"record_tutor_answer", "reextract_material", b"reextract_material", "release", b"release", "remind_of_due", b"remind_of_due", "rename_user", b"rename_user", "replace_material", b"replace_material", "replace_password", b"replace_password", "reply_regrade", b"reply_regrade", "report_missing_runner", b"report_missing_runner", "report_tutor_delay", b"report_tutor_delay", "request_id", b"request_id", "request_regrade", b"request_regrade", "rerun_tests", b"rerun_tests", "reset_administrator", b"reset_administrator", "reset_password", b"reset_password", "reset_time", b"reset_time", "resolve", b"resolve", "reveal", b"reveal", "review_totals", b"review_totals", "reword_question", b"reword_question", "save_chats", b"save_chats", "schedule_announcement", b"schedule_announcement", "schedule_material", b"schedule_material", "send_personal_message", b"send_personal_message", "set_autograder", b"set_autograder", "set_course_rules", b"set_course_rules", "set_disabled", b"set_disabled", "set_grade_weights", b"set_grade_weights", "set_invitation", b"set_invitation", "set_password", b"set_password", "set_section_due", b"set_section_due", "set_sections", b"set_sections", "set_support_contact", b"set_support_contact", "set_teams", b"set_teams", "set_tutoring", b"set_tutoring", "start_teaching", b"start_teaching", "start_term", b"start_term", "start_trial", b"start_trial", "submit", b"submit", "time_ms", b"time_ms", "token_sha256", b"token_sha256", "utc_offset_changes", b"utc_offset_changes", "version", b"version", "withdraw", b"withdraw", "withdraw_assignment", b"withdraw_assignment", "withdraw_join_request", b"withdraw_join_request", "withdraw_material", b"withdraw_material"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_sent_time", b"accept_sent_time", "add_first_administrator", b"add_first_administrator", "add_user", b"add_user", "allow_attempt", b"allow_attempt", "announce", b"announce", "announce_opening", b"announce_opening", "answer", b"answer", "answer_quiz", b"answer_quiz", "ask", b"ask", "ask_to_join", b"ask_to_join", "change_assignment", b"change_assignment", "change_runner", b"change_runner", "change_schedule", b"change_schedule", "change_staff", b"change_staff", "change_team_membership", b"change_team_membership", "claim", b"claim", "close_quiz", b"close_quiz", "connect_provider", b"connect_provider", "correct", b"correct", "correct_grades", b"correct_grades", "create_assignment", b"create_assignment", "create_link_codes", b"create_link_codes", "create_own_link", b"create_own_link", "create_session", b"create_session", "data", b"data", "decide_join_requests", b"decide_join_requests", "decide_time_request", b"decide_time_request", "delete_uploads", b"delete_uploads", "divide_grading", b"divide_grading", "edit_announcement", b"edit_announcement", "edit_answer", b"edit_answer", "end_session", b"end_session", "endorse", b"endorse", "erase", b"erase", "expire_join_requests", b"expire_join_requests", "first_sent_ms", b"first_sent_ms", "follow_up", b"follow_up", "grade", b"grade", "grade_piece", b"grade_piece", "grade_team", b"grade_team", "grant_extension", b"grant_extension", "grant_late_days", b"grant_late_days", "hold_lease", b"hold_lease", "import_grades", b"import_grades", "import_roster", b"import_roster", "keep_scores", b"keep_scores", "link_group", b"link_group", "made_ms", b"made_ms", "publish_material", b"publish_material", "publish_scheduled", b"publish_scheduled", "put_chunk", b"put_chunk", "put_file", b"put_file", "rate", b"rate", "read_material", b"read_material", "record_backup", b"record_backup", "record_environments", b"record_environments", "record_short_answers", b"record_short_answers", "record_sync", b"record_sync", "record_test_result", b"record_test_result", "record_transfer", b"record_transfer", "record_tutor_answer", b"record_tutor_answer", "reextract_material", b"reextract_material", "release", b"release", "remind_of_due", b"remind_of_due", "rename_user", b"rename_user", "replace_material", b"replace_material", "replace_password", b"replace_password", "reply_regrade", b"reply_regrade", "report_missing_runner", b"report_missing_runner", "report_tutor_delay", b"report_tutor_delay", "request_id", b"request_id", "request_regrade", b"request_regrade", "rerun_tests", b"rerun_tests", "reset_administrator", b"reset_administrator", "reset_password", b"reset_password", "reset_time", b"reset_time", "resolve", b"resolve", "reveal", b"reveal", "review_totals", b"review_totals", "reword_question", b"reword_question", "save_chats", b"save_chats", "schedule_announcement", b"schedule_announcement", "schedule_material", b"schedule_material", "send_personal_message", b"send_personal_message", "set_autograder", b"set_autograder", "set_course_rules", b"set_course_rules", "set_disabled", b"set_disabled", "set_grade_weights", b"set_grade_weights", "set_invitation", b"set_invitation", "set_password", b"set_password", "set_section_due", b"set_section_due", "set_sections", b"set_sections", "set_support_contact", b"set_support_contact", "set_teams", b"set_teams", "set_tutoring", b"set_tutoring", "sign_in_by_provider", b"sign_in_by_provider", "start_teaching", b"start_teaching", "start_term", b"start_term", "start_trial", b"start_trial", "submit", b"submit", "time_ms", b"time_ms", "token_sha256", b"token_sha256", "utc_offset_changes", b"utc_offset_changes", "version", b"version", "withdraw", b"withdraw", "withdraw_assignment", b"withdraw_assignment", "withdraw_join_request", b"withdraw_join_request", "withdraw_material", b"withdraw_material"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["create_session", "end_session", "add_user", "put_chunk", "put_file", "publish_material", "create_assignment", "submit", "grade", "release", "ask", "answer", "record_tutor_answer", "announce", "read_material", "add_first_administrator", "report_tutor_delay", "grant_extension", "import_grades", "request_regrade", "reply_regrade", "follow_up", "resolve", "endorse", "correct", "rate", "reveal", "import_roster", "create_link_codes", "set_password", "reset_password", "set_disabled", "remind_of_due", "record_transfer", "record_backup", "set_tutoring", "reset_administrator", "announce_opening", "withdraw", "delete_uploads", "reset_time", "start_teaching", "change_assignment", "withdraw_assignment", "withdraw_material", "replace_material", "set_grade_weights", "answer_quiz", "close_quiz", "grade_team", "change_team_membership", "set_teams", "allow_attempt", "start_term", "edit_announcement", "edit_answer", "reword_question", "rename_user", "replace_password", "link_group", "reextract_material", "accept_sent_time", "review_totals", "set_sections", "change_staff", "set_section_due", "erase", "set_course_rules", "grant_late_days", "schedule_material", "schedule_announcement", "change_schedule", "publish_scheduled", "set_invitation", "decide_join_requests", "ask_to_join", "withdraw_join_request", "expire_join_requests", "claim", "grade_piece", "divide_grading", "record_short_answers", "send_personal_message", "decide_time_request", "set_support_contact", "correct_grades", "record_sync", "save_chats", "hold_lease", "set_autograder", "rerun_tests", "start_trial", "record_test_result", "report_missing_runner", "change_runner", "record_environments"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["create_session", "end_session", "sign_in_by_provider", "connect_provider", "create_own_link", "add_user", "put_chunk", "put_file", "publish_material", "create_assignment", "submit", "grade", "release", "ask", "answer", "record_tutor_answer", "announce", "read_material", "add_first_administrator", "report_tutor_delay", "grant_extension", "import_grades", "request_regrade", "reply_regrade", "follow_up", "resolve", "endorse", "correct", "rate", "reveal", "import_roster", "create_link_codes", "set_password", "reset_password", "set_disabled", "remind_of_due", "record_transfer", "record_backup", "set_tutoring", "reset_administrator", "announce_opening", "withdraw", "delete_uploads", "reset_time", "start_teaching", "change_assignment", "withdraw_assignment", "withdraw_material", "replace_material", "set_grade_weights", "answer_quiz", "close_quiz", "grade_team", "change_team_membership", "set_teams", "allow_attempt", "start_term", "edit_announcement", "edit_answer", "reword_question", "rename_user", "replace_password", "link_group", "reextract_material", "accept_sent_time", "review_totals", "set_sections", "change_staff", "set_section_due", "erase", "set_course_rules", "grant_late_days", "schedule_material", "schedule_announcement", "change_schedule", "publish_scheduled", "set_invitation", "decide_join_requests", "ask_to_join", "withdraw_join_request", "expire_join_requests", "claim", "grade_piece", "divide_grading", "record_short_answers", "send_personal_message", "decide_time_request", "set_support_contact", "correct_grades", "record_sync", "save_chats", "hold_lease", "set_autograder", "rerun_tests", "start_trial", "record_test_result", "report_missing_runner", "change_runner", "record_environments"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_data) -> _WhichOneofReturnType_data | None: ...
 
@@ -690,6 +702,113 @@ class AskToJoin(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___AskToJoin: _TypeAlias = AskToJoin  # noqa: Y015
+
+@_typing.final
+class ProviderIdentity(_message.Message):
+    """What the accepting node has read in a verified ID token."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ISSUER_FIELD_NUMBER: _builtins.int
+    SUBJECT_SHA256_FIELD_NUMBER: _builtins.int
+    USERNAME_FIELD_NUMBER: _builtins.int
+    EMAIL_FIELD_NUMBER: _builtins.int
+    SOURCED_ID_FIELD_NUMBER: _builtins.int
+    HAS_UNVERIFIED_EMAIL_FIELD_NUMBER: _builtins.int
+    issuer: _builtins.str
+    subject_sha256: _builtins.bytes
+    """SHA-256 of the issuer and the subject."""
+    username: _builtins.str
+    email: _builtins.str
+    sourced_id: _builtins.str
+    has_unverified_email: _builtins.bool
+    def __init__(
+        self,
+        *,
+        issuer: _builtins.str = ...,
+        subject_sha256: _builtins.bytes = ...,
+        username: _builtins.str = ...,
+        email: _builtins.str = ...,
+        sourced_id: _builtins.str = ...,
+        has_unverified_email: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["claim", b"claim", "email", b"email", "has_unverified_email", b"has_unverified_email", "sourced_id", b"sourced_id", "username", b"username"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["claim", b"claim", "email", b"email", "has_unverified_email", b"has_unverified_email", "issuer", b"issuer", "sourced_id", b"sourced_id", "subject_sha256", b"subject_sha256", "username", b"username"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType_claim: _TypeAlias = _typing.Literal["username", "email", "sourced_id", "has_unverified_email"]  # noqa: Y015
+    _WhichOneofArgType_claim: _TypeAlias = _typing.Literal["claim", b"claim"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType_claim) -> _WhichOneofReturnType_claim | None: ...
+
+Global___ProviderIdentity: _TypeAlias = ProviderIdentity  # noqa: Y015
+
+@_typing.final
+class SignInByProvider(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    IDENTITY_FIELD_NUMBER: _builtins.int
+    REQUEST_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def identity(self) -> Global___ProviderIdentity: ...
+    @_builtins.property
+    def request(self) -> Global___AskToJoin:
+        """Without a code. Its token is that of the session; its texts are used only for somebody who is not on the roster."""
+
+    def __init__(
+        self,
+        *,
+        identity: Global___ProviderIdentity | None = ...,
+        request: Global___AskToJoin | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["identity", b"identity", "request", b"request"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["identity", b"identity", "request", b"request"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___SignInByProvider: _TypeAlias = SignInByProvider  # noqa: Y015
+
+@_typing.final
+class ConnectProvider(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    IDENTITY_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def identity(self) -> Global___ProviderIdentity: ...
+    def __init__(
+        self,
+        *,
+        identity: Global___ProviderIdentity | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["identity", b"identity"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["identity", b"identity"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ConnectProvider: _TypeAlias = ConnectProvider  # noqa: Y015
+
+@_typing.final
+class CreateOwnLink(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CODE_SHA256_FIELD_NUMBER: _builtins.int
+    LIFETIME_MS_FIELD_NUMBER: _builtins.int
+    code_sha256: _builtins.bytes
+    lifetime_ms: _builtins.int
+    def __init__(
+        self,
+        *,
+        code_sha256: _builtins.bytes = ...,
+        lifetime_ms: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["code_sha256", b"code_sha256", "lifetime_ms", b"lifetime_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___CreateOwnLink: _TypeAlias = CreateOwnLink  # noqa: Y015
 
 @_typing.final
 class ExpireJoinRequests(_message.Message):

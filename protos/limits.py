@@ -38,6 +38,7 @@ LINK_CODES_MAX: Final = 1_000
 EMAIL_CHARACTERS_MAX: Final = 254
 INTRODUCTION_CHARACTERS_MAX: Final = 200
 JOIN_REQUESTS_MAX: Final = 1_000
+PROVIDER_RESPONSE_CHARACTERS_MAX: Final = 8_000
 """The requests to join that can wait at once. A class of this size admits nobody without approval."""
 JOIN_CHECKS_MAX: Final = 500
 """The requests to join that one call asks about."""

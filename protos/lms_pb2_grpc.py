@@ -44,6 +44,16 @@ class LmsServiceStub:
                 request_serializer=protos_dot_lms__pb2.LogoutRequest.SerializeToString,
                 response_deserializer=protos_dot_lms__pb2.LogoutResponse.FromString,
                 _registered_method=True)
+        self.BeginProviderSignIn = channel.unary_unary(
+                '/lms.v1.LmsService/BeginProviderSignIn',
+                request_serializer=protos_dot_lms__pb2.BeginProviderSignInRequest.SerializeToString,
+                response_deserializer=protos_dot_lms__pb2.BeginProviderSignInResponse.FromString,
+                _registered_method=True)
+        self.FinishProviderSignIn = channel.unary_unary(
+                '/lms.v1.LmsService/FinishProviderSignIn',
+                request_serializer=protos_dot_lms__pb2.FinishProviderSignInRequest.SerializeToString,
+                response_deserializer=protos_dot_lms__pb2.FinishProviderSignInResponse.FromString,
+                _registered_method=True)
         self.Post = channel.unary_unary(
                 '/lms.v1.LmsService/Post',
                 request_serializer=protos_dot_lms__pb2.PostRequest.SerializeToString,
@@ -117,6 +127,21 @@ class LmsServiceServicer:
 
     def Logout(self, request, context):
         """Missing associated documentation comment in .proto file."""
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def BeginProviderSignIn(self, request, context):
+        """Returns the address at which a browser signs in at the cluster's OpenID provider. Stores nothing. With a session, its user
+        connects their account to that at the provider.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def FinishProviderSignIn(self, request, context):
+        """Exchanges the provider's code, and opens a session or a request to join. Idempotent. Send the browser's session, if it has one.
+        """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
@@ -215,6 +240,16 @@ def add_LmsServiceServicer_to_server(servicer, server):
                     servicer.Logout,
                     request_deserializer=protos_dot_lms__pb2.LogoutRequest.FromString,
                     response_serializer=protos_dot_lms__pb2.LogoutResponse.SerializeToString,
+            ),
+            'BeginProviderSignIn': grpc.unary_unary_rpc_method_handler(
+                    servicer.BeginProviderSignIn,
+                    request_deserializer=protos_dot_lms__pb2.BeginProviderSignInRequest.FromString,
+                    response_serializer=protos_dot_lms__pb2.BeginProviderSignInResponse.SerializeToString,
+            ),
+            'FinishProviderSignIn': grpc.unary_unary_rpc_method_handler(
+                    servicer.FinishProviderSignIn,
+                    request_deserializer=protos_dot_lms__pb2.FinishProviderSignInRequest.FromString,
+                    response_serializer=protos_dot_lms__pb2.FinishProviderSignInResponse.SerializeToString,
             ),
             'Post': grpc.unary_unary_rpc_method_handler(
                     servicer.Post,
@@ -331,6 +366,60 @@ class LmsService:
             '/lms.v1.LmsService/Logout',
             protos_dot_lms__pb2.LogoutRequest.SerializeToString,
             protos_dot_lms__pb2.LogoutResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def BeginProviderSignIn(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/lms.v1.LmsService/BeginProviderSignIn',
+            protos_dot_lms__pb2.BeginProviderSignInRequest.SerializeToString,
+            protos_dot_lms__pb2.BeginProviderSignInResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def FinishProviderSignIn(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/lms.v1.LmsService/FinishProviderSignIn',
+            protos_dot_lms__pb2.FinishProviderSignInRequest.SerializeToString,
+            protos_dot_lms__pb2.FinishProviderSignInResponse.FromString,
             options,
             channel_credentials,
             insecure,

@@ -36,6 +36,12 @@ class LmsServiceStub:
     def __new__(cls, channel: _aio.Channel) -> LmsServiceAsyncStub: ...
     Login: _grpc.UnaryUnaryMultiCallable[_lms_pb2.LoginRequest, _lms_pb2.LoginResponse]
     Logout: _grpc.UnaryUnaryMultiCallable[_lms_pb2.LogoutRequest, _lms_pb2.LogoutResponse]
+    BeginProviderSignIn: _grpc.UnaryUnaryMultiCallable[_lms_pb2.BeginProviderSignInRequest, _lms_pb2.BeginProviderSignInResponse]
+    """Returns the address at which a browser signs in at the cluster's OpenID provider. Stores nothing. With a session, its user
+    connects their account to that at the provider.
+    """
+    FinishProviderSignIn: _grpc.UnaryUnaryMultiCallable[_lms_pb2.FinishProviderSignInRequest, _lms_pb2.FinishProviderSignInResponse]
+    """Exchanges the provider's code, and opens a session or a request to join. Idempotent. Send the browser's session, if it has one."""
     Post: _grpc.UnaryUnaryMultiCallable[_lms_pb2.PostRequest, _lms_pb2.PostResponse]
     """Creates or changes one item. Returns when a majority has stored it and this node has applied it."""
     Get: _grpc.UnaryUnaryMultiCallable[_lms_pb2.GetRequest, _lms_pb2.GetResponse]
@@ -64,6 +70,12 @@ class LmsServiceAsyncStub(LmsServiceStub):
     def __init__(self, channel: _aio.Channel) -> None: ...
     Login: _aio.UnaryUnaryMultiCallable[_lms_pb2.LoginRequest, _lms_pb2.LoginResponse]  # type: ignore[assignment]
     Logout: _aio.UnaryUnaryMultiCallable[_lms_pb2.LogoutRequest, _lms_pb2.LogoutResponse]  # type: ignore[assignment]
+    BeginProviderSignIn: _aio.UnaryUnaryMultiCallable[_lms_pb2.BeginProviderSignInRequest, _lms_pb2.BeginProviderSignInResponse]  # type: ignore[assignment]
+    """Returns the address at which a browser signs in at the cluster's OpenID provider. Stores nothing. With a session, its user
+    connects their account to that at the provider.
+    """
+    FinishProviderSignIn: _aio.UnaryUnaryMultiCallable[_lms_pb2.FinishProviderSignInRequest, _lms_pb2.FinishProviderSignInResponse]  # type: ignore[assignment]
+    """Exchanges the provider's code, and opens a session or a request to join. Idempotent. Send the browser's session, if it has one."""
     Post: _aio.UnaryUnaryMultiCallable[_lms_pb2.PostRequest, _lms_pb2.PostResponse]  # type: ignore[assignment]
     """Creates or changes one item. Returns when a majority has stored it and this node has applied it."""
     Get: _aio.UnaryUnaryMultiCallable[_lms_pb2.GetRequest, _lms_pb2.GetResponse]  # type: ignore[assignment]
@@ -101,6 +113,24 @@ class LmsServiceServicer(metaclass=_abc_1.ABCMeta):
         request: _lms_pb2.LogoutRequest,
         context: _ServicerContext,
     ) -> _typing.Union[_lms_pb2.LogoutResponse, _abc.Awaitable[_lms_pb2.LogoutResponse]]: ...
+
+    @_abc_1.abstractmethod
+    def BeginProviderSignIn(
+        self,
+        request: _lms_pb2.BeginProviderSignInRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lms_pb2.BeginProviderSignInResponse, _abc.Awaitable[_lms_pb2.BeginProviderSignInResponse]]:
+        """Returns the address at which a browser signs in at the cluster's OpenID provider. Stores nothing. With a session, its user
+        connects their account to that at the provider.
+        """
+
+    @_abc_1.abstractmethod
+    def FinishProviderSignIn(
+        self,
+        request: _lms_pb2.FinishProviderSignInRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lms_pb2.FinishProviderSignInResponse, _abc.Awaitable[_lms_pb2.FinishProviderSignInResponse]]:
+        """Exchanges the provider's code, and opens a session or a request to join. Idempotent. Send the browser's session, if it has one."""
 
     @_abc_1.abstractmethod
     def Post(

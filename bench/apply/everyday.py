@@ -121,6 +121,12 @@ def _joining(course: LocalCourse, size: Size) -> None:
     course.send(CLUSTER, ask_to_join=request)
     course.send(CLUSTER, withdraw_join_request=log.WithdrawJoinRequest(token_sha256=token))
     course.send(CLUSTER, expire_join_requests=log.ExpireJoinRequests())
+    identity = log.ProviderIdentity(
+        issuer="https://login.example.edu", subject_sha256=token, email="a@example.edu"
+    )
+    course.send(CLUSTER, sign_in_by_provider=log.SignInByProvider(identity=identity, request=request))
+    course.send(INSTRUCTOR, connect_provider=log.ConnectProvider(identity=identity))
+    course.send(INSTRUCTOR, create_own_link=log.CreateOwnLink(code_sha256=token, lifetime_ms=1))
 
 
 def _assignments(course: LocalCourse, size: Size) -> None:

@@ -30,6 +30,7 @@ from bot.client.grading_queue import GivenGrade, GradingQueueCalls
 from bot.client.invitations import Decisions, InvitationCalls
 from bot.client.personal_data import OwnData, PersonalDataCalls
 from bot.client.personal_messages import PersonalMessageCalls, TimeDecision
+from bot.client.provider import ProviderCalls
 from bot.client.questions import KnownAnswer, QuestionCalls, Spelling
 from bot.client.quizzes import QuizCalls, quiz_change
 from bot.client.schedule import ScheduleCalls
@@ -45,6 +46,7 @@ from bot.core.errors import LmsError
 
 
 class LmsClient(
+    ProviderCalls,
     InvitationCalls,
     UserCalls,
     PersonalDataCalls,

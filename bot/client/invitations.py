@@ -43,7 +43,7 @@ class InvitationCalls(UserCalls):
             WRITE_SECONDS,
             writes=bool(request.token),
         )
-        return _status(response, request.token)
+        return status_with_token(response, request.token)
 
     async def join_statuses(self, tokens: Sequence[str]) -> list[JoinStatus]:
         """Returns the status of each token's request, in the same order."""
@@ -57,7 +57,7 @@ class InvitationCalls(UserCalls):
         )
         if len(response.statuses) != len(tokens):
             raise unexpected_answer()
-        return list(map(_status, response.statuses, tokens))
+        return list(map(status_with_token, response.statuses, tokens))
 
     async def invitation(self) -> Invitation | None:
         found = await self._list(Invitation, lms_pb2.KIND_INVITATION, lms_pb2.Filter(), page="")
@@ -114,6 +114,6 @@ class InvitationCalls(UserCalls):
         return Receipt(decisions, response.index, response.term)
 
 
-def _status(message: lms_pb2.JoinStatus, token: str) -> JoinStatus:
+def status_with_token(message: lms_pb2.JoinStatus, token: str) -> JoinStatus:
     status = from_message(JoinStatus, message)
     return replace(status, session=status.session and replace(status.session, token=token))

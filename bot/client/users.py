@@ -198,6 +198,10 @@ class UserCalls(Calls):
         new = lms_pb2.NewPasswordReplacement()
         return _one_link(await self._post(PostRequest(request_id=request_id, password_replacement=new)))
 
+    async def own_link(self, request_id: str) -> Receipt[LinkCode]:
+        """A sign-in link for another chat of the caller, who signs in with the OpenID provider."""
+        return _one_link(await self._post(PostRequest(request_id=request_id, own_link=lms_pb2.NewOwnLink())))
+
     async def link_group(self, request_id: str, title: str) -> str:
         """Links a group chat to the course. Returns the token of the group's own session, which only reads
         what everybody may read, and asks the tutor."""

@@ -590,6 +590,7 @@ class JoinRequest:
     rivals: tuple[str, ...] = ()
     name: str = ""
     has_link: bool = False
+    from_provider: bool = False
 
 
 class JoinState(Enum):
@@ -1257,3 +1258,4 @@ class UserFields:
     due: datetime | None = None
     email: str = ""
     unused: bool = False
+    connected: bool = False

@@ -15,6 +15,7 @@ from bot.commands.topics import TOPICS
 from bot.core.command import Registry, Services
 from bot.core.dates import Calendar
 from bot.core.shown_answers import ShownAnswers
+from bot.core.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
 from bot.understanding.lazy_reader import LazyReader
 
 
@@ -24,6 +25,7 @@ def build_registry(
     shown_answers: ShownAnswers,
     course_title: str = "",
     web_url: str = "",
+    ways: SignInWays = PASSWORDS_AND_LINKS,
 ) -> Registry:
     """`calendar` is the course's clock and time zone; the chats' Notifier shares `shown_answers`."""
     registry = Registry(
@@ -34,7 +36,7 @@ def build_registry(
         titles=CourseTitles(),
         revoke_secret=revoke_secret,
         distress_texts=distress,
-        services=Services(client, calendar, shown_answers, course_title or "Homeroom", web_url),
+        services=Services(client, calendar, shown_answers, course_title or "Homeroom", web_url, ways),
     )
     commands = [command for router in routers() for command in router.commands(calendar)]
     named = {name for topic in TOPICS for name in topic.commands}

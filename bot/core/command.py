@@ -26,6 +26,7 @@ from bot.core.messages import (
 )
 from bot.core.phrases import shorten
 from bot.core.shown_answers import ShownAnswers
+from bot.core.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
 from bot.core.understanding import Understanding
 
 if TYPE_CHECKING:
@@ -150,6 +151,7 @@ class Services:
     course_title: str
     web_url: str = ""
     """The public address of the web chat; empty if unknown."""
+    ways: SignInWays = PASSWORDS_AND_LINKS
 
 
 class Conversation(Protocol[Client_co]):
@@ -179,6 +181,9 @@ class Conversation(Protocol[Client_co]):
 
     @property
     def course_title(self) -> str: ...
+
+    @property
+    def ways(self) -> SignInWays: ...
 
     @property
     def has_history(self) -> bool:

@@ -38,6 +38,7 @@ from bot.core.messages import (
 from bot.core.parser import Arguments, parse_arguments
 from bot.core.richtext import Text, lines, plain
 from bot.core.shown_answers import ShownAnswers
+from bot.core.sign_in_ways import SignInWays
 
 log = logging.getLogger(__name__)
 
@@ -128,6 +129,10 @@ class ChatConversation:
     @property
     def course_title(self) -> str:
         return self._services.course_title
+
+    @property
+    def ways(self) -> SignInWays:
+        return self._services.ways
 
     @property
     def has_history(self) -> bool:

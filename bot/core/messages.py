@@ -130,6 +130,8 @@ class Incoming:
     press or a vote: the earliest time that is likely."""
     absence: Absence | None = None
     """Instead of a message: the bot is back, and presses of buttons may be lost."""
+    provider_response: str = field(default="", repr=False)
+    """With `/start SECRET`: the query with which the OpenID provider has sent the browser back."""
 
     @property
     def ends_with_question_mark(self) -> bool:

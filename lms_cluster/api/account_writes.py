@@ -19,6 +19,7 @@ from storage.state.idempotency import find_outcome
 
 LINK_DAYS = 7
 LINK_MS = LINK_DAYS * 24 * 3_600 * 1000
+OWN_LINK_MS = 10 * 60 * 1000
 Codes = dict[str, str]
 """One-time codes by username."""
 
@@ -37,6 +38,7 @@ class AccountWrites:
             "password": self._set_password,
             "password_reset": self._reset_password,
             "password_replacement": self._replace_password,
+            "own_link": self._create_own_link,
         }
         """The handler for each field of PostRequest."""
 
@@ -45,7 +47,8 @@ class AccountWrites:
     ) -> lms.PostResponse:
         await require_permission(self._reader, token_sha256, "add_user", deadline)
         new = request.user
-        password_hash = await self._passwords.hash(new.password, "password") if new.password else ""
+        roles = frozenset({new.role})
+        password_hash = await self._passwords.hash(new.password, "password", roles) if new.password else ""
         command = self._proposer.command_for(request, token_sha256)
         command.add_user.CopyFrom(
             AddUser(
@@ -92,6 +95,15 @@ class AccountWrites:
         command = self._proposer.command_for(request, token_sha256)
         return await self._with_new_link(command, command.replace_password, principal.username, deadline)
 
+    async def _create_own_link(
+        self, request: lms.PostRequest, token_sha256: bytes, deadline: Deadline
+    ) -> lms.PostResponse:
+        principal = await require_permission(self._reader, token_sha256, "create_own_link", deadline)
+        command, code = self._proposer.command_for(request, token_sha256), new_token()
+        command.create_own_link.code_sha256 = digest(code)
+        command.create_own_link.lifetime_ms = OWN_LINK_MS
+        return await self._with_codes(command, {principal.username: code}, deadline)
+
     async def _with_new_link(
         self, command: Command, reset: ResetPassword, username: str, deadline: Deadline
     ) -> lms.PostResponse:
@@ -105,13 +117,14 @@ class AccountWrites:
     ) -> lms.PostResponse:
         principal = await require_permission(self._reader, token_sha256, "set_password", deadline)
         new = request.password
+        password_hash = await self._passwords.hash(new.new_password, "new_password", principal.roles)
         is_retry = self._reader.read_now(partial(has_stored_outcome, principal.username, request.request_id))
         if not is_retry:  # after the first attempt, the old password is no longer valid
             await self._check_old(principal.username, new.old_password, token_sha256)
             if new.old_password == new.new_password:
                 raise invalid_field("new_password", "PASSWORD_UNCHANGED")
         command = self._proposer.command_for(request, token_sha256)
-        command.set_password.password_hash = await self._passwords.hash(new.new_password, "new_password")
+        command.set_password.password_hash = password_hash
         return await self._proposer.propose(command, deadline)
 
     async def _check_old(self, username: str, password: str, token_sha256: bytes) -> None:
@@ -121,9 +134,8 @@ class AccountWrites:
             if password:
                 raise invalid_field("old_password", "PASSWORD_NOT_SET")
             return
-        password_hash = None if known is None else known.password_hash
         session = Caller("", token_sha256.hex())
-        if not await self._check.matches(username, password_hash, password, session):
+        if not await self._check.matches(username, known, password, session):
             raise invalid_field("old_password", "PASSWORD_WRONG")
 
     async def _with_codes(self, command: Command, codes: Codes, deadline: Deadline) -> lms.PostResponse:

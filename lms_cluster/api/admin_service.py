@@ -21,7 +21,7 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.autograding.runners import all_runners
 from lms_cluster.classroom.people.accounts import count_users
 from lms_cluster.classroom.people.erased_users import last_erasure
-from lms_cluster.classroom.permissions import principal_of
+from lms_cluster.classroom.permissions import ADMINISTRATOR, principal_of
 from lms_cluster.classroom.questions.tutoring import count_pending_tutor_queries
 from lms_cluster.classroom.rules_versions import RULES_VERSION
 from lms_cluster.classroom.validation import Fields
@@ -256,7 +256,7 @@ class AdminService(AdminServiceServicer):
         administrator = AddFirstAdministrator(
             username=request.username,
             display_name=request.display_name or request.username,
-            password_hash=await self._passwords.hash(request.password, "password"),
+            password_hash=await self._passwords.hash(request.password, "password", ADMINISTRATOR),
         )
         await self._proposer.propose_new(Command(add_first_administrator=administrator), b"", deadline)
         return lms.BootstrapResponse()

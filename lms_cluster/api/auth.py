@@ -18,9 +18,9 @@ from argon2.exceptions import InvalidHashError, VerificationError
 
 from lms_cluster.api.limits import WRONG_PER_ADDRESS_MAX, Admission, Deadline, LoginLimiter
 from lms_cluster.classroom.operations import COMMANDS
-from lms_cluster.classroom.people.accounts import credentials_of
+from lms_cluster.classroom.people.accounts import Credentials, credentials_of
 from lms_cluster.classroom.people.sign_in_links import may_sign_in_by_link
-from lms_cluster.classroom.permissions import Principal
+from lms_cluster.classroom.permissions import ADMINISTRATOR, Principal, Roles
 from lms_cluster.errors import LmsError, invalid_field, lms_error
 from lms_cluster.node.replication import Proposer, Reader
 from protos import lms_pb2 as lms
@@ -67,35 +67,49 @@ def session_token_sha256(metadata: Iterable[tuple[str, str | bytes]] | None) -> 
     return digest(header.removeprefix(SCHEME))
 
 
+def optional_token_sha256(metadata: Iterable[tuple[str, str | bytes]] | None) -> bytes:
+    """Empty for a call without a token."""
+    return session_token_sha256(metadata) if _header(metadata, "authorization") else b""
+
+
 def _header(metadata: Iterable[tuple[str, str | bytes]] | None, name: str) -> str:
     return next((value for key, value in metadata or () if key == name and isinstance(value, str)), "")
 
 
 class Passwords:
-    """Hashes passwords with argon2id, in threads, a few at a time.
+    """Hashes passwords with argon2id, in threads, a few at a time. Every password passes here, with the
+    roles of its user, so this is where `administrators_only` holds.
 
     The cost is one that OWASP recommends: 19 MiB and two passes.
     """
 
-    def __init__(self, hasher: PasswordHasher = HASHER) -> None:
+    def __init__(self, hasher: PasswordHasher = HASHER, *, administrators_only: bool = False) -> None:
+        self._administrators_only = administrators_only
         self._hasher = hasher
         self._threads = ThreadPoolExecutor(HASHES_AT_ONCE, thread_name_prefix="passwords")
         self._admission = Admission(HASHES_WAITING_MAX, "TOO_MANY_LOGINS")
         self._dummy = self._hasher.hash("nobody has this password")
 
-    async def hash(self, password: str, field: str) -> str:
-        """A new salted hash. Raises LmsError INVALID_FIELD naming `field`, and TOO_MANY_LOGINS."""
+    def allowed_for(self, roles: Roles) -> bool:
+        return not self._administrators_only or bool(roles & ADMINISTRATOR)
+
+    async def hash(self, password: str, field: str, roles: Roles) -> str:
+        """A new salted hash. Raises LmsError INVALID_FIELD naming `field`, PASSWORDS_OFF, TOO_MANY_LOGINS."""
+        if not self.allowed_for(roles):
+            raise lms_error("PASSWORDS_OFF")
         low, high = PASSWORD_CHARACTERS_MIN, PASSWORD_CHARACTERS_MAX
         if not low <= len(password) <= high:
             raise invalid_field(field, "LENGTH_OUT_OF_RANGE", min=low, max=high, sent=len(password))
         return await self._in_thread(lambda: self._hasher.hash(password))
 
-    async def verify(self, password_hash: str | None, password: str) -> bool:
-        """Takes as long for an unknown user (None) as for a wrong password. Raises LmsError."""
+    async def verify(self, user: Credentials | None, password: str) -> bool:
+        """Takes as long for an unknown user, and for one without a password, as for a wrong password. Raises
+        LmsError."""
         if len(password) > PASSWORD_CHARACTERS_MAX:
             return False
+        password_hash = user.password_hash if user and self.allowed_for(user.roles) else ""
         matches = await self._in_thread(lambda: self._matches(password_hash or self._dummy, password))
-        return matches and password_hash is not None
+        return matches and bool(password_hash)
 
     def close(self) -> None:
         self._threads.shutdown(wait=False, cancel_futures=True)
@@ -138,12 +152,12 @@ class PasswordCheck:
         self._by_caller = LoginLimiter()
         self._by_address = LoginLimiter(wrong_max=WRONG_PER_ADDRESS_MAX)
 
-    async def matches(self, username: str, password_hash: str | None, password: str, caller: Caller) -> bool:
-        """`password_hash` is None for an unknown user. Raises LmsError LOCKED and TOO_MANY_LOGINS."""
-        account = (username, digest(password_hash or ""))
+    async def matches(self, username: str, user: Credentials | None, password: str, caller: Caller) -> bool:
+        """`user` is None for an unknown one. Raises LmsError LOCKED and TOO_MANY_LOGINS."""
+        account = (username, digest(user.password_hash if user else ""))
         own, shared = (*account, caller), (*account, caller.address)
         async with self._by_caller.attempt(own) as attempt, self._by_address.attempt(shared) as among_all:
-            if await self._passwords.verify(password_hash, password):
+            if await self._passwords.verify(user, password):
                 self._by_caller.right(own)
                 self._by_address.right(shared)
                 return True
@@ -180,14 +194,12 @@ class Sessions:
             raise lms_error("BAD_CREDENTIALS")
         await self._reader.barrier(deadline)
         known = self._reader.read_now(lambda: credentials_of(username))
-        # Without a password, the check fails and takes as long.
-        password_hash = (known and known.password_hash) or None
-        if not await self._passwords.matches(username, password_hash, request.password, caller):
+        if not await self._passwords.matches(username, known, request.password, caller) or known is None:
             _log.info("login refused", known_user=known is not None, address=caller.address)
             raise lms_error("BAD_CREDENTIALS")
-        if known is not None and known.disabled:
+        if known.disabled:
             raise lms_error("ACCOUNT_DISABLED")
-        session = CreateSession(username=username, password_hash_sha256=digest(password_hash or ""))
+        session = CreateSession(username=username, password_hash_sha256=digest(known.password_hash))
         return await self._open(session, new_token(), deadline)
 
     async def _login_by_link(self, request: lms.LoginRequest, deadline: Deadline) -> lms.LoginResponse:

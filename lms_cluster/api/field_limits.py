@@ -35,7 +35,7 @@ _NAMES = (
 )
 _CODES = (
     *("sha256", "code_sha256", "people_sha256", "staged_sha256", "token_sha256"),
-    *("code", "nonce", "token", "tokens"),
+    *("code", "nonce", "secret", "token", "tokens"),
 )
 _OF_CHATS = (
     *("service", "ended_in", "key", "sealed", "ahead", "holder", "place", "language", "app_language"),
@@ -80,6 +80,7 @@ LENGTHS: Mapping[str, int] = {
     "CorrectSpellingRequest.text": limits.QUESTION_CHARACTERS_MAX,
     "Environment.description": limits.TITLE_CHARACTERS_MAX,
     "FileDecision.content": NAME,
+    "FinishProviderSignInRequest.response": limits.PROVIDER_RESPONSE_CHARACTERS_MAX,
     "NewFollowUp.text": limits.QUESTION_CHARACTERS_MAX,
     "NewPersonalMessage.text": limits.QUESTION_CHARACTERS_MAX,
     "NewQuery.text": limits.QUESTION_CHARACTERS_MAX,

@@ -91,11 +91,16 @@ class Joining:
             limit.add(key, 1)
 
 
+def require_secret_length(field: str, secret: str) -> None:
+    """For a secret that the client has chosen. Raises LmsError INVALID_FIELD."""
+    low, high, sent = TOKEN_CHARACTERS_MIN, TOKEN_CHARACTERS_MAX, len(secret)
+    if not low <= sent <= high:
+        raise invalid_field(field, "LENGTH_OUT_OF_RANGE", min=low, max=high, sent=sent)
+
+
 def _as_command(request: lms.AskToJoinRequest) -> AskToJoin:
     """Raises LmsError INVALID_FIELD."""
-    low, high, sent = TOKEN_CHARACTERS_MIN, TOKEN_CHARACTERS_MAX, len(request.token)
-    if not low <= sent <= high:
-        raise invalid_field("token", "LENGTH_OUT_OF_RANGE", min=low, max=high, sent=sent)
+    require_secret_length("token", request.token)
     introduction = read_introduction(request.introduction[:INTRODUCTION_CHARACTERS_MAX])
     return AskToJoin(
         code=plain_code(request.code),

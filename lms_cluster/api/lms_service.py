@@ -6,13 +6,14 @@ from collections.abc import AsyncIterator
 from contextlib import aclosing
 from dataclasses import replace
 
-from lms_cluster.api.auth import Caller, Sessions, session_token_sha256
+from lms_cluster.api.auth import Caller, Sessions, optional_token_sha256, session_token_sha256
 from lms_cluster.api.chats import Chats
 from lms_cluster.api.errors import Context, client_streaming, server_streaming, unary
 from lms_cluster.api.events import EventStreams
 from lms_cluster.api.files import FileTransfers
 from lms_cluster.api.joining import Joining
 from lms_cluster.api.limits import Admission, Deadline
+from lms_cluster.api.provider_sign_in import ProviderSignIn
 from lms_cluster.api.spelling import Spelling
 from lms_cluster.api.student_files import StudentFiles
 from lms_cluster.api.writes import Writes
@@ -33,6 +34,7 @@ from protos.lms_pb2_grpc import LmsServiceServicer
 
 READ_SECONDS = 3.0
 POST_SECONDS = 5.0
+PROVIDER_SECONDS = 20.0
 SPELLING_SECONDS = 1.0
 """Default and maximum, since a question waits for it."""
 TRANSFER_SECONDS = 60.0
@@ -80,6 +82,7 @@ class LmsService(LmsServiceServicer):
         spelling: Spelling,
         joining: Joining,
         chats: Chats,
+        provider: ProviderSignIn,
     ) -> None:
         self._sessions = sessions
         self._writes = writes
@@ -89,6 +92,7 @@ class LmsService(LmsServiceServicer):
         self._spelling = spelling
         self._joining = joining
         self._chats = chats
+        self._provider = provider
         self._admission = Admission(CALLS_MAX, "NODE_BUSY")
 
     @unary
@@ -101,6 +105,22 @@ class LmsService(LmsServiceServicer):
     async def Logout(self, request: lms.LogoutRequest, context: Context) -> lms.LogoutResponse:  # noqa: N802
         with self._admission.admitted():
             return await self._sessions.logout(_token_sha256(context), _call_deadline(context, POST_SECONDS))
+
+    @unary
+    async def BeginProviderSignIn(  # noqa: N802
+        self, request: lms.BeginProviderSignInRequest, context: Context
+    ) -> lms.BeginProviderSignInResponse:
+        with self._admission.admitted():
+            session = optional_token_sha256(context.invocation_metadata())
+            return await self._provider.begin(request, session, _call_deadline(context, PROVIDER_SECONDS))
+
+    @unary
+    async def FinishProviderSignIn(  # noqa: N802
+        self, request: lms.FinishProviderSignInRequest, context: Context
+    ) -> lms.FinishProviderSignInResponse:
+        with self._admission.admitted():
+            session = optional_token_sha256(context.invocation_metadata())
+            return await self._provider.finish(request, session, _call_deadline(context, PROVIDER_SECONDS))
 
     @unary
     async def AskToJoin(self, request: lms.AskToJoinRequest, context: Context) -> lms.JoinStatus:  # noqa: N802

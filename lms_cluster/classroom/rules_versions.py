@@ -81,6 +81,8 @@ MISSING_WORK_VERSION: Final = 11
 """A zero for missing work ends when the work is no longer missing."""
 OWN_DIGESTS_VERSION: Final = 11
 """A new file has a private digest: students get that of their own version, by which all nodes find it."""
+SELF_NAMED_VERSION: Final = 11
+"""An account records that its username was made from a request to join."""
 SEPARATE_WORK_VERSION: Final = 11
 """The response to a change of teams names the work of members who have handed in separately."""
 UNCLEAR_PARTS_VERSION: Final = 11

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import asyncio
 import sys
 import time
 from collections.abc import Callable, Mapping
@@ -19,7 +20,17 @@ from protos.shared.tls import CLIENT
 ELECTION_SECONDS: Final = 3.0
 """How long it waits for a leader. Monitoring systems wait ten seconds for a plugin."""
 PAUSE_SECONDS: Final = 0.3
-OUTSIDE_CHECKS: Final[Mapping[str, Callable[[ClusterConfig], list[str]]]] = {}
+
+
+def _provider_problems(config: ClusterConfig) -> list[str]:
+    if config.sign_in is None:
+        return []
+    from lms_cluster.openid.check import provider_problems  # noqa: PLC0415 -- slow to load
+
+    return asyncio.run(provider_problems(config.sign_in))
+
+
+OUTSIDE_CHECKS: Final[Mapping[str, Callable[[ClusterConfig], list[str]]]] = {"sign_in": _provider_problems}
 """Checks of the servers that the cluster uses, by their table in cluster.toml. Each takes at most five
 seconds, and returns a sentence for each problem."""
 

@@ -28,11 +28,20 @@ from lms_cluster.api.files import FileTransfers
 from lms_cluster.api.joining import Joining
 from lms_cluster.api.link_cuts import LinkCuts
 from lms_cluster.api.lms_service import LmsService, Reads
+from lms_cluster.api.provider_sign_in import ProviderSignIn
 from lms_cluster.api.runner_service import RunnerService
 from lms_cluster.api.spelling import Spelling
 from lms_cluster.api.student_files import StudentFiles
 from lms_cluster.api.writes import Writes
-from lms_cluster.config import DEFAULT_LIMITS, NO_TLS, ClusterConfig, HourlyLimits, Plaintext, read_secret
+from lms_cluster.config import (
+    DEFAULT_LIMITS,
+    NO_TLS,
+    ClusterConfig,
+    HourlyLimits,
+    Plaintext,
+    SignInConfig,
+    read_secret,
+)
 from lms_cluster.node.backup_times import BackupRecord
 from lms_cluster.node.clocks import ClockMonitor, StatusClient
 from lms_cluster.node.cluster_rules import ClusterRules
@@ -155,7 +164,8 @@ class Node:
             self._alarms,
             secret,
             folder=own.data,
-            passwords=Passwords(),
+            passwords=Passwords(administrators_only=not config.allows_passwords),
+            sign_in=config.sign_in,
             hourly=config.hourly,
             peers=lambda: transport.addresses,
             time_zone=config.time_zone,
@@ -344,6 +354,7 @@ class Services:
         *,
         folder: Path,
         passwords: Passwords,
+        sign_in: SignInConfig | None = None,
         hourly: HourlyLimits = DEFAULT_LIMITS,
         peers: Callable[[], Mapping[NodeId, str]] | None = None,
         time_zone: ZoneInfo = UTC,
@@ -377,6 +388,7 @@ class Services:
             proposer, self.reader, self._previews, accounts, self._extractor, hourly.submissions
         )
         self._student_files = StudentFiles(self.reader)
+        self._provider = ProviderSignIn(proposer, self.reader, sign_in, clock)
         self._lms = LmsService(
             Sessions(proposer, self.reader, check),
             self._writes,
@@ -386,6 +398,7 @@ class Services:
             Spelling(self.reader, tutor),
             Joining(proposer, self.reader),
             Chats(proposer, self.reader),
+            self._provider,
         )
         self._admin = AdminService(
             raft_node,
@@ -436,6 +449,7 @@ class Services:
 
     async def close(self) -> None:
         await self._peers.close()
+        await self._provider.close()
         await self._extractor.close()
         await self._student_files.close()
         self._passwords.close()

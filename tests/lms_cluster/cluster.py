@@ -7,6 +7,7 @@ import hashlib
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, TypeVar
 from unittest.mock import patch
@@ -177,7 +178,7 @@ class RunningCluster:
         await eventually(self.leader)
 
     async def start_node(self, node_id: str, measure_disk: FreeBytes = free_bytes) -> None:
-        with patch.object(node, "Passwords", lambda: Passwords(QUICK)):
+        with patch.object(node, "Passwords", partial(Passwords, QUICK)):
             self.nodes[node_id] = Node(self.config, node_id, measure_disk=measure_disk)
         await self.nodes[node_id].start()
 
@@ -219,13 +220,16 @@ class RunningCluster:
         leader = await eventually(self.leader)
         return [node_id for node_id in self.nodes if node_id != leader]
 
-    async def populate(self) -> dict[str, Person]:
-        """The administrator "root" and PEOPLE, all logged in, through node n1."""
+    async def bootstrap(self) -> None:
         await self.admin("n1").Bootstrap(
             BootstrapRequest(username="root", password="password of root"),
             timeout=SECONDS,
             metadata=self.secret,
         )
+
+    async def populate(self) -> dict[str, Person]:
+        """The administrator "root" and PEOPLE, all logged in, through node n1."""
+        await self.bootstrap()
         root = await self.login("root")
         for name, role in PEOPLE.items():
             new = NewUser(username=name, display_name=name.title(), role=role, password=f"password of {name}")

@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from bot.config import from_file
+from bot.core.sign_in_ways import SignInWays
 from lms_cluster.config import (
     ClusterConfig,
     ConfigError,
@@ -55,6 +56,43 @@ def test_a_cluster_is_its_title_zone_tutor_and_nodes(tmp_path: Path) -> None:
 def test_nodes_and_bots_read_the_same_address_of_the_web_chat(tmp_path: Path) -> None:
     file = written(tmp_path, 'web_url = "https://Class.example.org:443/soils"' + GOOD)
     assert load_config(file).web_url == from_file(file).web_url == "https://class.example.org/soils/"
+
+
+SIGN_IN = f"""web_url = "https://class.example.org"
+telegram_bot = "@class_bot"
+{GOOD}
+[sign_in]
+name = "Example University"
+issuer = "https://login.example.edu"
+client_id = "homeroom"
+secret_file = "sign-in.secret"
+match = "email"
+passwords = false
+"""
+
+
+def test_nodes_and_bots_read_the_provider(tmp_path: Path) -> None:
+    file = written(tmp_path, SIGN_IN)
+    sign_in = load_config(file).sign_in
+    assert (sign_in.redirect_uri, sign_in.claim) == ("https://class.example.org/", "email")
+    assert (sign_in.scopes, sign_in.passwords) == (("openid", "profile", "email"), False)
+    assert from_file(file).ways == SignInWays("Example University", passwords=False, telegram_bot="class_bot")
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "complaint"),
+    [
+        ('web_url = "https://class.example.org"', "", "sign_in: needs web_url"),
+        ("https://login", "http://login", "issuer: expected an address that begins with https"),
+        ('"email"', '"role"', "match: expected one of username, email, student_number"),
+        ('"email"', '"student_number"', "claim: expected a text"),
+        ("passwords = false", 'pattern = "@example.edu"', "pattern: expected a text with one {}"),
+        ("false", '"no"', "passwords: expected true or false"),
+    ],
+)
+def test_a_mistake_about_the_provider_is_told(tmp_path: Path, old: str, new: str, complaint: str) -> None:
+    with pytest.raises(ConfigError, match=complaint):
+        load_config(written(tmp_path, SIGN_IN.replace(old, new)))
 
 
 def test_a_node_may_say_where_its_metrics_are(tmp_path: Path) -> None:

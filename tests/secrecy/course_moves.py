@@ -214,6 +214,19 @@ def ask_to_join(story: Story) -> None:
 
 
 @move()
+def sign_in_by_provider(story: Story) -> None:
+    username, word = story.new_username(), story.mark(runs_course)
+    request = {
+        "token_sha256": token(username),
+        "username": username,
+        "display_name": word,
+        "introduction": word,
+    }
+    identity = {"issuer": "https://login.example.edu", "subject_sha256": token(username)}
+    story.send("sign_in_by_provider", identity=identity, request=request)
+
+
+@move()
 def link_group(story: Story) -> None:
     """Only the newest group takes part."""
     group = Person(story.new_username(), lms.ROLE_GROUP, story.term)

@@ -21,7 +21,14 @@ WITHOUT_TEXT = (
     "set_disabled", "set_invitation", "set_section_due", "set_tutoring", "withdraw_join_request",
     "hold_lease",
 )  # fmt: skip
-ABOUT_OWN_ACCOUNT = ("end_session", "replace_password", "set_password", "start_teaching")
+ABOUT_OWN_ACCOUNT = (
+    "connect_provider",
+    "create_own_link",
+    "end_session",
+    "replace_password",
+    "set_password",
+    "start_teaching",
+)
 """A new administrator sends each, so that the readers keep their sessions and roles."""
 _LETTERS = {
     "assignment_id": "A",

@@ -24,6 +24,7 @@ from tests.secrecy.story import Story, markers_in
 CALLS = {"Post", "Get", "Download", "Watch", "CorrectSpelling", "GetSupportContact"}
 """Those of LmsService whose results are checked."""
 CALLS_ABOUT_CALLER = {"Login", "Logout", "Upload", "AskToJoin", "CheckJoinRequests"}
+CALLS_ABOUT_CALLER |= {"BeginProviderSignIn", "FinishProviderSignIn"}
 CALLS_ABOUT_CALLER |= {"SaveChats", "FindChats", "HoldLease"}
 """They return no text of the course."""
 SAMPLE = 3

@@ -23,7 +23,7 @@ from google.protobuf.message import Message
 from bot.client import LmsClient
 from lms_cluster.api.auth import Passwords, digest, new_token
 from lms_cluster.classroom.state_machine import apply_command
-from lms_cluster.config import DEFAULT_LIMITS, HourlyLimits
+from lms_cluster.config import DEFAULT_LIMITS, HourlyLimits, SignInConfig
 from lms_cluster.node.health import Alarms, DiskMonitor
 from lms_cluster.node.node import Services, UnregisteredMethods
 from lms_cluster.node.replication import new_command
@@ -66,6 +66,8 @@ class SoloClassroom:
         state: bytes = b"",
         hourly: HourlyLimits = DEFAULT_LIMITS,
         time_zone: str = "UTC",
+        *,
+        sign_in: SignInConfig | None = None,
     ) -> None:
         """`state`: the content of a classroom.db to begin with."""
         self._time_zone = ZoneInfo(time_zone)
@@ -73,6 +75,7 @@ class SoloClassroom:
         self._tutor = SoloTutor(tutor)
         self._state = state
         self._hourly = hourly
+        self._sign_in = sign_in
         self._administrator = "root" if state else ""
         self.secret = secrets.token_hex(16)
 
@@ -92,7 +95,10 @@ class SoloClassroom:
             alarms,
             ClusterSecret(self.secret),
             folder=folder,
-            passwords=Passwords(QUICK),
+            passwords=Passwords(
+                QUICK, administrators_only=bool(self._sign_in and not self._sign_in.passwords)
+            ),
+            sign_in=self._sign_in,
             hourly=self._hourly,
             clock=self._time,
             time_zone=self._time_zone,
@@ -193,11 +199,13 @@ async def seated(
     tutor: Tutor | None = None,
     hourly: HourlyLimits = DEFAULT_LIMITS,
     time_zone: str = "UTC",
+    *,
+    sign_in: SignInConfig | None = None,
 ) -> AsyncIterator[SoloClassroom]:
     """One with the people of tests/world.py in it."""
     begins = None if now is time_of_day else now()
     async with SoloClassroom(
-        now, tutor, _states_with_people.get(begins, b""), hourly, time_zone
+        now, tutor, _states_with_people.get(begins, b""), hourly, time_zone, sign_in=sign_in
     ) as classroom:
         if begins not in _states_with_people:
             for person in PEOPLE.values():

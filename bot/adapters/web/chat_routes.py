@@ -10,7 +10,7 @@ from dataclasses import asdict, replace
 
 from aiohttp import web
 
-from bot.adapters.web import limits
+from bot.adapters.web import limits, provider_routes
 from bot.adapters.web.adapter import WebAdapter
 from bot.adapters.web.browsers import digest
 from bot.adapters.web.file_routes import file_bytes_max
@@ -187,6 +187,8 @@ class ChatRoutes:
         incoming = Incoming(adapter.name, chat, body["id"], language=language_of(request), sent_at=sent_at)
         if press := field_of(body, "press", ""):
             incoming = replace(incoming, press=press, pressed_on=_message_id(body, "pressedOn"))
+        elif query := field_of(body, "provider", ""):
+            incoming = provider_routes.returned(request, incoming, query)
         else:
             files = self._uploads(field_of(body, "files", list[object]()), state.username)
             text, reply_to = _text_in(body, state), _message_id(body, "replyTo")
@@ -282,7 +284,7 @@ def _owner(chat: str, state: ChatState) -> str:
 
 
 def _leaves_dialog(incoming: Incoming) -> bool:
-    return bool(incoming.press) or incoming.text.strip() == "/cancel"
+    return bool(incoming.press or incoming.provider_response) or incoming.text.strip() == "/cancel"
 
 
 def _is_from_this_machine(request: web.Request) -> bool:

@@ -9,7 +9,7 @@ from contextlib import suppress
 from dataclasses import replace
 
 from bot.client import LmsError, Session, User
-from bot.commands.chat import router
+from bot.commands.chat import provider, router
 from bot.commands.chat.own_data import EXPORT, export
 from bot.commands.common import arguments
 from bot.commands.common.links import also_in_browser
@@ -33,6 +33,7 @@ from bot.core.command import (
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
 from bot.core.messages import PERMISSIONS, Button, Opens, Reply, Role
+from protos.errors import ERRORS
 
 _NO_PASSWORD_YET = N_("You have no password yet. Choose one with /password: a sign-in link works only once.")
 _LINK_FIRST = N_("An instructor can link this group to the course with /linkgroup.")
@@ -111,6 +112,8 @@ def _link_code(word: str) -> str:
     ),
 )
 async def start(chat: Chat, values: Values) -> Reply:
+    if chat.incoming.provider_response:
+        return await _sign_in_by_provider(chat, values["code"])
     if values["code"] is not None:
         return await _sign_in_by_link(chat, values["code"])
     roles, welcome = chat.roles, _("Welcome to {course}", course=chat.course_title)
@@ -121,6 +124,10 @@ async def start(chat: Chat, values: Values) -> Reply:
         if status.id:
             return card(welcome, waiting_for_approval(status.id))
     buttons = first_steps(roles)
+    if roles == NOT_SIGNED_IN and chat.ways.provider:
+        others = [button(_("Sign in with a password"), "login")] if chat.ways.passwords else []
+        buttons = [*provider.sign_in_buttons(chat), *others, menu_button("help")]
+        return card(welcome, *provider.how_to_sign_in(chat), buttons=buttons, menu=roles)
     if roles == GROUP:
         buttons = [*buttons, Button(_("Open the private chat"), "start", Opens.PRIVATE)]
     return card(welcome, _START_DETAILS[roles - PERMISSIONS], buttons=buttons, menu=roles)
@@ -131,7 +138,12 @@ async def start(chat: Chat, values: Values) -> Reply:
     N_("sign in"),
     "/login ada",
     EVERYONE,
-    Arg("username", N_("What is your user name?"), parse=arguments.username),
+    Arg(
+        "username",
+        N_("What is your user name?"),
+        parse=arguments.username,
+        other_ways=lambda chat, values: provider.sign_in_buttons(chat),
+    ),
     Arg("password", N_("What is your password?"), secret=True),
     label=N_("Sign in"),
 )
@@ -153,10 +165,54 @@ async def _sign_in_by_link(chat: Chat, code: str) -> Reply:
     return await signed_in(chat, session)
 
 
+async def _sign_in_by_provider(chat: Chat, secret: str) -> Reply:
+    """After an unknown outcome, the token to join stays, and the check of approvals finds its session."""
+    client = chat.lms if chat.signed_in else chat.client
+    try:
+        done = await client.finish_provider_sign_in(
+            secret, chat.incoming.provider_response, chat.begin_joining()
+        )
+    except LmsError as error:
+        is_outage = error.code in {"UNAVAILABLE", "UNKNOWN"} or error.needs_upgrade
+        why = (
+            _("The course servers are not available right now. Please try again in a moment.")
+            if is_outage
+            else error.message
+        )
+        buttons = [] if chat.signed_in else provider.sign_in_buttons(chat)
+        return replace(card(why, buttons=buttons), refused=True)
+    if (session := done.status.session) is None:
+        if chat.signed_in:
+            await _end_session(chat)
+            chat.sign_out()
+        return card(
+            _("You have asked to join {course}", course=chat.course_title),
+            _("Your university account is not on the roster."),
+            waiting_for_approval(done.status.id),
+        )
+    chat.end_joining()
+    if done.connected:
+        connected = _("From now on, you can sign in with {provider}.", provider=chat.ways.provider)
+        return card(_("Connected"), connected, buttons=provider.account_buttons(chat, session.user))
+    welcome = await signed_in(chat, session)
+    if done.ended_others:
+        ended = _("Your university account now replaces your password. You are signed out everywhere else.")
+        return welcome.with_line(ended)
+    return welcome
+
+
+async def _end_session(chat: Chat) -> None:
+    with suppress(LmsError):  # the new session matters more than ending the previous one
+        await chat.client.as_user(chat.token).logout()
+
+
+def _needs_password(chat: Chat, user: User) -> bool:
+    return user.without_password and not user.connected and provider.may_have_password(chat, user)
+
+
 async def signed_in(chat: Chat, session: Session) -> Reply:
     if chat.role is not Role.ANYONE:
-        with suppress(LmsError):  # the new session matters more than ending the previous one
-            await chat.client.as_user(chat.token).logout()
+        await _end_session(chat)
     user = session.user
     chat.sign_in(
         session.token,
@@ -171,9 +227,10 @@ async def signed_in(chat: Chat, session: Session) -> Reply:
         _signed_in_as(user),
         *describe_place(user),
         *([_LEFT_CLASS] if user.left else []),
-        *([_NO_PASSWORD_YET] if user.without_password else []),
+        *([_NO_PASSWORD_YET] if _needs_password(chat, user) else []),
         buttons=[
-            *([menu_button("password")] if user.without_password else []),
+            *([menu_button("password")] if _needs_password(chat, user) else []),
+            *provider.account_buttons(chat, user),
             *first_steps(chat.roles),
         ],
         menu=chat.roles,
@@ -181,7 +238,10 @@ async def signed_in(chat: Chat, session: Session) -> Reply:
 
 
 async def _no_password_yet(chat: Chat) -> str | None:
+    """Raises BadValue, so that nobody types a password that the nodes will refuse."""
     user = await chat.lms.account()
+    if not provider.may_have_password(chat, user):
+        raise BadValue(_(ERRORS["PASSWORDS_OFF"][1]))
     return "" if user.without_password else None
 
 
@@ -223,11 +283,13 @@ async def _warn_without_password(chat: Chat, values: Values) -> Reply | None:
     """In a browser, one tap in the header signs out, and people do that as a matter of course."""
     with suppress(LmsError, TimeoutError):
         async with asyncio.timeout(ACCOUNT_SECONDS):
-            if chat.has_history and (await chat.lms.account()).without_password:
+            user = await chat.lms.account() if chat.has_history else None
+            if user is not None and user.without_password and not user.connected:
+                password = [menu_button("password")] if _needs_password(chat, user) else []
                 return card(
                     _("Sign out without a password?"),
                     _("To sign in again, you would need a new link from an administrator."),
-                    buttons=[menu_button("password")],
+                    buttons=[*password, *provider.account_buttons(chat, user)],
                 )
     return None
 
@@ -254,15 +316,20 @@ async def logout(chat: Chat, values: Values) -> Reply:
     return card(
         _("Signed out."),
         ended,
-        buttons=[menu_button("login")],
+        *(
+            [_("On a shared computer, close the browser to sign out of your university account too.")]
+            if provider.sign_in_buttons(chat)
+            else []
+        ),
+        buttons=provider.sign_in_buttons(chat) or [menu_button("login")],
         menu=NOT_SIGNED_IN,
     )
 
 
-def _export(word: str) -> bool:
-    if word.strip().lower() != EXPORT:
+def _export_or_link(word: str) -> str:
+    if word.strip().lower() not in {EXPORT, provider.LINK}:
         raise BadValue(phrases.not_a_choice(word))
-    return True
+    return word.strip().lower()
 
 
 @router.command(
@@ -270,25 +337,29 @@ def _export(word: str) -> bool:
     N_("who is signed in here; with export, download all your data"),
     "/whoami export",
     EVERYONE,
-    Arg("export", N_("Type export to download all your data."), parse=_export, required=False),
+    Arg("export", N_("Type export to download all your data."), parse=_export_or_link, required=False),
     aside=True,
 )
 async def whoami(chat: Chat, values: Values) -> Reply:
     if chat.role is Role.ANYONE:
         return card(_("Nobody is signed in here."), buttons=[menu_button("login")])
+    if values["export"] == provider.LINK:
+        return await provider.own_link(chat)
     if values["export"]:
         return await export(chat)
     user = await chat.lms.account()
     # It may have changed in another chat.
     chat.change_role(user)
+    password = menu_button("password") if user.without_password else button(_("Change password"), "password")
     return card(
         user.display_name,
         _signed_in_as(user),
         *describe_place(user),
-        *([_NO_PASSWORD_YET] if user.without_password else []),
+        *([_NO_PASSWORD_YET] if _needs_password(chat, user) else []),
         *also_in_browser(chat),
         buttons=[
-            menu_button("password") if user.without_password else button(_("Change password"), "password"),
+            *([password] if provider.may_have_password(chat, user) else []),
+            *provider.account_buttons(chat, user),
             button(_("Download my data"), "whoami", EXPORT),
             menu_button("logout"),
         ],

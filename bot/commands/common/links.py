@@ -40,7 +40,7 @@ def show_links(chat: Chat, start_code: str, file_stem: str) -> ShownLinks:
     if len(addresses) > 1:
         lines.append(_("The second QR code is for the browser."))
     names = (f"{file_stem}.png", f"{file_stem}-browser.png")
-    return ShownLinks(tuple(lines), tuple(map(_qr_code, names, addresses)))
+    return ShownLinks(tuple(lines), tuple(map(qr_code, names, addresses)))
 
 
 def browser_link(chat: Chat, start_code: str) -> str:
@@ -51,11 +51,13 @@ def browser_link(chat: Chat, start_code: str) -> str:
 def also_in_browser(chat: Chat) -> list[Text]:
     """Tells users of another chat service about the web chat, if there is one."""
     _own, *others = chat.sign_in_links(_ANY_CODE)
+    if chat.ways.provider:
+        return [join((_("In a browser:"), code(each.partition("#")[0])), " ") for each in others]
     words = _("With your user name and password, you can also sign in in a browser:")
     return [join((words, code(each.partition("#")[0])), " ") for each in others]
 
 
-def _qr_code(name: str, address: str) -> OutgoingFile:
+def qr_code(name: str, address: str) -> OutgoingFile:
     picture = io.BytesIO()
     segno.make_qr(address, error="m").save(picture, kind="png", scale=QR_PIXELS)
     return OutgoingFile(name, "image/png", picture.getvalue(), picture=True)

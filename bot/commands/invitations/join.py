@@ -13,6 +13,7 @@ from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.core.richtext import lines
+from bot.core.sign_in_ways import SignInWays
 from protos.limits import INTRODUCTION_CHARACTERS_MAX
 
 REJECTED = N_("If you are in this class, talk to your instructor, and open the invitation again.")
@@ -72,10 +73,12 @@ async def join(chat: Chat, values: Values) -> Reply:
     )
 
 
-def approved(user: User) -> Notice:
-    details = lines(
-        _("Your request was approved. Your user name is {username}.", username=user.username),
-        _("To sign in on another device later, choose a password."),
+def approved(user: User, ways: SignInWays) -> Notice:
+    details = [_("Your request was approved. Your user name is {username}.", username=user.username)]
+    buttons = first_steps(STUDENTS)
+    if ways.passwords and not user.connected:
+        details.append(_("To sign in on another device later, choose a password."))
+        buttons.insert(0, menu_button("password"))
+    return Notice(
+        _("Welcome, {name}", name=user.display_name), lines(*details), tuple((each,) for each in buttons)
     )
-    buttons = [menu_button("password"), *first_steps(STUDENTS)]
-    return Notice(_("Welcome, {name}", name=user.display_name), details, tuple((each,) for each in buttons))

@@ -141,6 +141,11 @@ def one_request(chat: Chat, request: JoinRequest) -> Reply:
     return card(
         describe(request),
         _("Asked: {when}", when=chat.calendar.absolute(request.asked_at)),
+        *(
+            [_("They have signed in with a university account that does not match the roster.")]
+            if request.from_provider
+            else []
+        ),
         *hints,
         buttons=[*buttons, button(_("Reject"), "reject", request.id), list_button()],
     )

@@ -187,6 +187,7 @@ async def preview_reset(chat: Chat, values: Values) -> Reply:
             "The old password stops working, all sessions end, and you get a one-time sign-in link for "
             "the user."
         ),
+        *([_("Their university account is disconnected.")] if user.connected else []),
     )
 
 

@@ -155,7 +155,7 @@ def _user_card(chat: Chat, user: User) -> Reply:
     buttons: list[Button] = []
     if not user.disabled:
         buttons.append(_link_button(user))
-    if not (user.disabled or user.without_password or own):
+    if not (user.disabled or (user.without_password and not user.connected) or own):
         buttons.append(button(_("Reset the password"), "resetpassword", user.username))
     if user.disabled:
         buttons.append(button(_("Enable"), "enable", user.username))
@@ -232,7 +232,8 @@ def _describe_user(user: User) -> str:
     has_state = {
         _("in a past term"): user.left,
         _("disabled"): user.disabled,
-        _("no password yet"): user.without_password,
+        _("no password yet"): user.without_password and not user.connected,
+        _("university account"): user.connected,
     }
     states = [state for state, applies in has_state.items() if applies]
     roles = phrases.role_names(user.shown_role, administers=user.administers)

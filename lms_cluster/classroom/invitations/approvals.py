@@ -8,12 +8,13 @@ from collections.abc import Mapping, Sequence, Set
 from peewee import Expression
 
 from lms_cluster.classroom.context import ApplyContext, Search
-from lms_cluster.classroom.invitations.invitation import admission_of, current_invitation
+from lms_cluster.classroom.invitations.invitation import admission_of, invitation_of_requests
 from lms_cluster.classroom.invitations.join_requests import JOIN_REQUEST, NewStudents
 from lms_cluster.classroom.invitations.matching import Fit, Match, Student, matcher_for
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.people.accounts import is_in_class, user_items
 from lms_cluster.classroom.people.arrivals import is_former_student, is_unused
+from lms_cluster.classroom.people.provider_accounts import connect
 from lms_cluster.classroom.people.sign_in_links import has_unused_link, revoke_access
 from lms_cluster.classroom.permissions import ADMINISTRATOR, ASSISTANT, CLUSTER, STAFF
 from lms_cluster.classroom.rules_versions import RIGHTS_VERSION
@@ -39,7 +40,7 @@ REJECTIONS_KEPT = 2 * JOIN_REQUESTS_MAX
 def find_join_requests(search: Search) -> list[lms.Item]:
     """Requests are compared with the class when they are read, so a roster can be imported or corrected
     later."""
-    invitation = current_invitation()
+    invitation = invitation_of_requests()
     waiting = JoinRequest.select().where(~JoinRequest.rejected)
     rows = list(search.page(waiting, JoinRequest.number))
     if invitation is None or not rows:
@@ -66,6 +67,10 @@ def find_join_requests(search: Search) -> list[lms.Item]:
             name=row.display_name,
             has_link=_names_one(match, has_roster) and match.usernames[0] in with_link,
         )
+        request.from_provider = bool(row.issuer)
+        if row.issuer and request.match in (lms.JOIN_MATCH_EXACT, lms.JOIN_MATCH_SIMILAR):
+            # The claim has not matched, and anybody at the provider can ask, under a name of their choice.
+            request.match = lms.JOIN_MATCH_UNCLEAR
         items.append(lms.Item(id=JOIN_REQUEST.id(row.number), join_request=request))
     return items
 
@@ -126,7 +131,7 @@ def decide_join_requests(data: lms.NewJoinDecisions, context: ApplyContext) -> l
         raise invalid_field("approvals", "COUNT_OUT_OF_RANGE", min=1, max=JOIN_REQUESTS_MAX, sent=count)
     if any(each.take_over for each in data.approvals) and not context.author.roles & ADMINISTRATOR:
         raise lms_error("TAKE_OVER_NOT_ALLOWED")
-    invitation = current_invitation()
+    invitation = invitation_of_requests()
     if invitation is None:
         raise lms_error("NO_INVITATION")
     # Stored, so that strangers do not count as new students when the whole roster has arrived.
@@ -172,8 +177,11 @@ def _approve(approvals: Sequence[lms.JoinApproval], context: ApplyContext) -> li
     _require_right_to_accounts([name for name in usernames if name not in new.names], context)
     revoke_access(revoked)
     User.update(arrived=True, disabled=False, left_term=0).where(among(User.username, usernames)).execute()
-    new.store(context.now_ms)
-    _open_sessions(admitted, signed_out, context.now_ms)
+    new.store(context)
+    connect(
+        (name, row.issuer, row.subject_sha256) for row, name in _owners(admitted, signed_out) if row.issuer
+    )
+    _open_sessions(_owners(admitted, signed_out), context.now_ms)
     JoinRequest.delete().where(among(JoinRequest.number, (row.number for row, _ in admitted))).execute()
     return usernames
 
@@ -190,20 +198,21 @@ def _require_right_to_accounts(usernames: Sequence[str], context: ApplyContext) 
         raise lms_error("APPROVAL_NOT_ALLOWED")
 
 
-def _open_sessions(
-    admitted: Sequence[tuple[JoinRequest, str]], signed_out: Mapping[str, int], now_ms: int
-) -> None:
-    """Turns the token of each request into a session, unless it has one. If several requests take over one
-    account, only the last gets a session: `signed_out` has its position in `admitted`, by username."""
+def _owners(
+    admitted: Sequence[tuple[JoinRequest, str]], signed_out: Mapping[str, int]
+) -> list[tuple[JoinRequest, str]]:
+    """If several requests take over one account, only the last gets it: `signed_out` has its position in
+    `admitted`, by username."""
+    return [(row, name) for place, (row, name) in enumerate(admitted) if place >= signed_out.get(name, 0)]
+
+
+def _open_sessions(owners: Sequence[tuple[JoinRequest, str]], now_ms: int) -> None:
+    """Turns the token of each request into a session, unless it has one."""
     asked = Session.token_sha256.in_(JoinRequest.select(JoinRequest.token_sha256))
     in_use = set(values(Session.select(Session.token_sha256).where(asked)))
     insert_rows(
         (Session.token_sha256, Session.user, Session.started_ms),
-        (
-            (row.token_sha256, username, now_ms)
-            for place, (row, username) in enumerate(admitted)
-            if place >= signed_out.get(username, 0) and row.token_sha256 not in in_use
-        ),
+        ((row.token_sha256, username, now_ms) for row, username in owners if row.token_sha256 not in in_use),
     )
     owner = Session.select(Session.user).where(Session.token_sha256 == Chat.token_sha256)
     Chat.update(user=owner).where(Chat.user.is_null()).execute()
@@ -217,7 +226,9 @@ def _reject(ids: Sequence[str], newest: int) -> int:
     waiting = (
         among(JoinRequest.number, (JOIN_REQUEST.number(each) or 0 for each in ids)) & ~JoinRequest.rejected
     )
-    emptied = JoinRequest.update(rejected=True, introduction="", display_name="", username="")
+    emptied = JoinRequest.update(
+        rejected=True, introduction="", display_name="", username="", subject_sha256=b""
+    )
     return int(emptied.where(waiting).execute())
 
 
@@ -237,6 +248,6 @@ def expired_requests(now_ms: int) -> list[str]:
 )
 def expire_join_requests(_: ExpireJoinRequests, context: ApplyContext) -> lms.PostResponse:
     """A request belongs to no account, so no erasure could be sure to find its text."""
-    if (invitation := current_invitation()) is not None:
+    if (invitation := invitation_of_requests()) is not None:
         _reject(expired_requests(context.now_ms), invitation.requests)
     return context.accepted()

@@ -6,7 +6,7 @@ import hmac
 import re
 
 from lms_cluster.classroom.context import ApplyContext, Search
-from lms_cluster.classroom.operations import collection, command
+from lms_cluster.classroom.operations import collection, command, event_items
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.people.arrivals import has_arrived, is_unused
 from lms_cluster.classroom.permissions import ADMINISTRATOR, INSTRUCTOR, STAFF
@@ -74,6 +74,12 @@ def current_invitation() -> Invitation | None:
     return row
 
 
+def invitation_of_requests() -> Invitation | None:
+    """Also the row without a code, while people from the OpenID provider have requests."""
+    row: Invitation | None = Invitation.get_or_none()
+    return row if row is not None and (row.code or JoinRequest.select().exists()) else None
+
+
 def valid_invitation(code: str, now_ms: int) -> Invitation:
     """Raises LmsError INVITATION_UNKNOWN, INVITATION_CLOSED."""
     row = current_invitation()
@@ -108,10 +114,17 @@ def end_invitation() -> None:
     noun="invitation",
     see_all=STAFF | ADMINISTRATOR,
     action="see the invitation",
-    events=[lms.EVENT_KIND_JOIN_REQUESTED],
 )
 def find_invitation(search: Search) -> list[lms.Item]:
-    row = current_invitation()
+    return _items(current_invitation(), search)
+
+
+@event_items(lms.EVENT_KIND_JOIN_REQUESTED, of=lms.KIND_INVITATION)
+def find_waiting(search: Search) -> list[lms.Item]:
+    return _items(invitation_of_requests(), search)
+
+
+def _items(row: Invitation | None, search: Search) -> list[lms.Item]:
     is_wanted = search.after is None and (search.keys is None or ID in search.keys)
     return [_item(row)] if row is not None and is_wanted else []
 

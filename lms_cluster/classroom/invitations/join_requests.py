@@ -12,12 +12,12 @@ from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import RESERVED_USERNAMES, class_list, open_session, user_item
 from lms_cluster.classroom.people.arrivals import is_former_student
 from lms_cluster.classroom.permissions import CLUSTER, STAFF
-from lms_cluster.classroom.rules_versions import RIGHTS_VERSION
+from lms_cluster.classroom.rules_versions import RIGHTS_VERSION, SELF_NAMED_VERSION
 from lms_cluster.classroom.times import HOUR_MS
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
-from protos.command_pb2 import AskToJoin, WithdrawJoinRequest
+from protos.command_pb2 import AskToJoin, ProviderIdentity, WithdrawJoinRequest
 from protos.limits import INTRODUCTION_CHARACTERS_MAX, JOIN_REQUESTS_MAX
 from storage.state.events import Audience, Cursor
 from storage.state.history import applied_index
@@ -38,9 +38,17 @@ def ask_to_join(data: AskToJoin, context: ApplyContext) -> lms.PostResponse:
     if not _needs_approval(data, invitation, context):
         new = NewStudents()
         student = new.add(data.username, data.display_name)
-        new.store(context.now_ms)
+        new.store(context)
         open_session(data.token_sha256, student, context.now_ms)
         return context.accepted()
+    add_request(data, invitation, context, ProviderIdentity())
+    return context.accepted()
+
+
+def add_request(
+    data: AskToJoin, invitation: Invitation, context: ApplyContext, identity: ProviderIdentity
+) -> None:
+    """Stores the request, and notifies staff."""
     invitation.requests += 1
     JoinRequest.create(
         number=invitation.requests,
@@ -49,6 +57,8 @@ def ask_to_join(data: AskToJoin, context: ApplyContext) -> lms.PostResponse:
         display_name=data.display_name,
         username=data.username,
         asked_ms=context.now_ms,
+        issuer=identity.issuer,
+        subject_sha256=identity.subject_sha256,
     )
     if context.now_ms - invitation.notified_ms >= HOUR_MS:
         invitation.notified_ms = context.now_ms
@@ -56,7 +66,6 @@ def ask_to_join(data: AskToJoin, context: ApplyContext) -> lms.PostResponse:
         if invitation.author.role not in STAFF:
             context.notify(lms.EVENT_KIND_JOIN_REQUESTED, ID, Audience.PERSON, invitation.author_id)
     invitation.save()
-    return context.accepted()
 
 
 def _needs_approval(data: AskToJoin, invitation: Invitation, context: ApplyContext) -> bool:
@@ -108,10 +117,15 @@ class NewStudents:
         self.names[username] = display_name
         return username
 
-    def store(self, now_ms: int) -> None:
+    def store(self, context: ApplyContext) -> None:
+        account = User.username, User.display_name, User.role, User.password_hash, User.created_ms
+        self_named = context.version >= SELF_NAMED_VERSION
         insert_rows(
-            (User.username, User.display_name, User.role, User.password_hash, User.created_ms, User.arrived),
-            ((*names, lms.ROLE_STUDENT, "", now_ms, True) for names in self.names.items()),
+            (*account, User.arrived, User.self_named),
+            (
+                (*names, lms.ROLE_STUDENT, "", context.now_ms, True, self_named)
+                for names in self.names.items()
+            ),
         )
 
 

@@ -21,7 +21,9 @@ from lms_cluster.classroom.permissions import (
     CLUSTER,
     EVERYONE,
     READERS,
+    Roles,
     permissions_in,
+    roles_of,
 )
 from lms_cluster.classroom.rules_versions import ARRIVALS_VERSION, ASSISTANTS_VERSION, IDENTITIES_VERSION
 from lms_cluster.classroom.section_members import sections_by_user
@@ -34,7 +36,15 @@ from protos.shared.deadlines import last_ms
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
 from storage.state.models.course import TermStudent
-from storage.state.models.people import CourseGroup, ErasedUser, FormerUsername, LinkCode, Session, User
+from storage.state.models.people import (
+    CourseGroup,
+    ErasedUser,
+    FormerUsername,
+    LinkCode,
+    ProviderAccount,
+    Session,
+    User,
+)
 from storage.state.models.submissions import Submission
 from storage.state.sets import among, records, tuples
 
@@ -46,6 +56,9 @@ _former_names = CompiledSelect(
     FormerUsername.select(FormerUsername.user, FormerUsername.name)
     .where(FormerUsername.user.in_(LIST_PARAMETER))
     .order_by(FormerUsername.name)
+)
+_connected = CompiledSelect(
+    ProviderAccount.select(ProviderAccount.user).where(ProviderAccount.user.in_(LIST_PARAMETER))
 )
 
 
@@ -337,6 +350,7 @@ class Credentials:
 
     password_hash: str
     disabled: bool
+    roles: Roles
 
 
 def count_users() -> int:
@@ -345,7 +359,11 @@ def count_users() -> int:
 
 def credentials_of(username: str) -> Credentials | None:
     user = User.get_or_none(User.username == username)
-    return None if user is None else Credentials(user.password_hash, user.disabled)
+    return (
+        None
+        if user is None
+        else Credentials(user.password_hash, user.disabled, roles_of(user.role, user.teaching_since))
+    )
 
 
 def current_username(username: str) -> str:
@@ -363,13 +381,13 @@ def user_items(rows: Sequence[User], past_term: int = 0) -> list[lms.Item]:
     usernames = [row.username for row in rows]
     sections, names = sections_by_user(usernames, past_term), shown_names(usernames)
     former = former_usernames(usernames)
-    return [
-        lms.Item(
-            id=row.username,
-            user=_user(row, names[row.username], sections[row.username], former.get(row.username)),
-        )
-        for row in rows
-    ]
+    connected = {username for (username,) in _connected.tuples(usernames)}
+    items = []
+    for row in rows:
+        user = _user(row, names[row.username], sections[row.username], former.get(row.username))
+        user.connected = row.username in connected
+        items.append(lms.Item(id=row.username, user=user))
+    return items
 
 
 def _user(row: User, shown: str, sections: Sequence[str], former: Sequence[str] | None) -> lms.User:

@@ -25,7 +25,7 @@ from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import CreateLinkCodes, LinkCodeDigest, ResetPassword, SetPassword
 from protos.limits import LINK_CODES_MAX
-from storage.state.models.people import LinkCode, User
+from storage.state.models.people import LinkCode, ProviderAccount, User
 
 
 @command(
@@ -37,9 +37,13 @@ from storage.state.models.people import LinkCode, User
     fingerprint=without_password,
 )
 def set_password(data: SetPassword, context: ApplyContext) -> lms.PostResponse:
-    """Ends the user's other sessions, and a link that these could have made for the account: somebody else
-    may know the old password."""
+    """Ends the user's other sessions, and the ways into the account that these could have added: somebody
+    else may know the old password."""
     user = existing_user(context.author.username)
+    if user.password_hash:
+        ProviderAccount.delete().where(
+            ProviderAccount.user == user.username, ProviderAccount.by_session
+        ).execute()
     user.password_hash = data.password_hash
     user.save()
     end_sessions(user.username, except_for=context.token_sha256)

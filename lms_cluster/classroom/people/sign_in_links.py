@@ -12,7 +12,7 @@ from lms_cluster.classroom.times import timestamp
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import LinkCodeDigest
-from storage.state.models.people import LinkCode, Session, User
+from storage.state.models.people import LinkCode, ProviderAccount, Session, User
 from storage.state.sets import among, delete_rows, insert_rows, values
 
 
@@ -30,8 +30,10 @@ def has_unused_link(now_ms: int) -> Expression:
 
 
 def _cannot_sign_in() -> Expression:
-    """A condition on User: an enabled person of the current term with neither a password nor a session."""
+    """A condition on User: an enabled person of the current term without a password, a session and an
+    account at the provider."""
     condition: Expression = (User.password_hash == "") & User.username.not_in(Session.select(Session.user))
+    condition &= User.username.not_in(ProviderAccount.select(ProviderAccount.user))
     condition &= ~User.disabled & (User.left_term == 0) & (User.role != lms.ROLE_GROUP)
     return condition
 
@@ -44,8 +46,9 @@ def _with_link(now_ms: int) -> ModelSelect[LinkCode]:
 
 
 def revoke_access(usernames: Collection[str]) -> None:
-    """Ends every way into these accounts: sessions, passwords and links. Call it before an account is given
-    to somebody who has not proved that they already own it."""
+    """Ends every way into these accounts: sessions, passwords, links and the account at the provider. Call it
+    before an account is given to somebody who has not proved that they already own it."""
+    ProviderAccount.delete().where(among(ProviderAccount.user, usernames)).execute()
     User.update(password_hash="").where(among(User.username, usernames)).execute()
     Session.delete().where(among(Session.user, usernames)).execute()
     LinkCode.delete().where(among(LinkCode.user, usernames)).execute()

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from peewee import BigIntegerField, BlobField, BooleanField, ForeignKeyField, IntegerField, TextField
 
-from storage.state.columns import PastTimeField
+from storage.state.columns import PastTimeField, since
 from storage.state.connection import BaseModel
 from storage.state.models.people import User
-from storage.state.personal import SHARED, secret, written
+from storage.state.personal import SHARED, impersonal, secret, written
 
 
 class Invitation(BaseModel):
@@ -15,7 +15,8 @@ class Invitation(BaseModel):
 
     number = IntegerField(primary_key=True)
     code = secret(TextField())
-    """Not hashed, because staff show it again. Empty after the term has ended."""
+    """Not hashed, because staff show it again. Empty after the term has ended, and if the row only numbers
+    the requests of people from the OpenID provider."""
     author = ForeignKeyField(User, column_name="author")
     author_id: str
     """Who changed it last."""
@@ -45,7 +46,10 @@ class JoinRequest(BaseModel):
     """A new account would get this username and `display_name`."""
     asked_ms = PastTimeField()
     rejected = BooleanField(default=False)
-    """A rejection empties the three texts."""
+    """A rejection empties the three texts, and the subject."""
+    issuer = since(10, impersonal(TextField(default="")))
+    subject_sha256 = since(10, impersonal(BlobField(default=b"")))
+    """As in ProviderAccount, if the person has signed in at the OpenID provider."""
 
     class Meta:
         since = 8

@@ -14,7 +14,7 @@ from peewee import (
 
 from storage.state.columns import PastTimeField, since
 from storage.state.connection import BaseModel
-from storage.state.personal import SHARED, Fate, Owned, secret, special, written
+from storage.state.personal import SHARED, Fate, Owned, impersonal, secret, special, written
 
 
 class User(BaseModel):
@@ -38,6 +38,8 @@ class User(BaseModel):
     email = since(8, special(TextField(default="")))
     arrived = since(8, BooleanField(default=False))
     """Has signed in. Rules before version 9 did not record it."""
+    self_named = since(10, BooleanField(default=False))
+    """The username was made from the name in a request to join. At the provider it may be another's."""
 
     class Meta:
         personal = Owned("username", Fate.KEPT)
@@ -80,6 +82,23 @@ class Session(BaseModel):
     started_ms = PastTimeField()
 
     class Meta:
+        personal = Owned("user", Fate.DELETED)
+
+
+class ProviderAccount(BaseModel):
+    """The account at the OpenID provider with which a user signs in."""
+
+    subject_sha256 = impersonal(BlobField(primary_key=True))
+    """The digest of the issuer and the subject."""
+    user = ForeignKeyField(User, column_name="username", object_id_name="user_id")
+    user_id: str
+    issuer = impersonal(TextField())
+    by_session = BooleanField()
+    """A session of the user has connected it, and no claim has matched the roster."""
+
+    class Meta:
+        since = 10
+        table_name = "provider_account"
         personal = Owned("user", Fate.DELETED)
 
 

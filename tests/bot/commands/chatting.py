@@ -45,6 +45,7 @@ class Chat:
         self.passwords = KnownPasswords()
         self.client = registry.services.client
         self.course_title = registry.services.course_title
+        self.ways = registry.services.ways
         self.calendar = registry.services.calendar
         self.shown_answers = registry.services.shown_answers
 

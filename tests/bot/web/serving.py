@@ -19,6 +19,7 @@ from bot.client import LmsClient
 from bot.commands.registry import build_registry
 from bot.core.dates import Calendar
 from bot.core.shown_answers import ShownAnswers
+from bot.core.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
 from bot.store import BotStore
 from lms_cluster.dev_cluster.process import free_ports
 from tests.world import PEOPLE
@@ -48,6 +49,7 @@ async def serving(
     demo: bool = False,
     title: str = TITLE,
     clock: Callable[[], float] = time.time,
+    ways: SignInWays = PASSWORDS_AND_LINKS,
     **settings,
 ) -> AsyncIterator[Served]:
     """`client` is that of any classroom. `folder` has the bot's state: the same folder and port again are a
@@ -58,10 +60,10 @@ async def serving(
         url or local, "127.0.0.1", port, demo_accounts=DEMO_ACCOUNTS if demo else (), **settings
     )
     calendar, shown = Calendar(lambda: datetime.now(UTC), ZoneInfo("UTC")), ShownAnswers()
-    registry = build_registry(client, calendar, shown, title, web.url)
+    registry = build_registry(client, calendar, shown, title, web.url, ways)
     with closing(BotStore(folder / STORE_FILE, WebAdapter.name)) as store:
         adapter = WebAdapter(store, registry, client, web, serve, clock)
-        room = Classroom(client, registry, shown, calendar)
+        room = Classroom(client, registry, shown, calendar, ways)
         running = asyncio.create_task(run_adapter(adapter, room, store, with_engine=adapter.attach))
         try:
             await _until_listening(port, running)

@@ -7,6 +7,7 @@ import { input } from "./focus.js";
 import { icon } from "./icons.js";
 import { outbox, press, sendCommand, takeBack } from "./outbox.js";
 import { side } from "./side.js";
+import { leavesPage } from "./sign_in.js";
 import { Spans } from "./spans.js";
 import { _, locale } from "./texts.js";
 import { html, useMemo, useState } from "./ui.js";
@@ -83,7 +84,7 @@ export function SentMessage({ message, pressed, onOpen }) {
     /** @param {string} data */
     function pressHere(data) {
       if (data.startsWith("materials:read=")) setWhole(true); // the next page replaces this one
-      press(data, id);
+      if (!leavesPage(data)) press(data, id);
     }
     /** @param {Message["buttons"][0][0]} button */
     const button = ({ label, data }) => html`

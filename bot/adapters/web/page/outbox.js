@@ -21,6 +21,7 @@ const WITH_CREDENTIALS = /^\s*\/((login\s+\S+|password|start)\s+\S|(login|adduse
  * @property {string} [press]
  * @property {number} [pressedOn]
  * @property {string} [account] of the demo, to sign in
+ * @property {string} [provider] the query with which the OpenID provider has sent the browser back
  * @property {boolean} [secret] from the password field
  * @property {boolean} [hidden] never shown, stored or given back
  * @property {boolean} [signsIn] it may change the owner at the user's wish
@@ -69,6 +70,11 @@ export function sendPassword(text) {
 /** @param {string} code */
 export function sendLinkCode(code) {
   add({ text: `/start ${code}`, hidden: true, signsIn: true });
+}
+
+/** @param {string} provider */
+export function sendProviderResponse(provider) {
+  add({ provider, hidden: true, signsIn: true });
 }
 
 /** @param {string} account */
@@ -209,8 +215,9 @@ async function deliver(item) {
  * @param {Item} item
  * @param {string} owner
  */
-function post({ id, account, press, pressedOn, text, files, replyTo, secret }, owner) {
+function post({ id, account, provider, press, pressedOn, text, files, replyTo, secret }, owner) {
   if (account) return exchange("api/demo", { body: { username: account } });
+  if (provider) return exchange("api/messages", { body: { id, owner, provider } });
   const content = press
     ? { press, pressedOn }
     : { text, files: files.map((file) => file.state.id), replyTo: replyTo?.id, secret };

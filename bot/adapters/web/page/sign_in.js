@@ -1,8 +1,10 @@
-// The ways to sign in that only the page has: links, and the accounts of the demo.
+// The ways to sign in that only the page has: links, the OpenID provider, and the accounts of the demo.
 
+import { RequestError, request } from "./api.js";
 import { chat } from "./chat.js";
+import { draft } from "./draft.js";
 import { IconButton } from "./icons.js";
-import { outbox, press, sendLinkCode, signInToDemo } from "./outbox.js";
+import { outbox, press, sendLinkCode, sendProviderResponse, signInToDemo } from "./outbox.js";
 import { Store, useStore } from "./store.js";
 import { _ } from "./texts.js";
 import { html, useLayoutEffect, useRef } from "./ui.js";
@@ -10,9 +12,38 @@ import { html, useLayoutEffect, useRef } from "./ui.js";
 /** The code of a link that has not been used yet. */
 const link = new Store({ code: "" });
 
-/** Reads the code of a link from the address, and begins an empty chat. */
+/**
+ * Handles the buttons that leave the page. Returns false for any other.
+ * @param {string} data
+ */
+export function leavesPage(data) {
+  if (data === "whoami:link") window.open("api/telegram", "_blank", "noopener");
+  else if (data === "start:provider" || data === "start:connect") void goToProvider(data === "start:connect");
+  else return false;
+  return true;
+}
+
+let isLeaving = false;
+
+/** @param {boolean} connect */
+async function goToProvider(connect) {
+  if (isLeaving) return; // a second request would replace the cookie of the first
+  isLeaving = true;
+  try {
+    location.assign((await request("api/provider", { body: { connect } })).url);
+  } catch (error) {
+    if (!(error instanceof RequestError)) throw error;
+    draft.set({ problem: error.message });
+  } finally {
+    isLeaving = false;
+  }
+}
+
+/** Reads the code of a link or the provider's response from the address, and begins an empty chat. */
 export function begin() {
   let greeted = "";
+  let response = new URLSearchParams(location.search).has("state") ? location.search.slice(1) : "";
+  if (response) history.replaceState(null, "", location.pathname);
 
   function takeCode() {
     const code = new URLSearchParams(location.hash.slice(1)).get("start");
@@ -25,6 +56,8 @@ export function begin() {
     const { loaded, owner, messages } = chat.state;
     const { code } = link.state;
     if (!loaded) return;
+    if (response) sendProviderResponse(response);
+    response = "";
     // Any other link signs its owner in, and somebody else may have sent it.
     if (code.startsWith("join-")) return sendCode();
     if (code || greeted === owner || document.hidden) return;

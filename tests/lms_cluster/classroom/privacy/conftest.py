@@ -51,6 +51,12 @@ def _enroll(course: Course) -> None:
     record = {"service": "telegram", "sealed": b"zqxchat"}
     course.accepted("", save_chats={"chats": [{"token_sha256": token(HER), "record": record}]})
     course.accepted("root", set_sections={"usernames": [HER, "cleo"], "sections": ["Lab"]})
+    identity = {
+        "issuer": "https://login.example.edu",
+        "subject_sha256": token("her subject"),
+        "username": HER,
+    }
+    course.accepted(HER, connect_provider={"identity": identity})
     codes = [{"username": each, "code_sha256": token(f"link of {each}")} for each in (HER, "cleo")]
     course.accepted("root", create_link_codes={"codes": codes, "lifetime_ms": HOUR_MS})
 

@@ -1,0 +1,71 @@
+"""The ways out of the page: to the OpenID provider, and to Telegram. The way back from the provider is a
+message, which `returned` makes."""
+
+from __future__ import annotations
+
+import re
+import secrets
+from dataclasses import replace
+
+from aiohttp import web
+
+from bot.adapters.web.responses import Refusal, bad_request, body_of, field_of, json_response
+from bot.adapters.web.visitors import ADAPTER, browser_of, cookie_name, signed_in
+from bot.core.i18n import _
+from bot.core.messages import Incoming
+from protos.limits import PROVIDER_RESPONSE_CHARACTERS_MAX
+
+SECRET_BYTES = 32
+_SECRET = re.compile(r"[0-9a-f]{64}")
+
+
+def add_routes(routes: web.RouteTableDef) -> None:
+    routes.post("/api/provider")(_begin)
+    routes.get("/api/telegram", allow_head=False)(_link_telegram)
+
+
+def _cookie_name(request: web.Request) -> str:
+    return f"{cookie_name(request.app[ADAPTER].settings)}-provider"
+
+
+async def _begin(request: web.Request) -> web.Response:
+    """The cookie stays until the browser is closed, as the provider's does. If it is there, the provider asks
+    again who signs in: the next person at a shared computer must not get the account of the last one."""
+    browser_of(request)
+    adapter, connects = request.app[ADAPTER], field_of(await body_of(request), "connect", False)
+    client = (await signed_in(request)).chat.lms if connects else adapter.client
+    secret, name = secrets.token_hex(SECRET_BYTES), _cookie_name(request)
+    response = json_response(
+        {"url": await client.begin_provider_sign_in(secret, again=name in request.cookies)}
+    )
+    settings = adapter.settings
+    response.set_cookie(
+        name,
+        secret,
+        path=f"{settings.prefix}/",
+        secure=settings.is_encrypted,
+        httponly=True,
+        samesite="Strict",
+    )
+    return response
+
+
+def returned(request: web.Request, incoming: Incoming, query: str) -> Incoming:
+    """The message that finishes the sign-in of this browser. Raises Refusal."""
+    if len(query) > PROVIDER_RESPONSE_CHARACTERS_MAX or not query.isascii():
+        raise bad_request()
+    secret = request.cookies.get(_cookie_name(request), "")
+    if not _SECRET.fullmatch(secret):
+        raise Refusal(
+            400, _("This sign-in was already used, or began in another browser. Please sign in again.")
+        )
+    return replace(incoming, text=f"/start {secret}", provider_response=query)
+
+
+async def _link_telegram(request: web.Request) -> web.Response:
+    """A GET, so that one tap opens it in a new tab. The guard refuses it from other sites."""
+    chat = (await signed_in(request)).chat
+    if not chat.ways.telegram_bot:
+        raise web.HTTPNotFound
+    link = (await chat.lms.own_link(secrets.token_hex(16))).item
+    raise web.HTTPSeeOther(chat.ways.telegram_link(link.code))

@@ -1,0 +1,67 @@
+"""What the chat shows of the sign-in with a university account."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from bot.client import User
+from bot.commands.common.links import qr_code
+from bot.commands.common.replies import card
+from bot.commands.routing import Chat
+from bot.core.command import BadValue
+from bot.core.i18n import _
+from bot.core.messages import Button, Reply
+from bot.core.richtext import Text, code, join
+
+LINK = "link"
+# The page of the web chat handles these three buttons itself, because they leave it.
+SIGN_IN = "start:provider"
+CONNECT = "start:connect"
+TELEGRAM = f"whoami:{LINK}"
+
+
+def may_have_password(chat: Chat, user: User) -> bool:
+    return chat.ways.passwords or user.administers or user.role == "administrator"
+
+
+def sign_in_buttons(chat: Chat) -> list[Button]:
+    label = _("Sign in with {provider}", provider=chat.ways.provider)
+    return [Button(label, SIGN_IN)] if chat.ways.provider and chat.has_history else []
+
+
+def account_buttons(chat: Chat, user: User) -> list[Button]:
+    if not (chat.ways.provider and chat.has_history):
+        return []
+    if not user.connected:
+        return [Button(_("Connect {provider}", provider=chat.ways.provider), CONNECT)]
+    return [Button(_("Link Telegram"), TELEGRAM)] if chat.ways.telegram_bot else []
+
+
+def how_to_sign_in(chat: Chat) -> list[Text | str]:
+    """For somebody who is not signed in, in a course with a provider."""
+    if chat.has_history:
+        return [_("This chat is the course's classroom. Sign in with your university account.")]
+    words = _(
+        "To get in, sign in with {provider} in a browser, and type /whoami link there:",
+        provider=chat.ways.provider,
+    )
+    if chat.ways.telegram_bot:
+        words = _(
+            "To get in, sign in with {provider} in a browser, and press “Link Telegram” there:",
+            provider=chat.ways.provider,
+        )
+    return [join((words, code(chat.sign_in_links("code")[-1].partition("#")[0])), " ")]
+
+
+async def own_link(chat: Chat) -> Reply:
+    link = (await chat.lms.own_link(chat.request_id)).item
+    if not link.code:
+        raise BadValue(_("The link cannot be shown again. Type /whoami link for a new one."))
+    addresses = [chat.ways.telegram_link(link.code)] if chat.ways.telegram_bot else []
+    reply = card(
+        _("Sign in in another chat"),
+        *map(code, (*addresses, f"/start {link.code}")),
+        _("It works once, within ten minutes. Keep it private: anyone who opens it is signed in as you."),
+        files=[qr_code("telegram.png", each) for each in addresses],
+    )
+    return replace(reply, transient=True)

@@ -1,0 +1,21 @@
+"""The ways to sign in that the chat offers. The nodes decide whether one works."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+
+@dataclass(frozen=True, slots=True)
+class SignInWays:
+    provider: str = ""
+    """The name of the OpenID provider; empty if there is none."""
+    passwords: bool = True
+    """False: only administrators have passwords."""
+    telegram_bot: str = ""
+    """Its user name; empty if unknown."""
+
+    def telegram_link(self, code: str) -> str:
+        return f"https://t.me/{self.telegram_bot}?start={code}"
+
+
+PASSWORDS_AND_LINKS = SignInWays()

@@ -1,0 +1,169 @@
+"""BeginProviderSignIn and FinishProviderSignIn. The node exchanges the code and verifies the ID token, so a
+client can sign in only as the person whom the provider has confirmed. Nothing else reaches the log."""
+
+from __future__ import annotations
+
+import hmac
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager
+from functools import partial
+from typing import TYPE_CHECKING, cast
+from urllib.parse import parse_qsl
+
+import structlog
+
+from lms_cluster.api.account_writes import has_stored_outcome
+from lms_cluster.api.auth import digest
+from lms_cluster.api.joining import require_secret_length
+from lms_cluster.api.limits import Admission, Deadline, HourlyUse
+from lms_cluster.classroom.invitations.introductions import Introduction
+from lms_cluster.classroom.invitations.join_requests import join_statuses
+from lms_cluster.classroom.invitations.provider_sign_in import checked_user
+from lms_cluster.classroom.operations import COMMANDS
+from lms_cluster.classroom.permissions import principal_of
+from lms_cluster.config import SignInConfig
+from lms_cluster.errors import LmsError, lms_error
+from lms_cluster.node.replication import Proposer, Reader, new_command
+from lms_cluster.openid.attempt import Attempt, ProviderError
+from lms_cluster.openid.claims import Claims, identity_in, introduction_in, name_in
+from protos import lms_pb2 as lms
+from protos.command_pb2 import AskToJoin, Command
+
+if TYPE_CHECKING:
+    from lms_cluster.openid.provider import Provider
+
+EXCHANGES_MAX = 100
+"""At once. Visitors with invented codes can make a node send no more requests than this to the provider."""
+SIGN_INS_PER_HOUR = 30
+"""Of one account at the provider."""
+
+_log = structlog.get_logger(__name__)
+
+
+class ProviderSignIn:
+    def __init__(
+        self, proposer: Proposer, reader: Reader, config: SignInConfig | None, clock: Callable[[], float]
+    ) -> None:
+        """Raises ConfigError if the client secret cannot be read."""
+        self._proposer = proposer
+        self._reader = reader
+        self._exchanges = Admission(EXCHANGES_MAX, "TOO_MANY_LOGINS")
+        self._by_subject = HourlyUse(SIGN_INS_PER_HOUR)
+        self._configured: tuple[SignInConfig, Provider] | None = None
+        if config is not None:
+            from lms_cluster.openid import provider  # noqa: PLC0415 -- its libraries would slow every start
+
+            self._configured = config, provider.Provider(config, config.read_secret(), clock)
+
+    async def close(self) -> None:
+        if self._configured:
+            await self._configured[1].close()
+
+    async def begin(
+        self, request: lms.BeginProviderSignInRequest, session_sha256: bytes, deadline: Deadline
+    ) -> lms.BeginProviderSignInResponse:
+        """`session_sha256` is empty unless a user connects their account. Raises LmsError."""
+        _config, provider = self._require_provider()
+        require_secret_length("secret", request.secret)
+        await self._proposer.require_nodes_for(COMMANDS["sign_in_by_provider"], Command())
+        if session_sha256:
+            await self._reader.principal(session_sha256, deadline)
+        attempt, asks_again = Attempt(request.secret, session_sha256), request.again or bool(session_sha256)
+        with _reported():
+            async with deadline.limit():
+                url = await provider.authorization_url(attempt, asks_again=asks_again)
+        return lms.BeginProviderSignInResponse(url=url)
+
+    async def finish(
+        self, request: lms.FinishProviderSignInRequest, session_sha256: bytes, deadline: Deadline
+    ) -> lms.FinishProviderSignInResponse:
+        """Raises LmsError."""
+        config, provider = self._require_provider()
+        require_secret_length("token", request.token)
+        response = _parameters(request.response)
+        attempt = _attempt_of(response, request.secret, session_sha256)
+        if response.get("error") == "access_denied":
+            raise lms_error("PROVIDER_DENIED")
+        await self._reader.barrier(deadline)
+        result = lms.FinishProviderSignInResponse(connected=bool(attempt.session_sha256))
+        # After a lost response the code is used up, but the token has its session.
+        if not self._reader.read_now(partial(_is_used, attempt)):
+            with self._exchanges.admitted(), _reported():
+                async with deadline.limit():
+                    claims = await provider.claims(attempt, response)
+            command = self._command(attempt, claims, config, digest(request.token))
+            result.ended_others = bool((await self._propose(command, deadline)).changed)
+        token_sha256 = attempt.session_sha256 or digest(request.token)
+        (status,) = self._reader.read_now(partial(join_statuses, [token_sha256]))
+        if not (status.id or status.session.user.connected):
+            raise lms_error("SIGN_IN_OUTDATED")
+        result.status.CopyFrom(status)
+        return result
+
+    def _require_provider(self) -> tuple[SignInConfig, Provider]:
+        if self._configured is None:
+            raise lms_error("NO_PROVIDER")
+        return self._configured
+
+    def _command(
+        self, attempt: Attempt, claims: Claims, config: SignInConfig, token_sha256: bytes
+    ) -> Command:
+        """Raises LmsError for a sign-in that apply would refuse, and at the limit."""
+        identity = identity_in(claims, config)
+        subject = identity.subject_sha256.hex()
+        if seconds := self._by_subject.seconds_until(subject, 1):
+            raise lms_error("TOO_MANY_SIGN_INS", retry_seconds=max(1.0, seconds))
+        self._by_subject.add(subject, 1)
+        command = new_command(attempt.request_id, attempt.session_sha256)
+        # So a token is also refused if it is older than the oldest request id that the nodes remember.
+        command.first_sent_ms = int(cast("float", claims["iat"]) * 1000)
+        if attempt.session_sha256:
+            command.connect_provider.identity.CopyFrom(identity)
+            return command
+        request = AskToJoin(token_sha256=token_sha256)
+        if self._reader.read_now(partial(checked_user, identity)) is None:
+            _log.info("a sign-in matches nobody on the roster", has_claim=config.claim in claims)
+        request.introduction, request.display_name = introduction_in(claims, config), name_in(claims)
+        request.username = Introduction(request.display_name, (), ()).username
+        command.sign_in_by_provider.identity.CopyFrom(identity)
+        command.sign_in_by_provider.request.CopyFrom(request)
+        return command
+
+    async def _propose(self, command: Command, deadline: Deadline) -> lms.PostResponse:
+        try:
+            return await self._proposer.propose(command, deadline)
+        except LmsError as error:
+            if error.reason in ("REQUEST_ID_REUSED", "REQUEST_TOO_OLD"):
+                raise lms_error("SIGN_IN_OUTDATED") from error
+            raise
+
+
+def _parameters(query: str) -> dict[str, str]:
+    """Raises LmsError SIGN_IN_OUTDATED if one is repeated, which RFC 6749 forbids."""
+    pairs = parse_qsl(query)
+    if len(dict(pairs)) < len(pairs):
+        raise lms_error("SIGN_IN_OUTDATED")
+    return dict(pairs)
+
+
+def _attempt_of(response: Mapping[str, str], secret: str, session_sha256: bytes) -> Attempt:
+    """Raises LmsError SIGN_IN_OUTDATED unless the browser with this secret has begun the sign-in."""
+    require_secret_length("secret", secret)
+    for attempt in Attempt(secret), Attempt(secret, session_sha256):
+        if hmac.compare_digest(attempt.state.encode(), response.get("state", "").encode()):
+            return attempt
+    raise lms_error("SIGN_IN_OUTDATED")
+
+
+def _is_used(attempt: Attempt) -> bool:
+    author = principal_of(attempt.session_sha256).username if attempt.session_sha256 else ""
+    return has_stored_outcome(author, attempt.request_id)
+
+
+@contextmanager
+def _reported() -> Iterator[None]:
+    try:
+        yield
+    except (ProviderError, TimeoutError) as error:
+        _log.warning("sign-in at the provider failed", why=str(error) or "it took too long")
+        raise lms_error("PROVIDER_FAILED") from None

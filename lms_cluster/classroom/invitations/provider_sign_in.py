@@ -1,0 +1,63 @@
+"""A sign-in that the OpenID provider has confirmed: it opens a session, or becomes a request to join."""
+
+from __future__ import annotations
+
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.invitations.invitation import count_waiting, current_invitation
+from lms_cluster.classroom.invitations.join_requests import add_request
+from lms_cluster.classroom.operations import command
+from lms_cluster.classroom.people.accounts import is_person, open_session
+from lms_cluster.classroom.people.provider_accounts import connect, connected_user, user_of
+from lms_cluster.classroom.people.sign_in_links import revoke_access
+from lms_cluster.classroom.permissions import CLUSTER
+from lms_cluster.errors import lms_error
+from protos import lms_pb2 as lms
+from protos.command_pb2 import ProviderIdentity, SignInByProvider
+from protos.limits import JOIN_REQUESTS_MAX
+from storage.state.models.invitations import Invitation, JoinRequest
+from storage.state.models.people import Session, User
+
+
+@command("sign_in_by_provider", roles=CLUSTER, action="log in", label="somebody signs in", since=11)
+def sign_in_by_provider(data: SignInByProvider, context: ApplyContext) -> lms.PostResponse:
+    """The request id follows from the nonce, so an ID token works once. `changed` is 1 if the account's
+    password or other sessions have ended."""
+    identity, response = data.identity, context.accepted()
+    user = checked_user(identity)
+    JoinRequest.delete().where(
+        (JoinRequest.token_sha256 == data.request.token_sha256)
+        | (JoinRequest.subject_sha256 == identity.subject_sha256)
+    ).execute()
+    if user is None:
+        add_request(data.request, Invitation.get_or_none() or _without_code(), context, identity)
+        return response
+    if connected_user(identity) is None:
+        has_session = Session.select().where(Session.user == user.username).exists()
+        response.changed = int(has_session or bool(user.password_hash))
+        revoke_access([user.username])
+        connect([(user.username, identity.issuer, identity.subject_sha256)])
+    open_session(data.request.token_sha256, user.username, context.now_ms)
+    User.update(arrived=True).where(User.username == user.username, ~User.arrived).execute()
+    return response
+
+
+def checked_user(identity: ProviderIdentity) -> User | None:
+    """Who signs in; None for a stranger who may ask to join. Raises LmsError."""
+    if (user := user_of(identity)) is not None:
+        return user
+    invitation = current_invitation()
+    if (invitation is not None and invitation.off) or not User.select().exists():
+        raise lms_error("NOT_ON_ROSTER")
+    if count_waiting() >= JOIN_REQUESTS_MAX:
+        raise lms_error("TOO_MANY_WAITING")
+    return None
+
+
+def _without_code() -> Invitation:
+    """The row that numbers the requests. Its author, an administrator, is notified of them."""
+    administers = (User.role == lms.ROLE_ADMINISTRATOR) | (User.teaching_since != 0)
+    administrators = User.select().where(administers, is_person())
+    author = administrators.order_by(User.disabled, User.created_ms, User.username).get()
+    return Invitation.create(
+        number=1, code="", author=author.username, expires_ms=0, admission=lms.ADMISSION_APPROVAL
+    )

@@ -1,0 +1,118 @@
+"""Which user an account at the OpenID provider belongs to. The claim that matches the roster decides only the
+first time; after that, issuer and subject do."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from peewee import Expression, fn
+
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.operations import command
+from lms_cluster.classroom.people.accounts import is_person
+from lms_cluster.classroom.people.identities import plain_number
+from lms_cluster.classroom.people.sign_in_links import link_item, store_links
+from lms_cluster.classroom.permissions import ADMINISTRATOR, EVERYONE, roles_of
+from lms_cluster.errors import lms_error
+from protos import lms_pb2 as lms
+from protos.command_pb2 import ConnectProvider, CreateOwnLink, LinkCodeDigest, ProviderIdentity
+from storage.state.models.invitations import JoinRequest
+from storage.state.models.people import ProviderAccount, User
+from storage.state.sets import among, insert_rows
+
+
+def connected_user(identity: ProviderIdentity) -> User | None:
+    account = ProviderAccount.get_or_none(ProviderAccount.subject_sha256 == identity.subject_sha256)
+    return None if account is None else account.user
+
+
+def matching_user(identity: ProviderIdentity) -> User | None:
+    """The one user whom the claim names. Schools give usernames and addresses again, so only a student number
+    finds a student of a past term."""
+    condition: Expression
+    match identity.WhichOneof("claim"):
+        case "username":
+            is_on_roster = ~User.self_named | (User.email != "") | (User.sourced_id != "")
+            condition = (User.username == identity.username) & is_on_roster & (User.left_term == 0)
+        case "email":
+            condition = (User.email.collate("NOCASE") == identity.email) & (User.left_term == 0)
+        case "sourced_id" if number := plain_number(identity.sourced_id):
+            condition = fn.LTRIM(User.sourced_id, "0") == number
+        case _:
+            return None
+    users = list(User.select().where(condition, is_person()).order_by(User.username).limit(2))
+    return users[0] if len(users) == 1 else None
+
+
+def user_of(identity: ProviderIdentity) -> User | None:
+    """Who signs in with this identity; None for a stranger. Raises LmsError."""
+    user = connected_user(identity)
+    if user is None:
+        if identity.has_unverified_email:
+            raise lms_error("EMAIL_NOT_VERIFIED")
+        if (user := matching_user(identity)) is None:
+            return None
+        _require_not_connected(user.username, identity)
+        if roles_of(user.role, user.teaching_since) & ADMINISTRATOR:
+            raise lms_error("ADMINISTRATOR_NOT_CONNECTED")
+    if user.disabled:
+        raise lms_error("ACCOUNT_DISABLED")
+    return user
+
+
+def _require_not_connected(username: str, identity: ProviderIdentity) -> None:
+    """An account at an earlier issuer does not count: the operator has changed the provider."""
+    same_issuer = ProviderAccount.issuer == identity.issuer
+    if ProviderAccount.select().where(ProviderAccount.user == username, same_issuer).exists():
+        raise lms_error("OTHER_SUBJECT")
+
+
+def connect(accounts: Iterable[tuple[str, str, bytes]], *, by_session: bool = False) -> None:
+    """Stores (username, issuer, digest of the subject), in the place of earlier rows with that user or that
+    subject."""
+    rows = [(*account, by_session) for account in accounts]
+    ProviderAccount.delete().where(among(ProviderAccount.user, (row[0] for row in rows))).execute()
+    ProviderAccount.delete().where(ProviderAccount.subject_sha256.in_([row[2] for row in rows])).execute()
+    columns = ProviderAccount.user, ProviderAccount.issuer, ProviderAccount.subject_sha256
+    insert_rows((*columns, ProviderAccount.by_session), rows)
+
+
+@command(
+    "connect_provider",
+    roles=EVERYONE,
+    action="connect their university account",
+    label="somebody connects a university account",
+    since=11,
+)
+def connect_provider(data: ConnectProvider, context: ApplyContext) -> lms.PostResponse:
+    """The author has shown both accounts, so no claim has to match, and no session ends."""
+    identity, username = data.identity, context.author.username
+    connected, matching = connected_user(identity), matching_user(identity)
+    if (owner := connected or matching) is not None and owner.username != username:
+        raise lms_error("SUBJECT_OF_ANOTHER")
+    if connected is None:
+        _require_not_connected(username, identity)
+        connect([(username, identity.issuer, identity.subject_sha256)], by_session=matching is None)
+        JoinRequest.delete().where(JoinRequest.subject_sha256 == identity.subject_sha256).execute()
+    return context.accepted()
+
+
+@command(
+    "create_own_link",
+    posted="own_link",
+    roles=EVERYONE,
+    action="make a sign-in link for another chat of their own",
+    label="somebody links another chat",
+    fingerprint=lambda data: lms.NewOwnLink(),
+    since=11,
+)
+def create_own_link(data: CreateOwnLink, context: ApplyContext) -> lms.PostResponse:
+    """For those who sign in with the provider, which only a browser can do."""
+    if not ProviderAccount.select().where(ProviderAccount.user == context.author.username).exists():
+        raise lms_error("NOT_CONNECTED")
+    code = LinkCodeDigest(username=context.author.username, code_sha256=data.code_sha256)
+    expires_ms = context.now_ms + data.lifetime_ms
+    store_links([code], expires_ms, context)
+    response = context.accepted()
+    response.link_codes.append(link_item(code, expires_ms))
+    return response

@@ -1,0 +1,75 @@
+"""Reads from verified claims what the classroom gets to know of a person."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from hashlib import sha256
+
+from lms_cluster.config import RosterField, SignInConfig
+from protos.command_pb2 import ProviderIdentity
+from protos.limits import DISPLAY_NAME_CHARACTERS_MAX, EMAIL_CHARACTERS_MAX, INTRODUCTION_CHARACTERS_MAX
+
+Claims = Mapping[str, object]
+
+
+def identity_in(claims: Claims, config: SignInConfig) -> ProviderIdentity:
+    subject = f"{config.issuer}\n{claims['sub']}".encode(errors="surrogatepass")
+    identity = ProviderIdentity(issuer=config.issuer, subject_sha256=sha256(subject).digest())
+    if config.claim == "email" and not _has_verified_email(claims):
+        identity.has_unverified_email = True
+    elif value := _roster_value(claims, config):
+        match config.match:
+            case RosterField.USERNAME:
+                identity.username = _lower(value)
+            case RosterField.EMAIL:
+                identity.email = value
+            case RosterField.STUDENT_NUMBER:
+                identity.sourced_id = value
+    return identity
+
+
+def name_in(claims: Claims) -> str:
+    """May be empty. At many providers, people choose it themselves."""
+    parts = (_line(claims.get("given_name")), _line(claims.get("family_name")))
+    return (_line(claims.get("name")) or " ".join(parts))[:DISPLAY_NAME_CHARACTERS_MAX].strip()
+
+
+def introduction_in(claims: Claims, config: SignInConfig) -> str:
+    """The text of a request to join: "Ada Lovelace (alovelace)"."""
+    value = _roster_value(claims, config) or ", ".join(filter(None, map(_line, _values(claims, config))))
+    name = name_in(claims)
+    text = f"{name} ({value})" if name and value else name or value or "?"
+    return text[:INTRODUCTION_CHARACTERS_MAX]
+
+
+def _has_verified_email(claims: Claims) -> bool:
+    """Entra ID has `xms_edov` instead of `email_verified`. Some providers send a string."""
+    verified = claims.get("email_verified", claims.get("xms_edov"))
+    return verified is True or verified == "true"
+
+
+def _values(claims: Claims, config: SignInConfig) -> list[str]:
+    claim = claims.get(config.claim)
+    return [str(each) for each in (claim if isinstance(claim, list) else [claim]) if type(each) in (str, int)]
+
+
+def _roster_value(claims: Claims, config: SignInConfig) -> str:
+    """The part of the claim in the place of the pattern's {}. Empty unless exactly one value fits."""
+    prefix, suffix = map(_lower, config.pattern.split("{}"))
+    fitting = {
+        each[len(prefix) : len(each) - len(suffix)]
+        for each in _values(claims, config)
+        if _lower(each).startswith(prefix) and _lower(each).endswith(suffix)
+    }
+    value = fitting.pop() if len(fitting) == 1 else ""
+    return value if value.isprintable() and len(value) <= EMAIL_CHARACTERS_MAX else ""
+
+
+def _lower(text: str) -> str:
+    """Only ASCII: `str.lower` would turn the Kelvin sign into the k of somebody else's name."""
+    return "".join(each.lower() if each.isascii() else each for each in text)
+
+
+def _line(claim: object) -> str:
+    text = claim if isinstance(claim, str) else ""
+    return " ".join("".join(each if each.isprintable() else " " for each in text).split())

@@ -1,0 +1,98 @@
+"""Validates an ID token, as section 3.1.3.7 of OpenID Connect Core requires."""
+
+from __future__ import annotations
+
+import warnings
+from contextlib import suppress
+from typing import Any, Final
+
+from joserfc import jwt
+from joserfc.errors import (
+    ClaimError,
+    ExpiredTokenError,
+    JoseError,
+    SecurityWarning,
+    UnsupportedAlgorithmError,
+)
+from joserfc.jwk import Key, import_key
+from joserfc.jws import JWSRegistry
+
+from lms_cluster.config import SignInConfig
+from lms_cluster.openid.attempt import ProviderError
+
+ALGORITHMS: Final = (
+    *(f"{family}{bits}" for family in ("RS", "PS", "ES") for bits in (256, 384, 512)),
+    *("EdDSA", "Ed25519"),
+)
+"""Neither "none", nor HMAC, whose key the verifier could take from a public key."""
+LEEWAY_SECONDS: Final = 120
+"""How far the provider's clock may differ."""
+AGE_SECONDS_MAX: Final = 600
+KEYS_MAX: Final = 50
+_GOOGLE: Final = "https://accounts.google.com"
+"""Its tokens may name it without the scheme."""
+_MALFORMED: Final = (JoseError, ValueError, TypeError, KeyError, AssertionError, RecursionError)
+
+
+class UnknownKey(ProviderError):
+    """The provider may have rotated its keys."""
+
+
+def signing_keys(key_set: dict[str, Any]) -> list[Key]:
+    """The keys that can verify signatures. Skips the others, as RFC 7517 asks, and weak ones."""
+    entries, keys = key_set.get("keys"), list[Key]()
+    for entry in entries[:KEYS_MAX] if isinstance(entries, list) else ():
+        if isinstance(entry, dict) and entry.get("kty") != "oct" and entry.get("use", "sig") == "sig":
+            with suppress(*_MALFORMED, SecurityWarning), warnings.catch_warnings(action="error"):
+                keys.append(import_key(entry))
+    return keys
+
+
+def verified_claims(
+    token: str, keys: list[Key], config: SignInConfig, nonce: str, now: int
+) -> dict[str, Any]:
+    """Raises ProviderError."""
+    claims = _signed_claims(token, keys)
+    issuers = [config.issuer, *([_GOOGLE.removeprefix("https://")] if config.issuer == _GOOGLE else [])]
+    rules = jwt.JWTClaimsRegistry(
+        now,
+        LEEWAY_SECONDS,
+        iss={"essential": True, "values": issuers},
+        aud={"essential": True, "value": config.client_id},
+        sub={"essential": True},
+        exp={"essential": True},
+        iat={"essential": True},
+    )
+    try:
+        rules.validate(claims)
+    except ExpiredTokenError:
+        raise ProviderError("the ID token has expired; compare the clocks") from None
+    except ClaimError as error:
+        raise _wrong(error.claim) from None
+    # The library accepts a list that contains the expected value.
+    if claims["aud"] not in (config.client_id, [config.client_id]):
+        raise _wrong("aud")
+    if claims.get("azp", config.client_id) != config.client_id:
+        raise _wrong("azp")
+    if claims.get("nonce") != nonce:
+        raise _wrong("nonce")
+    if claims["iat"] < now - AGE_SECONDS_MAX:
+        raise _wrong("iat")
+    return claims
+
+
+def _signed_claims(token: str, keys: list[Key]) -> dict[str, Any]:
+    """Tries each key, because a token need not name one."""
+    registry = JWSRegistry(algorithms=ALGORITHMS, strict_check_header=False)
+    for key in keys:
+        try:
+            return jwt.decode(token, key, registry=registry).claims
+        except UnsupportedAlgorithmError:
+            raise ProviderError("the ID token is not signed with a public key; choose RS256") from None
+        except _MALFORMED:
+            continue
+    raise UnknownKey("the ID token has no valid signature of the provider; it must not be encrypted")
+
+
+def _wrong(claim: str) -> ProviderError:
+    return ProviderError(f"the claim {claim} of the ID token is missing or wrong")

@@ -1,0 +1,218 @@
+"""Requests to the provider: discovery, its keys, the exchange of a code, and UserInfo."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import re
+import ssl
+import time
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from typing import Any, Final
+from urllib.parse import quote_plus, urlencode, urlsplit
+
+import httpx
+from joserfc.jwk import Key
+
+from lms_cluster.config import SignInConfig, is_provider_url
+from lms_cluster.openid.attempt import Attempt, ProviderError
+from lms_cluster.openid.claims import Claims, name_in
+from lms_cluster.openid.id_tokens import ALGORITHMS, UnknownKey, signing_keys, verified_claims
+from protos.shared.web_addresses import is_loopback
+
+REQUEST_SECONDS: Final = 4.0
+RESPONSE_BYTES_MAX: Final = 256 * 1024
+METADATA_SECONDS: Final = 600.0
+"""A key that the provider has withdrawn is accepted for at most this long."""
+FAILURE_SECONDS: Final = 3.0
+"""A failed discovery is not repeated for this long, however many visitors ask."""
+
+_ERROR_CODE = re.compile(r"[a-z_]{1,40}")
+_ACCESS_TOKEN = re.compile(r"[!-~]+")
+Json = dict[str, Any]
+
+
+class Refused(ProviderError):
+    """A response with an error status. `error` is its code of RFC 6749; it may be empty."""
+
+    def __init__(self, url: str, status: int, error: str) -> None:
+        super().__init__(f"{url} answers with status {status} {error}".strip())
+        self.status, self.error = status, error
+
+
+@dataclass(frozen=True, slots=True)
+class Metadata:
+    document: Json
+    """The discovery document, with valid endpoints."""
+    keys: list[Key]
+
+    def lacks(self, name: str, *values: str) -> bool:
+        """Whether the document has this list, and none of the values in it."""
+        listed = self.document.get(name)
+        return isinstance(listed, list) and not any(each in listed for each in values)
+
+
+class Provider:
+    """All methods raise ProviderError. Call `close` at the end."""
+
+    def __init__(self, config: SignInConfig, secret: str, clock: Callable[[], float] = time.time) -> None:
+        self._config = config
+        self._secret = secret
+        self._clock = clock
+        self._is_local = is_loopback(urlsplit(config.issuer).hostname or "")
+        # With the system's authorities, and the proxy of the environment. It follows no redirect.
+        self._http = httpx.AsyncClient(
+            verify=ssl.create_default_context(),
+            trust_env=not self._is_local,
+            timeout=None,  # noqa: S113 -- `_json` limits the whole request
+            headers={"Accept": "application/json", "Accept-Encoding": "identity"},
+        )
+        self._discovering = asyncio.Lock()
+        self._discovered: Metadata | str = ""
+        """The result of the last discovery, or why it failed."""
+        self._valid_until = 0.0
+
+    async def close(self) -> None:
+        await self._http.aclose()
+
+    async def authorization_url(self, attempt: Attempt, *, asks_again: bool) -> str:
+        """With `asks_again`, the provider does not use the session that it may have with the browser."""
+        parameters = {
+            "response_type": "code",
+            "client_id": self._config.client_id,
+            "redirect_uri": self._config.redirect_uri,
+            "scope": " ".join(self._config.scopes),
+            "state": attempt.state,
+            "nonce": attempt.nonce,
+            "code_challenge": attempt.challenge,
+            "code_challenge_method": "S256",
+            **({"prompt": "login"} if asks_again else {}),
+        }
+        endpoint = (await self.metadata()).document["authorization_endpoint"]
+        return f"{endpoint}{'&' if '?' in endpoint else '?'}{urlencode(parameters)}"
+
+    async def claims(self, attempt: Attempt, response: Mapping[str, str]) -> Claims:
+        """The verified claims of the person. `response` has the parameters with which the browser came
+        back."""
+        config, metadata = self._config, await self.metadata()
+        # RFC 9207
+        names_itself = metadata.document.get("authorization_response_iss_parameter_supported") is True
+        if response.get("iss", "" if names_itself else config.issuer) != config.issuer:
+            raise ProviderError("the parameter iss of the response is missing or wrong")
+        if "code" not in response:
+            raise ProviderError(f"the response has no code: {_error_code(response) or 'no reason'}")
+        tokens = await self.exchange(response["code"], attempt)
+        token, now = tokens.get("id_token"), int(self._clock())
+        if not isinstance(token, str):
+            raise ProviderError("the token endpoint has sent no ID token")
+        try:
+            claims = verified_claims(token, metadata.keys, config, attempt.nonce, now)
+        except UnknownKey:
+            metadata = await self.metadata(outdated=metadata)
+            claims = verified_claims(token, metadata.keys, config, attempt.nonce, now)
+        is_complete = config.claim in claims and name_in(claims)
+        if is_complete or "userinfo_endpoint" not in metadata.document:
+            return claims
+        return await self._with_user_info(claims, metadata, tokens.get("access_token"))
+
+    async def exchange(self, code: str, attempt: Attempt) -> Json:
+        metadata, client_id = await self.metadata(), self._config.client_id
+        url = metadata.document["token_endpoint"]
+        form = {
+            "grant_type": "authorization_code",
+            "code": code,
+            "redirect_uri": self._config.redirect_uri,
+            "code_verifier": attempt.verifier,
+        }
+        if metadata.lacks("token_endpoint_auth_methods_supported", "client_secret_basic"):
+            return await self._json(
+                "POST", url, data=form | {"client_id": client_id, "client_secret": self._secret}
+            )
+        return await self._json(
+            "POST", url, data=form, auth=(quote_plus(client_id), quote_plus(self._secret))
+        )
+
+    async def _with_user_info(self, claims: Json, metadata: Metadata, access_token: object) -> Claims:
+        """Shibboleth and others leave the claims of scopes out of the ID token."""
+        if not (isinstance(access_token, str) and _ACCESS_TOKEN.fullmatch(access_token)):
+            raise ProviderError("the token endpoint has sent no access token")
+        bearer = {"Authorization": f"Bearer {access_token}"}
+        info = await self._json("GET", metadata.document["userinfo_endpoint"], headers=bearer)
+        if info.get("sub") != claims["sub"]:
+            raise ProviderError("UserInfo is about another subject than the ID token")
+        # An address counts as verified only by the source that names it.
+        source = claims if "email" in claims else info
+        of_email = {name: source[name] for name in ("email_verified", "xms_edov") if name in source}
+        others = {k: v for k, v in (info | claims).items() if k not in ("email_verified", "xms_edov")}
+        return others | of_email
+
+    async def metadata(self, outdated: Metadata | None = None) -> Metadata:
+        """Asks the provider again if the result is old, or is `outdated`."""
+        async with self._discovering:
+            if time.monotonic() >= self._valid_until or self._discovered is outdated:
+                try:
+                    self._discovered, seconds = await self._discover(), METADATA_SECONDS
+                except ProviderError as error:
+                    self._discovered, seconds = str(error), FAILURE_SECONDS
+                self._valid_until = time.monotonic() + seconds
+        if isinstance(self._discovered, str):
+            raise ProviderError(self._discovered)
+        return self._discovered
+
+    async def _discover(self) -> Metadata:
+        issuer = self._config.issuer
+        document = await self._json("GET", f"{issuer.rstrip('/')}/.well-known/openid-configuration")
+        if document.get("issuer") != issuer:
+            named = repr(document.get("issuer"))[:200]
+            raise ProviderError(f"the provider calls itself {named}; issuer must be exactly the same")
+        optional = ["userinfo_endpoint"] if "userinfo_endpoint" in document else []
+        for name in ("authorization_endpoint", "token_endpoint", "jwks_uri", *optional):
+            url = document.get(name)
+            if not (isinstance(url, str) and is_provider_url(url, allows_local=self._is_local)):
+                raise ProviderError(f"the provider's {name} is not an https address")
+        metadata = Metadata(document, signing_keys(await self._json("GET", document["jwks_uri"])))
+        if not metadata.keys or metadata.lacks("id_token_signing_alg_values_supported", *ALGORITHMS):
+            raise ProviderError("the provider has no public key for signatures; choose RS256 with 2048 bits")
+        if metadata.lacks("code_challenge_methods_supported", "S256"):
+            raise ProviderError("the provider does not offer PKCE with S256")
+        return metadata
+
+    async def _json(self, method: str, url: str, **options: Any) -> Json:
+        body = bytearray()
+        try:
+            async with (
+                asyncio.timeout(REQUEST_SECONDS),
+                self._http.stream(method, url, **options) as response,
+            ):
+                async for part in response.aiter_raw():
+                    body += part
+                    if len(body) > RESPONSE_BYTES_MAX:
+                        raise ProviderError(f"the response of {url} is too large")
+        except TimeoutError:
+            raise ProviderError(f"{url} does not answer within {REQUEST_SECONDS:g} seconds") from None
+        except (httpx.HTTPError, httpx.InvalidURL) as error:
+            is_untrusted = "CERTIFICATE_VERIFY_FAILED" in str(error)
+            why = (
+                "has a certificate that this machine does not trust" if is_untrusted else "cannot be reached"
+            )
+            raise ProviderError(f"{url} {why}") from None
+        finally:
+            self._http.cookies.clear()  # those of one person's requests must not reach the next one's
+        try:
+            content = json.loads(body)
+        except (ValueError, RecursionError):
+            content = None
+        if response.status_code != httpx.codes.OK:
+            raise Refused(
+                url, response.status_code, _error_code(content) if isinstance(content, dict) else ""
+            )
+        if not isinstance(content, dict):
+            raise ProviderError(f"the response of {url} is not a JSON object")
+        return content
+
+
+def _error_code(response: Mapping[str, object]) -> str:
+    """Only the code: a description can contain anything."""
+    error = str(response.get("error", ""))
+    return error if _ERROR_CODE.fullmatch(error) else ""

@@ -1,0 +1,49 @@
+"""Errors of a sign-in at the OpenID provider."""
+
+from protos.errors.codes import Code
+
+ERRORS = {
+    "NO_PROVIDER": (Code.FAILED_PRECONDITION, "This course has no sign-in with a university account."),
+    "PROVIDER_FAILED": (
+        Code.FAILED_PRECONDITION,
+        "The sign-in with your university account failed. Try again. If it fails again, tell an "
+        "administrator.",
+    ),
+    "PROVIDER_DENIED": (Code.FAILED_PRECONDITION, "The sign-in was cancelled or denied."),
+    "SIGN_IN_OUTDATED": (
+        Code.FAILED_PRECONDITION,
+        "This sign-in was already used, or began in another browser. Please sign in again.",
+    ),
+    "TOO_MANY_SIGN_INS": (Code.RESOURCE_EXHAUSTED, "Too many sign-ins with this account."),
+    "EMAIL_NOT_VERIFIED": (
+        Code.PERMISSION_DENIED,
+        "Your university account has no verified e-mail address. Verify it there, or ask an administrator "
+        "for a sign-in link.",
+    ),
+    "OTHER_SUBJECT": (
+        Code.PERMISSION_DENIED,
+        "The account in this course is connected to another university account. Ask an administrator to "
+        "reset it.",
+    ),
+    "SUBJECT_OF_ANOTHER": (
+        Code.PERMISSION_DENIED,
+        "This university account belongs to another account in this course.",
+    ),
+    "ADMINISTRATOR_NOT_CONNECTED": (
+        Code.PERMISSION_DENIED,
+        "Administrators first sign in with /login, and then connect their university account in /whoami.",
+    ),
+    "NOT_ON_ROSTER": (
+        Code.PERMISSION_DENIED,
+        "You are not on the roster, and the class takes no requests to join. Ask your instructor.",
+    ),
+    "NOT_CONNECTED": (
+        Code.FAILED_PRECONDITION,
+        "This is for people who sign in with their university account.",
+    ),
+    "PASSWORDS_OFF": (
+        Code.FAILED_PRECONDITION,
+        "In this course, only administrators have passwords. Everybody else signs in with their university "
+        "account or a link.",
+    ),
+}

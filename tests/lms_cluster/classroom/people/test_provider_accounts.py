@@ -1,0 +1,158 @@
+"""Whose account a person gets whom the OpenID provider has confirmed."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+import pytest
+
+from lms_cluster.classroom.invitations.join_requests import join_statuses
+from lms_cluster.classroom.people.sign_in_links import users_without_access
+from lms_cluster.classroom.permissions import principal_of
+from lms_cluster.classroom.privacy.export import own_data
+from lms_cluster.errors import LmsError
+from protos import lms_pb2 as lms
+from tests.lms_cluster.course import HASH, Course, at, token
+
+ISSUER = "https://login.example.edu"
+
+
+def identity(subject: str, **claim: Any) -> dict[str, Any]:
+    return {"issuer": ISSUER, "subject_sha256": token(subject), **claim}
+
+
+def status(course: Course, session: str) -> str:
+    """The user of the session, the id of its request to join, or nothing."""
+    with course.classroom.reading():
+        (found,) = join_statuses([token(session)])
+    return found.session.user.username or found.id
+
+
+def sign_in(course: Course, subject: str, name: str = "Some Body", **claim: Any) -> str:
+    """The status of the session with the name of the subject, or the reason of the refusal."""
+    course.outcome(subject, end_session={})
+    request = {
+        "token_sha256": token(subject),
+        "introduction": name,
+        "display_name": name,
+        "username": "some.body",
+    }
+    outcome = course.outcome(
+        "", sign_in_by_provider={"identity": identity(subject, **claim), "request": request}
+    )
+    return LmsError.of(outcome).reason if outcome.HasField("refused") else status(course, subject)
+
+
+def enroll(course: Course, username: str, **row: str) -> None:
+    rows = [{"username": username, "display_name": f"{username} Lee", "role": lms.ROLE_STUDENT, **row}]
+    course.accepted("root", import_roster={"rows": rows})
+
+
+@pytest.mark.parametrize(
+    ("claim", "expected"),
+    [
+        ({"username": "noor"}, "noor"),
+        ({"username": "grace"}, "grace"),
+        ({"email": "NOOR@example.edu"}, "noor"),
+        ({"sourced_id": "4711"}, "noor"),
+        ({"username": "nobody"}, "J1"),
+        ({"email": "family@example.org"}, "J1"),
+        ({"sourced_id": "0"}, "J1"),
+        ({}, "J1"),
+        ({"has_unverified_email": True}, "EMAIL_NOT_VERIFIED"),
+        ({"username": "root"}, "ADMINISTRATOR_NOT_CONNECTED"),
+        ({"username": "ida"}, "ACCOUNT_DISABLED"),
+    ],
+)
+def test_a_claim_opens_only_the_one_account_that_it_names(course: Course, claim, expected: str) -> None:
+    enroll(course, "noor", email="Noor@example.edu", sourced_id="04711")
+    for sibling in ("ida", "max"):
+        enroll(course, sibling, email="family@example.org")
+    course.accepted("root", set_disabled={"username": "ida", "disabled": True})
+    assert sign_in(course, "one", **claim) == expected
+
+
+def test_after_the_first_match_only_the_subject_counts_until_a_reset(course: Course) -> None:
+    assert sign_in(course, "one", username="bob") == "bob"
+    assert status(course, "bob") == ""
+    assert course.one("root", lms.KIND_USER, "bob").user.without_password
+    assert sign_in(course, "two", username="bob") == "OTHER_SUBJECT"
+    course.accepted("root", rename_user={"username": "bob", "new_username": "robert"})
+    assert sign_in(course, "one", username="ann") == "robert"
+    assert sign_in(course, "one", has_unverified_email=True) == "robert"
+    with course.classroom.reading():
+        assert json.loads(own_data(principal_of(token("one"))))["provider_account"][0]["issuer"] == ISSUER
+    course.accepted("one", end_session={})
+    with course.classroom.reading():
+        assert users_without_access(course.now_ms) == []
+    course.accepted("root", reset_password={"code": {"username": "robert", "code_sha256": token("link")}})
+    assert sign_in(course, "one", username="bob") == "J1"
+    assert sign_in(course, "two", username="robert") == "robert"
+    assert sign_in(course, "three", username="robert", issuer="https://new.example.edu") == "robert"
+    assert status(course, "two") == ""
+
+
+def test_a_name_of_a_past_term_may_be_somebody_elses_now(course: Course) -> None:
+    enroll(course, "noor", email="noor@example.edu", sourced_id="4711")
+    course.accepted("root", start_term={"name": "Next", "starts": at(course.now_ms)})
+    assert sign_in(course, "one", username="noor") == "J1"
+    assert sign_in(course, "two", email="noor@example.edu") == "J2"
+    assert sign_in(course, "three", sourced_id="4711") == "noor"
+
+
+def test_a_stranger_waits_and_the_approval_connects_a_student(course: Course) -> None:
+    assert sign_in(course, "one", username="sbody") == "J1"
+    assert sign_in(course, "one", username="sbody") == "J2"
+    assert course.ids("grace", lms.KIND_JOIN_REQUEST) == ["J2"]
+    assert course.ids("grace", lms.KIND_INVITATION) == []
+    for username in ("grace", "root"):
+        assert course.events(username)[-1].item.invitation.waiting == 1
+    course.accepted("grace", decide_join_requests={"approvals": [{"id": "J2"}]})
+    assert status(course, "one") == sign_in(course, "one") == "some.body"
+    assert course.one("root", lms.KIND_USER, "some.body").user.role == lms.ROLE_STUDENT
+
+
+def test_an_open_invitation_admits_no_stranger_and_a_closed_one_takes_no_request(course: Course) -> None:
+    code = course.accepted("grace", set_invitation={"admission": lms.ADMISSION_OPEN}).item.invitation.code
+    names = {"introduction": "Jo Smith", "display_name": "Jo Smith", "username": "jo.smith"}
+    course.accepted("", ask_to_join={"code": code, "token_sha256": token("jo"), **names})
+    # At the university, the name that was made for Jo is that of somebody else.
+    assert sign_in(course, "one", username="jo.smith") == "J1"
+    assert status(course, "jo") == "jo.smith"
+    course.accepted("grace", set_invitation={"off": True})
+    assert sign_in(course, "two") == "NOT_ON_ROSTER"
+    assert sign_in(course, "two", username="bob") == "bob"
+
+
+def test_a_name_that_a_stranger_has_chosen_is_no_clear_match(course: Course) -> None:
+    enroll(course, "noor")
+    assert sign_in(course, "one", "Noor Lee", username="other") == "J1"
+    request = course.one("grace", lms.KIND_JOIN_REQUEST, "J1").join_request
+    assert (request.match, request.candidates[0].username) == (lms.JOIN_MATCH_UNCLEAR, "noor")
+    course.accepted("grace", decide_join_requests={"approvals": [{"id": "J1", "username": "noor"}]})
+    assert sign_in(course, "one") == "noor"
+
+
+def test_users_connect_a_free_subject_and_a_new_password_ends_one_without_a_match(course: Course) -> None:
+    course.accepted("root", connect_provider={"identity": identity("one")})
+    course.accepted("bob", connect_provider={"identity": identity("two", username="bob")})
+    for username, other, reason in [
+        ("ann", identity("one"), "SUBJECT_OF_ANOTHER"),
+        ("ann", identity("three", username="grace"), "SUBJECT_OF_ANOTHER"),
+        ("root", identity("three"), "OTHER_SUBJECT"),
+    ]:
+        assert course.refused(username, connect_provider={"identity": other}).reason == reason
+    assert sign_in(course, "one") == status(course, "root") == "root"
+    for username in ("root", "bob"):
+        course.accepted(username, set_password={"password_hash": HASH})
+    assert (sign_in(course, "one"), sign_in(course, "two")) == ("J1", "bob")
+
+
+def test_an_own_link_adds_a_session_and_ends_nothing(course: Course) -> None:
+    link = {"code_sha256": token("link"), "lifetime_ms": 600_000}
+    assert course.refused("bob", create_own_link=link).reason == "NOT_CONNECTED"
+    sign_in(course, "one", username="bob")
+    course.accepted("one", create_own_link=link)
+    course.accepted("", create_session={"link_code_sha256": token("link"), "token_sha256": token("phone")})
+    assert status(course, "one") == status(course, "phone") == sign_in(course, "one") == "bob"

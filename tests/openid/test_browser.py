@@ -1,0 +1,140 @@
+"""Signing in with Chromium at npm's oidc-provider, which is another site than the web chat."""
+
+from __future__ import annotations
+
+import asyncio
+import shutil
+from contextlib import AsyncExitStack
+from dataclasses import dataclass
+from pathlib import Path
+from urllib.parse import quote
+
+import pytest
+import pytest_asyncio
+from playwright.async_api import Browser, expect
+
+from bot.client import LmsClient
+from bot.core.sign_in_ways import SignInWays
+from lms_cluster.config import SignInConfig
+from lms_cluster.dev_cluster.process import free_ports
+from lms_cluster.openid.check import provider_problems
+from tests.bot.web.browser.tabs import Tab, chromium, opened, require
+from tests.bot.web.client import Page, Refused
+from tests.bot.web.serving import serving
+from tests.openid.scripted import CLIENT_ID, CLIENT_SECRET, parameters_of, sign_in_config
+from tests.solo.classroom import seated
+from tests.world import sign_in
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+TOOLS = Path(__file__).parents[2] / ".ci/page"
+SIGN_IN = "Sign in with Example University"
+
+
+@dataclass
+class Campus:
+    browser: Browser
+    config: SignInConfig
+    client: LmsClient
+
+    async def at_provider(self, tab: Tab, label: str, username: str) -> None:
+        """Presses the button, and fills in the provider's forms."""
+        tab.failures_allowed = "401|404"
+        await tab.button(label).click()
+        await tab.page.locator("[name=login]").fill(username)
+        await tab.page.locator("[name=password]").fill("any")
+        await tab.page.get_by_role("button", name="Sign-in").click()
+        await tab.page.get_by_role("button", name="Continue").click()
+        await expect(tab.box).to_be_visible()
+        tab.problems[:] = [each for each in tab.problems if f"a request to {self.config.issuer}/" not in each]
+
+
+@pytest_asyncio.fixture(scope="module", loop_scope="module")
+async def campus(tmp_path_factory: pytest.TempPathFactory):
+    is_there = shutil.which("node") and (TOOLS / "node_modules/oidc-provider").exists()
+    require(is_there, "oidc-provider is not installed. Run `npm ci` in .ci/page.")
+    folder, (web_port, port) = tmp_path_factory.mktemp("campus"), free_ports(2)
+    url = f"http://127.0.0.1:{web_port}/class/"
+    config = sign_in_config(folder, f"http://localhost:{port}", redirect_uri=url, passwords=False)
+    ways = SignInWays("Example University", passwords=False, telegram_bot="class_bot")
+    async with AsyncExitStack() as stack:
+        words = (TOOLS / "provider.mjs", str(port), CLIENT_ID, CLIENT_SECRET, url)
+        pipes = dict.fromkeys(("stdin", "stdout"), asyncio.subprocess.PIPE)
+        process = await asyncio.create_subprocess_exec("node", *words, **pipes)
+        stack.push_async_callback(process.communicate)
+        stack.callback(process.stdin.close)
+        assert await process.stdout.readline() == b"listening\n"
+        classroom = await stack.enter_async_context(seated(sign_in=config))
+        await stack.enter_async_context(
+            serving(classroom.client, folder, port=web_port, prefix="/class", ways=ways)
+        )
+        yield Campus(await stack.enter_async_context(chromium()), config, classroom.client)
+
+
+async def test_a_student_signs_in_and_links_telegram_and_the_next_person_is_asked_again(
+    campus: Campus,
+) -> None:
+    url = campus.config.redirect_uri
+    async with opened(campus.browser, url) as tab:
+        await campus.at_provider(tab, SIGN_IN, "ada")
+        await tab.shows("Signed in as ada, student")
+        await expect(tab.replies("No password")).to_have_count(0)
+        assert tab.page.url == url
+
+        # The test follows the redirect itself, so that nothing goes to Telegram.
+        held: asyncio.Queue = asyncio.Queue()
+        await tab.page.context.route(url + "api/telegram", held.put)
+        await tab.button("Link Telegram").click()
+        route = await held.get()
+        link = (await route.fetch(max_redirects=0)).headers["location"]
+        await route.fulfill(body="")
+        assert link.startswith("https://t.me/class_bot?start=")
+        assert (await campus.client.login_by_link(parameters_of(link)["start"])).user.username == "ada"
+        await tab.say("/password", "only administrators have passwords")
+
+        await tab.page.locator(".header").get_by_role("button", name="Sign out").click()
+        await tab.shows("close the browser")
+        await campus.at_provider(tab, SIGN_IN, "barbara")
+        await tab.shows("Your request has the number J1")
+        root = campus.client.as_user(await sign_in(campus.client, "root"))
+        assert (await root.join_request("J1")).introduction == "barbara Example (barbara)"
+        await root.approve("an approval", [("J1", "")])
+        await tab.shows("Your user name is barbara.example")
+
+
+async def test_an_administrator_signs_in_with_the_password_and_connects(campus: Campus) -> None:
+    async with opened(campus.browser, campus.config.redirect_uri) as tab:
+        await campus.at_provider(tab, SIGN_IN, "root")
+        await tab.shows("Administrators first sign in with /login")
+        await tab.sign_in("root")
+        await tab.page.context.clear_cookies(domain="localhost")
+        await campus.at_provider(tab, "Connect Example University", "root")
+        await tab.shows("From now on, you can sign in with Example University.")
+        await tab.say("/whoami link", "https://t.me/class_bot?start=")
+
+
+async def test_a_response_works_only_in_its_browser_and_leads_to_no_other_site(campus: Campus) -> None:
+    url = campus.config.redirect_uri
+    async with Page(url, Host="localhost") as own, Page(url) as other:
+        body = {"redirect_uri": "https://other.example.org/"}
+        address = (await own.request("POST", "api/provider", json=body))["url"]
+        assert parameters_of(address)["redirect_uri"] == url
+        changed = address.replace(quote(url, safe=""), quote(body["redirect_uri"], safe=""))
+        async with own.http.get(changed, allow_redirects=False) as response:
+            assert response.status == 400
+        query = f"code=any&state={parameters_of(address)['state']}"
+        with pytest.raises(Refused, match="another browser"):
+            await other.post(provider=query)
+        await other.request("POST", "api/provider", json={})
+        await other.post(provider=query)
+        await other.shows("another browser")
+        for method, path, headers in [
+            ("POST", "api/provider", {"Origin": "https://other.example.org"}),
+            ("GET", "api/telegram", {}),
+        ]:
+            with pytest.raises(Refused, match="403"):
+                await other.request(method, path, headers=headers, allow_redirects=False)
+
+
+async def test_the_check_accepts_the_provider(campus: Campus) -> None:
+    assert await provider_problems(campus.config) == []
