@@ -23,8 +23,9 @@ Installs what it needs into .venv on first use.
 ./cluster.sh watch [--text]          show live how the nodes agree, in the browser or as text
 ./cluster.sh watch --at 10:42        show what happened to the nodes at that time
 ./cluster.sh logs [NODE|tutor|web]   show the logs
-./cluster.sh kill NODE|leader        kill a node with SIGKILL; also tutor or web
+./cluster.sh kill NODE|leader        kill a node with SIGKILL; also tutor, web or runner
 ./cluster.sh restart NODE|tutor|web  start it again
+./cluster.sh restart runner          test programs on this machine, from now on
 ./cluster.sh add [NODE]              add a node to the running cluster
 ./cluster.sh remove NODE             remove a node permanently
 ./cluster.sh roll                    restart all nodes, one after the other

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import NoReturn
 
 from bot.sync_directory import add_arguments as add_sync_arguments
-from demo import own_course
+from demo import own_course, programming
 from demo.classroom import (
     Account,
     OwnCourse,
@@ -79,7 +79,10 @@ def open_demo(_: argparse.Namespace) -> NoReturn:
     if not (sys.stdin.isatty() and sys.stdout.isatty()):
         raise SystemExit(0 if run(HOME) else 1)
     accounts = _start_demo()
-    print_welcome(accounts, _start_web(LocalCluster.open(current(HOME))))
+    cluster = LocalCluster.open(current(HOME))
+    if cluster.runner.process.pid():
+        print(f"\n“{programming.TITLE}” is tested when it is handed in. Try {programming.ATTEMPT}.")
+    print_welcome(accounts, _start_web(cluster))
     open_chat(first_account(accounts, "student").username)
 
 
@@ -121,6 +124,8 @@ def open_own_course(arguments: argparse.Namespace) -> NoReturn:
         if own_course.has_users(cluster):
             own_course.require_title(cluster, arguments.title)
             web = _start_web(cluster)
+            if cluster.runner.has_run:
+                cluster.try_to_start_runner()
             print(f"“{cluster.config.title}” is open. Sign in with /login.\n")
             _print_ways_in(web)
             _run_console(folder)

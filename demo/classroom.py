@@ -21,6 +21,7 @@ from bot.client import LmsClient, LmsError
 from bot.commands.folders.folder import read_directory
 from bot.commands.sync.plan import carry_out, plan_for
 from bot.core.dates import Calendar
+from demo import programming
 from lms_cluster.dev_cluster.classrooms import exists
 from lms_cluster.dev_cluster.cluster import COMMAND, ClusterError, LocalCluster
 from lms_cluster.operator_client import OperationRefused
@@ -34,6 +35,8 @@ _NODES: Final = 3
 _ACCOUNTS_FILE: Final = "accounts.json"
 _LOADED_MARK: Final = "seeded"
 """An empty file in the cluster's folder, once the course is loaded."""
+_TESTS_MARK: Final = "seeded-tests"
+"""The same for the programming assignment."""
 
 
 class OwnCourse(ClusterError):
@@ -96,8 +99,8 @@ def is_demo(folder: Path) -> bool:
 
 
 def start(cluster: LocalCluster) -> dict[str, Account]:
-    """Starts the cluster and the tutor, loads the course if necessary, and returns its users. Raises
-    ClusterError."""
+    """Starts the cluster, the tutor and, if it can work, a runner. Loads the course if necessary, and returns
+    its users. Raises ClusterError."""
     cluster.announce_and_start()
     print("Loading the demo course …", flush=True)
     accounts = load_accounts(cluster.folder)
@@ -182,6 +185,12 @@ async def _load_course_once(cluster: LocalCluster, accounts: Mapping[str, Accoun
     client = LmsClient(cluster.config.addresses, cluster.config.certificate(CLIENT))
     try:
         await load_course(cluster, client, accounts)
+        if cluster.try_to_start_runner() and not (cluster.folder / _TESTS_MARK).exists():
+            instructor = first_account(accounts, "instructor")
+            lms = client.as_user((await client.login(instructor.username, instructor.password)).token)
+            await programming.add_tests(lms, await programming.add_assignment(lms))
+            await lms.logout()
+            (cluster.folder / _TESTS_MARK).touch()
     finally:
         await client.close()
 

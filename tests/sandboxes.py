@@ -1,4 +1,4 @@
-"""Whether this machine can run the tests that need the runner's sandbox."""
+"""For tests that use the runner's sandbox: whether it works here, and finding a process in it."""
 
 from __future__ import annotations
 
@@ -6,9 +6,16 @@ import os
 import shutil
 import subprocess
 import sys
+import time
+from collections.abc import Callable
+from contextlib import suppress
 from functools import cache
+from pathlib import Path
+from typing import TypeVar
 
 import pytest
+
+T = TypeVar("T")
 
 
 def require_sandbox() -> None:
@@ -29,3 +36,20 @@ def _refusal() -> str:
     user = 65534 if os.geteuid() == 0 else None
     tried = subprocess.run(command, capture_output=True, text=True, check=False, user=user, cwd="/")
     return tried.stderr.strip() if tried.returncode else ""
+
+
+def processes_named(name: str) -> list[int]:
+    found = []
+    for folder in Path("/proc").glob("[0-9]*"):
+        with suppress(OSError):
+            if (folder / "cmdline").read_bytes().startswith(name.encode()):
+                found.append(int(folder.name))
+    return found
+
+
+def wait_until(condition: Callable[[], T]) -> T:
+    deadline = time.monotonic() + 60
+    while not (result := condition()):
+        assert time.monotonic() < deadline
+        time.sleep(0.02)
+    return result

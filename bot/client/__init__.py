@@ -1,6 +1,7 @@
 """The client of the classroom: one module per domain."""
 
 from bot.client.announcements import AnnouncementCalls
+from bot.client.autograders import AutograderCalls
 from bot.client.cluster import ClusterCalls, NodeStatus, SavedBackup, TutorWriter
 from bot.client.connection import PAGE_SIZE
 from bot.client.course_total import CourseTotalCalls, weights_change
@@ -52,6 +53,7 @@ class LmsClient(
     PersonalDataCalls,
     CourseworkCalls,
     TeamCalls,
+    AutograderCalls,
     AnnouncementCalls,
     ScheduleCalls,
     SyncRecordCalls,

@@ -28,10 +28,12 @@ from lms_cluster.config import (
     write_config,
     write_new_secret,
 )
+from lms_cluster.dev_cluster.local_runner import RUNNER, TOKEN_FILE, LocalRunner
 from lms_cluster.dev_cluster.process import POLL_SECONDS, Process, free_ports, is_listening, stop_together
 from lms_cluster.dev_cluster.web_chat import URL_VARIABLE, WEB, WebAddress, WebChat
 from lms_cluster.node.data_dir import init_node
 from lms_cluster.operator_client import OperationRefused, OperatorClient, leader_of, operator_client
+from lms_cluster.runner.sandbox import SandboxError
 from protos import lms_pb2 as lms
 from protos.problems import NODE_DOWN
 from protos.shared.tls import CLIENT, Certificate, open_blocking_channel
@@ -67,6 +69,7 @@ class LocalCluster:
         self.tutor = self.tutors["tutor"]
         """The first tutor."""
         self.web = WebChat(folder, folder / RUN_FOLDER)
+        self.runner = LocalRunner(folder, folder / RUN_FOLDER)
 
     @property
     def size(self) -> str:
@@ -177,8 +180,27 @@ class LocalCluster:
             )
             return None
 
+    def start_runner(self) -> None:
+        """Raises ClusterError, which says how to get a working sandbox."""
+        if RUNNER in self.nodes:
+            raise ClusterError(f"A node has the id {RUNNER}. Replace it with {COMMAND} add and remove.")
+        self.require_running()
+        try:
+            self.runner.start(self.config, partial(self.operator().add_runner, "local"))
+        except (SandboxError, OperationRefused) as error:
+            raise ClusterError(f"Programs are not tested on this machine. {error}") from None
+
+    def try_to_start_runner(self) -> bool:
+        """Prints an error instead of raising it, because all else works without a runner."""
+        try:
+            self.start_runner()
+        except ClusterError as error:
+            print(error, flush=True)
+            return False
+        return True
+
     def stop(self) -> None:
-        stop_together([*self.nodes.values(), *self.tutors.values(), self.web.process])
+        stop_together([*self.nodes.values(), *self.tutors.values(), self.web.process, self.runner.process])
 
     def delete(self) -> None:
         """Stops the processes, and deletes their logs and all that `create` has made."""
@@ -186,6 +208,7 @@ class LocalCluster:
         for folder in (*(node.data for node in self.config.nodes), self.tutor.folder):
             if folder.exists():
                 shutil.rmtree(folder)
+        (self.folder / TOKEN_FILE).unlink(missing_ok=True)
         (self.folder / SECRET_FILE).unlink()
         (self.folder / CLUSTER_FILE).unlink()
 
@@ -203,9 +226,9 @@ class LocalCluster:
             raise ClusterError(f"There is no node {node_id}. Nodes: {', '.join(self.nodes)}.") from None
 
     def process(self, name: str) -> Process:
-        """A node, a tutor, or the web chat. Raises ClusterError."""
-        if name == WEB and name not in self.nodes:
-            return self.web.process
+        """A node, a tutor, the web chat or the runner. Raises ClusterError."""
+        if name in (WEB, RUNNER) and name not in self.nodes:
+            return self.web.process if name == WEB else self.runner.process
         return self.tutors.get(name) or self.node(name)
 
     def address(self, node_id: str) -> str:
@@ -325,7 +348,7 @@ def add_node(cluster: LocalCluster, node_id: str = "") -> LocalCluster:
     node_id = node_id or _free_id(cluster)
     if not NODE_ID.fullmatch(node_id):
         raise ClusterError(f"A node's id has {ID_IN_WORDS}, not {node_id!r}.")
-    if node_id in ("leader", WEB, *cluster.tutors):
+    if node_id in ("leader", WEB, RUNNER, *cluster.tutors):
         raise ClusterError(f"{node_id} has another meaning in {COMMAND} kill. Choose another id.")
     cluster.require_running()
     if node_id not in cluster.nodes:

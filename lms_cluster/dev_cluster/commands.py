@@ -17,6 +17,7 @@ from lms_cluster.dev_cluster.cluster import (
     remove_node,
     restart_all,
 )
+from lms_cluster.dev_cluster.local_runner import RUNNER
 from lms_cluster.dev_cluster.process import started_in, stop_together
 from lms_cluster.dev_cluster.web_chat import WEB
 from lms_cluster.lmsctl.cluster import status_table
@@ -36,6 +37,8 @@ def up(arguments: argparse.Namespace) -> None:
     cluster.announce_and_start()
     if cluster.web.address():
         cluster.try_to_start_web()
+    if cluster.runner.has_run:
+        cluster.try_to_start_runner()
     cluster.wait_in_contact()
     show(cluster)
 
@@ -81,6 +84,8 @@ def restart(arguments: argparse.Namespace) -> None:
         cluster.start_tutor()
     elif process is cluster.web.process:
         cluster.start_web()
+    elif process == cluster.runner.process:
+        cluster.start_runner()
     else:
         process.start()
         cluster.wait_ready([process], [cluster.address(arguments.node)])
@@ -90,7 +95,9 @@ def restart(arguments: argparse.Namespace) -> None:
 
 def logs(arguments: argparse.Namespace) -> None:
     cluster = LocalCluster.open(current(HOME))
-    names = [arguments.node] if arguments.node else dict.fromkeys([*cluster.nodes, *cluster.tutors, WEB])
+    names = (
+        [arguments.node] if arguments.node else dict.fromkeys([*cluster.nodes, *cluster.tutors, WEB, RUNNER])
+    )
     processes = [cluster.process(name) for name in names]
     files = [str(process.log) for process in processes if process.log.exists()]
     if not files:
@@ -130,6 +137,9 @@ def show(cluster: LocalCluster) -> None:
     if address := cluster.web.address():
         stopped = f"stopped; start it with {COMMAND} restart {WEB}"
         print(f"web chat: {address if cluster.web.process.pid() else stopped}")
+    if cluster.runner.has_run:
+        stopped = f"stopped; start it with {COMMAND} restart {RUNNER}"
+        print(f"runner: {'running' if cluster.runner.process.pid() else stopped}")
     print(f"logs, data and configuration: {cluster.folder}")
 
 
@@ -142,10 +152,10 @@ def add_commands(commands: argparse._SubParsersAction[argparse.ArgumentParser]) 
     commands.add_parser("down", help="stop everything").set_defaults(run=down)
     commands.add_parser("status", help="show the state of each node").set_defaults(run=status)
     command = commands.add_parser("kill", help="kill a node with -9")
-    command.add_argument("node", help='a node, "leader", "tutor" or "web"')
+    command.add_argument("node", help='a node, "leader", "tutor", "web" or "runner"')
     command.set_defaults(run=kill)
     command = commands.add_parser("restart", help="start a node again")
-    command.add_argument("node", help='a node, "tutor" or "web"')
+    command.add_argument("node", help='a node, "tutor", "web" or "runner"')
     command.set_defaults(run=restart)
     command = commands.add_parser("add", help="add a node")
     command.add_argument("node", nargs="?", help="its id; the next free one by default")
@@ -155,5 +165,5 @@ def add_commands(commands: argparse._SubParsersAction[argparse.ArgumentParser]) 
     command.set_defaults(run=remove)
     commands.add_parser("roll", help="restart all nodes, one after another").set_defaults(run=roll)
     command = commands.add_parser("logs", help="show the logs, and follow them in a terminal")
-    command.add_argument("node", nargs="?", help='a node, "tutor" or "web"')
+    command.add_argument("node", nargs="?", help='a node, "tutor", "web" or "runner"')
     command.set_defaults(run=logs)

@@ -16,6 +16,7 @@ def test_the_tour_holds_beside_a_classroom_that_is_kept(tmp_path: Path) -> None:
     assert contents(tmp_path, leaving_out=tmp_path / "tour") == before
     tour = LocalCluster.open(tmp_path / "tour")
     assert not any(process.pid() for process in (*tour.nodes.values(), tour.tutor, tour.web.process))
+    assert tour.runner.process.pid() is None
 
 
 def test_the_first_tour_is_played_in_the_classroom_that_is_kept_after_it(tmp_path: Path) -> None:

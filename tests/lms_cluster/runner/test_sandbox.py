@@ -8,10 +8,8 @@ import secrets
 import socket
 import subprocess
 import sys
-import time
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 from threading import Event
@@ -23,7 +21,7 @@ from lms_cluster.runner.environments import Environment
 from lms_cluster.runner.limits import Limit, Limits
 from lms_cluster.runner.sandbox import OUTPUT_BYTES_KEPT, Outcome, Sandbox, SandboxError, Task
 from tests.lms_cluster.runner import as_user
-from tests.sandboxes import require_sandbox
+from tests.sandboxes import processes_named, require_sandbox, wait_until
 
 LIMITS = Limits(seconds=100, memory_mb=48, processes=16, disk_mb=4, output_mb=1)
 SANDBOX = Sandbox(Environment())
@@ -58,22 +56,6 @@ def run(user: str) -> Run:
         return pickle.loads(subprocess.check_output([*HELPER, user], input=pickle.dumps((task, limits))))
 
     return run
-
-
-def processes_named(name: str) -> list[int]:
-    found = []
-    for folder in Path("/proc").glob("[0-9]*"):
-        with suppress(OSError):
-            if (folder / "cmdline").read_bytes().startswith(name.encode()):
-                found.append(int(folder.name))
-    return found
-
-
-def wait_until(condition: Callable[[], object]) -> None:
-    deadline = time.monotonic() + 60
-    while not condition():
-        assert time.monotonic() < deadline
-        time.sleep(0.02)
 
 
 @pytest.mark.parametrize("user", ["own", *OTHER_USERS])

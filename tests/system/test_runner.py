@@ -1,0 +1,65 @@
+"""A real runner and real nodes: a run that is interrupted is repeated, and has one result."""
+
+from __future__ import annotations
+
+import asyncio
+import os
+import secrets
+import signal
+from collections.abc import Iterator
+from contextlib import suppress
+from datetime import UTC, datetime, timedelta
+
+import pytest
+
+from bot import client as values
+from bot.client import LmsClient
+from lms_cluster.dev_cluster.cluster import LocalCluster
+from tests.lms_cluster.course_files import zipped
+from tests.sandboxes import processes_named, require_sandbox, wait_until
+from tests.world import sign_in
+
+
+@pytest.fixture(autouse=True)
+def sandbox_works() -> None:
+    require_sandbox()
+
+
+@pytest.fixture
+def runner(cluster: LocalCluster) -> Iterator[None]:
+    cluster.start_runner()
+    yield
+    cluster.runner.process.kill()
+
+
+@pytest.mark.parametrize("killed", ["leader", pytest.param("runner", marks=pytest.mark.long)])
+async def test_an_interrupted_run_is_repeated(
+    cluster: LocalCluster, client: LmsClient, runner: None, killed: str
+) -> None:
+    name = secrets.token_hex(8)
+    script = f"""(exec -a {name} sleep 200); echo "{{\\"score\\": $(<submission/a)}}" >results/results.json"""
+    instructor, student = [client.as_user(await sign_in(client, each)) for each in ("grace", "ada")]
+    due = datetime.now(UTC) + timedelta(days=1)
+    assignment = (await instructor.add_assignment("assignment", "Sum", "Add.", 10, due)).item.id
+    tests = await instructor.upload("tests.zip", "application/zip", zipped({"run_autograder": script}))
+    settings = values.AutograderSettings(tests=tests, limits=values.RunLimits(seconds=300))
+    await instructor.set_autograder("the-tests", assignment, settings)
+    work = await student.upload("a", "text/plain", b"7")
+    submission = (await student.submit("the-work", assignment, "", (work,))).item.id
+
+    first = wait_until(lambda: processes_named(name))[0]
+    cluster.process(cluster.wait_for_leader() if killed == "leader" else killed).kill()
+    cluster.start_runner()
+    wait_until(lambda: first not in processes_named(name))
+
+    async with asyncio.timeout(120):
+        while (run := await instructor.test_run(submission)).state is values.TestRunState.QUEUED:
+            for pid in processes_named(name):
+                with suppress(ProcessLookupError):
+                    os.kill(pid, signal.SIGTERM)  # the script of the repeated run goes on
+            await asyncio.sleep(0.05)
+    assert (run.state, run.earned) == (values.TestRunState.FINISHED, 700)
+
+    cluster.operator().remove_runner("local")
+    assert cluster.runner.process.wait(60)
+    assert "does not know this token" in cluster.runner.process.last_lines(1)
