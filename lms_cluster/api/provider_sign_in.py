@@ -28,6 +28,7 @@ from lms_cluster.openid.attempt import Attempt, ProviderError
 from lms_cluster.openid.claims import Claims, identity_in, introduction_in, name_in
 from protos import lms_pb2 as lms
 from protos.command_pb2 import AskToJoin, Command
+from protos.limits import DISPLAY_NAME_CHARACTERS_MAX
 
 if TYPE_CHECKING:
     from lms_cluster.openid.provider import Provider
@@ -123,7 +124,8 @@ class ProviderSignIn:
         request = AskToJoin(token_sha256=token_sha256)
         if self._reader.read_now(partial(checked_user, identity)) is None:
             _log.info("a sign-in matches nobody on the roster", has_claim=config.claim in claims)
-        request.introduction, request.display_name = introduction_in(claims, config), name_in(claims)
+        request.introduction = introduction_in(claims, config)
+        request.display_name = name_in(claims) or request.introduction[:DISPLAY_NAME_CHARACTERS_MAX].strip()
         request.username = Introduction(request.display_name, (), ()).username
         command.sign_in_by_provider.identity.CopyFrom(identity)
         command.sign_in_by_provider.request.CopyFrom(request)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import warnings
 from contextlib import suppress
 from typing import Any, Final
 
@@ -11,10 +10,9 @@ from joserfc.errors import (
     ClaimError,
     ExpiredTokenError,
     JoseError,
-    SecurityWarning,
     UnsupportedAlgorithmError,
 )
-from joserfc.jwk import Key, import_key
+from joserfc.jwk import Key, RSAKey, import_key
 from joserfc.jws import JWSRegistry
 
 from lms_cluster.config import SignInConfig
@@ -29,6 +27,7 @@ LEEWAY_SECONDS: Final = 120
 """How far the provider's clock may differ."""
 AGE_SECONDS_MAX: Final = 600
 KEYS_MAX: Final = 50
+RSA_BITS_MIN: Final = 2048
 _GOOGLE: Final = "https://accounts.google.com"
 """Its tokens may name it without the scheme."""
 _MALFORMED: Final = (JoseError, ValueError, TypeError, KeyError, AssertionError, RecursionError)
@@ -43,8 +42,10 @@ def signing_keys(key_set: dict[str, Any]) -> list[Key]:
     entries, keys = key_set.get("keys"), list[Key]()
     for entry in entries[:KEYS_MAX] if isinstance(entries, list) else ():
         if isinstance(entry, dict) and entry.get("kty") != "oct" and entry.get("use", "sig") == "sig":
-            with suppress(*_MALFORMED, SecurityWarning), warnings.catch_warnings(action="error"):
-                keys.append(import_key(entry))
+            with suppress(*_MALFORMED):
+                key = import_key(entry)
+                if not isinstance(key, RSAKey) or key.public_key.key_size >= RSA_BITS_MIN:
+                    keys.append(key)
     return keys
 
 

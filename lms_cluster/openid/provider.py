@@ -197,8 +197,6 @@ class Provider:
                 "has a certificate that this machine does not trust" if is_untrusted else "cannot be reached"
             )
             raise ProviderError(f"{url} {why}") from None
-        finally:
-            self._http.cookies.clear()  # those of one person's requests must not reach the next one's
         try:
             content = json.loads(body)
         except (ValueError, RecursionError):

@@ -102,17 +102,6 @@ async def test_a_student_signs_in_and_links_telegram_and_the_next_person_is_aske
         await tab.shows("Your user name is barbara.example")
 
 
-async def test_an_administrator_signs_in_with_the_password_and_connects(campus: Campus) -> None:
-    async with opened(campus.browser, campus.config.redirect_uri) as tab:
-        await campus.at_provider(tab, SIGN_IN, "root")
-        await tab.shows("Administrators first sign in with /login")
-        await tab.sign_in("root")
-        await tab.page.context.clear_cookies(domain="localhost")
-        await campus.at_provider(tab, "Connect Example University", "root")
-        await tab.shows("From now on, you can sign in with Example University.")
-        await tab.say("/whoami link", "https://t.me/class_bot?start=")
-
-
 async def test_a_response_works_only_in_its_browser_and_leads_to_no_other_site(campus: Campus) -> None:
     url = campus.config.redirect_uri
     async with Page(url, Host="localhost") as own, Page(url) as other:

@@ -25,8 +25,9 @@ def may_have_password(chat: Chat, user: User) -> bool:
 
 
 def sign_in_buttons(chat: Chat) -> list[Button]:
+    """Outside of the browser, the button shows where to go."""
     label = _("Sign in with {provider}", provider=chat.ways.provider)
-    return [Button(label, SIGN_IN)] if chat.ways.provider and chat.has_history else []
+    return [Button(label, SIGN_IN if chat.has_history else "start")] if chat.ways.provider else []
 
 
 def account_buttons(chat: Chat, user: User) -> list[Button]:

@@ -126,7 +126,11 @@ async def start(chat: Chat, values: Values) -> Reply:
     buttons = first_steps(roles)
     if roles == NOT_SIGNED_IN and chat.ways.provider:
         others = [button(_("Sign in with a password"), "login")] if chat.ways.passwords else []
-        buttons = [*provider.sign_in_buttons(chat), *others, menu_button("help")]
+        buttons = [
+            *(provider.sign_in_buttons(chat) if chat.has_history else []),
+            *others,
+            menu_button("help"),
+        ]
         return card(welcome, *provider.how_to_sign_in(chat), buttons=buttons, menu=roles)
     if roles == GROUP:
         buttons = [*buttons, Button(_("Open the private chat"), "start", Opens.PRIVATE)]
@@ -189,6 +193,7 @@ async def _sign_in_by_provider(chat: Chat, secret: str) -> Reply:
             _("You have asked to join {course}", course=chat.course_title),
             _("Your university account is not on the roster."),
             waiting_for_approval(done.status.id),
+            buttons=provider.sign_in_buttons(chat),
         )
     chat.end_joining()
     if done.connected:
@@ -318,7 +323,7 @@ async def logout(chat: Chat, values: Values) -> Reply:
         ended,
         *(
             [_("On a shared computer, close the browser to sign out of your university account too.")]
-            if provider.sign_in_buttons(chat)
+            if chat.ways.provider and chat.has_history
             else []
         ),
         buttons=provider.sign_in_buttons(chat) or [menu_button("login")],

@@ -1,0 +1,132 @@
+"""What people read and do around a sign-in at the provider."""
+
+from __future__ import annotations
+
+import argparse
+from dataclasses import replace
+from datetime import UTC, datetime
+from pathlib import Path
+from urllib.parse import urlencode
+from zoneinfo import ZoneInfo
+
+import pytest
+import pytest_asyncio
+
+from bot.commands.registry import build_registry
+from bot.config import Config
+from bot.core.dates import Calendar
+from bot.core.shown_answers import ShownAnswers
+from bot.core.sign_in_ways import SignInWays
+from bot.sync_directory import add_arguments, run_sync
+from lms_cluster.dev_cluster.process import free_ports
+from lms_cluster.lmsctl import check
+from protos.problems import Survey
+from tests.bot.commands.chatting import Chat
+from tests.bot.web.client import Page, buttons_of, text_of
+from tests.bot.web.room import Room
+from tests.lms_cluster.test_config import SIGN_IN, written
+from tests.openid.scripted import WEB_URL, Json, ScriptedProvider, person, sign_in_config
+from tests.solo.classroom import seated
+
+WAYS = SignInWays("Example University")
+
+
+@pytest_asyncio.fixture
+async def room(provider: ScriptedProvider, tmp_path: Path):
+    async with seated(sign_in=sign_in_config(tmp_path, provider.issuer)) as classroom:
+        room = Room(classroom, tmp_path / "bot")
+        async with room.server, room.pages:
+            await room.restart(ways=WAYS)
+            yield room
+
+
+async def leave(page: Page, provider: ScriptedProvider, claims: Json, *, connect: bool = False) -> str:
+    """Returns the query with which the page comes back."""
+    url = (await page.request("POST", "api/provider", json={"connect": connect}))["url"]
+    return urlencode(provider.authorize(url, claims))
+
+
+async def come_back(page: Page, query: str) -> str:
+    await page.load()
+    await page.post(provider=query)
+    await page.load()
+    return text_of(page.last)
+
+
+async def test_the_first_sign_in_says_what_it_has_ended_and_leaves_no_secret(
+    room: Room, provider: ScriptedProvider
+) -> None:
+    page = await room.open()
+    assert buttons_of(await page.say("/login"))[0]["data"] == "start:provider"
+    await page.say("ada")
+    welcome = await come_back(page, await leave(page, provider, person("ada")))
+    assert (page.chat["user"], page.chat["secret"]) == ("ada", "")
+    assert "now replaces your password" in welcome
+    assert "/password" not in welcome
+    (secret,) = (value for name, value in page.cookies.items() if name.endswith("provider"))
+    assert not any(secret.encode() in each.read_bytes() for each in room.folder.rglob("*") if each.is_file())
+    assert "Signed out" in text_of(await page.say("/logout"))
+    assert "replaces" not in await come_back(page, await leave(page, provider, person("ada")))
+
+
+async def test_only_the_button_that_says_so_connects_the_signed_in_account(
+    room: Room, provider: ScriptedProvider
+) -> None:
+    page = await room.open()
+    assert "Administrators first sign in" in await come_back(
+        page, await leave(page, provider, person("root"))
+    )
+    await page.sign_in("root")
+    assert "Connect Example University" in [each["label"] for each in buttons_of(page.last)]
+    assert "Connected" in await come_back(page, await leave(page, provider, person("root"), connect=True))
+    assert "Signed in as root" in await come_back(page, await leave(page, provider, person("root")))
+
+    await page.sign_in("grace")
+    begun_by_grace = await leave(page, provider, person("stranger"), connect=True)
+    await page.sign_in("alan")
+    assert "Please sign in again" in await come_back(page, begun_by_grace)
+    provider.user_info = {"sub": "1"}
+    assert "number J1" in await come_back(
+        page, await leave(page, provider, {"sub": "1", "preferred_username": "x1"})
+    )
+    assert page.chat["user"] == ""
+    grace = await room.open("grace")
+    assert "“x1” → a new account" in text_of(await grace.say("/approve"))
+
+
+async def test_an_instructor_without_a_password_syncs_with_the_line_of_a_link(
+    room: Room, provider: ScriptedProvider, tmp_path: Path
+) -> None:
+    page = await room.open()
+    await come_back(page, await leave(page, provider, person("grace")))
+    line = text_of(await page.say("/whoami link")).splitlines()[1]
+    assert not any(
+        line[7:].encode() in each.read_bytes() for each in room.folder.rglob("*") if each.is_file()
+    )
+    add_arguments(parser := argparse.ArgumentParser())
+    config = Config({"n1": room.classroom.address}, ZoneInfo("UTC"), ways=WAYS)
+    assert await run_sync(config, parser.parse_args([str(tmp_path / "folder"), "--export"]), line) == 0
+    assert "Signed in as grace" in text_of(await page.say("/whoami"))
+
+
+async def test_other_chats_send_a_visitor_to_the_browser(room: Room) -> None:
+    calendar, ways = (
+        Calendar(lambda: datetime.now(UTC), ZoneInfo("UTC")),
+        replace(WAYS, telegram_bot="class_bot"),
+    )
+    chat = Chat(build_registry(room.classroom.client, calendar, ShownAnswers(), "Soils", WEB_URL, ways))
+    chat.sign_in_links = lambda code: [f"/start {code}", f"{WEB_URL}#start={code}"]
+    assert (await chat.run("start")).text.plain.endswith(f"press “Link Telegram” there: {WEB_URL}")
+
+
+def test_a_problem_of_the_provider_is_a_warning_of_the_check(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    (port,) = free_ports(1)
+    file = written(tmp_path, SIGN_IN.replace("https://login.example.edu", f"http://127.0.0.1:{port}"))
+    monkeypatch.setattr(check, "_survey", lambda config: ({}, Survey((), frozenset())))
+    state, line = check.check(file)
+    assert state is check.State.WARNING
+    assert line.startswith(
+        f"sign_in: http://127.0.0.1:{port}/.well-known/openid-configuration cannot be reached"
+    )
