@@ -49,15 +49,21 @@ class Course:
     async def wait_until_tested(self, assignment: str) -> None:
         async with asyncio.timeout(PATIENCE_SECONDS):
             while (state := await self.instructor.autograder(assignment)).waiting:  # noqa: ASYNC110
-                await asyncio.sleep(0.25)
+                await asyncio.sleep(0.5)
         assert (state.tested, state.failed, state.stopped) == (len(self.students), 0, 0), state
+
+    def nodes_cpu_seconds(self) -> float:
+        return sum(cpu_seconds(node.pid()) for node in self.cluster.nodes.values())
 
     def cpu_seconds(self) -> tuple[float, float, float]:
         """Of all nodes, of the runner, and of its ended sandboxes."""
         runner = self.cluster.runner.process.pid()
         children = Path(f"/proc/{runner}/stat").read_text().rpartition(")")[2].split()[13:15]
-        nodes = sum(cpu_seconds(node.pid()) for node in self.cluster.nodes.values())
-        return nodes, cpu_seconds(runner), sum(map(int, children)) / os.sysconf("SC_CLK_TCK")
+        return (
+            self.nodes_cpu_seconds(),
+            cpu_seconds(runner),
+            sum(map(int, children)) / os.sysconf("SC_CLK_TCK"),
+        )
 
 
 async def hand_in(student: LmsClient, assignment: str) -> tuple[str, float]:
@@ -140,12 +146,18 @@ async def full_queue(course: Course) -> None:
         await asyncio.gather(*(one() for _ in range(count // 2)))
         return time.perf_counter() - started, sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - cpu
 
+    nodes_before = course.nodes_cpu_seconds()
     first_half = await bare_runs()  # the other half follows ours, in case the machine's speed changes
+    idle_share = (course.nodes_cpu_seconds() - nodes_before) / first_half[0]
     course.cluster.start_runner()
+    async with asyncio.timeout(PATIENCE_SECONDS):  # the runner's start is not measured
+        while (timed := (await course.instructor.autograder(assignment)).waiting) == count:  # noqa: ASYNC110
+            await asyncio.sleep(0.05)
     started, before = time.perf_counter(), course.cpu_seconds()
     await course.wait_until_tested(assignment)
-    rate = count / (time.perf_counter() - started)
-    nodes, runner, runs = (1000 * (b - a) / count for a, b in zip(before, course.cpu_seconds(), strict=True))
+    rate = timed / (time.perf_counter() - started)
+    nodes, runner, runs = (1000 * (b - a) / timed for a, b in zip(before, course.cpu_seconds(), strict=True))
+    nodes -= 1000 * idle_share / rate  # they use that also without runs
     seconds, cpu = (sum(both) / (count // 2 * 2) for both in zip(first_half, await bare_runs(), strict=True))
     print(
         f"{count} waiting runs on {CORES} cores: {rate:.2f} a second; "

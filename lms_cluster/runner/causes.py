@@ -15,6 +15,9 @@ _COMPILER_ERROR: Final = re.compile(
     r"^(?:\[ERROR\] )?([^\s:]+)(?::\d+(?::\d+)?: (?:fatal )?error:|:\[\d+,\d+\]) .*", re.MULTILINE
 )
 """Of gcc, clang, javac and Maven."""
+_SYNTAX_ERROR: Final = re.compile(
+    r'File "([^"\n]{1,1100})", line \d+\n(?:.*\n){0,2}?(?:E +)?(?:Syntax|Indentation|Tab)Error: .*'
+)
 _NO_LIBRARY: Final = re.compile(r"No such file|file not found|does not exist")
 
 
@@ -40,7 +43,7 @@ def _is_needed(path: str, suite: Suite) -> bool:
 def compiler_errors(output: str, suite: Suite, submission: Files) -> lms.TestReport | None:
     """A result for a run without one, if the compiler's first error is in a submitted file."""
     names = {PurePosixPath(path).name for path in submission if path not in suite.files}
-    errors = list(_COMPILER_ERROR.finditer(output))
+    errors = [*_COMPILER_ERROR.finditer(output), *_SYNTAX_ERROR.finditer(output)]
     own = [error[0] for error in errors if PurePosixPath(error[1]).name in names]
     if not own or own[0] != errors[0][0] or _NO_LIBRARY.search(own[0]):
         return None

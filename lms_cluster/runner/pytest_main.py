@@ -71,6 +71,8 @@ class Recorder:
         # A syntax error has a file name, a missing name the path or object of its module.
         places = [getattr(error, "filename", None), getattr(error, "path", None)]
         places.append(getattr(getattr(error, "obj", None), "__file__", None))
+        if "null bytes" in str(error):  # as in UTF-16; this error names no file
+            places += [path for path in self._submitted if path.endswith(".py") and _has_null(path)]
         is_caused = own or self._submitted.intersection(map(str, places))
         message = "".join(
             traceback.format_list(own[-1:]) + traceback.format_exception_only(type(error), error)
@@ -79,6 +81,10 @@ class Recorder:
         self._record(
             "failed" if is_caused or isinstance(error, ModuleNotFoundError) else "broken", name, message
         )
+
+
+def _has_null(path: str) -> bool:
+    return b"\0" in Path(path).read_bytes()
 
 
 if __name__ == "__main__":

@@ -79,6 +79,7 @@ def test_only_the_instructors_pytest_files_count_and_only_the_submission_is_test
         ("double.py", "def twice(n): pass", "cannot import name 'double'"),
         pytest.param("double.py", "import zqxlibrary", "named 'zqxlibrary'", marks=pytest.mark.long),
         ("double.py", "raise SystemExit", "SystemExit"),
+        pytest.param("double.py", "x\0", "null bytes", marks=pytest.mark.long),
         ("double (1).py", SOLUTION, "No module named 'double'"),
     ],
 )
@@ -180,6 +181,12 @@ def test_a_compilers_error_in_a_submitted_file_is_a_result() -> None:
     result = report({"test.c": ""}, {"a.c": ""}, command=command)
     assert passed(result) == {"Compilation": False}
     assert result.tests[0].output == "./a.c:1:9: error: expected expression"
+
+
+def test_a_syntax_error_in_a_submitted_file_is_a_result_also_without_results() -> None:
+    result = report({"run_autograder": "cd submission; python3 -S -c 'import a'"}, {"a.py": "def f("})
+    assert passed(result) == {"Compilation": False}
+    assert "SyntaxError" in result.tests[0].message
 
 
 def test_a_damaged_submitted_zip_is_a_result() -> None:
