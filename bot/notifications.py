@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime, timedelta
 
-from bot.client import Assignment, Event, Extension
+from bot.client import Assignment, Event, Extension, TestRun, Trial
 from bot.commands.routing import Notice, notifications
 from bot.core.dates import Calendar
 from bot.core.i18n import ngettext
@@ -16,6 +16,7 @@ from protos.shared.topics import TOPIC_OF_EVENT
 
 DIGEST_BUTTONS_MAX = 10
 DIGEST_INTERVAL = timedelta(days=1)
+AWAITED_SECONDS = 15 * 60
 
 
 def notification(event: Event, calendar: Calendar) -> Reply | None:
@@ -50,6 +51,13 @@ def is_urgent(event: Event, now: datetime) -> bool:
     if event.kind == lms_pb2.EVENT_KIND_DUE_SOON:
         return True
     return isinstance(event.item, Assignment | Extension) and event.item.due - now <= DIGEST_INTERVAL
+
+
+def is_awaited(event: Event, active_at: float, now: datetime) -> bool:
+    """Whether it is the result of tests for a user who has just written. It is then sent like a reply, also
+    in quiet hours."""
+    is_result = isinstance(event.item, TestRun | Trial) or event.kind == lms_pb2.EVENT_KIND_RERUN_FINISHED
+    return is_result and now.timestamp() - active_at < AWAITED_SECONDS
 
 
 def may_be_outdated(event: Event) -> bool:

@@ -32,7 +32,16 @@ from bot.core.richtext import plain
 from bot.core.shown_answers import ShownAnswers
 from bot.group_notices import group_notice
 from bot.history import without_sync
-from bot.notifications import as_message, digest, is_question, is_urgent, may_be_outdated, notification, topic
+from bot.notifications import (
+    as_message,
+    digest,
+    is_awaited,
+    is_question,
+    is_urgent,
+    may_be_outdated,
+    notification,
+    topic,
+)
 from bot.short_answers import add_short_answers, finished
 from bot.store import BotStore, Notified, StoreFailed
 from protos import lms_pb2
@@ -242,7 +251,7 @@ class ChatStream:
         is_sent = event.cursor in self._notified.ahead or await self._is_shown(event)
         state = self._store.load(self._chat)
         now = self._services.calendar.now()
-        due = self._due(event, state.settings, now)
+        due = now if is_awaited(event, state.active_at, now) else self._due(event, state.settings, now)
         with using_locale(state):
             # Relative dates count from the time when the notification is read.
             calendar = replace(self._services.calendar, now=lambda: due)

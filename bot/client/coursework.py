@@ -32,6 +32,7 @@ from bot.client.values import (
     Lateness,
     Material,
     Submission,
+    TestRun,
 )
 from bot.core.errors import LmsError
 from bot.core.i18n import _
@@ -308,7 +309,8 @@ class CourseworkCalls(Calls):
         if members:
             request = PostRequest(request_id=request_id, team_submission=new)
         response = await self._post_with_optional(request, "sent_at")
-        return Receipt(item_of(Submission, response.item), response.index, response.term)
+        run = from_message(TestRun, response.test_run) if response.HasField("test_run") else None
+        return Receipt(item_of(Submission, response.item), response.index, response.term, test_run=run)
 
     async def accept_sent_time(self, request_id: str, submission_id: str) -> Receipt[Submission]:
         """Accepts the time for the whole team. Returns the submission that counts, which has a new id if the

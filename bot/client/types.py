@@ -18,7 +18,7 @@ from google.protobuf.message import Message
 from google.protobuf.timestamp_pb2 import Timestamp
 
 from bot.client import derived, values
-from bot.client.values import File
+from bot.client.values import File, TestRun
 from bot.core.i18n import AnyText, LazyText
 from bot.core.references import reference
 from bot.core.richtext import changes_direction
@@ -82,6 +82,8 @@ class Receipt(Generic[T]):
     """The nodes could read no text in the material."""
     unread: AnyText = ""
     """What is wrong with the file, unless it is a scan or of a kind that has no text."""
+    test_run: TestRun | None = None
+    """For a submission to an assignment with tests."""
 
 
 @dataclass(frozen=True, slots=True)

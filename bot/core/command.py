@@ -277,7 +277,9 @@ class Conversation(Protocol[Client_co]):
         for the chat's latest commands only."""
         ...
 
-    def instead(self, label: AnyText, command: str, words: Mapping[str, str]) -> Button:
+    def instead(
+        self, label: AnyText, command: str, words: Mapping[str, str], *, with_files: bool = True
+    ) -> Button:
         """A button for a card or a question. It replaces the dialog by another command with these arguments,
         which saves nothing without a card."""
         ...
@@ -402,6 +404,8 @@ class Arg:
     """All files come in one message, so the bot does not wait for more."""
     unasked: bool = False
     """Optional files that the bot does not ask for."""
+    asked_for: Callable[[Mapping[str, str]], AnyText] | None = None
+    """For `unasked` files: the question if the other arguments, as typed, need files. Otherwise empty."""
     canonical: Callable[[Any], str] | None = None
     """The form to store while the dialog is open. Values such as "+7d" change their meaning over time."""
     choices: Choices | None = None

@@ -293,8 +293,12 @@ class ChatConversation:
     def begin(self, label: AnyText, command: str, text: str) -> Button:
         return self.repeat_button(label, steps.draft_after(self._running, command, text))
 
-    def instead(self, label: AnyText, command: str, words: Mapping[str, str]) -> Button:
-        return self.instead_button(label, self._running, steps.instead_of(self._running, command, words))
+    def instead(
+        self, label: AnyText, command: str, words: Mapping[str, str], *, with_files: bool = True
+    ) -> Button:
+        dialog = steps.instead_of(self._running, command, words)
+        dialog = dialog if with_files else replace(dialog, files=(), files_done=False)
+        return self.instead_button(label, self._running, dialog)
 
     def keep_files(self, item_id: str) -> None:
         if self.running is not None and self.running.files:

@@ -239,7 +239,10 @@ def next_missing(command: Command, dialog: Dialog, secrets: Mapping[str, str]) -
     files = files_arg(command)
     # After the first file the user has to say when all files are there. A text alone needs no files.
     wanted = files is not None and (
-        files.required or dialog.files or not (files.unasked or has_text(command, dialog))
+        files.required
+        or dialog.files
+        or (files.asked_for and files.asked_for(dialog.words))
+        or not (files.unasked or has_text(command, dialog))
     )
     if command.collects:
         # The card collects more after the first file or text.

@@ -187,7 +187,8 @@ class Document:
     """What a reply is about, for a service that can show it beside the chat."""
 
     item: str
-    """The id of a material, a scheduled one, an assignment or a submission; or GRADEBOOK or ATTACHED."""
+    """The id of a material, a scheduled one, an assignment, a submission or a trial; or GRADEBOOK or
+    ATTACHED."""
     version: str = ""
     """Changes with its content, so that a page which shows it reads it again."""
     student_view: bool = False
@@ -202,6 +203,8 @@ class Document:
     """Of a PDF."""
     sections: tuple[str, ...] = ()
     """Those of the gradebook's students; empty for the whole class."""
+    report: bool = False
+    """It opens at the report of the tests."""
 
 
 @dataclass(frozen=True, slots=True)

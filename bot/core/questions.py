@@ -33,7 +33,7 @@ class Questions:
         if part is not None:
             return part.prompt
         if not (arg.files and dialog.files):
-            return arg.prompt
+            return (arg.asked_for and arg.asked_for(dialog.words)) or arg.prompt
         received = [label(file.name) for file in dialog.files]
         received += [_("text")] if steps.has_text(command, dialog) else []
         if any(filled.rest for filled in given):
@@ -75,7 +75,7 @@ class Questions:
             if command.collects:
                 return ()
             done = Button(_("Done"), f"done:{steps.tag(dialog)}")
-            return ((done,),) if dialog.files or not arg.required else ()
+            return ((done,),) if dialog.files or not (arg.required or arg.asked_for) else ()
         if arg.choices is None:
             return ()
         given = steps.values(command, dialog, self._secrets)

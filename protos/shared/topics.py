@@ -69,6 +69,11 @@ _EVENTS: Final = {
         lms.EVENT_KIND_SCHEDULED_STOPPED,
         lms.EVENT_KIND_USER_RENAMED,
         lms.EVENT_KIND_ACCOUNT_CHANGED,
+        lms.EVENT_KIND_TEST_RUN_FINISHED,
+        lms.EVENT_KIND_TEST_RUN_DELAYED,
+        lms.EVENT_KIND_TRIAL_FINISHED,
+        lms.EVENT_KIND_RERUN_FINISHED,
+        lms.EVENT_KIND_TESTS_BLOCKED,
     ),
 }
 TOPIC_OF_EVENT: Final[Mapping[int, str]] = {kind: topic for topic, kinds in _EVENTS.items() for kind in kinds}

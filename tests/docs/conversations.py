@@ -12,6 +12,7 @@ import tempfile
 import time
 from collections import defaultdict
 from collections.abc import Iterator
+from contextlib import AsyncExitStack
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
@@ -32,6 +33,7 @@ from bot.transcript import Expect, Step
 from bot.transcript_player import ScriptAdapter, Transcript, TranscriptFailed
 from tests.docs.pages import DOCS
 from tests.solo.classroom import SoloClassroom, seated
+from tests.transcripts.leap_runner import leap_runner
 from tests.transcripts.quoting_tutor import quoting_tutor
 
 TRANSCRIPTS = Path(__file__).parent
@@ -122,6 +124,7 @@ class Recorder(ScriptAdapter):
         self._classroom = classroom
         self._clock = clock
         self._notifications: defaultdict[str, list[Reply]] = defaultdict(list)
+        self._started = AsyncExitStack()
         self.recording = Recording()
 
     async def play(self) -> None:
@@ -134,7 +137,8 @@ class Recorder(ScriptAdapter):
         notifier = Notifier(client, self, store, shown_answers, calendar, engine)
         self._approvals = Approvals(client, store, engine)
         try:
-            await engine.run()
+            async with self._started:
+                await engine.run()
         finally:
             await notifier.stop()
             store.close()
@@ -179,6 +183,8 @@ class Recorder(ScriptAdapter):
                 self._classroom.set_tutor(None)
             case "start tutor":
                 self._classroom.set_tutor(quoting_tutor)
+            case "start a runner":
+                await self._started.enter_async_context(leap_runner(self._classroom))
             case _ if later is not None:
                 self._clock.time += timedelta(**{f"{later[2]}s": int(later[1])})
                 self.recording.add(f"… {action} …")

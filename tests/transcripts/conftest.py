@@ -11,6 +11,8 @@ from bot.commands.questions import ask
 from tests.solo.extraction import short_texts_in_process  # noqa: F401 -- a fixture
 from tests.transcripts.played import Played
 
+collect_ignore = ["files"]
+
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--record", action="store_true", help="adapt the transcripts to the replies")

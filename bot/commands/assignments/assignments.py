@@ -223,6 +223,7 @@ async def _assignment_card(chat: Chat, assignment: Assignment, about: str | None
         *assignment_rules.describe_rules(rules, assignment.due, chat.calendar),
         *late_days_available(assignment),
         *team_size(assignment),
+        *_testing(assignment),
     ]
     if opens is not None and has_ended:
         details.append(_("It will not open."))
@@ -339,6 +340,8 @@ def _next_steps(chat: Chat, assignment: Assignment) -> list[Button]:
             submissions = [menu_button("submissions", f"assignment={assignment.id}")]
             if assignment.submissions and not assignment.questions:
                 submissions.append(button(_("Download submissions"), "download", assignment.id))
+            if assignment.autograded:
+                submissions.append(menu_button("tests", assignment.id))
             if assignment.withdrawn or assignment.past_term:
                 return [*submissions, others]
             if assignment.questions:
@@ -392,6 +395,13 @@ def team_size(assignment: Assignment) -> list[str]:
     if assignment.team_max < 2:
         return []
     return [_("Students can form teams of up to {count}", count=assignment.team_max)]
+
+
+def _testing(assignment: Assignment) -> list[str]:
+    if not assignment.autograded:
+        return []
+    runs = ngettext("{count} test run a day", "{count} test runs a day", assignment.runs_per_day)
+    return [_("Work is tested when it is handed in"), *([runs] if assignment.runs_per_day else [])]
 
 
 def require_not_withdrawn(assignment: Assignment) -> None:

@@ -7,7 +7,15 @@ from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
 
-from bot.client import Assignment, AssignmentContent, AssignmentRules, File, LmsError, Receipt
+from bot.client import (
+    Assignment,
+    AssignmentContent,
+    AssignmentRules,
+    AutograderSettings,
+    File,
+    LmsError,
+    Receipt,
+)
 from bot.commands.assignments import assignment_rules, router
 from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignment_rules import due_question
@@ -156,7 +164,7 @@ async def copy_assignment(chat: Chat, values: Values) -> Reply:
         files.append(await chat.lms.upload(file.name, file.media_type, data))
     content = _copied(chat, template, values)
     if not template.questions:
-        return await _publish(chat, content, files)
+        return await _publish(chat, content, files, await _copied_tests(chat, template))
     quiz = await chat.lms.quiz(template.id)
     receipt = await chat.lms.add_quiz(
         chat.request_id,
@@ -168,6 +176,15 @@ async def copy_assignment(chat: Chat, values: Values) -> Reply:
         practice=quiz.practice,
     )
     return await _published(chat, receipt)
+
+
+async def _copied_tests(chat: Chat, template: Assignment) -> AutograderSettings | None:
+    if not template.autograded:
+        return None
+    settings = (await chat.lms.autograder(template.id)).settings
+    file, data = await chat.lms.download(template.id, settings.tests.sha256)
+    await chat.lms.upload(file.name, file.media_type, data)
+    return settings
 
 
 def _copied(chat: Chat, template: Assignment, values: Values) -> AssignmentContent:
@@ -207,7 +224,9 @@ def _publication_card(
     )
 
 
-async def _publish(chat: Chat, content: AssignmentContent, files: Sequence[File]) -> Reply:
+async def _publish(
+    chat: Chat, content: AssignmentContent, files: Sequence[File], tests: AutograderSettings | None = None
+) -> Reply:
     receipt = await chat.lms.add_assignment(
         chat.request_id,
         content.title,
@@ -216,7 +235,10 @@ async def _publish(chat: Chat, content: AssignmentContent, files: Sequence[File]
         content.due,
         replace(content.rules, files=tuple(files)),
     )
-    return await _published(chat, receipt)
+    if tests is None:
+        return await _published(chat, receipt)
+    await chat.lms.set_autograder(f"{chat.request_id}-tests", receipt.item.id, tests)
+    return (await _published(chat, receipt)).with_line(_("It has the same tests."))
 
 
 async def _published(chat: Chat, receipt: Receipt[Assignment]) -> Reply:

@@ -47,7 +47,14 @@ class FolderFile:
 
 
 class Folder:
-    def __init__(self, files: Iterable[FolderFile], omitted: Iterable[tuple[str, str]] = ()) -> None:
+    def __init__(
+        self,
+        files: Iterable[FolderFile],
+        omitted: Iterable[tuple[str, str]] = (),
+        secret: Iterable[FolderFile] = (),
+    ) -> None:
+        self.secret = list(secret)
+        """The tests of assignments. They are not among `files`."""
         self.omitted = list(omitted)
         """The paths that cannot be used, each with the reason."""
         self.files: dict[PurePosixPath, FolderFile] = {}

@@ -29,9 +29,11 @@ from bot.core.command import MAY_RELEASE, STAFF, STUDENTS, Arg, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply, Role
 from bot.core.richtext import code
+from bot.core.richtext import label as one_line
 
 EXAMPLE = "/progress"
 CHART_NAME = "progress.png"
+FAILED_TESTS_SHOWN = 5
 
 
 @router.command(
@@ -75,8 +77,10 @@ async def show_statistics(chat: Chat, values: Values) -> Reply:
         headline = _released(title, stats.released, stats.graded + ungraded.total)
         return card(headline, *details, buttons=buttons)
     scores = stats.scores_hundredths
+    failed = await _failed_tests(chat, assignment.id) if assignment.autograded else []
     if not scores:
-        return card(f"{title}: {details[0]}", *details[1:], _("Nothing is graded yet."), buttons=buttons)
+        nothing = _("Nothing is graded yet.")
+        return card(f"{title}: {details[0]}", *details[1:], nothing, *failed, buttons=buttons)
     # A bonus can exceed the maximum.
     counted = ranges(scores, -(-max(stats.maximum, scores[-1]) // 100))
     return card(
@@ -96,6 +100,7 @@ async def show_statistics(chat: Chat, values: Values) -> Reply:
             most=phrases.format_points(scores[-1]),
         ),
         *(code(line) for line in as_lines(counted)),
+        *failed,
         buttons=buttons,
         files=await histogram(
             f"{assignment.id}-scores.png",
@@ -105,6 +110,20 @@ async def show_statistics(chat: Chat, values: Values) -> Reply:
             _("Students"),
         ),
     )
+
+
+async def _failed_tests(chat: Chat, assignment_id: str) -> list[str]:
+    tests = (await chat.lms.autograder(assignment_id)).failed_tests[:FAILED_TESTS_SHOWN]
+    lines = [
+        _(
+            "{test}: {failed} of {students}",
+            test=phrases.shorten(one_line(each.name), 100),
+            failed=each.failed,
+            students=each.students,
+        )
+        for each in tests
+    ]
+    return [_("Tests that most students of the class fail:"), *lines] if lines else []
 
 
 def _released(title: str, released: int, expected: int) -> str:

@@ -242,6 +242,33 @@ def next_criterion(marks: Marks | None, rubric: Sequence[RubricLine]) -> Part | 
     )
 
 
+def _graded_by_hand(assignment: Assignment) -> tuple[RubricLine, ...]:
+    return tuple(line for line in assignment.rules.rubric if line.criterion != assignment.test_criterion)
+
+
+def _next_beside_tests(marks: Marks | None, assignment: Assignment) -> Part | None:
+    """The question for the next criterion that the tests do not fill. The answers are kept by name."""
+    rubric = _graded_by_hand(assignment)
+    given = marks.scores if marks else ()
+    if [name for name, _points in given] != [line.criterion for line in rubric[: len(given)]]:
+        return None
+    question = next_criterion(Marks(None, tuple(("", points) for _name, points in given)), rubric)
+    if question is None:
+        return None
+
+    def keep(answer: str) -> str:
+        kept = question.keep(answer)
+        marks = parse_marks(kept)
+        if marks.points is not None or marks.scores[0][0] or len(marks.scores) > len(rubric):
+            return kept
+        return ",".join(
+            f"{line.criterion}:{_as_typed(points, 100 * line.points)}"
+            for line, (_name, points) in zip(rubric, marks.scores, strict=False)
+        )
+
+    return Part(question.prompt, keep)
+
+
 def apply_rubric(marks: Marks, assignment: Assignment) -> tuple[int, tuple[RubricScore, ...]]:
     """The total in hundredths of a point, and the score of each criterion, if there is a rubric.
 
@@ -257,13 +284,16 @@ def apply_rubric(marks: Marks, assignment: Assignment) -> tuple[int, tuple[Rubri
                 assignment=phrases.item_label(assignment.id, assignment.title),
             )
         )
+    if len(marks.scores) == len(rubric) - 1 and marks.scores[0][0] and assignment.test_criterion:
+        # The nodes add the points from the tests.
+        rubric = _graded_by_hand(assignment)
     given = _by_criterion(marks, rubric)
     if given is None:
         raise BadValue(
             _(
                 "The rubric of {assignment} has these criteria: {lines}. Enter a score for each.",
                 assignment=phrases.item_label(assignment.id, assignment.title),
-                lines=", ".join([f"{line.criterion}:{line.points}" for line in rubric]),
+                lines=", ".join([f"{line.criterion}:{line.points}" for line in assignment.rules.rubric]),
             )
         )
     for line in rubric:
@@ -401,6 +431,9 @@ async def _next_question(chat: Chat, values: Values) -> Part | None:
         )
     if question := one_number_or_two(given, rubric):
         return question
+    is_by_name = given is None or (given.scores and given.scores[0][0])
+    if assignment.test_criterion and len(rubric) > 1 and is_by_name:
+        return _next_beside_tests(given, assignment)
     return next_criterion(None if given is None else split_by_rubric(rubric, given), rubric)
 
 

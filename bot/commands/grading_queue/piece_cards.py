@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from bot.client import Assignment, Comment, Piece, Submission
+from bot.commands.autograder import runs
 from bot.commands.common.grade_lines import rubric_line
 from bot.commands.common.replies import all_pages, button, card, file_buttons, menu_button
 from bot.commands.common.titles import submission_label
@@ -38,14 +39,17 @@ async def _piece_label(chat: Chat, submission: Submission) -> str:
 
 async def work_card(chat: Chat, submission: Submission, assignment: Assignment) -> Reply:
     preview = await preview_of(chat, submission)
+    run = await runs.run_of(chat, submission, assignment)
     return card(
         await _piece_label(chat, submission),
         *await circumstances(chat, submission, assignment),
         *preview.lines,
         *same_files(submission),
+        *runs.card_lines(chat, run, assignment),
         buttons=[
             *file_buttons("submissions", submission.id, submission.files),
             *([button(_("Get the files"), "submissions", submission.id)] if preview.shown else []),
+            *runs.card_buttons(run),
         ],
         files=preview.files,
         document=work_document(submission, grading=True),
@@ -131,11 +135,15 @@ def _left_of_others(piece: Piece) -> str:
 def how_to_grade(assignment: Assignment, submission: Submission) -> str:
     rubric, parts = assignment.rules.rubric, submission.essay_attempt
     most = assignment.maximum if parts is None else parts.automatic + parts.essays_max
+    by_hand = [line for line in rubric if line.criterion != assignment.test_criterion]
+    points = " ".join(str(line.points) for line in rubric)
+    if 0 < len(by_hand) < len(rubric):
+        points = ",".join(f"{line.criterion}:{line.points}" for line in by_hand)
     return _(
         "Type a comment such as “-1 {criterion}Say why.”, or the points with your feedback: “{points} Well "
         "done.” Comments become buttons.",
-        criterion=f"{rubric[0].criterion}: " if len(rubric) > 1 else "",
-        points=" ".join(str(line.points) for line in rubric) or phrases.format_points(most),
+        criterion=f"{by_hand[0].criterion}: " if len(rubric) > 1 else "",
+        points=points or phrases.format_points(most),
     )
 
 

@@ -340,7 +340,8 @@ def _is_complete(marks: Marks, assignment: Assignment) -> bool:
     """Whether the marks are a whole grade for a rubric. A single number is not: it could be the score of the
     first criterion, or the first word of a comment."""
     if marks.points is None:
-        return len(marks.scores) == len(assignment.rules.rubric)
+        missing = len(assignment.rules.rubric) - len(marks.scores)
+        return not missing or (missing == 1 and bool(assignment.test_criterion and marks.scores[0][0]))
     return marks.excused or marks.out_of is not None
 
 

@@ -6,16 +6,18 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from datetime import timedelta
 
-from bot.client import Assignment, Grade, LmsClient, LmsError, Submission
+from bot.client import PAGE_SIZE, Assignment, Grade, LmsClient, LmsError, Part, Submission
 from bot.commands.assignments import assignment_rules, sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment, with_dates_of
 from bot.commands.assignments.submission_drafts import describe_drafts
+from bot.commands.autograder import runs
 from bot.commands.common import arguments
 from bot.commands.common.grade_lines import excuse_warning, grade_details, grade_points, release_one_button
 from bot.commands.common.late_day_lines import late_days_spent
 from bot.commands.common.people import STUDENT, find_student, require_instructor, student_names
 from bot.commands.common.replies import (
     PAGE,
+    all_pages,
     attached_files,
     button,
     card,
@@ -91,8 +93,8 @@ def _submission_id(word: str) -> str:
     ),
     Arg(
         "about",
-        N_("What do you want to know? arrived, or time."),
-        parse=arguments.one_of(arrival.ARRIVED, arrival.TIME),
+        N_("What do you want to know? arrived, time, or tests."),
+        parse=arguments.one_of(arrival.ARRIVED, arrival.TIME, runs.TESTS),
         required=False,
         named=True,
     ),
@@ -116,6 +118,8 @@ async def list_submissions(chat: Chat, values: Values) -> Reply:
         return await _accept(chat, values["accept"])
     if values["submission"] and (wanted or student):
         raise BadValue(too_many_words(wanted or student, EXAMPLE))
+    if values["about"] == runs.TESTS:
+        return await _test_report(chat, values["submission"] or await _latest_tested(chat, wanted, student))
     if values["submission"] and values["file"]:
         return await _one_file(chat, values["submission"], values["file"])
     if values["submission"]:
@@ -220,19 +224,22 @@ async def _open(chat: Chat, submission_id: str) -> Reply:
     grade = await grade_of(chat, submission_id)
     instructor = chat.role is Role.INSTRUCTOR
     work = await (preview_of if instructor else _as_handed_in)(chat, submission)
+    run = await runs.run_of(chat, submission, assignment)
     return card(
         submission_label(submission, for_staff=instructor),
         *await circumstances(chat, submission, assignment),
         *work.lines,
         *same_files(submission),
+        *runs.card_lines(chat, run, assignment),
         *_being_graded(submission),
-        *([_grade_detail(grade, instructor)] if grade else []),
+        *([_grade_detail(grade, assignment, instructor)] if grade else []),
         *(await _different_grades(chat, submission, grade) if instructor else []),
         *(grade_details(grade) if grade and instructor else []),
         # Submissions from before there were receipts have no hash.
         *([receipt_line(submission)] if submission.sha256 and not instructor else []),
         buttons=[
             *file_buttons("submissions", submission.id, submission.files),
+            *runs.card_buttons(run),
             *(
                 _instructor_buttons(submission, assignment, grade)
                 if instructor
@@ -242,6 +249,31 @@ async def _open(chat: Chat, submission_id: str) -> Reply:
         files=[*work.files, *work.shown],
         document=work_document(submission),
     )
+
+
+async def _latest_tested(chat: Chat, assignment_id: str, student: str) -> str:
+    """The id of the newest submission to an assignment with tests."""
+    if student:
+        require_instructor(chat, student, EXAMPLE)
+        student = find_student(await student_names(chat.lms, [student]), student)
+    tested = {
+        each.id
+        for each in await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
+        if each.autograded
+    }
+    newest = await chat.lms.submissions_part(Part(0, PAGE_SIZE, newest_first=True), assignment_id, student)
+    for each in newest.items:
+        if each.assignment_id in tested:
+            return each.id
+    raise BadValue(_("There is no test report yet."))
+
+
+async def _test_report(chat: Chat, submission_id: str) -> Reply:
+    submission, for_staff = await chat.lms.submission(submission_id), chat.role is Role.INSTRUCTOR
+    assignment = await chat.lms.assignment(submission.assignment_id)
+    buttons = [] if for_staff else _student_buttons(chat, submission, assignment)
+    buttons.append(open_work_button(submission, for_staff=for_staff))
+    return await runs.run_card(chat, submission, assignment, buttons)
 
 
 async def _as_handed_in(chat: Chat, submission: Submission) -> Preview:
@@ -406,10 +438,14 @@ def submission_line(submission: Submission, calendar: Calendar, instructor: bool
     return ", ".join([headline, when, *marks, *sent_earlier.mark(submission), *_being_graded(submission)])
 
 
-def _grade_detail(grade: Grade, instructor: bool) -> str:
+def _grade_detail(grade: Grade, assignment: Assignment, instructor: bool) -> str:
     points = grade_points(grade)
     if not instructor:
         return _("Grade: {points}", points=points)
+    if grade.by_tests and not assignment.test_criterion:
+        if grade.released:
+            return _("Grade: {points}, from the tests, released", points=points)
+        return _("Grade: {points}, from the tests, draft", points=points)
     if grade.released:
         return _("Grade: {points}, by {grader}, released", points=points, grader=grade.grader)
     return _("Grade: {points}, by {grader}, draft", points=points, grader=grade.grader)

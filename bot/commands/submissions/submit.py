@@ -13,6 +13,7 @@ from bot.client import Assignment, Lateness, LmsError, Submission, Team
 from bot.commands.assignments import assignment_rules, sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.assignments.submission_drafts import first_sent
+from bot.commands.autograder.runs import receipt_lines
 from bot.commands.common import arguments
 from bot.commands.common.code_check import syntax_warnings
 from bot.commands.common.grade_lines import grade_points
@@ -265,6 +266,7 @@ async def submit(chat: Chat, values: Values) -> Reply:
         *(phrases.file_line(file.name, file.size) for file in submission.files),
         *([phrases.file_line(_("text"), len(submission.text.encode()))] if submission.text else []),
         receipt_line(submission),
+        *receipt_lines(receipt.test_run, chat.calendar),
         buttons=[menu_button("submissions"), menu_button("assignments")],
     )
     return as_saved(handed_in, receipt)

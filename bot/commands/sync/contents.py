@@ -17,6 +17,7 @@ from bot.commands.sync.embedding import Embedder
 from bot.commands.sync.folder_assignments import AssignmentReader, FolderAssignment
 from bot.commands.sync.folder_materials import FolderMaterial, read_materials
 from bot.commands.sync.folder_syllabus import SYLLABUS_KEYS, FolderSyllabus, read_syllabus
+from bot.commands.sync.folder_tests import secret_tests
 from bot.commands.sync.screening import Screening
 from bot.core.command import BadFiles, BadValue
 from bot.core.dates import Calendar
@@ -82,7 +83,10 @@ def read_contents(
     for path, reason in folder.omitted:
         screening.leave_out(path, reason)
     ignored = {each.path for found in file.top.all("ignore", folder.matching) for each in found}
-    whole, folder = folder, Folder(each for each in folder.files.values() if each.path not in ignored)
+    tests = secret_tests(folder, file.entries("assignment"))
+    screening.keep_secret(tests)
+    usable = folder.files.keys() - ignored - {each.path for each in tests}
+    whole, folder = folder, Folder((folder.files[path] for path in usable), secret=tests)
     choices = Choices(folder, earlier.decisions, earlier.origins, answers, asks=asks)
     has_start = weeks.start is not None
     if not has_start:
@@ -92,7 +96,7 @@ def read_contents(
         )
     embedder = Embedder(whole, folder, weeks, screening, choices)
     syllabus = read_syllabus(file)
-    reader = AssignmentReader(folder, file, weeks, screening)
+    reader = AssignmentReader(whole, folder, file, weeks, screening)
     assignments = reader.read([group.name for group in syllabus.groups])
     embedder.assignment_paths = reader.used
     materials = read_materials(folder, file, weeks, embedder, screening, choices)

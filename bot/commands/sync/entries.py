@@ -54,10 +54,15 @@ def _matches(folder: Folder, tables: Iterable[Table]) -> Iterator[tuple[Table, s
                 yield table, pattern, file.path
 
 
-def existing(folder: Folder, pattern: str) -> list[FolderFile]:
-    """Raises BadValue if no file matches."""
+def existing(folder: Folder, pattern: str, beside: FolderFile | None = None) -> list[FolderFile]:
+    """Raises BadValue if no file matches. `beside`: a file in whose folder the pattern has found nothing."""
     if found := folder.matching(pattern):
         return found
+    tests = Folder(folder.secret)
+    if tests.matching(pattern) or (beside and tests.matching(pattern, beside.path.parent)):
+        raise BadValue(
+            _("{path} belongs to the tests, which students never get.", path=shorten(pattern, 100))
+        )
     raise BadValue(_("There is no file {path}.", path=shorten(pattern, 100)))
 
 

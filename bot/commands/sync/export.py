@@ -14,6 +14,7 @@ import tomli_w
 
 from bot.client import (
     Assignment,
+    AutograderSettings,
     CourseRules,
     File,
     GradeGroup,
@@ -25,6 +26,8 @@ from bot.client import (
     current_term,
 )
 from bot.commands.assignments.differences import late_words
+from bot.commands.autograder.options import OPTIONS
+from bot.commands.autograder.packing import ARCHIVE_NAME
 from bot.commands.common.archives import portable_name
 from bot.commands.common.replies import all_pages
 from bot.commands.folders.folder import COURSE_FILE, folder_name
@@ -33,6 +36,7 @@ from bot.commands.quiz_content.quiz_text import source
 from bot.commands.reading.reading import WITH_PICTURES
 from bot.commands.syllabus.letter_scales import scale_text
 from bot.commands.sync.choices import MATERIALS
+from bot.commands.sync.folder_tests import TEST_KEYS
 from bot.commands.sync.origins import digest
 from bot.commands.sync.plan_assignments import existing_assignments
 from bot.core.dates import Calendar
@@ -107,7 +111,8 @@ async def _read(lms: LmsClient, calendar: Calendar) -> _Export:
             placement = (await lms.scheduled_item(waiting.id)).placement
             export.add_material(waiting.id, waiting.material, waiting.at, placement, waiting.material_id)
     for assignment, quiz in assignments:
-        export.add_assignment(assignment, quiz, groups)
+        tests = (await lms.autograder(assignment.id)).settings if assignment.autograded else None
+        export.add_assignment(assignment, quiz, groups, tests)
     texts = [(each.announced_at, each.text, each.sections) for each in announcements]
     texts += [
         (each.at, each.announcement.text, each.announcement.sections)
@@ -168,7 +173,13 @@ class _Export:
             notify=False if content.silent else None,
         )
 
-    def add_assignment(self, item: Assignment, quiz: Quiz | None, groups: Sequence[GradeGroup]) -> None:
+    def add_assignment(
+        self,
+        item: Assignment,
+        quiz: Quiz | None,
+        groups: Sequence[GradeGroup],
+        tests: AutograderSettings | None,
+    ) -> None:
         rules, due = item.rules, item.everybodys_due
         folder = f"{_week_folder(item.placement.week) or 'assignments'}/{folder_name(item.title)}"
         late, _space, minimum = late_words(rules.late).partition(" min=") if rules.late else ("", "", "")
@@ -208,7 +219,14 @@ class _Export:
             best=rules.best_attempt or None,
             late_days=rules.late_days_max,
             group=next((group.name for group in groups if item.id in group.assignment_ids), None),
+            **(self._tests(folder, item.id, tests) if tests else {}),
         )
+
+    def _tests(self, folder: str, item_id: str, settings: AutograderSettings) -> dict[str, object]:
+        values = {key: (OPTIONS[name], OPTIONS[name].of(settings)) for key, name in TEST_KEYS.items()}
+        return {"tests": self._store(folder, ARCHIVE_NAME, _Stored(item_id, settings.tests))} | {
+            key: option.written(value) for key, (option, value) in values.items() if value != option.default
+        }
 
     def _is_after_start(self, at: datetime) -> bool:
         return self.weeks.start is None or at.astimezone(self.weeks.zone).date() >= self.weeks.start

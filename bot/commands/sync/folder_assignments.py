@@ -27,6 +27,7 @@ from bot.commands.sync.entries import (
     split_heading,
     week_of,
 )
+from bot.commands.sync.folder_tests import TEST_KEYS, FolderTests, tests_of
 from bot.commands.sync.screening import Screening, is_meant_by
 from bot.core.command import BadValue
 from bot.core.i18n import _
@@ -47,7 +48,10 @@ _SHARED_KEYS = (
     *("file", "title", "instructions", "files", "week", "opens", "due", "cutoff", "attempts", "late", "min"),
     *("group", "best", "late_days", "id"),
 )
-_KEYS = {"assignment": (*_SHARED_KEYS, "points", "rubric", "paper"), "quiz": (*_SHARED_KEYS, "practice")}
+_KEYS = {
+    "assignment": (*_SHARED_KEYS, "points", "rubric", "paper", "tests", *TEST_KEYS),
+    "quiz": (*_SHARED_KEYS, "practice"),
+}
 _INSTRUCTIONS = arguments.bounded(TEXT_CHARACTERS_MAX)
 
 
@@ -66,10 +70,15 @@ class FolderAssignment:
     practice: bool = False
     remarks: tuple[str, ...] = ()
     """How the questions were read from their file."""
+    tests: FolderTests | None = None
 
 
 class AssignmentReader:
-    def __init__(self, folder: Folder, file: CourseFile, weeks: Weeks, screening: Screening) -> None:
+    def __init__(
+        self, whole: Folder, folder: Folder, file: CourseFile, weeks: Weeks, screening: Screening
+    ) -> None:
+        """`whole` also has the tests, and the files that course.toml ignores."""
+        self._whole = whole
         self.used: set[PurePosixPath] = set()
         """The files of assignments and quizzes, also those that are held back."""
         self._folder = folder
@@ -149,7 +158,10 @@ class AssignmentReader:
             with table.problems.at(source.path):
                 text = _with_task(content.title, content.instructions, text_of(source))
                 content = replace(content, instructions=text and _INSTRUCTIONS(text))
-        return replace(task, content=content)
+        tests = tests_of(self._whole, source, table)
+        if tests and tests.settings.criterion not in {"", *(each.criterion for each in rubric)}:
+            table.wrong("test_criterion", _("The rubric has no such criterion."))
+        return replace(task, content=content, tests=tests)
 
     def _quiz(self, source: FolderFile | None, table: Table) -> FolderAssignment | None:
         """Reads a quiz. As with /newquiz, it closes when due, and has one attempt unless for practice."""
@@ -214,7 +226,7 @@ class AssignmentReader:
         def add(pattern: str) -> None:
             beside = self._folder.matching(pattern, source.path.parent) if source else []
             may_lack = source is not None and "*" in pattern and "/" not in pattern
-            for file in beside if beside or may_lack else existing(self._folder, pattern):
+            for file in beside if beside or may_lack else existing(self._folder, pattern, source):
                 if file is not source:
                     found[file] = found.get(file) or is_meant_by(pattern, file.path)
 

@@ -21,6 +21,7 @@ from bot.commands.sync.plan_announcements import plan_announcements
 from bot.commands.sync.plan_assignments import plan_assignments
 from bot.commands.sync.plan_materials import plan_materials
 from bot.commands.sync.plan_syllabus import plan_rules, plan_weights
+from bot.commands.sync.plan_tests import plan_tests
 from bot.commands.sync.progress import SILENT, Progress
 from bot.commands.sync.steps import Plan
 from bot.core.command import SHARED_READS
@@ -62,6 +63,7 @@ async def plan_for(
         await plan_materials(plan, contents.materials, materials, scheduled)
         await plan_announcements(plan, contents.announcements, scheduled)
         ids = await plan_assignments(plan, contents.assignments)
+        await plan_tests(plan, contents.assignments, ids)
         await plan_weights(plan, contents, ids)
         await plan_rules(plan, contents.syllabus)
     contents.embedder.list_unused()

@@ -78,6 +78,10 @@ class Screening:
                 decisions[each.path] = replace(each, content=file.sha256)
         return doubts
 
+    def keep_secret(self, tests: Iterable[FolderFile]) -> None:
+        """A copy of a test in another place waits for an answer."""
+        self._private |= {each.sha256: str(each.path) for each in tests if each.size <= FILE_BYTES_MAX}
+
     def examine(self, files: Iterable[FolderFile]) -> None:
         """Reads the first pages of many files together, which is faster than one by one in `admits`."""
         new = {file.path: file for file in files if file.path not in self._doubts}

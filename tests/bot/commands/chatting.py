@@ -86,7 +86,7 @@ class Chat:
     def kept_files(self) -> dict[str, list[FileRef]]:
         return {}
 
-    def instead(self, label: AnyText, command: str, words: Mapping[str, str]) -> Button:
+    def instead(self, label: AnyText, command: str, words: Mapping[str, str], *, with_files=True) -> Button:
         return Button(str(label), "instead:")
 
     def history(self, former_usernames):

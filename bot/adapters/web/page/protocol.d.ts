@@ -23,6 +23,7 @@ export interface MessageDocument {
   position: number;
   page: number;
   sections: string[];
+  report?: boolean;
 }
 
 export interface Message {

@@ -11,7 +11,9 @@ from typing import Any
 from bot.adapters.web.responses import bad_request
 from bot.adapters.web.viewer import workers
 from bot.adapters.web.viewer.jobs import INSTRUCTIONS, TYPED, Job, Place, Shown
+from bot.adapters.web.viewer.reports import report_view
 from bot.client import Assignment, File, Material, Scheduled, Submission
+from bot.commands.autograder import trials
 from bot.commands.common.arguments import is_item_id
 from bot.commands.common.sections import describe_sections, only_sections
 from bot.commands.common.titles import submission_label
@@ -28,21 +30,50 @@ Item = Material | Scheduled | Assignment | Submission
 Json = dict[str, Any]
 
 _KINDS = ("M", "P", "A", "S")
+_TRIAL = "V"
+OWN, AS_STUDENT = "own", "student"
+"""The values of `report`: as the reader may see it, and that of a trial as a student would."""
 
 
 async def describe(chat: Chat, item_id: str) -> Json:
     """The title, and the parts between which the reader can switch. A part without `sha256` is no file."""
     if item_id == GRADEBOOK:
         return {"title": _("Gradebook"), "parts": [{"name": _("Gradebook"), "sha256": ""}]}
+    if is_item_id(item_id, _TRIAL):
+        views = {OWN: _("All tests"), AS_STUDENT: _("Student view")}
+        return {"title": _("Trial"), "parts": [_report_part(name, view) for view, name in views.items()]}
     item = await _item(chat, item_id)
     parts = [{"name": file.name, "sha256": file.sha256} for file in _files(item)]
     if isinstance(item, Submission):
-        title = await _work_title(chat, item)
+        assignment = await chat.lms.assignment(item.assignment_id)
+        title = _work_title(chat, item, assignment)
+        if assignment.autograded and (run := await chat.lms.test_run(item.id)) and run.report:
+            parts.append(_report_part(_("Tests"), OWN))
         text = _("Text") if item.text.strip() else ""
     else:
         title = _title(item)
         text = _("Instructions") if isinstance(item, Assignment) and item.instructions.strip() else ""
     return {"title": title, "parts": [*([{"name": text, "sha256": ""}] if text else []), *parts]}
+
+
+def _report_part(name: str, view: str) -> Json:
+    return {"name": name, "sha256": "", "report": view}
+
+
+async def tests_view(chat: Chat, item_id: str, view: str) -> bytes:
+    report = None
+    notes: list[str] = []
+    if is_item_id(item_id, _TRIAL):
+        trial = await chat.lms.trial(item_id)
+        report, notes = (
+            (trial.report, trials.points_lines(trial)) if view == OWN else (trial.student_report, [])
+        )
+        report = report or trial.report
+    elif is_item_id(item_id, "S") and (run := await chat.lms.test_run(item_id)):
+        report = run.report
+    if report is None:
+        raise bad_request()
+    return report_view(report, notes, for_staff=chat.role is Role.INSTRUCTOR and view == OWN)
 
 
 async def part_view(chat: Chat, item_id: str, sha256: str, place: Place) -> bytes:
@@ -150,7 +181,6 @@ def _title(item: Material | Scheduled | Assignment) -> str:
     return item.title
 
 
-async def _work_title(chat: Chat, work: Submission) -> str:
-    assignment = await chat.lms.assignment(work.assignment_id)
+def _work_title(chat: Chat, work: Submission, assignment: Assignment) -> str:
     label = submission_label(work, for_staff=chat.role is Role.INSTRUCTOR)
     return plain_titles(label.replace(reference(assignment.id), reference(assignment.id, assignment.title)))

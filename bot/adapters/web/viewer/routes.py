@@ -103,6 +103,8 @@ async def _view(visitor: Visitor, body: dict[str, Any]) -> bytes:
         return await items.file_view(visitor.chat, file, place)
     if (item_id := _matching(_ID, body, "item")) == GRADEBOOK:
         return await items.gradebook_view(visitor.chat, _texts(body, "sections"))
+    if view := field_of(body, "report", ""):
+        return await items.tests_view(visitor.chat, item_id, view)
     return await items.part_view(visitor.chat, item_id, _matching(_SHA256, body, "sha256"), _place(body))
 
 

@@ -5,12 +5,15 @@ from __future__ import annotations
 import pytest
 from playwright.async_api import expect
 
+from protos import lms_pb2 as lms
+from tests.bot.commands.autograder.lab import add_tests, case
 from tests.bot.web.browser.conftest import Site
 from tests.bot.web.browser.tabs import PHONE, Tab
 from tests.bot.web.documents import HOSTILE, LAB, NOTES, SORT, Course, png
 from tests.lms_cluster.course_files import pdf, zipped
 from tests.solo.extraction import short_texts_in_process  # noqa: F401 -- a fixture
 from tests.solo.real_tutor import real_tutor
+from tests.solo.runner import PlayedRunner
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -189,3 +192,31 @@ async def test_the_chat_does_not_repeat_a_long_text_beside_the_panel(site: Site)
         await expect(reply).to_contain_text(words)
     await tab.attach("empty.txt", b"")
     await expect(tab.page.get_by_text("empty.txt is empty.")).to_be_visible()
+
+
+async def test_the_report_of_tests_is_text_and_fits_a_phone(site: Site) -> None:
+    course, runner = Course(site.client), await PlayedRunner.of(site.classroom)
+    task = await course.assign()
+    await add_tests(await course.of("grace"), task)
+    tab = await site.open("ada")
+    await course.hand_in("ada", task, {"sort.py": SORT})
+    output = f"<img src=x onerror=alert(1)>\n    assert sort([2, 1]) == [1, 2]\n{'long' * 60}"
+    tests = [
+        case("test_empty", passes=True, points=2),
+        case("test_one", passes=True, output="printed"),
+        case(f"test_{'reversed_' * 9}", points=3, message="[2, 1] != [1, 2]", output=output),
+        case("test_zebra", visibility="TEST_VISIBILITY_HIDDEN"),
+    ]
+    await runner.report(await runner.claim(), lms.TestReport(tests=tests))
+    await tab.shows("2 of 3 tests pass")
+    await tab.button("Whole report").click()
+    await expect(tab.panel.locator("pre", has_text="<img src=x")).to_be_visible()
+    await expect(tab.panel.locator("li")).to_have_count(3)
+    await expect(tab.panel.get_by_text("printed")).to_be_hidden()
+    await tab.check_screen("panel-report")
+    await tab.page.set_viewport_size(PHONE["viewport"])
+    await tab.panel.get_by_text("test_one").click()
+    await expect(tab.panel.get_by_text("printed")).to_be_visible()
+    await tab.check_screen("panel-report-phone")
+    await choose(tab, "sort.py")
+    await expect(tab.panel.locator(".line")).to_have_count(6)

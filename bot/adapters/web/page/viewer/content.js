@@ -7,6 +7,7 @@ import { Choices, Pager, Zoom } from "./controls.js";
 import { elementsOf, pictureSource, prose, table, textOf } from "./elements.js";
 import { Lines } from "./lines.js";
 import { Status, useResponse } from "./loading.js";
+import { report } from "./report.js";
 
 /** @import { Content, Element, Part } from "./view.js" */
 
@@ -66,6 +67,8 @@ export function PartView({ part, onInsert, onPress }) {
         return html`<div class="table-box sheet">${table(root, null)}</div>`;
       case "archive":
         return members(root, openMember);
+      case "report":
+        return report(root);
       case "nothing":
         return html`<p class="panel-status">${textOf(root)}</p>`;
     }

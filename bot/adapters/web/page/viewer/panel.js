@@ -31,10 +31,12 @@ export function Panel(props) {
 function Opened({ subject, onClose, onInsert, onPress }) {
   const shown = "file" in subject ? null : subject.document;
   const response = useResponse("api/view/item", shown && { item: shown.item });
-  const [chosen, choose] = useState(0);
+  const [choice, choose] = useState(/** @type {number | null} */ (null));
   const parts =
     "file" in subject ? [sentPart(subject.file)] : itemParts(subject.document, response.data?.parts);
   const title = "file" in subject ? subject.file.name : (response.data?.title ?? _("Document"));
+  const first = shown?.report ? parts.findIndex(({ source }) => source.report) : 0;
+  const chosen = choice ?? Math.max(0, first);
   const part = parts[chosen];
   const only = parts.length === 1 && part.name !== title && part.name;
   const subtitle = [subject.document?.student_view && _("Student view"), only].filter(Boolean).join(" · ");
@@ -69,14 +71,14 @@ function sentPart({ name, url }) {
 
 /**
  * @param {MessageDocument} shown
- * @param {{name: string, sha256: string}[]} parts
+ * @param {{name: string, sha256: string, report?: string}[]} parts
  * @returns {Part[]}
  */
 function itemParts({ item, student_view, quotes, position, page, sections }, parts = []) {
-  return parts.map(({ name, sha256 }, at) => {
+  return parts.map(({ name, sha256, report }, at) => {
     const query = new URLSearchParams({ item, sha256, ...(student_view && { student: "yes" }) });
     // The tutor quotes an assignment's instructions, not its files.
-    const source = { item, sha256, sections, ...(at === 0 && { quotes, position, page }) };
+    const source = { item, sha256, sections, report, ...(at === 0 && { quotes, position, page }) };
     return { name, source, download: sha256 && `api/view/download?${query}` };
   });
 }

@@ -19,8 +19,10 @@ export interface Element {
   number: number;
   pages: number;
   quoteTop?: number;
+  remark: string;
   size: number;
   start?: number;
+  status: "passed" | "failed" | "skipped" | "";
   width: number;
   wraps?: boolean;
 }
@@ -42,7 +44,9 @@ export interface Content {
 export interface Part {
   name: string;
   /** The start of its requests. */
-  source: Partial<MessageDocument & StoredFile & { message: number; file: number }>;
+  source: Partial<
+    Omit<MessageDocument, "report"> & StoredFile & { message: number; file: number; report: string }
+  >;
   download: string;
 }
 

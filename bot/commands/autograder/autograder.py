@@ -1,0 +1,433 @@
+"""/tests: gives an assignment tests, tries them on a solution, and tests all work again."""
+
+from __future__ import annotations
+
+import asyncio
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from pathlib import PurePosixPath
+
+from bot.client import Assignment, Autograder, AutograderSettings, File, LmsError, Trial
+from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
+from bot.commands.autograder import options, overview, router, trials
+from bot.commands.autograder.options import NONE, NONE_WORDS, OPTIONS
+from bot.commands.autograder.overview import (
+    ACTIONS,
+    CHANGES,
+    COMMAND,
+    DOWNLOAD,
+    REMOVE,
+    REPORT,
+    RERUN,
+    SET,
+    TRY,
+    action_button,
+    rerun_button,
+)
+from bot.commands.autograder.packing import ARCHIVE_NAME, ZIP, packed
+from bot.commands.common import arguments
+from bot.commands.common.replies import (
+    PAGE,
+    all_pages,
+    button,
+    card,
+    download_file,
+    paginate,
+    saved_card,
+    upload_files,
+)
+from bot.commands.routing import Chat
+from bot.core import phrases
+from bot.core.command import MAY_ASSIGN, Arg, BadFiles, BadValue, Choice, Values
+from bot.core.errors import BadArgument
+from bot.core.i18n import N_, AnyText, LazyText, _, ngettext
+from bot.core.messages import Button, FileRef, Reply, file_too_large
+from bot.core.questions import CHOICES_MAX
+from protos.errors import FIELD_ERRORS
+from protos.limits import FILE_BYTES_MAX
+
+EXAMPLE = "/tests A1 rerun"
+CHANGES_ON_PAGE = 25
+
+_TESTS_QUESTION = N_("Send the tests: a zip of their folder, or the files in one message.")
+_SOLUTION_QUESTION = N_("Send a solution, as a student would hand it in.")
+_ARCHIVE = re.compile(r"([0-9a-f]{64}) ([0-9]{1,9}) (.+)")
+
+
+def _assignment_or_none(word: str) -> str:
+    return NONE if word.strip().lower() in NONE_WORDS else ASSIGNMENT.parse(word)
+
+
+async def _assignment_choices(chat: Chat, values: Values) -> list[Choice]:
+    """The newest assignments for which programs can be handed in."""
+    listed = await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
+    fitting = [each for each in listed if not (each.withdrawn or each.questions or each.rules.on_paper)]
+    choices = [Choice(each.id, phrases.item_label(each.id, each.title)) for each in fitting]
+    if values["trial"] and not choices:
+        raise BadValue(_("Publish the assignment with /newassignment. Then choose this button again."))
+    return [*choices[1 - CHOICES_MAX :], *([] if values["trial"] else [Choice(NONE, _("Not published yet"))])]
+
+
+async def _check_assignment(chat: Chat, assignment_id: str) -> None:
+    if assignment_id != NONE:
+        await find_assignment(chat, assignment_id)
+
+
+def _uploaded(words: str) -> File:
+    if not (found := _ARCHIVE.fullmatch(words)):
+        raise BadValue(phrases.not_a_choice(words))
+    return File(sha256=found[1], size=int(found[2]), name=found[3], media_type=ZIP)
+
+
+def _files_question(words: Mapping[str, str]) -> AnyText:
+    action, is_unpublished = (
+        words.get("action", "").lower(),
+        words.get("assignment", "").lower() in NONE_WORDS,
+    )
+    if action == TRY and ("archive" in words or "trial" in words or not is_unpublished):
+        return _SOLUTION_QUESTION
+    return _TESTS_QUESTION if "trial" not in words and (action == SET or is_unpublished) else ""
+
+
+def _action(values: Values) -> str:
+    """Files and options alone set the tests. Without an assignment, tests are sent before their solution."""
+    has_tests = values["assignment"] != NONE or values["archive"] or values["trial"]
+    if values["action"] == TRY and not has_tests:
+        return SET
+    has_settings = values["files"] or any(values[name] is not None for name in (*OPTIONS, "trial"))
+    action: str = values["action"] or (SET if has_settings else "")
+    is_option_given = any(values[name] is not None for name in OPTIONS)
+    if action not in {SET, TRY} and (values["files"] or is_option_given):
+        raise BadValue(_("Change the tests first. {action} takes no files and no settings.", action=action))
+    return action
+
+
+async def preview_tests(chat: Chat, values: Values) -> Reply | None:
+    action = _action(values)
+    if action == TRY:
+        return await _trial_question(chat, values)
+    if action == SET and values["assignment"] != NONE:
+        return await _settings_question(chat, values)
+    if action not in {RERUN, REMOVE}:
+        return None
+    tests = await _existing(chat, values["assignment"])
+    if action == RERUN:
+        return card(
+            _("Test all work for {assignment} again?", assignment=_title(tests)),
+            _("New points are drafts: a released grade stays until you release it again."),
+            _("A grade that a person gave stays."),
+        )
+    return card(
+        _("Remove the tests of {assignment}?", assignment=_title(tests)),
+        _("Their reports are deleted. Grades stay."),
+    )
+
+
+@router.command(
+    COMMAND,
+    N_("test the programs that students hand in"),
+    EXAMPLE,
+    MAY_ASSIGN,
+    replace(ASSIGNMENT, parse=_assignment_or_none, choices=_assignment_choices, check=_check_assignment),
+    Arg(
+        "action",
+        N_("What do you want to do? set, try, rerun, changes, report, download or remove."),
+        parse=arguments.one_of(*ACTIONS),
+        required=False,
+    ),
+    *(Arg(name, each.prompt, parse=each.parse, required=False, named=True) for name, each in OPTIONS.items()),
+    Arg(
+        "trial",
+        N_("Which trial? Its buttons name it."),
+        parse=arguments.item_id("V"),
+        required=False,
+        named=True,
+    ),
+    Arg(
+        "archive",
+        N_("Which tests that are not saved yet? The bot fills this in."),
+        parse=_uploaded,
+        required=False,
+        named=True,
+    ),
+    PAGE,
+    Arg(
+        "files",
+        _TESTS_QUESTION,
+        required=False,
+        files=True,
+        sent_together=True,
+        unasked=True,
+        asked_for=_files_question,
+    ),
+    confirm=preview_tests,
+    confirms=N_("Asks for confirmation before it changes or runs anything."),
+    lists=("assignments",),
+    label=N_("Tests"),
+)
+async def manage_tests(chat: Chat, values: Values) -> Reply:  # noqa: PLR0911 -- one for each action
+    action, assignment_id = _action(values), values["assignment"]
+    if action == SET:
+        return await (_offer_trial if assignment_id == NONE else _save)(chat, values)
+    if action == TRY:
+        return await _start_trial(chat, values)
+    if action == REPORT:
+        return await _trial_report(chat, values["trial"])
+    if action == RERUN:
+        return await _rerun(chat, assignment_id)
+    if action == REMOVE:
+        receipt = await chat.lms.remove_autograder(chat.request_id, assignment_id)
+        headline = _("Removed the tests of {assignment}", assignment=phrases.item_label(assignment_id))
+        return saved_card(receipt, headline)
+    if not action:
+        return await _overview(chat, await find_assignment(chat, assignment_id))
+    tests = await _existing(chat, assignment_id)
+    if action == CHANGES:
+        return _changes(tests, values["page"])
+    file = await download_file(chat, tests.id, tests.settings.tests)
+    return card(_("Tests of {assignment}", assignment=_title(tests)), files=[file])
+
+
+async def _overview(chat: Chat, assignment: Assignment) -> Reply:
+    title = phrases.item_label(assignment.id, assignment.title)
+    if not assignment.autograded:
+        return card(
+            _("{assignment} has no tests.", assignment=title),
+            _("I take pytest files, an autograder for Gradescope, or a command that writes JUnit XML."),
+            buttons=[action_button(_("Add tests"), assignment.id, SET)],
+        )
+    tests = await chat.lms.autograder(assignment.id)
+    changes = [action_button(_("Changes of the last rerun"), tests.id, CHANGES)] if tests.rerun else []
+    return card(
+        _("Tests of {assignment}", assignment=title),
+        *await _described(chat, tests),
+        _("Tested {tested}, waiting {waiting}", tested=tests.tested, waiting=tests.waiting),
+        *overview.outdated_lines(tests),
+        *overview.blocked_lines(tests),
+        buttons=[
+            *overview.blocked_buttons(tests),
+            _try_button(tests),
+            action_button(_("Replace the tests"), tests.id, SET),
+            *([rerun_button(tests.id)] if tests.tested or tests.failed else []),
+            *changes,
+            action_button(_("Download the tests"), tests.id, DOWNLOAD),
+        ],
+    )
+
+
+async def _settings_question(chat: Chat, values: Values) -> Reply | None:
+    """None if nothing changes."""
+    current, settings = await _settings(chat, values, values["files"])
+    if current and options.comparable(current) == options.comparable(settings):
+        return None
+    tests = await _set(chat, values, settings)
+    question = (
+        _("Change the tests of {assignment}?", assignment=_title(tests))
+        if current
+        else _("Test all work for {assignment} with these tests?", assignment=_title(tests))
+    )
+    return card(
+        question,
+        *await _described(chat, tests),
+        *_criterion_hint(await find_assignment(chat, tests.id), settings),
+        _("Students never get the files of the tests."),
+        *overview.outdated_lines(tests),
+        buttons=[] if values["trial"] else [_try_first(chat, values, settings, _("Try them first"))],
+    )
+
+
+def _criterion_hint(assignment: Assignment, settings: AutograderSettings) -> list[str]:
+    names = ", ".join(line.criterion for line in assignment.rules.rubric)
+    if settings.criterion or not names:
+        return []
+    return [_("With criterion= they fill only one part of the rubric: {names}", names=names)]
+
+
+async def _save(chat: Chat, values: Values) -> Reply:
+    _current, settings = await _settings(chat, values, values["files"])
+    receipt = await chat.lms.set_autograder(chat.request_id, values["assignment"], settings)
+    tests = receipt.item
+    return saved_card(
+        receipt,
+        _("Saved the tests of {assignment}", assignment=_title(tests)),
+        _("Work is tested when it is handed in."),
+        *overview.outdated_lines(tests),
+        buttons=[*([rerun_button(tests.id)] if tests.outdated else []), _try_button(tests)],
+    )
+
+
+async def _set(chat: Chat, values: Values, settings: AutograderSettings) -> Autograder:
+    """What the nodes would make of the settings. The bot asks again for what they refuse."""
+    try:
+        return (
+            await chat.lms.previewing.set_autograder(chat.request_id, values["assignment"], settings)
+        ).item
+    except LmsError as error:
+        raise _about_argument(error, values) from error
+
+
+def _about_argument(error: LmsError, values: Values) -> Exception:
+    names = {each.field: name for name, each in OPTIONS.items()}
+    for field, why in error.violations.items():
+        if "tests" in field.split(".") and values["files"] and _action(values) == SET:
+            lacks_command = isinstance(why, LazyText) and why.message == FIELD_ERRORS["NO_TESTS_FOUND"]
+            hint = [_('To give one, begin again and add command="…".')] if lacks_command else []
+            names_sent = ", ".join(file.name for file in values["files"])
+            return BadFiles(" ".join([f"{names_sent} {why}.", *hint]))
+        if name := names.get(field.rpartition(".")[2]):
+            return BadArgument(name, f"{name}: {why}")
+    return error
+
+
+async def _offer_trial(chat: Chat, values: Values) -> Reply:
+    _current, settings = await _settings(chat, values, values["files"])
+    return card(
+        _("Got {name}. Nothing is published.", name=settings.tests.name),
+        buttons=[_try_first(chat, values, settings, _("Try them on a solution"))],
+    )
+
+
+def _try_button(tests: Autograder) -> Button:
+    return action_button(_("Try them on a solution"), tests.id, TRY)
+
+
+def _try_first(chat: Chat, values: Values, settings: AutograderSettings, label: str) -> Button:
+    """A button that tries settings which are not saved."""
+    words = {
+        name: str(each.written(values[name]) or NONE)
+        for name, each in OPTIONS.items()
+        if values[name] is not None
+    }
+    archive = f"{settings.tests.sha256} {settings.tests.size} {settings.tests.name}"
+    words |= {"assignment": values["assignment"], "action": TRY, "archive": archive}
+    return chat.instead(label, COMMAND, words, with_files=False)
+
+
+async def _trial_question(chat: Chat, values: Values) -> Reply:
+    if not values["files"]:
+        raise BadFiles(_("There is no new file yet."))
+    _current, settings = await _settings(chat, values, ())
+    return card(
+        _("Try {tests} on this solution?", tests=settings.tests.name),
+        *(phrases.file_line(file.name, file.size) for file in values["files"]),
+        _("Students never see it."),
+    )
+
+
+async def _start_trial(chat: Chat, values: Values) -> Reply:
+    _current, settings = await _settings(chat, values, ())
+    assignment_id = "" if values["assignment"] == NONE else values["assignment"]
+    solution = await upload_files(chat, values["files"])
+    try:
+        receipt = await chat.lms.start_trial(chat.request_id, assignment_id, settings, solution)
+    except LmsError as error:
+        raise _about_argument(error, values) from error
+    unsaved = [_("These tests count only after you choose “Use these tests”.")] if values["archive"] else []
+    headline = _("The solution is being tested. The result follows here.")
+    return saved_card(receipt, headline, *await _how(chat, receipt.item), *unsaved)
+
+
+async def _trial_report(chat: Chat, trial_id: str | None) -> Reply:
+    if trial_id is None:
+        raise BadValue(_("Choose “Whole report” below the result of a trial."))
+    trial = await chat.lms.trial(trial_id)
+    if trial.report is None:
+        return card(trials.trial_title(trial), _("The work waits for its tests."))
+    return trials.trial_card(trial, trial.report)
+
+
+async def _rerun(chat: Chat, assignment_id: str) -> Reply:
+    receipt = await chat.lms.rerun(chat.request_id, assignment_id)
+    tests = receipt.item
+    if not (count := tests.rerun.waiting if tests.rerun else 0):
+        return saved_card(receipt, _("No submissions yet."))
+    return saved_card(
+        receipt,
+        ngettext("Testing {count} submission again", "Testing {count} submissions again", count),
+        _("I will tell you whose points change."),
+    )
+
+
+def _changes(tests: Autograder, page: int | None) -> Reply:
+    rerun = tests.rerun
+    if rerun is None:
+        return card(_("The work was not tested again yet."), buttons=[rerun_button(tests.id)])
+    shown = paginate(rerun.changes, page, COMMAND, tests.id, CHANGES, size=CHANGES_ON_PAGE)
+    is_last = not rerun.changes or shown.items[-1] is rerun.changes[-1]
+    waiting = ngettext("{count} run has not finished.", "{count} runs have not finished.", rerun.waiting)
+    return card(
+        f"{_title(tests)}: {overview.changed_line(rerun)}",
+        *map(overview.change_line, shown.items),
+        *(phrases.and_more(rerun.changed - len(rerun.changes)) if is_last else []),
+        *shown.place,
+        *([waiting] if rerun.waiting else []),
+        buttons=[*overview.next_buttons(tests), button(_("Gradebook"), "gradebook")],
+        pager=shown.pager,
+    )
+
+
+async def _settings(
+    chat: Chat, values: Values, files: Sequence[FileRef]
+) -> tuple[AutograderSettings | None, AutograderSettings]:
+    """The settings that the assignment has, and those that the arguments ask for. `files` are new tests."""
+    current = base = None
+    if values["assignment"] != NONE and (await find_assignment(chat, values["assignment"])).autograded:
+        current = base = (await chat.lms.autograder(values["assignment"])).settings
+    if values["trial"]:
+        trial = await chat.lms.trial(values["trial"])
+        base = options.changed(trial.settings, {"full_score": trials.proven_full_score(trial)})
+    if tests := await _upload_tests(chat, files) if files else values["archive"]:
+        base = options.with_tests(base, tests)
+    if base is None:
+        if _action(values) == SET:
+            raise BadFiles(_("There are no tests yet."))
+        raise _without_tests(values["assignment"])
+    return current, options.changed(base, values)
+
+
+async def _upload_tests(chat: Chat, files: Sequence[FileRef]) -> File:
+    if len(files) == 1 and files[0].name.lower().endswith(".zip"):
+        return (await upload_files(chat, files))[0]
+    if len({file.name for file in files}) < len(files) or any(f.name.lower().endswith(".zip") for f in files):
+        raise BadFiles(_("Send one zip, or files with different names."))
+    size = sum(file.size for file in files)
+    if size > FILE_BYTES_MAX:
+        raise BadFiles(file_too_large(ARCHIVE_NAME, FILE_BYTES_MAX))
+    async with chat.lms.room_for(size):
+        contents = {PurePosixPath(file.name): await chat.fetch(file) for file in files}
+        return await chat.lms.upload(ARCHIVE_NAME, ZIP, await asyncio.to_thread(packed, contents))
+
+
+async def _existing(chat: Chat, assignment_id: str) -> Autograder:
+    if assignment_id == NONE or not (await find_assignment(chat, assignment_id)).autograded:
+        raise _without_tests(assignment_id)
+    return await chat.lms.autograder(assignment_id)
+
+
+def _without_tests(assignment_id: str) -> BadValue:
+    if assignment_id == NONE:
+        return BadValue(_("There are no tests yet."))
+    return BadValue(_("{assignment} has no tests.", assignment=phrases.item_label(assignment_id)))
+
+
+async def _how(chat: Chat, tests: Autograder | Trial) -> list[str]:
+    """The layout and the environments."""
+    environments = await all_pages(lambda page: chat.lms.test_environments(page=page))
+    return [
+        *options.describe_layout(tests.settings, has_setup_script=tests.has_setup_script),
+        *options.describe_environments(tests.settings.environment, environments),
+    ]
+
+
+async def _described(chat: Chat, tests: Autograder) -> list[str]:
+    return [
+        phrases.file_line(tests.settings.tests.name, tests.settings.tests.size),
+        *await _how(chat, tests),
+        *options.describe_rules(tests.settings),
+        overview.points_line(tests),
+    ]
+
+
+def _title(tests: Autograder) -> str:
+    return phrases.item_label(tests.id, tests.assignment_title)

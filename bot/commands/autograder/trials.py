@@ -1,0 +1,88 @@
+"""The result of trying tests on a solution."""
+
+from __future__ import annotations
+
+from bot.client import TestLayout, TestReport, Trial
+from bot.commands.autograder import reports
+from bot.commands.autograder.options import NONE, format_score
+from bot.commands.autograder.overview import COMMAND, REPORT
+from bot.commands.autograder.runs import report_card
+from bot.commands.common.replies import button
+from bot.core import phrases
+from bot.core.i18n import _, ngettext
+from bot.core.messages import Button, Document, Reply
+from bot.core.richtext import Text, bold
+
+
+def trial_title(trial: Trial) -> str:
+    if not trial.assignment_id:
+        return _("Trial")
+    return _("Trial for {assignment}", assignment=phrases.item_label(trial.assignment_id))
+
+
+def points_lines(trial: Trial) -> list[str]:
+    if trial.earned is None or trial.report is None:
+        return []
+    lines = [
+        _(
+            "The solution gets {points} / {points_max}.",
+            points=phrases.format_points(trial.earned),
+            points_max=phrases.format_points(trial.earned_max),
+        )
+    ]
+    if (
+        reports.all_pass(trial.report)
+        and trial.earned < trial.earned_max
+        and (most := _maximum(trial.report))
+    ):
+        hint = _("If that should be all points, set full_score={score}.", score=format_score(most))
+        lines.append(hint)
+    return lines
+
+
+def trial_lines(trial: Trial) -> list[Text | str]:
+    """The points, and the message that a student would get."""
+    report, seen = trial.report, trial.student_report
+    if report is None:
+        return [_("No runner has taken it. Ask the operator.")]
+    if report.failure or seen is None:
+        return [*reports.remarks(report)]
+    hidden = len(report.tests) - len(seen.tests)
+    lines: list[Text | str] = [*points_lines(trial)]
+    if hidden:
+        lines.append(
+            ngettext("Students do not see {count} test.", "Students do not see {count} tests.", hidden)
+        )
+    lines.append(bold(_("A student would see: {outcome}", outcome=reports.outcome(seen))))
+    return [*lines, *reports.summary(seen)]
+
+
+def proven_full_score(trial: Trial) -> int | None:
+    """The number of tests, if a solution has passed them all. Without it, a file of tests that a student's
+    program cannot import would count as one test."""
+    is_proven = trial.settings.layout is TestLayout.JUNIT and trial.report and reports.all_pass(trial.report)
+    return _maximum(trial.report) if trial.report and is_proven and not trial.settings.full_score else None
+
+
+def _maximum(report: TestReport) -> int:
+    return sum(each.max_score for each in report.tests)
+
+
+def use_buttons(trial: Trial) -> list[Button]:
+    """Without an assignment, the bot asks for one."""
+    if trial.earned is None:
+        return []
+    assignment = [trial.assignment_id] if trial.assignment_id else []
+    return [button(_("Use these tests"), COMMAND, *assignment, f"trial={trial.id}")]
+
+
+def whole_report_buttons(trial: Trial) -> list[Button]:
+    words = trial.assignment_id or NONE, REPORT, f"trial={trial.id}"
+    return [button(_("Whole report"), COMMAND, *words)] if trial.report else []
+
+
+def trial_card(trial: Trial, report: TestReport) -> Reply:
+    document = Document(trial.id, report=True)
+    return report_card(
+        trial_title(trial), report, points_lines(trial), use_buttons(trial), document, for_staff=True
+    )

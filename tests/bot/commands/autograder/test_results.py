@@ -1,0 +1,160 @@
+"""What students and staff read about test runs."""
+
+from __future__ import annotations
+
+from collections.abc import AsyncIterator
+from dataclasses import dataclass
+from datetime import timedelta
+from uuid import uuid4
+
+import pytest
+
+from bot.client import AssignmentRules, Event, RubricLine
+from bot.commands.grading.rubric_input import parse_marks
+from bot.core.messages import Reply
+from bot.core.richtext import Style
+from bot.notifications import AWAITED_SECONDS, is_awaited, notification
+from protos import lms_pb2 as lms
+from tests.bot.commands.autograder.lab import add_tests, case
+from tests.bot.commands.chatting import Chat, labels
+from tests.solo.runner import PlayedRunner
+
+RUBRIC = RubricLine(criterion="code", points=6), *(RubricLine(criterion=name, points=2) for name in "ab")
+
+
+@dataclass
+class Lab:
+    grace: Chat
+    ada: Chat
+    runner: PlayedRunner
+    cursors: dict[str, str]
+
+    async def hand_in(self, *tests: lms.TestCase, student: Chat | None = None, **report) -> None:
+        await (student or self.ada).run("submit", assignment="A1", text="pass")
+        await self.report(*tests, **report)
+
+    async def report(self, *tests: lms.TestCase, **report) -> None:
+        await self.runner.report(await self.runner.claim(), lms.TestReport(tests=tests, **report))
+
+    async def event(self, chat: Chat, kind: int) -> Event:
+        events: AsyncIterator[Event] = chat.lms.watch(self.cursors[chat.username])
+        event = await anext(each async for each in events if each.kind == kind)
+        self.cursors[chat.username] = event.cursor
+        return event
+
+    async def told(self, chat: Chat, kind: int = lms.EVENT_KIND_TEST_RUN_FINISHED) -> Reply:
+        return await chat.shown(notification(await self.event(chat, kind), chat.calendar))
+
+
+@pytest.fixture
+async def lab(chat, classroom) -> Lab:
+    grace, ada = await chat("grace"), await chat("ada")
+    due, rules = grace.calendar.now() + timedelta(7), AssignmentRules(rubric=RUBRIC)
+    await grace.lms.add_assignment(str(uuid4()), "Sort", "Sort.", 10, due, rules)
+    await add_tests(grace.lms, "A1")
+    cursors = {each.username: await each.lms.latest_cursor() for each in (grace, ada)}
+    return Lab(grace, ada, await PlayedRunner.of(classroom), cursors)
+
+
+async def test_a_student_reads_the_first_failure_and_nothing_of_hidden_tests(lab: Lab) -> None:
+    hidden = case("zebra", message="zebra", output="zebra", visibility=lms.TEST_VISIBILITY_HIDDEN)
+    passing = [case(f"fine{number}", passes=True) for number in range(11)]
+    failing = [case(name, message=f"<b>{name}</b>\x1b[2J\u202e", output="x\n" * 900) for name in "XY"]
+    skipped = lms.TestCase(name="later", status=lms.TEST_STATUS_SKIPPED)
+    await lab.hand_in(hidden, *passing, *failing, skipped, stdout="zebra")
+    told = await lab.told(lab.ada)
+    assert told.text.plain.splitlines()[:4] == [
+        "🔔 Sort (attempt 1): 11 of 13 tests pass",
+        "✗ X",
+        "<b>X</b>[2J",
+        "✗ Y",
+    ]
+    assert [span.text for span in told.text.spans if span.style is Style.CODE] == ["<b>X</b>[2J"]
+    assert labels(told) == ["Whole report", "Hand in again"]
+    whole = await lab.ada.run("submissions", about="tests")
+    (file,) = whole.files
+    assert b"<b>Y</b>" in file.content and b"fine10" in file.content
+    work = await lab.ada.run("submissions", submission="S1")
+    seen = " ".join([told.text.plain, whole.text.plain, file.content.decode(), work.text.plain])
+    assert "zebra" not in seen and "Points" not in seen
+    of_staff = await lab.grace.run("submissions", submission="S1", about="tests")
+    assert "✗ zebra (hidden)" in of_staff.files[0].content.decode()
+    card = (await lab.grace.run("submissions", submission="S1")).text.plain
+    assert "Points from the tests: 7.86 / 10" in card and "7.86 / 10, from the tests, draft" in card
+
+
+async def test_work_without_a_score_waits_and_both_sides_are_told(lab: Lab, chat) -> None:
+    await lab.hand_in(failure=lms.RUN_FAILURE_TESTS, failure_detail="No module named zebra")
+    told = (await lab.told(lab.ada)).text.plain
+    assert "not tested yet" in told and "zebra" not in told
+    blocked = await lab.told(lab.grace, lms.EVENT_KIND_TESTS_BLOCKED)
+    assert labels(blocked) == ["Report: Ada's Sort", "Tests"]
+    assert "zebra" in (await lab.grace.run("submissions", submission="S1", about="tests")).text.plain
+    await lab.hand_in(exceeded=lms.RUN_LIMIT_TIME, output="Stopped in test_big.")
+    assert "loop that never ends.\nStopped in test_big." in (await lab.told(lab.ada)).text.plain
+    await lab.hand_in(case("test_big"), student=await chat("linus"))
+    overview = (await lab.grace.run("tests", assignment="A1")).text.plain
+    assert "A limit stopped 1 submission" in overview and "1 submission has scored 0" in overview
+
+
+async def test_a_rerun_names_whose_points_change_and_the_statistics_the_hardest_test(lab: Lab, chat) -> None:
+    for student in (lab.ada, await chat("linus"), await chat("edsger")):
+        tests = case("easy", passes=True), case("hard"), case("middle", passes=student is lab.ada)
+        await lab.hand_in(*tests, student=student)
+    stats = (await lab.grace.run("stats", assignment="A1")).text.plain
+    assert stats.endswith("fail:\nhard: 3 of 3\nmiddle: 2 of 3")
+    await lab.grace.lms.put_grade(str(uuid4()), "S2", 5, "", 1)
+    await lab.grace.run("release", item="A1")
+    await lab.grace.run("tests", assignment="A1", action="rerun")
+    for _run in range(3):
+        await lab.report(case("easy", passes=True), case("hard"), case("middle", passes=True))
+    told = await lab.told(lab.grace, lms.EVENT_KIND_RERUN_FINISHED)
+    assert told.text.plain.splitlines()[1:] == [
+        "The points of 2 students change:",
+        "Edsger: 3.33 → 6.67, after you release it again",
+        "Linus: 3.33 → 6.67, but the grade that a person gave stays",
+    ]
+
+
+async def test_a_grader_gives_only_the_criteria_that_the_tests_do_not_fill(lab: Lab) -> None:
+    await lab.grace.run("tests", assignment="A1", criterion="code")
+    await lab.hand_in(case("easy", passes=True), case("hard"))
+    await lab.grace.run("gradenext", assignment="A1")
+    assert "Points from the tests: 3 / 6 (code)" in lab.grace.said[0].text.plain
+    ask, typed = lab.grace.command("grade").arg("points").parts, None
+    for criterion, answer in (("a", "1.5"), ("b", "2")):
+        question = await ask(lab.grace, {"submission": "S1", "points": typed and parse_marks(typed)})
+        assert question.prompt.startswith(f"{criterion}: how many points, 0 to 2?")
+        typed = question.keep(answer)
+    assert await ask(lab.grace, {"submission": "S1", "points": parse_marks(typed)}) is None
+    await lab.grace.run("gradenext", submission="S1", text=typed)
+    grade = await lab.grace.lms.grade("S1")
+    assert ([each.earned for each in grade.rubric], grade.by_tests) == ([300, 150, 200], True)
+
+
+async def test_a_result_does_not_wait_for_the_end_of_quiet_hours_if_the_user_is_there(lab: Lab) -> None:
+    await lab.hand_in(case("easy", passes=True))
+    result, now = await lab.event(lab.ada, lms.EVENT_KIND_TEST_RUN_FINISHED), lab.ada.calendar.now()
+    assert is_awaited(result, now.timestamp() - 5, now)
+    assert not is_awaited(result, now.timestamp() - AWAITED_SECONDS, now)
+    assert not is_awaited(
+        await lab.event(lab.grace, lms.EVENT_KIND_SUBMISSION_RECEIVED), now.timestamp(), now
+    )
+
+
+async def test_tests_are_tried_before_their_assignment_exists_and_a_copy_keeps_them(lab: Lab) -> None:
+    grace = lab.grace
+    tests = (await grace.lms.autograder("A1")).settings.tests
+    solution = (grace.attach("sort.py", b"pass"),)
+    await grace.run("tests", assignment="none", action="try", archive=tests, files=solution, seconds=7)
+    hidden = case("zebra", passes=True, visibility=lms.TEST_VISIBILITY_AFTER_DUE_DATE)
+    await lab.report(case("easy", passes=True), hidden)
+    told = (await lab.told(grace, lms.EVENT_KIND_TRIAL_FINISHED)).text.plain
+    assert told.endswith("not see 1 test.\nA student would see: 1 of 1 test passes\n✓ easy")
+    await grace.run("tests", assignment="A1", trial="V1")
+    await grace.run("copyassignment", assignment="A1", title="Again", due=grace.calendar.now() + timedelta(9))
+    settings = (await grace.lms.autograder("A2")).settings
+    assert (settings.tests, settings.limits.seconds, settings.full_score) == (tests, 7, 2_000_000)
+    await grace.run("tests", assignment="A2", files=(grace.attach("test_other.py", b"pass"),))
+    settings = (await grace.lms.autograder("A2")).settings
+    assert (settings.limits.seconds, settings.full_score) == (7, 0)
