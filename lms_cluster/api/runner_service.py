@@ -114,6 +114,7 @@ class RunnerService(RunnerServiceServicer):
             result = RecordTestResult(run_id=waiting.id, ticket=waiting.ticket, report=request.report)
             await self._propose(Command(record_test_result=result))
             claims.end(request.claim)
+            self.notify()  # its owner's next run is free
             return runner.ReportRunResponse()
 
     async def watch(self) -> None:

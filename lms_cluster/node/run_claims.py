@@ -53,23 +53,18 @@ class RunClaims:
         environments: Collection[str],
         describe: Callable[[Waiting], Run],
     ) -> Run | None:
-        """Claims the next run. Owners take turns, those with the fewest runs under way first. An owner's
-        newest run goes first, because it is the one that counts."""
+        """Claims the next run. Owners take turns. A person has one run at a time, so that their slow programs
+        leave the other slots free, and their newest first, because it is the one that counts."""
         now = self._clock()
         self._update(waiting)
         self._heard_at |= dict.fromkeys(environments, now)
         if sum(claim.runner == runner for claim in self._claims.values()) >= CLAIMS_PER_RUNNER_MAX:
             return None
         taken = {_key(claim.waiting) for claim in self._claims.values()}
-        free = {
-            each.owner: each
-            for each in waiting
-            if each.environment in environments
-            and _key(each) not in taken
-            and self._lapses[_key(each)] < TRIES
-        }
-        running = Counter(claim.waiting.owner for claim in self._claims.values())
-        owner = min((owner for owner in self._turns if owner in free), key=running.__getitem__, default=None)
+        busy = {claim.waiting.owner for claim in self._claims.values() if not claim.waiting.in_rerun}
+        offered = (each for each in waiting if each.environment in environments and _key(each) not in taken)
+        free = {each.owner: each for each in offered if self._lapses[_key(each)] < TRIES}
+        owner = next((owner for owner in self._turns if owner in free and owner not in busy), None)
         if owner is None:
             return None
         run = describe(free[owner])

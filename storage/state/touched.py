@@ -27,6 +27,8 @@ class Touched:
     """The numbers of the new attempts at assignments with an autograder."""
     released: set[tuple[int, int]] = field(default_factory=set)
     """The submission and version of each grade that was released."""
+    drafted: set[tuple[int, int]] = field(default_factory=set)
+    """The same for each draft with points from the tests."""
     scoring: dict[int, tuple[int, bool]] = field(default_factory=dict)
     """For each changed assignment or quiz: its earlier maximum, and whether the best attempt counted."""
 
@@ -101,6 +103,12 @@ _WATCHES: Final = (
         "grade_version",
         ("INSERT", "UPDATE OF released_ms"),
         "SELECT touch_recorded(number) FROM submission WHERE number = NEW.submission AND attempt = 0;",
+    ),
+    _Watch(
+        "grade_version",
+        ("INSERT",),
+        "SELECT touch_drafted(NEW.submission, NEW.version);",
+        when="NEW.by_tests AND NEW.released_ms IS NULL",
     ),
     _Watch(
         "kept_penalty",
@@ -187,6 +195,11 @@ def _touch_released(submission: int, version: int) -> None:
         touched.released.add((submission, version))
 
 
+def _touch_drafted(submission: int, version: int) -> None:
+    if (touched := _touched.get()) is not None:
+        touched.drafted.add((submission, version))
+
+
 def _touch_scoring(assignment: int, maximum: int, best_attempt: int) -> None:
     if (touched := _touched.get()) is not None:
         touched.scoring.setdefault(assignment, (maximum, bool(best_attempt)))
@@ -194,7 +207,14 @@ def _touch_scoring(assignment: int, maximum: int, best_attempt: int) -> None:
 
 def watch_tables(database: SqliteDatabase) -> None:
     """Call it once for the writing connection, when the schema is up to date."""
-    for function in (_touch, _touch_recorded, _touch_to_test, _touch_released, _touch_scoring):
+    for function in (
+        _touch,
+        _touch_recorded,
+        _touch_to_test,
+        _touch_released,
+        _touch_drafted,
+        _touch_scoring,
+    ):
         database.connection().create_function(function.__name__.removeprefix("_"), -1, function)
     for place, (table, events, statements, when) in enumerate(_WATCHES):
         for event in events:

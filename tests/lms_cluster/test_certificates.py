@@ -19,7 +19,8 @@ from lms_cluster.config import CLUSTER_FILE, write_config
 from lms_cluster.lmsctl import main
 from lms_cluster.operator_client import OperationRefused, OperatorClient
 from protos.shared import tls_certificate
-from protos.shared.tls import CLIENT, Certificate, open_channel, start_server
+from protos.shared.tls import CLIENT, RUNNER, Certificate, open_channel, start_server
+from protos.shared.tls_roles import runner_fence
 from raft.runtime.grpc_transport import CHANNEL_OPTIONS
 from tests.certificates import issue
 
@@ -62,6 +63,41 @@ async def test_a_server_and_a_channel_recover_when_expired_files_are_renewed(
             await stub.Check(QUESTION, timeout=30)
         issue(folder)
         assert await stub.Check(QUESTION, timeout=30, wait_for_ready=True)
+
+
+async def test_a_runners_certificate_reaches_only_the_service_for_runners(folder: Path) -> None:
+    async def answer(request: object, context: object) -> bytes:
+        return b"yes"
+
+    async def stream(request: object, context: object) -> AsyncIterator[bytes]:
+        yield b"yes"
+
+    async def calls(name: str, service: str) -> list[object]:
+        async with open_channel(f"127.0.0.1:{listening.port}", Certificate(tls, name)) as channel:
+            single = channel.unary_unary(f"/{service}/One")(b"", timeout=30)
+            streamed = channel.unary_stream(f"/{service}/Many")(b"", timeout=30)
+            results = await asyncio.gather(single, streamed.read(), return_exceptions=True)
+        return [each.code() if isinstance(each, grpc.RpcError) else each for each in results]
+
+    tls = issue(folder)
+    own, others = (
+        "lms.runner.v1.RunnerService",
+        ("lms.v1.LmsService", "lms.v1.AdminService", "tutor.v1.TutorService"),
+    )
+    methods = {
+        "One": grpc.unary_unary_rpc_method_handler(answer),
+        "Many": grpc.unary_stream_rpc_method_handler(stream),
+    }
+    handlers = [grpc.method_handlers_generic_handler(service, methods) for service in (own, *others)]
+    server = grpc.aio.server(handlers=handlers, interceptors=runner_fence(Certificate(tls, "n1")))
+    listening = await start_server(server, "127.0.0.1:0", Certificate(tls, "n1"))
+    try:
+        assert await calls(RUNNER, own) == [b"yes"] * 2
+        for service in others:
+            assert await calls(RUNNER, service) == [grpc.StatusCode.PERMISSION_DENIED] * 2
+            assert await calls(CLIENT, service) == [b"yes"] * 2
+    finally:
+        await server.stop(None)
 
 
 async def test_grpc_gets_each_certificate_of_a_server_only_once(folder: Path) -> None:

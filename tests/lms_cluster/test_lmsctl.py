@@ -64,6 +64,22 @@ async def test_a_password_that_nobody_types_is_asked_for_in_a_sentence(
         await run(monkeypatch, config, "bootstrap", "root")
 
 
+async def test_a_runners_token_goes_into_a_private_file_and_can_be_revoked(
+    config: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    file = config.with_name("lab.token")
+    await run(monkeypatch, config, "runners", "add", "lab", "--out", str(file))
+    await run(monkeypatch, config, "runners", "list")
+    printed = capsys.readouterr().out
+    assert printed.endswith("lab: has not connected yet\n") and file.read_text().strip() not in printed
+    assert file.stat().st_mode & 0o777 == 0o600
+    with pytest.raises(SystemExit, match="must be a new file"):
+        await run(monkeypatch, config, "runners", "add", "other", "--out", str(file))
+    await run(monkeypatch, config, "runners", "remove", "lab")
+    with pytest.raises(SystemExit, match="There is no runner lab"):
+        await run(monkeypatch, config, "runners", "remove", "lab")
+
+
 async def test_status_shows_every_node_and_who_leads(
     cluster: RunningCluster,
     config: Path,

@@ -42,6 +42,7 @@ class Waiting(NamedTuple):
     environment: str
     delayed: bool
     """It was reported that no runner takes it."""
+    in_rerun: bool = False
 
 
 def is_runnable(now_ms: Any) -> Expression:
@@ -110,7 +111,7 @@ def waiting_runs(now_ms: int) -> list[Waiting]:
         now_ms, now_ms
     ):
         id_, owner = ids.SUBMISSION.id(piece), ids.ASSIGNMENT.id(assignment) if in_rerun else student
-        found.setdefault(id_, Waiting(id_, ticket, owner, environment, bool(delayed)))
+        found.setdefault(id_, Waiting(id_, ticket, owner, environment, bool(delayed), bool(in_rerun)))
     return list(found.values())
 
 

@@ -93,11 +93,12 @@ class Recalculation:
         """The changed scores, by assignment and username, a released score before a draft. A grade that the
         command has released is left out, unless the command has also changed its assignment."""
         work = attrgetter("assignment", "student")
-        # By submission: the lowest version that the command has released.
-        first_released = dict(sorted(touched.released, reverse=True))
+        # By submission: the lowest version that the command has released, or drafted for a new maximum.
+        written = touched.released | touched.drafted if touched.scoring else touched.released
+        first_new = dict(sorted(written, reverse=True))
         for (number, _), group in groupby(sorted(self._versions, key=work), work):
             row, versions = self._assignments[number], list(group)
-            earlier = [each for each in versions if each.version < first_released.get(each.submission, inf)]
+            earlier = [each for each in versions if each.version < first_new.get(each.submission, inf)]
             if len(earlier) < len(versions) and number not in touched.scoring:
                 continue
             maximum, best = touched.scoring.get(number, (row.maximum, row.best_attempt))

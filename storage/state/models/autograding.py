@@ -64,7 +64,7 @@ class SubmissionRun(BaseModel):
     submission_id: int
     ticket = BigIntegerField(default=0, index=True)
     """The log index at which it was queued, which its result must name. 0: it is not in the queue."""
-    slot_ms = BigIntegerField(default=0)
+    slot_ms = PastTimeField(default=0)
     """From when it counts as one of the runs of a day."""
     deferred = BooleanField(default=False)
     """It waits until `slot_ms`."""
@@ -72,7 +72,8 @@ class SubmissionRun(BaseModel):
     """It waits for a runner, and that was reported."""
     failures = IntegerField(default=0)
     """How often in a row a runner has failed."""
-    retry_ms = BigIntegerField(default=0)
+    retry_ms = PastTimeField(default=0)
+    """It waits until then. After a reset of the time, nothing waits for this or for `slot_ms`."""
     failure = written(BlobField(default=b""), TestReport)
     """The report of the failure that keeps it from a new result."""
     report = written(BlobField(default=b""), TestReport)

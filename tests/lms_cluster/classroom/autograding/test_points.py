@@ -1,0 +1,178 @@
+"""How the points from the tests become grades."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from lms_cluster.classroom.autograding.reports import points_for, score_of
+from protos import lms_pb2 as lms
+from protos.limits import SCORE_UNIT
+from tests.lms_cluster.classroom.autograding.lab import DAY_MS, HOUR_MS, PYTEST, RUBRIC, Lab, passing
+from tests.lms_cluster.course import Course, at
+
+GRADESCOPE, JUNIT = lms.TEST_LAYOUT_GRADESCOPE, lms.TEST_LAYOUT_JUNIT
+THIRD = {"score": 333_333, "max_score": 333_333}
+
+
+@pytest.mark.parametrize(
+    ("report", "settings", "earned"),
+    [
+        (passing(2, of=3), {"layout": JUNIT}, 667),
+        (passing(3, of=3), {"layout": JUNIT, "full_score": 6 * SCORE_UNIT}, 500),
+        (passing(3, of=3), {"layout": GRADESCOPE}, 300),
+        (passing(10, of=20), {"layout": GRADESCOPE}, 500),
+        (lms.TestReport(tests=[THIRD] * 30), {"layout": GRADESCOPE}, 1000),
+        (passing(3, score=7 * SCORE_UNIT), {"layout": GRADESCOPE}, 700),
+        (passing(3, score=99 * SCORE_UNIT), {"layout": GRADESCOPE}, 1000),
+        (passing(3, score=-SCORE_UNIT), {"layout": GRADESCOPE}, 0),
+        (passing(3, of=3, exceeded=lms.RUN_LIMIT_TIME), {"layout": JUNIT}, None),
+        (passing(3, of=3, exceeded=lms.RUN_LIMIT_TIME), {"layout": GRADESCOPE}, 300),
+        (lms.TestReport(exceeded=lms.RUN_LIMIT_MEMORY), {"layout": GRADESCOPE}, None),
+        (passing(3, failure=lms.RUN_FAILURE_TESTS), {"layout": GRADESCOPE}, None),
+    ],
+    ids=range(12),
+)
+def test_a_report_earns_its_share_of_ten_points(
+    report: lms.TestReport, settings: dict[str, Any], earned: int | None
+) -> None:
+    message = lms.AutograderSettings(**settings)
+    assert points_for(score_of(report, message), message, 10) == earned
+
+
+def test_a_release_never_has_the_draft_of_a_replaced_attempt(course: Course) -> None:
+    lab = Lab(course)
+    lab.set_tests()
+    lab.hand_in("ann", 4)
+    lab.hand_in("ann")
+    assert course.release("A1").released == 0
+    lab.change(best_attempt=True)
+    lab.finish("S2", passing(3))
+    assert lab.points() == {"S1": 400, "S2": 300}
+    assert course.one("grace", lms.KIND_GRADE, "S2").grade.outdone
+
+
+def test_each_member_of_a_team_gets_the_result_with_their_own_penalty(course: Course) -> None:
+    lab = Lab(course, late={"percent": 10, "interval_seconds": 86_400})
+    lab.set_tests()
+    course.accepted(
+        "grace", grant_extension={"assignment_id": "A1", "student": "bob", "due": at(lab.due_ms + DAY_MS)}
+    )
+    course.accepted("grace", set_teams={"assignment_id": "A1", "teams": [{"members": ["ann", "bob"]}]})
+    course.now_ms = lab.due_ms + DAY_MS + HOUR_MS
+    lab.hand_in("ann")
+    assert list(lab.waiting()) == ["S1"]
+    lab.finish("S1", passing(8))
+    penalties = [
+        course.one("grace", lms.KIND_SUBMISSION, id_).submission.late_percent for id_ in ("S1", "S2")
+    ]
+    assert min(penalties) > 0
+    assert list(lab.points().values()) == [800 - 10 * percent for percent in penalties]
+    assert [item.id for item in lab.events("bob", lms.EVENT_KIND_TEST_RUN_FINISHED)] == ["S2"]
+
+
+def test_a_new_member_of_a_team_gets_its_result_without_another_run(course: Course) -> None:
+    lab = Lab(course)
+    lab.set_tests()
+    lab.hand_in("ann", 8)
+    course.accepted("grace", set_teams={"assignment_id": "A1", "teams": [{"members": ["ann", "bob"]}]})
+    assert (lab.points(), lab.waiting()) == ({"S1": 800, "S2": 800}, {})
+    assert lab.run("bob", "S2").report == passing(8)
+
+
+def test_a_rerun_lists_the_changes_and_changes_no_released_grade(course: Course) -> None:
+    lab = Lab(course)
+    course.add("cem", lms.ROLE_STUDENT)
+    lab.set_tests()
+    for student in ("ann", "bob", "cem"):
+        lab.hand_in(student, 5)
+    course.grade("S2", points=7, version=1)
+    course.release("A1")
+    assert (lab.set_tests(b"better tests").outdated, lab.waiting()) == (3, {})
+    lab.rerun()
+    lab.finish("S1", passing(9))
+    assert lab.rerun().rerun.waiting == 3
+    for id_, passed in (("S1", 9), ("S2", 2), ("S3", 5)):
+        assert not lab.events("grace", lms.EVENT_KIND_RERUN_FINISHED)
+        lab.finish(id_, passing(passed))
+    (item,) = lab.events("grace", lms.EVENT_KIND_RERUN_FINISHED)
+    changes = [
+        (c.student, c.before, c.after, c.released, c.overridden) for c in item.autograder.rerun.changes
+    ]
+    assert changes == [("ann", 500, 900, True, False), ("bob", 500, 200, True, True)]
+    assert (lab.points(), lab.points("ann")) == ({"S1": 900, "S2": 700, "S3": 500}, {"S1": 500})
+    assert len(lab.events("ann", lms.EVENT_KIND_TEST_RUN_FINISHED)) == 1
+    assert (course.release("A1").released, lab.points("ann")) == (1, {"S1": 900})
+    failed = [(each.name, each.failed, each.students) for each in lab.autograder().failed_tests]
+    assert failed[:2] == [("test_9", 3, 3), ("test_5", 2, 3)]
+
+
+def test_the_tests_fill_their_criterion_unless_a_person_gives_other_points(course: Course) -> None:
+    lab = Lab(course, rubric=RUBRIC)
+    lab.set_tests(criterion="tests")
+    style = {"points": 3, "rubric": [{"criterion": "style", "points": 3}], "feedback": "Tidy."}
+    lab.hand_in("ann")
+    assert course.refused("grace", grade={"submission_id": "S1", **style}).reason == "NOT_TESTED"
+    assert course.refused("grace", grade_piece={"submission_id": "S1", "earned": 400}).reason == "NOT_TESTED"
+    lab.finish("S1", passing(5))
+    lab.hand_in("bob", 5)
+    assert lab.points() == {}
+    assert course.accepted("grace", claim={"submission_id": "S1"}).piece.earned == 700
+    course.accepted("alan", grade={"submission_id": "S1", **style})
+    own = [*style["rubric"], {"criterion": "tests", "points": 1}]
+    course.accepted("alan", grade={"submission_id": "S2", "points": 4, "rubric": own})
+    assert lab.points() == {"S1": 600, "S2": 400}
+    lab.rerun()
+    for id_ in ("S1", "S2"):
+        lab.finish(id_, passing(10))
+    grade = course.one("grace", lms.KIND_GRADE, "S1").grade
+    assert (lab.points(), grade.feedback, grade.grader) == ({"S1": 900, "S2": 400}, "Tidy.", "Alan")
+    assert [score.points for score in grade.rubric] == [6, 3]
+    for criterion in ("style", ""):
+        lab.set_tests(criterion=criterion)
+        assert lab.points() == {"S1": 900, "S2": 400}
+
+
+def test_drafts_follow_the_assignments_points_and_the_criterion_must_stay(course: Course) -> None:
+    lab = Lab(course)
+    lab.set_tests()
+    lab.hand_in("ann", 8)
+    (change,) = lab.change(points=5).score_changes.changes
+    assert (change.score_before, change.maximum_before, change.score, change.maximum) == (800, 1000, 400, 500)
+    lab.change(points=10, rubric=RUBRIC)
+    lab.set_tests(criterion="tests")
+    assert (lab.points(), lab.run("grace", "S1").earned) == ({}, 480)
+    without = {"assignment_id": "A1", "version": 2, "assignment": lab.assignment | {"rubric": []}}
+    assert course.refused("grace", change_assignment=without).violations[0].reason == "CRITERION_HAS_TESTS"
+
+
+@pytest.mark.parametrize("proof", ["trial", "submission"])
+def test_a_zero_is_no_grade_until_the_tests_have_given_points_to_somebody(course: Course, proof: str) -> None:
+    lab = Lab(course)
+    lab.set_tests(tried=False)
+    lab.hand_in("ann", 0)
+    (alert,) = lab.events("alan", lms.EVENT_KIND_TESTS_BLOCKED)
+    assert (lab.points(), alert.autograder.zeros_wait) == ({}, 1)
+    run = lab.trial(assignment_id="A1") if proof == "trial" else lab.hand_in("bob").submission_id
+    lab.finish(run, passing(1))
+    assert (lab.points()["S1"], lab.autograder().zeros_wait) == (0, 0)
+
+
+def test_tests_are_copied_into_a_new_term_and_their_removal_keeps_the_grades(course: Course) -> None:
+    lab = Lab(course)
+    lab.hand_in("ann")
+    lab.set_tests(runs_per_day=3)
+    lab.finish("S1", passing(8))
+    second = course.assignment()
+    tests = {"request": {"assignment_id": second, "settings": lab.settings}, "archive": PYTEST}
+    settings = course.accepted("grace", set_autograder=tests).item.autograder.settings
+    course.accepted("alan", set_autograder={"request": {"assignment_id": "A1", "remove": True}})
+    assert (lab.points(), course.ids("ann", lms.KIND_TEST_RUN)) == ({"S1": 800}, [])
+    copies = [{"assignment_id": id_, "due": at(lab.due_ms)} for id_ in ("A1", second)]
+    course.accepted(
+        "grace", start_term={"name": "Spring", "starts": at(course.now_ms), "assignments": copies}
+    )
+    assert [
+        (item.id, item.autograder.settings) for item in course.get("alan", lms.KIND_AUTOGRADER).items
+    ] == [("A4", settings)]
