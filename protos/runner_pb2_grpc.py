@@ -65,7 +65,8 @@ class RunnerServiceServicer:
     """
 
     def ClaimRun(self, request, context):
-        """Waits for a run, for at most 20 seconds, and returns before the call's deadline. Make one call for each free slot.
+        """Waits for a run, for at most 20 seconds, and returns before the call's deadline. Make one call for each free slot. Students take
+        turns, and each has one run at a time.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

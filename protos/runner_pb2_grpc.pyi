@@ -41,7 +41,9 @@ class RunnerServiceStub:
     @_typing.overload
     def __new__(cls, channel: _aio.Channel) -> RunnerServiceAsyncStub: ...
     ClaimRun: _grpc.UnaryUnaryMultiCallable[_runner_pb2.ClaimRunRequest, _runner_pb2.ClaimRunResponse]
-    """Waits for a run, for at most 20 seconds, and returns before the call's deadline. Make one call for each free slot."""
+    """Waits for a run, for at most 20 seconds, and returns before the call's deadline. Make one call for each free slot. Students take
+    turns, and each has one run at a time.
+    """
     DownloadRunFile: _grpc.UnaryStreamMultiCallable[_runner_pb2.DownloadRunFileRequest, _lms_pb2.DownloadResponse]
     """Only the files of a run that the caller has claimed. The first response describes the file."""
     RenewClaim: _grpc.UnaryUnaryMultiCallable[_runner_pb2.RenewClaimRequest, _runner_pb2.RenewClaimResponse]
@@ -57,7 +59,9 @@ class RunnerServiceAsyncStub(RunnerServiceStub):
 
     def __init__(self, channel: _aio.Channel) -> None: ...
     ClaimRun: _aio.UnaryUnaryMultiCallable[_runner_pb2.ClaimRunRequest, _runner_pb2.ClaimRunResponse]  # type: ignore[assignment]
-    """Waits for a run, for at most 20 seconds, and returns before the call's deadline. Make one call for each free slot."""
+    """Waits for a run, for at most 20 seconds, and returns before the call's deadline. Make one call for each free slot. Students take
+    turns, and each has one run at a time.
+    """
     DownloadRunFile: _aio.UnaryStreamMultiCallable[_runner_pb2.DownloadRunFileRequest, _lms_pb2.DownloadResponse]  # type: ignore[assignment]
     """Only the files of a run that the caller has claimed. The first response describes the file."""
     RenewClaim: _aio.UnaryUnaryMultiCallable[_runner_pb2.RenewClaimRequest, _runner_pb2.RenewClaimResponse]  # type: ignore[assignment]
@@ -76,7 +80,9 @@ class RunnerServiceServicer(metaclass=_abc_1.ABCMeta):
         request: _runner_pb2.ClaimRunRequest,
         context: _ServicerContext,
     ) -> _typing.Union[_runner_pb2.ClaimRunResponse, _abc.Awaitable[_runner_pb2.ClaimRunResponse]]:
-        """Waits for a run, for at most 20 seconds, and returns before the call's deadline. Make one call for each free slot."""
+        """Waits for a run, for at most 20 seconds, and returns before the call's deadline. Make one call for each free slot. Students take
+        turns, and each has one run at a time.
+        """
 
     @_abc_1.abstractmethod
     def DownloadRunFile(

@@ -22,7 +22,7 @@ Example = tuple[str, str, dict[str, Any]]
 def examples(run: Run) -> Iterator[Example]:
     """For a run in which Ann has a released grade for A1, and Bob's work S2 has no grade. A2 opens in an hour
     and is due in 12. Each example is applied before the next is taken."""
-    for part in (_grading, _publications, _questions, _accounts):
+    for part in (_grading, _autograding, _publications, _questions, _accounts):
         yield from part(run)
 
 
@@ -36,6 +36,20 @@ def _grading(run: Run) -> Iterator[Example]:
     run.course.now_ms = run.facts.now = run.facts.now + 2 * HOUR
     yield "", "announce_opening", {"assignment_id": "A2"}
     yield "", "remind_of_due", {"assignment_id": "A2"}
+
+
+def _autograding(run: Run) -> Iterator[Example]:
+    """A result with points writes a draft, which `autograding/test_random_runs.py` checks."""
+    yield "", "change_runner", {"name": "lab", "token_sha256": token("runner")}
+    yield "", "record_environments", {"token_sha256": token("runner"), "environments": [{"name": "java"}]}
+    tests = run.course.upload("grace", b"tests")
+    request = {"assignment_id": "A1", "settings": {"tests": tests, "command": "make"}}
+    yield "grace", "set_autograder", {"request": request, "archive": {"is_readable": True}}
+    yield "grace", "start_trial", {"request": {"assignment_id": "A1", "files": [tests]}}
+    yield "", "report_missing_runner", {"environment": "default"}
+    yield "grace", "rerun_tests", {"assignment_id": "A1"}
+    failed = {"failure": lms.RUN_FAILURE_TESTS}
+    yield "", "record_test_result", {"run_id": "S2", "ticket": len(run.course.log), "report": failed}
 
 
 def _publications(run: Run) -> Iterator[Example]:
