@@ -40,6 +40,7 @@ _ENDINGS = {
     problems.NO_BACKUP: N_("a backup was made"),
     problems.CERTIFICATE: N_("the certificate was renewed"),
     problems.DISK_LOW: N_("the disk has room again"),
+    problems.MAIL: N_("the server accepts mail again"),
     "clock_wrong": N_("the clock is right again"),
 }
 
@@ -172,7 +173,7 @@ def alert(begun: Sequence[Problem], ended: Sequence[Problem], survey: Survey) ->
 
 
 def _ending(problem: Problem, survey: Survey) -> str:
-    if problem.subject.partition(" ")[0] not in {"", TUTOR, CLIENT, *survey.members}:
+    if problem.subject.partition(" ")[0] not in {"", TUTOR, CLIENT, problems.MAIL, *survey.members}:
         return _("is no longer a member of the cluster")
     if problem.kind in _ENDINGS:
         return str(_ENDINGS[problem.kind])

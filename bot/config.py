@@ -79,7 +79,8 @@ def _ways(table: Mapping[str, Any]) -> SignInWays:
     bot, sign_in = str(table.get("telegram_bot", "")).removeprefix("@"), dict(table.get("sign_in", {}))
     if not _BOT_NAME.fullmatch(bot):
         raise ValueError('telegram_bot must be the user name of the bot, such as "class_bot"')
-    return SignInWays(str(sign_in["name"]) if sign_in else "", sign_in.get("passwords") is not False, bot)
+    provider = str(sign_in["name"]) if sign_in else ""
+    return SignInWays(provider, sign_in.get("passwords") is not False, bot, "mail" in table)
 
 
 def _web_url(url: str) -> str:

@@ -13,6 +13,10 @@ telegram_bot = "class_bot"        # optional: its user name, for the button that
 
 [sign_in]                         # optional: see docs/operators/sign-in.md
 
+[mail]                            # optional; see docs/operators/mail.md
+server = "smtp.example.org:587"
+from = "class@example.org"
+
 [[nodes]]
 id = "n1"
 address = "127.0.0.1:50051"        # where the others find this node
@@ -41,6 +45,7 @@ from typing import Any
 from urllib.parse import urlsplit
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
+from protos.shared.mail_addresses import is_mailable
 from protos.shared.tls import CLIENT, Certificate
 from protos.shared.web_addresses import is_loopback, normalized_web_url
 from raft.runtime.secret import ClusterSecret
@@ -51,6 +56,7 @@ _ADDRESS = re.compile(r"([A-Za-z0-9.-]+|\[[0-9a-fA-F:]+\]):([0-9]{1,5})")
 
 CLUSTER_FILE = "cluster.toml"
 SECRET_FILE = "cluster.secret"  # noqa: S105 -- its name
+MAIL_AFTER_MINUTES = 10
 NODES_TABLE = "[[nodes]]"
 NO_TLS = "connections are not encrypted; see docs/operators/encryption.md"
 _ZONE_FILE = Path("/etc/localtime")
@@ -150,6 +156,40 @@ def is_provider_url(url: str, *, allows_local: bool) -> bool:
 
 
 @dataclass(frozen=True, slots=True)
+class MailConfig:
+    server: str
+    """The SMTP server, "host:port"."""
+    sender: str
+    course: str
+    """The title, which is the sender's name."""
+    web_url: str
+    has_implicit_tls: bool = False
+    """TLS from the first byte, instead of STARTTLS."""
+    user: str = ""
+    password_file: Path | None = None
+    ca_file: Path | None = None
+    """The authorities of the server's certificate; None for those of the system."""
+    after_minutes: int = MAIL_AFTER_MINUTES
+    """How long a notification stays unseen before it is mailed."""
+
+    @property
+    def host(self) -> str:
+        return self.server.rpartition(":")[0].strip("[]")
+
+    @property
+    def port(self) -> int:
+        return int(self.server.rpartition(":")[2])
+
+    def password(self) -> str:
+        """Empty without a user. Raises ConfigError."""
+        if self.password_file is None:
+            return ""
+        if not (password := read_private(self.password_file, "the mail server's password")):
+            raise ConfigError(f"{self.password_file}: expected the mail server's password")
+        return password
+
+
+@dataclass(frozen=True, slots=True)
 class ClusterConfig:
     title: str
     time_zone: ZoneInfo
@@ -168,6 +208,7 @@ class ClusterConfig:
     web_url: str = ""
     """The public address of the web chat, which ends with a slash; empty if unknown."""
     sign_in: SignInConfig | None = None
+    mail: MailConfig | None = None
 
     @property
     def allows_passwords(self) -> bool:
@@ -250,6 +291,7 @@ class _Table:
             "web_url",
             "telegram_bot",
             "sign_in",
+            "mail",
             "nodes",
         )
         tables = self.values.get("nodes")
@@ -279,6 +321,7 @@ class _Table:
             "tls" not in self.values and not all(node.is_local for node in nodes),
             web_url=self._web_url(),
             sign_in=sign_in.sign_in(folder, self._web_url()) if (sign_in := self.table("sign_in")) else None,
+            mail=self._mail(folder),
         )
 
     def sign_in(self, folder: Path, web_url: str) -> SignInConfig:
@@ -328,6 +371,33 @@ class _Table:
             return normalized_web_url(self._text("web_url")) if "web_url" in self.values else ""
         except ValueError as error:
             raise ConfigError(f"{self.place}.web_url: {error}") from None
+
+    def _mail(self, folder: Path) -> MailConfig | None:
+        table = self.table("mail")
+        if table is not None and "web_url" not in self.values:
+            raise ConfigError(f"{table.place}: needs web_url, to which every mail has a link")
+        return table.mail(folder, self._text("title"), self._web_url()) if table else None
+
+    def mail(self, folder: Path, course: str, web_url: str) -> MailConfig:
+        self._only("server", "from", "user", "password_file", "tls", "ca_file", "after_minutes")
+        server, sender = self._address("server"), self._text("from")
+        if not is_mailable(sender):
+            raise ConfigError(f"{self.place}.from: expected an address without a name, got {sender!r}")
+        tls = self.values.get("tls", "implicit" if server.endswith(":465") else "starttls")
+        if tls not in ("starttls", "implicit"):
+            raise ConfigError(f'{self.place}.tls: expected "starttls" or "implicit", got {tls!r}')
+        signs_in = not self.values.keys().isdisjoint({"user", "password_file"})
+        return MailConfig(
+            server,
+            sender,
+            course,
+            web_url,
+            tls == "implicit",
+            self._text("user") if signs_in else "",
+            self._path("password_file", folder) if signs_in else None,
+            self._path("ca_file", folder) if "ca_file" in self.values else None,
+            self._count("after_minutes", MAIL_AFTER_MINUTES),
+        )
 
     def _require_distinct(self, nodes: Sequence[NodeConfig]) -> None:
         owners: dict[object, str] = {}

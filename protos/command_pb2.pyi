@@ -135,6 +135,14 @@ class Command(_message.Message):
     REPORT_MISSING_RUNNER_FIELD_NUMBER: _builtins.int
     CHANGE_RUNNER_FIELD_NUMBER: _builtins.int
     RECORD_ENVIRONMENTS_FIELD_NUMBER: _builtins.int
+    SWITCH_MAIL_FIELD_NUMBER: _builtins.int
+    QUEUE_NOTIFICATION_MAILS_FIELD_NUMBER: _builtins.int
+    MAIL_INVITATIONS_FIELD_NUMBER: _builtins.int
+    REQUEST_MAIL_LINK_FIELD_NUMBER: _builtins.int
+    ISSUE_MAIL_LINK_FIELD_NUMBER: _builtins.int
+    RECORD_MAIL_FIELD_NUMBER: _builtins.int
+    UNSUBSCRIBE_FIELD_NUMBER: _builtins.int
+    SET_MAIL_FIELD_NUMBER: _builtins.int
     request_id: _builtins.str
     """Makes the command idempotent, together with its author."""
     token_sha256: _builtins.bytes
@@ -371,6 +379,22 @@ class Command(_message.Message):
     def change_runner(self) -> _lms_pb2.ChangeRunnerRequest: ...
     @_builtins.property
     def record_environments(self) -> Global___RecordEnvironments: ...
+    @_builtins.property
+    def switch_mail(self) -> Global___SwitchMail: ...
+    @_builtins.property
+    def queue_notification_mails(self) -> Global___QueueNotificationMails: ...
+    @_builtins.property
+    def mail_invitations(self) -> _lms_pb2.NewMailInvitations: ...
+    @_builtins.property
+    def request_mail_link(self) -> Global___RequestMailLink: ...
+    @_builtins.property
+    def issue_mail_link(self) -> Global___IssueMailLink: ...
+    @_builtins.property
+    def record_mail(self) -> Global___RecordMail: ...
+    @_builtins.property
+    def unsubscribe(self) -> Global___Unsubscribe: ...
+    @_builtins.property
+    def set_mail(self) -> _lms_pb2.NewMailSetting: ...
     def __init__(
         self,
         *,
@@ -481,12 +505,20 @@ class Command(_message.Message):
         report_missing_runner: Global___ReportMissingRunner | None = ...,
         change_runner: _lms_pb2.ChangeRunnerRequest | None = ...,
         record_environments: Global___RecordEnvironments | None = ...,
+        switch_mail: Global___SwitchMail | None = ...,
+        queue_notification_mails: Global___QueueNotificationMails | None = ...,
+        mail_invitations: _lms_pb2.NewMailInvitations | None = ...,
+        request_mail_link: Global___RequestMailLink | None = ...,
+        issue_mail_link: Global___IssueMailLink | None = ...,
+        record_mail: Global___RecordMail | None = ...,
+        unsubscribe: Global___Unsubscribe | None = ...,
+        set_mail: _lms_pb2.NewMailSetting | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["accept_sent_time", b"accept_sent_time", "add_first_administrator", b"add_first_administrator", "add_user", b"add_user", "allow_attempt", b"allow_attempt", "announce", b"announce", "announce_opening", b"announce_opening", "answer", b"answer", "answer_quiz", b"answer_quiz", "ask", b"ask", "ask_to_join", b"ask_to_join", "change_assignment", b"change_assignment", "change_runner", b"change_runner", "change_schedule", b"change_schedule", "change_staff", b"change_staff", "change_team_membership", b"change_team_membership", "claim", b"claim", "close_quiz", b"close_quiz", "connect_provider", b"connect_provider", "correct", b"correct", "correct_grades", b"correct_grades", "create_assignment", b"create_assignment", "create_link_codes", b"create_link_codes", "create_own_link", b"create_own_link", "create_session", b"create_session", "data", b"data", "decide_join_requests", b"decide_join_requests", "decide_time_request", b"decide_time_request", "delete_uploads", b"delete_uploads", "divide_grading", b"divide_grading", "edit_announcement", b"edit_announcement", "edit_answer", b"edit_answer", "end_session", b"end_session", "endorse", b"endorse", "erase", b"erase", "expire_join_requests", b"expire_join_requests", "follow_up", b"follow_up", "grade", b"grade", "grade_piece", b"grade_piece", "grade_team", b"grade_team", "grant_extension", b"grant_extension", "grant_late_days", b"grant_late_days", "hold_lease", b"hold_lease", "import_grades", b"import_grades", "import_roster", b"import_roster", "link_group", b"link_group", "publish_material", b"publish_material", "publish_scheduled", b"publish_scheduled", "put_chunk", b"put_chunk", "put_file", b"put_file", "rate", b"rate", "read_material", b"read_material", "record_backup", b"record_backup", "record_environments", b"record_environments", "record_short_answers", b"record_short_answers", "record_sync", b"record_sync", "record_test_result", b"record_test_result", "record_transfer", b"record_transfer", "record_tutor_answer", b"record_tutor_answer", "reextract_material", b"reextract_material", "release", b"release", "remind_of_due", b"remind_of_due", "rename_user", b"rename_user", "replace_material", b"replace_material", "replace_password", b"replace_password", "reply_regrade", b"reply_regrade", "report_missing_runner", b"report_missing_runner", "report_tutor_delay", b"report_tutor_delay", "request_regrade", b"request_regrade", "rerun_tests", b"rerun_tests", "reset_administrator", b"reset_administrator", "reset_password", b"reset_password", "reset_time", b"reset_time", "resolve", b"resolve", "reveal", b"reveal", "review_totals", b"review_totals", "reword_question", b"reword_question", "save_chats", b"save_chats", "schedule_announcement", b"schedule_announcement", "schedule_material", b"schedule_material", "send_personal_message", b"send_personal_message", "set_autograder", b"set_autograder", "set_course_rules", b"set_course_rules", "set_disabled", b"set_disabled", "set_grade_weights", b"set_grade_weights", "set_invitation", b"set_invitation", "set_password", b"set_password", "set_section_due", b"set_section_due", "set_sections", b"set_sections", "set_support_contact", b"set_support_contact", "set_teams", b"set_teams", "set_tutoring", b"set_tutoring", "sign_in_by_provider", b"sign_in_by_provider", "start_teaching", b"start_teaching", "start_term", b"start_term", "start_trial", b"start_trial", "submit", b"submit", "withdraw", b"withdraw", "withdraw_assignment", b"withdraw_assignment", "withdraw_join_request", b"withdraw_join_request", "withdraw_material", b"withdraw_material"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["accept_sent_time", b"accept_sent_time", "add_first_administrator", b"add_first_administrator", "add_user", b"add_user", "allow_attempt", b"allow_attempt", "announce", b"announce", "announce_opening", b"announce_opening", "answer", b"answer", "answer_quiz", b"answer_quiz", "ask", b"ask", "ask_to_join", b"ask_to_join", "change_assignment", b"change_assignment", "change_runner", b"change_runner", "change_schedule", b"change_schedule", "change_staff", b"change_staff", "change_team_membership", b"change_team_membership", "claim", b"claim", "close_quiz", b"close_quiz", "connect_provider", b"connect_provider", "correct", b"correct", "correct_grades", b"correct_grades", "create_assignment", b"create_assignment", "create_link_codes", b"create_link_codes", "create_own_link", b"create_own_link", "create_session", b"create_session", "data", b"data", "decide_join_requests", b"decide_join_requests", "decide_time_request", b"decide_time_request", "delete_uploads", b"delete_uploads", "divide_grading", b"divide_grading", "edit_announcement", b"edit_announcement", "edit_answer", b"edit_answer", "end_session", b"end_session", "endorse", b"endorse", "erase", b"erase", "expire_join_requests", b"expire_join_requests", "follow_up", b"follow_up", "grade", b"grade", "grade_piece", b"grade_piece", "grade_team", b"grade_team", "grant_extension", b"grant_extension", "grant_late_days", b"grant_late_days", "hold_lease", b"hold_lease", "import_grades", b"import_grades", "import_roster", b"import_roster", "issue_mail_link", b"issue_mail_link", "link_group", b"link_group", "mail_invitations", b"mail_invitations", "publish_material", b"publish_material", "publish_scheduled", b"publish_scheduled", "put_chunk", b"put_chunk", "put_file", b"put_file", "queue_notification_mails", b"queue_notification_mails", "rate", b"rate", "read_material", b"read_material", "record_backup", b"record_backup", "record_environments", b"record_environments", "record_mail", b"record_mail", "record_short_answers", b"record_short_answers", "record_sync", b"record_sync", "record_test_result", b"record_test_result", "record_transfer", b"record_transfer", "record_tutor_answer", b"record_tutor_answer", "reextract_material", b"reextract_material", "release", b"release", "remind_of_due", b"remind_of_due", "rename_user", b"rename_user", "replace_material", b"replace_material", "replace_password", b"replace_password", "reply_regrade", b"reply_regrade", "report_missing_runner", b"report_missing_runner", "report_tutor_delay", b"report_tutor_delay", "request_mail_link", b"request_mail_link", "request_regrade", b"request_regrade", "rerun_tests", b"rerun_tests", "reset_administrator", b"reset_administrator", "reset_password", b"reset_password", "reset_time", b"reset_time", "resolve", b"resolve", "reveal", b"reveal", "review_totals", b"review_totals", "reword_question", b"reword_question", "save_chats", b"save_chats", "schedule_announcement", b"schedule_announcement", "schedule_material", b"schedule_material", "send_personal_message", b"send_personal_message", "set_autograder", b"set_autograder", "set_course_rules", b"set_course_rules", "set_disabled", b"set_disabled", "set_grade_weights", b"set_grade_weights", "set_invitation", b"set_invitation", "set_mail", b"set_mail", "set_password", b"set_password", "set_section_due", b"set_section_due", "set_sections", b"set_sections", "set_support_contact", b"set_support_contact", "set_teams", b"set_teams", "set_tutoring", b"set_tutoring", "sign_in_by_provider", b"sign_in_by_provider", "start_teaching", b"start_teaching", "start_term", b"start_term", "start_trial", b"start_trial", "submit", b"submit", "switch_mail", b"switch_mail", "unsubscribe", b"unsubscribe", "withdraw", b"withdraw", "withdraw_assignment", b"withdraw_assignment", "withdraw_join_request", b"withdraw_join_request", "withdraw_material", b"withdraw_material"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_sent_time", b"accept_sent_time", "add_first_administrator", b"add_first_administrator", "add_user", b"add_user", "allow_attempt", b"allow_attempt", "announce", b"announce", "announce_opening", b"announce_opening", "answer", b"answer", "answer_quiz", b"answer_quiz", "ask", b"ask", "ask_to_join", b"ask_to_join", "change_assignment", b"change_assignment", "change_runner", b"change_runner", "change_schedule", b"change_schedule", "change_staff", b"change_staff", "change_team_membership", b"change_team_membership", "claim", b"claim", "close_quiz", b"close_quiz", "connect_provider", b"connect_provider", "correct", b"correct", "correct_grades", b"correct_grades", "create_assignment", b"create_assignment", "create_link_codes", b"create_link_codes", "create_own_link", b"create_own_link", "create_session", b"create_session", "data", b"data", "decide_join_requests", b"decide_join_requests", "decide_time_request", b"decide_time_request", "delete_uploads", b"delete_uploads", "divide_grading", b"divide_grading", "edit_announcement", b"edit_announcement", "edit_answer", b"edit_answer", "end_session", b"end_session", "endorse", b"endorse", "erase", b"erase", "expire_join_requests", b"expire_join_requests", "first_sent_ms", b"first_sent_ms", "follow_up", b"follow_up", "grade", b"grade", "grade_piece", b"grade_piece", "grade_team", b"grade_team", "grant_extension", b"grant_extension", "grant_late_days", b"grant_late_days", "hold_lease", b"hold_lease", "import_grades", b"import_grades", "import_roster", b"import_roster", "keep_scores", b"keep_scores", "link_group", b"link_group", "made_ms", b"made_ms", "publish_material", b"publish_material", "publish_scheduled", b"publish_scheduled", "put_chunk", b"put_chunk", "put_file", b"put_file", "rate", b"rate", "read_material", b"read_material", "record_backup", b"record_backup", "record_environments", b"record_environments", "record_short_answers", b"record_short_answers", "record_sync", b"record_sync", "record_test_result", b"record_test_result", "record_transfer", b"record_transfer", "record_tutor_answer", b"record_tutor_answer", "reextract_material", b"reextract_material", "release", b"release", "remind_of_due", b"remind_of_due", "rename_user", b"rename_user", "replace_material", b"replace_material", "replace_password", b"replace_password", "reply_regrade", b"reply_regrade", "report_missing_runner", b"report_missing_runner", "report_tutor_delay", b"report_tutor_delay", "request_id", b"request_id", "request_regrade", b"request_regrade", "rerun_tests", b"rerun_tests", "reset_administrator", b"reset_administrator", "reset_password", b"reset_password", "reset_time", b"reset_time", "resolve", b"resolve", "reveal", b"reveal", "review_totals", b"review_totals", "reword_question", b"reword_question", "save_chats", b"save_chats", "schedule_announcement", b"schedule_announcement", "schedule_material", b"schedule_material", "send_personal_message", b"send_personal_message", "set_autograder", b"set_autograder", "set_course_rules", b"set_course_rules", "set_disabled", b"set_disabled", "set_grade_weights", b"set_grade_weights", "set_invitation", b"set_invitation", "set_password", b"set_password", "set_section_due", b"set_section_due", "set_sections", b"set_sections", "set_support_contact", b"set_support_contact", "set_teams", b"set_teams", "set_tutoring", b"set_tutoring", "sign_in_by_provider", b"sign_in_by_provider", "start_teaching", b"start_teaching", "start_term", b"start_term", "start_trial", b"start_trial", "submit", b"submit", "time_ms", b"time_ms", "token_sha256", b"token_sha256", "utc_offset_changes", b"utc_offset_changes", "version", b"version", "withdraw", b"withdraw", "withdraw_assignment", b"withdraw_assignment", "withdraw_join_request", b"withdraw_join_request", "withdraw_material", b"withdraw_material"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_sent_time", b"accept_sent_time", "add_first_administrator", b"add_first_administrator", "add_user", b"add_user", "allow_attempt", b"allow_attempt", "announce", b"announce", "announce_opening", b"announce_opening", "answer", b"answer", "answer_quiz", b"answer_quiz", "ask", b"ask", "ask_to_join", b"ask_to_join", "change_assignment", b"change_assignment", "change_runner", b"change_runner", "change_schedule", b"change_schedule", "change_staff", b"change_staff", "change_team_membership", b"change_team_membership", "claim", b"claim", "close_quiz", b"close_quiz", "connect_provider", b"connect_provider", "correct", b"correct", "correct_grades", b"correct_grades", "create_assignment", b"create_assignment", "create_link_codes", b"create_link_codes", "create_own_link", b"create_own_link", "create_session", b"create_session", "data", b"data", "decide_join_requests", b"decide_join_requests", "decide_time_request", b"decide_time_request", "delete_uploads", b"delete_uploads", "divide_grading", b"divide_grading", "edit_announcement", b"edit_announcement", "edit_answer", b"edit_answer", "end_session", b"end_session", "endorse", b"endorse", "erase", b"erase", "expire_join_requests", b"expire_join_requests", "first_sent_ms", b"first_sent_ms", "follow_up", b"follow_up", "grade", b"grade", "grade_piece", b"grade_piece", "grade_team", b"grade_team", "grant_extension", b"grant_extension", "grant_late_days", b"grant_late_days", "hold_lease", b"hold_lease", "import_grades", b"import_grades", "import_roster", b"import_roster", "issue_mail_link", b"issue_mail_link", "keep_scores", b"keep_scores", "link_group", b"link_group", "made_ms", b"made_ms", "mail_invitations", b"mail_invitations", "publish_material", b"publish_material", "publish_scheduled", b"publish_scheduled", "put_chunk", b"put_chunk", "put_file", b"put_file", "queue_notification_mails", b"queue_notification_mails", "rate", b"rate", "read_material", b"read_material", "record_backup", b"record_backup", "record_environments", b"record_environments", "record_mail", b"record_mail", "record_short_answers", b"record_short_answers", "record_sync", b"record_sync", "record_test_result", b"record_test_result", "record_transfer", b"record_transfer", "record_tutor_answer", b"record_tutor_answer", "reextract_material", b"reextract_material", "release", b"release", "remind_of_due", b"remind_of_due", "rename_user", b"rename_user", "replace_material", b"replace_material", "replace_password", b"replace_password", "reply_regrade", b"reply_regrade", "report_missing_runner", b"report_missing_runner", "report_tutor_delay", b"report_tutor_delay", "request_id", b"request_id", "request_mail_link", b"request_mail_link", "request_regrade", b"request_regrade", "rerun_tests", b"rerun_tests", "reset_administrator", b"reset_administrator", "reset_password", b"reset_password", "reset_time", b"reset_time", "resolve", b"resolve", "reveal", b"reveal", "review_totals", b"review_totals", "reword_question", b"reword_question", "save_chats", b"save_chats", "schedule_announcement", b"schedule_announcement", "schedule_material", b"schedule_material", "send_personal_message", b"send_personal_message", "set_autograder", b"set_autograder", "set_course_rules", b"set_course_rules", "set_disabled", b"set_disabled", "set_grade_weights", b"set_grade_weights", "set_invitation", b"set_invitation", "set_mail", b"set_mail", "set_password", b"set_password", "set_section_due", b"set_section_due", "set_sections", b"set_sections", "set_support_contact", b"set_support_contact", "set_teams", b"set_teams", "set_tutoring", b"set_tutoring", "sign_in_by_provider", b"sign_in_by_provider", "start_teaching", b"start_teaching", "start_term", b"start_term", "start_trial", b"start_trial", "submit", b"submit", "switch_mail", b"switch_mail", "time_ms", b"time_ms", "token_sha256", b"token_sha256", "unsubscribe", b"unsubscribe", "utc_offset_changes", b"utc_offset_changes", "version", b"version", "withdraw", b"withdraw", "withdraw_assignment", b"withdraw_assignment", "withdraw_join_request", b"withdraw_join_request", "withdraw_material", b"withdraw_material"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["create_session", "end_session", "sign_in_by_provider", "connect_provider", "create_own_link", "add_user", "put_chunk", "put_file", "publish_material", "create_assignment", "submit", "grade", "release", "ask", "answer", "record_tutor_answer", "announce", "read_material", "add_first_administrator", "report_tutor_delay", "grant_extension", "import_grades", "request_regrade", "reply_regrade", "follow_up", "resolve", "endorse", "correct", "rate", "reveal", "import_roster", "create_link_codes", "set_password", "reset_password", "set_disabled", "remind_of_due", "record_transfer", "record_backup", "set_tutoring", "reset_administrator", "announce_opening", "withdraw", "delete_uploads", "reset_time", "start_teaching", "change_assignment", "withdraw_assignment", "withdraw_material", "replace_material", "set_grade_weights", "answer_quiz", "close_quiz", "grade_team", "change_team_membership", "set_teams", "allow_attempt", "start_term", "edit_announcement", "edit_answer", "reword_question", "rename_user", "replace_password", "link_group", "reextract_material", "accept_sent_time", "review_totals", "set_sections", "change_staff", "set_section_due", "erase", "set_course_rules", "grant_late_days", "schedule_material", "schedule_announcement", "change_schedule", "publish_scheduled", "set_invitation", "decide_join_requests", "ask_to_join", "withdraw_join_request", "expire_join_requests", "claim", "grade_piece", "divide_grading", "record_short_answers", "send_personal_message", "decide_time_request", "set_support_contact", "correct_grades", "record_sync", "save_chats", "hold_lease", "set_autograder", "rerun_tests", "start_trial", "record_test_result", "report_missing_runner", "change_runner", "record_environments"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["create_session", "end_session", "sign_in_by_provider", "connect_provider", "create_own_link", "add_user", "put_chunk", "put_file", "publish_material", "create_assignment", "submit", "grade", "release", "ask", "answer", "record_tutor_answer", "announce", "read_material", "add_first_administrator", "report_tutor_delay", "grant_extension", "import_grades", "request_regrade", "reply_regrade", "follow_up", "resolve", "endorse", "correct", "rate", "reveal", "import_roster", "create_link_codes", "set_password", "reset_password", "set_disabled", "remind_of_due", "record_transfer", "record_backup", "set_tutoring", "reset_administrator", "announce_opening", "withdraw", "delete_uploads", "reset_time", "start_teaching", "change_assignment", "withdraw_assignment", "withdraw_material", "replace_material", "set_grade_weights", "answer_quiz", "close_quiz", "grade_team", "change_team_membership", "set_teams", "allow_attempt", "start_term", "edit_announcement", "edit_answer", "reword_question", "rename_user", "replace_password", "link_group", "reextract_material", "accept_sent_time", "review_totals", "set_sections", "change_staff", "set_section_due", "erase", "set_course_rules", "grant_late_days", "schedule_material", "schedule_announcement", "change_schedule", "publish_scheduled", "set_invitation", "decide_join_requests", "ask_to_join", "withdraw_join_request", "expire_join_requests", "claim", "grade_piece", "divide_grading", "record_short_answers", "send_personal_message", "decide_time_request", "set_support_contact", "correct_grades", "record_sync", "save_chats", "hold_lease", "set_autograder", "rerun_tests", "start_trial", "record_test_result", "report_missing_runner", "change_runner", "record_environments", "switch_mail", "queue_notification_mails", "mail_invitations", "request_mail_link", "issue_mail_link", "record_mail", "unsubscribe", "set_mail"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_data) -> _WhichOneofReturnType_data | None: ...
 
@@ -1699,6 +1731,169 @@ class ErrorDetails(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___ErrorDetails: _TypeAlias = ErrorDetails  # noqa: Y015
+
+@_typing.final
+class SwitchMail(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ON_FIELD_NUMBER: _builtins.int
+    on: _builtins.bool
+    def __init__(
+        self,
+        *,
+        on: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["on", b"on"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___SwitchMail: _TypeAlias = SwitchMail  # noqa: Y015
+
+@_typing.final
+class QueueNotificationMails(_message.Message):
+    """Each of these people is owed a mail about their events after `after_index`, up to `until_index`."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    @_typing.final
+    class Recipient(_message.Message):
+        DESCRIPTOR: _descriptor.Descriptor
+
+        USERNAME_FIELD_NUMBER: _builtins.int
+        AFTER_INDEX_FIELD_NUMBER: _builtins.int
+        username: _builtins.str
+        after_index: _builtins.int
+        def __init__(
+            self,
+            *,
+            username: _builtins.str = ...,
+            after_index: _builtins.int = ...,
+        ) -> None: ...
+        _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+        def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+        _ClearFieldArgType: _TypeAlias = _typing.Literal["after_index", b"after_index", "username", b"username"]  # noqa: Y015
+        def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+        def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+    RECIPIENTS_FIELD_NUMBER: _builtins.int
+    UNTIL_INDEX_FIELD_NUMBER: _builtins.int
+    SEED_FIELD_NUMBER: _builtins.int
+    until_index: _builtins.int
+    seed: _builtins.bytes
+    """Random. New codes for unsubscribing are derived from it."""
+    @_builtins.property
+    def recipients(self) -> _containers.RepeatedCompositeFieldContainer[Global___QueueNotificationMails.Recipient]: ...
+    def __init__(
+        self,
+        *,
+        recipients: _abc.Iterable[Global___QueueNotificationMails.Recipient] | None = ...,
+        until_index: _builtins.int = ...,
+        seed: _builtins.bytes = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["recipients", b"recipients", "seed", b"seed", "until_index", b"until_index"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___QueueNotificationMails: _TypeAlias = QueueNotificationMails  # noqa: Y015
+
+@_typing.final
+class RequestMailLink(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    USERNAME_FIELD_NUMBER: _builtins.int
+    LANGUAGE_FIELD_NUMBER: _builtins.int
+    username: _builtins.str
+    """Empty if nobody has the address. The command is proposed anyway, so that the response takes as long."""
+    language: _builtins.str
+    def __init__(
+        self,
+        *,
+        username: _builtins.str = ...,
+        language: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["language", b"language", "username", b"username"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___RequestMailLink: _TypeAlias = RequestMailLink  # noqa: Y015
+
+@_typing.final
+class IssueMailLink(_message.Message):
+    """The leader is about to send this link in an owed mail."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NUMBER_FIELD_NUMBER: _builtins.int
+    CODE_SHA256_FIELD_NUMBER: _builtins.int
+    number: _builtins.int
+    code_sha256: _builtins.bytes
+    def __init__(
+        self,
+        *,
+        number: _builtins.int = ...,
+        code_sha256: _builtins.bytes = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["code_sha256", b"code_sha256", "number", b"number"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___IssueMailLink: _TypeAlias = IssueMailLink  # noqa: Y015
+
+@_typing.final
+class RecordMail(_message.Message):
+    """The server has accepted or refused an owed mail, or nothing is left to say in it."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NUMBER_FIELD_NUMBER: _builtins.int
+    REFUSAL_FIELD_NUMBER: _builtins.int
+    REPLY_CODE_FIELD_NUMBER: _builtins.int
+    number: _builtins.int
+    refusal: _builtins.int
+    """Which refusal of this mail it is, from 1. 0: the mail is no longer owed."""
+    reply_code: _builtins.str
+    """Such as "550 5.1.1"; empty if the server did not reply."""
+    def __init__(
+        self,
+        *,
+        number: _builtins.int = ...,
+        refusal: _builtins.int = ...,
+        reply_code: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["number", b"number", "refusal", b"refusal", "reply_code", b"reply_code"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___RecordMail: _TypeAlias = RecordMail  # noqa: Y015
+
+@_typing.final
+class Unsubscribe(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    USERNAME_FIELD_NUMBER: _builtins.int
+    username: _builtins.str
+    def __init__(
+        self,
+        *,
+        username: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["username", b"username"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Unsubscribe: _TypeAlias = Unsubscribe  # noqa: Y015
 
 @_typing.final
 class Outcome(_message.Message):

@@ -139,3 +139,8 @@ CHATS_AT_ONCE: Final = 200
 """The records that one call saves or finds."""
 CHAT_KEY_BYTES: Final = 32
 CURSORS_AHEAD_MAX: Final = 50
+
+MAILED_LINK_MINUTES: Final = 60
+"""How long a sign-in link is valid that somebody has requested by mail."""
+MAILED_LINKS_MAX: Final = 3
+"""Such links for one person. After the last one, the next is mailed when that has expired."""

@@ -114,6 +114,16 @@ class LmsServiceStub:
                 request_serializer=protos_dot_lms__pb2.HoldLeaseRequest.SerializeToString,
                 response_deserializer=protos_dot_lms__pb2.HoldLeaseResponse.FromString,
                 _registered_method=True)
+        self.MailSignInLink = channel.unary_unary(
+                '/lms.v1.LmsService/MailSignInLink',
+                request_serializer=protos_dot_lms__pb2.MailSignInLinkRequest.SerializeToString,
+                response_deserializer=protos_dot_lms__pb2.MailSignInLinkResponse.FromString,
+                _registered_method=True)
+        self.Unsubscribe = channel.unary_unary(
+                '/lms.v1.LmsService/Unsubscribe',
+                request_serializer=protos_dot_lms__pb2.UnsubscribeRequest.SerializeToString,
+                response_deserializer=protos_dot_lms__pb2.UnsubscribeResponse.FromString,
+                _registered_method=True)
 
 
 class LmsServiceServicer:
@@ -228,6 +238,20 @@ class LmsServiceServicer:
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def MailSignInLink(self, request, context):
+        """Mails a sign-in link to the person with this address. The response is the same if there is none. Limits count for each "homeroom-chat".
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def Unsubscribe(self, request, context):
+        """Turns off a person's notifications by e-mail, with the code in such a mail. Idempotent.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
 
 def add_LmsServiceServicer_to_server(servicer, server):
     rpc_method_handlers = {
@@ -310,6 +334,16 @@ def add_LmsServiceServicer_to_server(servicer, server):
                     servicer.HoldLease,
                     request_deserializer=protos_dot_lms__pb2.HoldLeaseRequest.FromString,
                     response_serializer=protos_dot_lms__pb2.HoldLeaseResponse.SerializeToString,
+            ),
+            'MailSignInLink': grpc.unary_unary_rpc_method_handler(
+                    servicer.MailSignInLink,
+                    request_deserializer=protos_dot_lms__pb2.MailSignInLinkRequest.FromString,
+                    response_serializer=protos_dot_lms__pb2.MailSignInLinkResponse.SerializeToString,
+            ),
+            'Unsubscribe': grpc.unary_unary_rpc_method_handler(
+                    servicer.Unsubscribe,
+                    request_deserializer=protos_dot_lms__pb2.UnsubscribeRequest.FromString,
+                    response_serializer=protos_dot_lms__pb2.UnsubscribeResponse.SerializeToString,
             ),
     }
     generic_handler = grpc.method_handlers_generic_handler(
@@ -744,6 +778,60 @@ class LmsService:
             '/lms.v1.LmsService/HoldLease',
             protos_dot_lms__pb2.HoldLeaseRequest.SerializeToString,
             protos_dot_lms__pb2.HoldLeaseResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def MailSignInLink(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/lms.v1.LmsService/MailSignInLink',
+            protos_dot_lms__pb2.MailSignInLinkRequest.SerializeToString,
+            protos_dot_lms__pb2.MailSignInLinkResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def Unsubscribe(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/lms.v1.LmsService/Unsubscribe',
+            protos_dot_lms__pb2.UnsubscribeRequest.SerializeToString,
+            protos_dot_lms__pb2.UnsubscribeResponse.FromString,
             options,
             channel_credentials,
             insecure,

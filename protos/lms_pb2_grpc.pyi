@@ -64,6 +64,10 @@ class LmsServiceStub:
     """Returns the records that were saved with a key. Needs a session only for `ended_in`."""
     HoldLease: _grpc.UnaryUnaryMultiCallable[_lms_pb2.HoldLeaseRequest, _lms_pb2.HoldLeaseResponse]
     """Decides which of several bots with one key may act. Needs no session."""
+    MailSignInLink: _grpc.UnaryUnaryMultiCallable[_lms_pb2.MailSignInLinkRequest, _lms_pb2.MailSignInLinkResponse]
+    """Mails a sign-in link to the person with this address. The response is the same if there is none. Limits count for each "homeroom-chat"."""
+    Unsubscribe: _grpc.UnaryUnaryMultiCallable[_lms_pb2.UnsubscribeRequest, _lms_pb2.UnsubscribeResponse]
+    """Turns off a person's notifications by e-mail, with the code in such a mail. Idempotent."""
 
 @_typing.type_check_only
 class LmsServiceAsyncStub(LmsServiceStub):
@@ -98,6 +102,10 @@ class LmsServiceAsyncStub(LmsServiceStub):
     """Returns the records that were saved with a key. Needs a session only for `ended_in`."""
     HoldLease: _aio.UnaryUnaryMultiCallable[_lms_pb2.HoldLeaseRequest, _lms_pb2.HoldLeaseResponse]  # type: ignore[assignment]
     """Decides which of several bots with one key may act. Needs no session."""
+    MailSignInLink: _aio.UnaryUnaryMultiCallable[_lms_pb2.MailSignInLinkRequest, _lms_pb2.MailSignInLinkResponse]  # type: ignore[assignment]
+    """Mails a sign-in link to the person with this address. The response is the same if there is none. Limits count for each "homeroom-chat"."""
+    Unsubscribe: _aio.UnaryUnaryMultiCallable[_lms_pb2.UnsubscribeRequest, _lms_pb2.UnsubscribeResponse]  # type: ignore[assignment]
+    """Turns off a person's notifications by e-mail, with the code in such a mail. Idempotent."""
 
 class LmsServiceServicer(metaclass=_abc_1.ABCMeta):
     @_abc_1.abstractmethod
@@ -225,6 +233,22 @@ class LmsServiceServicer(metaclass=_abc_1.ABCMeta):
         context: _ServicerContext,
     ) -> _typing.Union[_lms_pb2.HoldLeaseResponse, _abc.Awaitable[_lms_pb2.HoldLeaseResponse]]:
         """Decides which of several bots with one key may act. Needs no session."""
+
+    @_abc_1.abstractmethod
+    def MailSignInLink(
+        self,
+        request: _lms_pb2.MailSignInLinkRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lms_pb2.MailSignInLinkResponse, _abc.Awaitable[_lms_pb2.MailSignInLinkResponse]]:
+        """Mails a sign-in link to the person with this address. The response is the same if there is none. Limits count for each "homeroom-chat"."""
+
+    @_abc_1.abstractmethod
+    def Unsubscribe(
+        self,
+        request: _lms_pb2.UnsubscribeRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lms_pb2.UnsubscribeResponse, _abc.Awaitable[_lms_pb2.UnsubscribeResponse]]:
+        """Turns off a person's notifications by e-mail, with the code in such a mail. Idempotent."""
 
 def add_LmsServiceServicer_to_server(servicer: LmsServiceServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...
 

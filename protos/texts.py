@@ -49,6 +49,32 @@ TEXTS: Mapping[str, str] = {
     "NOT_REPLICATING": "does not answer the leader",
     "NO_BACKUP": "no backup was made since {date}: run lmsctl backup, or send /backup",
     "DISK_LOW": "less than {size} MiB of the disk are free: make room before the node refuses writes",
+    "MAIL_NAME": "the name {host} is unknown: check server in [mail]",
+    "MAIL_PORT": "{host} refuses connections on port {port}: check the port, which is usually 587 or 465",
+    "MAIL_NO_REPLY": "{server} does not answer: check the port, and whether a firewall is in the way",
+    "MAIL_NO_GREETING": (
+        '{server} sends no greeting: check the port. If it uses TLS from the start, set tls = "implicit"'
+    ),
+    "MAIL_NOT_IMPLICIT": '{server} does not use TLS from the start: set tls = "starttls"',
+    "MAIL_NO_STARTTLS": "{server} offers no TLS, so nothing is sent: use port 587 or 465",
+    "MAIL_TLS": "TLS with {server} fails ({details})",
+    "MAIL_CERTIFICATE": (
+        "the certificate of {server} is not valid ({details}): use the name in the certificate, and set "
+        "ca_file if a private authority has issued it"
+    ),
+    "MAIL_FILE": "a file of [mail] cannot be used: {details}",
+    "MAIL_NEEDS_USER": "{server} needs a sign-in: set user and password_file",
+    "MAIL_NO_SIGN_IN": "{server} offers no sign-in with a password: remove user and password_file",
+    "MAIL_PASSWORD": "{server} refuses the user or the password ({reply}): check user and password_file",
+    "MAIL_SENDER": "{server} refuses the sender {sender} ({reply}): check from and user",
+    "MAIL_REFUSED": "{server} accepts no mail now ({reply})",
+    "MAIL_UNDELIVERED": (
+        "the server has not accepted some mails ({reply}), which are repeated for {days} days: /status shows "
+        "for whom"
+    ),
+    "MAIL_NOT_CONFIGURED": (
+        "the leader {node} has no [mail] in its cluster.toml: add it, or mail is turned off within an hour"
+    ),
     "CERTIFICATE_EXPIRES": "the certificate expires on {date}: renew it with lmsctl certificates",
     "CERTIFICATE_EXPIRED": (
         "the certificate expired on {date}, so new connections fail: renew it with lmsctl certificates"

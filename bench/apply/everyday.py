@@ -27,7 +27,7 @@ from lms_cluster.api.auth import digest
 from lms_cluster.classroom.autograding.queue import waiting_runs
 from protos import command_pb2 as log
 from protos import lms_pb2 as lms
-from protos.limits import CHATS_AT_ONCE
+from protos.limits import CHATS_AT_ONCE, LINK_CODES_MAX
 from protos.runner_pb2 import Environment
 from protos.tutor_pb2 import ShortAnswerSlot
 from storage.state.blobs import CHUNK_BYTES_MAX
@@ -37,6 +37,7 @@ def send_everyday(course: LocalCourse, size: Size) -> None:
     """Sends the everyday commands to a course that `history.begin` has prepared."""
     _chats(course, size)
     _autograding(course, size)
+    _mail(course, size)
     for part in (_files, _accounts, _joining, _assignments, _grading, _questions, _personal, _publications):
         part(course, size)
 
@@ -74,6 +75,23 @@ def _autograding(course: LocalCourse, size: Size) -> None:
     trial = lms.NewTrial(assignment_id=DRAFTED, files=[settings.tests])
     course.send(INSTRUCTOR, start_trial=log.StartTrial(request=trial))
     course.send(INSTRUCTOR, rerun_tests=lms.NewRerun(assignment_id=DRAFTED))
+
+
+def _mail(course: LocalCourse, size: Size) -> None:
+    student = size.usernames[0]
+    since_index = course.send(CLUSTER, switch_mail=log.SwitchMail(on=True)).index
+    course.send(
+        ADMINISTRATOR, mail_invitations=lms.NewMailInvitations(usernames=size.usernames[:LINK_CODES_MAX])
+    )
+    course.send(CLUSTER, issue_mail_link=log.IssueMailLink(number=1, code_sha256=digest("mailed")))
+    course.send(CLUSTER, record_mail=log.RecordMail(number=1))
+    course.send(CLUSTER, request_mail_link=log.RequestMailLink(username=student))
+    queue = log.QueueNotificationMails(until_index=since_index + 1)
+    for username in size.usernames:
+        queue.recipients.add(username=username, after_index=since_index)
+    course.send(CLUSTER, queue_notification_mails=queue)
+    course.send(CLUSTER, unsubscribe=log.Unsubscribe(username=student))
+    course.send(student, set_mail=lms.NewMailSetting(on=True))
 
 
 def _files(course: LocalCourse, size: Size) -> None:

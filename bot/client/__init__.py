@@ -29,6 +29,7 @@ from bot.client.events import Event, EventCalls
 from bot.client.grading import GradeImportOutcome, GradingCalls, ImportedGrade, staged_import
 from bot.client.grading_queue import GivenGrade, GradingQueueCalls
 from bot.client.invitations import Decisions, InvitationCalls
+from bot.client.mail import MailCalls, MailedInvitations
 from bot.client.personal_data import OwnData, PersonalDataCalls
 from bot.client.personal_messages import PersonalMessageCalls, TimeDecision
 from bot.client.provider import ProviderCalls
@@ -49,6 +50,7 @@ from bot.core.errors import LmsError
 class LmsClient(
     ProviderCalls,
     InvitationCalls,
+    MailCalls,
     UserCalls,
     PersonalDataCalls,
     CourseworkCalls,

@@ -1259,3 +1259,4 @@ class UserFields:
     email: str = ""
     unused: bool = False
     connected: bool = False
+    unsubscribed: bool = False

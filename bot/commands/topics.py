@@ -67,7 +67,9 @@ PEOPLE = Topic(
     ),
 )
 SECTIONS = Topic("sections", N_("Sections and assistants"), ("sections", "assistants"))
-INVITATION = Topic("invitation", N_("Invitation"), ("invite", "approve", "reject", "join"))
+INVITATION = Topic(
+    "invitation", N_("Invitation"), ("invite", "approve", "reject", "join", "maillogin", "mailinvite")
+)
 CHAT = Topic(
     "chat",
     N_("Sign-in and settings"),

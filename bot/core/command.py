@@ -544,6 +544,8 @@ class Registry:
     """The most important commands of each role."""
     services: Services | None = None
     """None only if no command uses the classroom."""
+    unlisted: frozenset[str] = frozenset()
+    """Commands that are of no use in this course. They are never offered, but say why if they are typed."""
 
     def add(self, commands: Iterable[Command]) -> None:
         for command in commands:
@@ -556,7 +558,8 @@ class Registry:
     def for_roles(self, roles: frozenset[Role]) -> list[Command]:
         """The commands that one of the roles may use: the essential ones first, the others in the order they
         were added."""
-        allowed = {name: command for name, command in self.commands.items() if roles & command.roles}
+        listed = (each for each in self.commands.values() if each.name not in self.unlisted)
+        allowed = {command.name: command for command in listed if roles & command.roles}
         first = [
             allowed.pop(name) for name in self.essentials.get(roles - PERMISSIONS, ()) if name in allowed
         ]

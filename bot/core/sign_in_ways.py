@@ -13,6 +13,13 @@ class SignInWays:
     """False: only administrators have passwords."""
     telegram_bot: str = ""
     """Its user name; empty if unknown."""
+    mail: bool = False
+    """The nodes send e-mail."""
+
+    @property
+    def mails_links(self) -> bool:
+        """Whether people can request a sign-in link by e-mail."""
+        return self.mail and self.passwords
 
     def telegram_link(self, code: str) -> str:
         return f"https://t.me/{self.telegram_bot}?start={code}"

@@ -8,7 +8,7 @@ from functools import partial
 from lms_cluster.api.auth import Caller, PasswordCheck, Passwords, digest, new_token, require_permission
 from lms_cluster.api.limits import Deadline
 from lms_cluster.classroom.people.accounts import credentials_of
-from lms_cluster.classroom.people.sign_in_links import links_in_force, users_without_access
+from lms_cluster.classroom.people.sign_in_links import LINK_MS, links_in_force, users_without_access
 from lms_cluster.errors import invalid_field
 from lms_cluster.node.replication import Proposer, Reader
 from protos import lms_pb2 as lms
@@ -17,8 +17,6 @@ from protos.limits import LINK_CODES_MAX
 from storage.state.history import applied_index
 from storage.state.idempotency import find_outcome
 
-LINK_DAYS = 7
-LINK_MS = LINK_DAYS * 24 * 3_600 * 1000
 OWN_LINK_MS = 10 * 60 * 1000
 Codes = dict[str, str]
 """One-time codes by username."""

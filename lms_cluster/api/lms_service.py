@@ -13,6 +13,7 @@ from lms_cluster.api.events import EventStreams
 from lms_cluster.api.files import FileTransfers
 from lms_cluster.api.joining import Joining
 from lms_cluster.api.limits import Admission, Deadline
+from lms_cluster.api.mail_requests import MailRequests
 from lms_cluster.api.provider_sign_in import ProviderSignIn
 from lms_cluster.api.spelling import Spelling
 from lms_cluster.api.student_files import StudentFiles
@@ -83,6 +84,7 @@ class LmsService(LmsServiceServicer):
         joining: Joining,
         chats: Chats,
         provider: ProviderSignIn,
+        mail: MailRequests,
     ) -> None:
         self._sessions = sessions
         self._writes = writes
@@ -93,6 +95,7 @@ class LmsService(LmsServiceServicer):
         self._joining = joining
         self._chats = chats
         self._provider = provider
+        self._mail = mail
         self._admission = Admission(CALLS_MAX, "NODE_BUSY")
 
     @unary
@@ -158,6 +161,23 @@ class LmsService(LmsServiceServicer):
         # Also on a busy node: the bot stops without its lease.
         caller = Caller.of(context.peer(), context.invocation_metadata())
         return await self._chats.hold_lease(request, caller, _call_deadline(context, POST_SECONDS))
+
+    @unary
+    async def MailSignInLink(  # noqa: N802
+        self, request: lms.MailSignInLinkRequest, context: Context
+    ) -> lms.MailSignInLinkResponse:
+        with self._admission.admitted():
+            caller = Caller.of(context.peer(), context.invocation_metadata())
+            await self._mail.mail_link(request, caller, _call_deadline(context, POST_SECONDS))
+            return lms.MailSignInLinkResponse()
+
+    @unary
+    async def Unsubscribe(  # noqa: N802
+        self, request: lms.UnsubscribeRequest, context: Context
+    ) -> lms.UnsubscribeResponse:
+        with self._admission.admitted():
+            await self._mail.unsubscribe(request, _call_deadline(context, POST_SECONDS))
+            return lms.UnsubscribeResponse()
 
     @unary
     async def Post(self, request: lms.PostRequest, context: Context) -> lms.PostResponse:  # noqa: N802

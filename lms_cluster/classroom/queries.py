@@ -184,13 +184,13 @@ def events_after(
 ) -> list[lms.WatchResponse]:
     """The next events for this principal, each with its current item and the cursor after it. Calls within
     one snapshot can pass the same `shared`. Raises LmsError INVALID_FIELD."""
-    events = _events_for_reader(principal, _parsed_cursor(cursor), limit)
+    events = events_for_reader(principal, _parsed_cursor(cursor), limit)
     if shared is not None and all(map(_is_for_class, events)):
         rights = replace(principal, username="", display_name="")
         key = rights, *((each.kind, each.item_id) for each in events)
-        items = shared[key] = shared.get(key) or _event_items(events, principal, now_ms)
+        items = shared[key] = shared.get(key) or event_items_of(events, principal, now_ms)
     else:
-        items = _event_items(events, principal, now_ms)
+        items = event_items_of(events, principal, now_ms)
     return [
         lms.WatchResponse(
             cursor=str(Cursor(event.log_index, event.place + 1)),
@@ -219,7 +219,7 @@ def _is_for_class(event: Event) -> bool:
     return event.kind == lms.EVENT_KIND_ANNOUNCEMENT and event.audience == Audience.COURSE
 
 
-def _events_for_reader(principal: Principal, cursor: Cursor, limit: int) -> list[Event]:
+def events_for_reader(principal: Principal, cursor: Cursor, limit: int) -> list[Event]:
     username, role = principal.username, principal.role
     if principal.left_term:
         return _PERSONAL_EVENTS.since(cursor, limit, username)
@@ -248,7 +248,7 @@ def _events_for(role: lms.Role.ValueType) -> list[int]:
     return [int(event) for event, items in EVENTS.items() if role in COLLECTIONS[items.kind].readers]
 
 
-def _event_items(
+def event_items_of(
     events: Sequence[Event], principal: Principal, now_ms: int
 ) -> dict[tuple[int, str], lms.Item]:
     """The items of the events, by event kind and item id. Each kind is queried once."""

@@ -77,6 +77,8 @@ SHORT_REFUSALS_VERSION: Final = 10
 STANDING_VERSION: Final = 10
 """The state machine recalculates grades after every command."""
 
+MAIL_VERSION: Final = 11
+"""A change of an e-mail address ends the links that were mailed to the old one."""
 MISSING_WORK_VERSION: Final = 11
 """A zero for missing work ends when the work is no longer missing."""
 OWN_DIGESTS_VERSION: Final = 11

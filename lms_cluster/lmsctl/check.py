@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Final
 
 from lms_cluster.config import CertificateExpired, ClusterConfig, ConfigError, load_config
+from lms_cluster.mail.check import check_mail
 from lms_cluster.operator_client import OperatorClient
 from protos.problems import NO_MAJORITY, Survey, Views, in_english
 from protos.shared.tls import CLIENT
@@ -30,7 +31,10 @@ def _provider_problems(config: ClusterConfig) -> list[str]:
     return asyncio.run(provider_problems(config.sign_in))
 
 
-OUTSIDE_CHECKS: Final[Mapping[str, Callable[[ClusterConfig], list[str]]]] = {"sign_in": _provider_problems}
+OUTSIDE_CHECKS: Final[Mapping[str, Callable[[ClusterConfig], list[str]]]] = {
+    "sign_in": _provider_problems,
+    "mail": check_mail,
+}
 """Checks of the servers that the cluster uses, by their table in cluster.toml. Each takes at most five
 seconds, and returns a sentence for each problem."""
 
@@ -65,12 +69,15 @@ def check(config_file: Path) -> tuple[State, str]:
         checks = {name: threads.submit(run, config) for name, run in OUTSIDE_CHECKS.items()}
         views, found = _survey(config)
         outside = [f"{name}: {sentence}" for name, each in checks.items() for sentence in each.result()]
+    # The leader can have found the same.
+    reported = in_english(found.problems)
+    outside = [each for each in outside if each not in reported]
     up = sum(view is not None for view in views.values())
     data = f"nodes={up};;;0;{len(views)} problems={len(found.problems) + len(outside)};;;0"
     if not found.problems and not outside:
         return State.OK, f"{up} of {len(views)} nodes and the tutor answer | {data}"
     state = State.CRITICAL if any(each.critical for each in found.problems) else State.WARNING
-    return state, f"{'; '.join([*in_english(found.problems), *outside])} | {data}"
+    return state, f"{'; '.join([*reported, *outside])} | {data}"
 
 
 def _survey(config: ClusterConfig) -> tuple[Views, Survey]:

@@ -28,20 +28,24 @@ from lms_cluster.api.files import FileTransfers
 from lms_cluster.api.joining import Joining
 from lms_cluster.api.link_cuts import LinkCuts
 from lms_cluster.api.lms_service import LmsService, Reads
+from lms_cluster.api.mail_requests import MailRequests
 from lms_cluster.api.provider_sign_in import ProviderSignIn
 from lms_cluster.api.runner_service import RunnerService
 from lms_cluster.api.spelling import Spelling
 from lms_cluster.api.student_files import StudentFiles
 from lms_cluster.api.writes import Writes
+from lms_cluster.classroom.permissions import STUDENT
 from lms_cluster.config import (
     DEFAULT_LIMITS,
     NO_TLS,
     ClusterConfig,
     HourlyLimits,
+    MailConfig,
     Plaintext,
     SignInConfig,
     read_secret,
 )
+from lms_cluster.mail.mailer import Mailer
 from lms_cluster.node.backup_times import BackupRecord
 from lms_cluster.node.clocks import ClockMonitor, StatusClient
 from lms_cluster.node.cluster_rules import ClusterRules
@@ -120,7 +124,7 @@ class Node:
 
         Raises ConfigError for an unknown node or an unusable secret, DataDirError and StorageFailed."""
         own = config.node(node_id)
-        secret = read_secret(config.secret_file)
+        secret = _read_secrets(config)
         self.node_id = node_id
         self.ended: asyncio.Future[BaseException] = asyncio.get_running_loop().create_future()
         self._own = own
@@ -172,6 +176,7 @@ class Node:
             certificate=certificate,
             link_cuts=LinkCuts(config, node_id, transport.cut_links),
             rules=rules,
+            mail=config.mail,
         )
         self._registry.register(self._services.problems)
         self._history = HistoryChecker(
@@ -319,6 +324,13 @@ class Node:
         return server
 
 
+def _read_secrets(config: ClusterConfig) -> ClusterSecret:
+    """Also tries the mail server's password, which is needed only when the node leads. Raises ConfigError."""
+    if config.mail:
+        config.mail.password()
+    return read_secret(config.secret_file)
+
+
 class UnregisteredMethods:
     """Adds services to a server without registering their methods. For each call, grpc.aio waits for as many
     futures as there are registered methods, which takes longer than to look up the method."""
@@ -362,17 +374,21 @@ class Services:
         certificate: Certificate | None = None,
         link_cuts: LinkCuts | None = None,
         rules: ClusterRules | None = None,
+        mail: MailConfig | None = None,
     ) -> None:
         """`folder` is the node's data folder. `clock` returns Unix time in seconds. It is compared with the
         clocks of `peers`, which returns their addresses. `time_zone` is that of the course."""
         backups = BackupRecord(folder, clock)
-        self.problems = NodeProblems(raft_node, alarms, disk, tutor, backups, certificate, clock, rules)
         self._peers = StatusClient(certificate, lambda status: backups.learn(status.backups))
         clocks = None
         if peers:
             clocks = ClockMonitor(raft_node, alarms, self._peers.ask, peers, classroom.time_ms, clock)
         self.reader = Reader(raft_node, classroom, clocks.now if clocks else clock, time_zone)
         proposer = Proposer(raft_node, disk, clocks, time_zone, rules)
+        mailer = Mailer(raft_node, self.reader, proposer, mail)
+        self.problems = NodeProblems(
+            raft_node, alarms, disk, tutor, backups, certificate, clock, rules, mailer.problems
+        )
         check = PasswordCheck(passwords)
         self._passwords = passwords
         self._extractor = Extractor()
@@ -399,6 +415,7 @@ class Services:
             Joining(proposer, self.reader),
             Chats(proposer, self.reader),
             self._provider,
+            MailRequests(proposer, self.reader, mails_links=passwords.allowed_for(STUDENT)),
         )
         self._admin = AdminService(
             raft_node,
@@ -425,6 +442,7 @@ class Services:
             "reextraction": Reextractor(raft_node, self.reader, proposer).run,
             "reminders": reminders.run,
             "test runs": self.runners.watch,
+            "mail": mailer.run,
             "uploads": UploadCleaner(raft_node, self.reader, proposer, clock).run,
         }
         """Tasks that run until they are cancelled."""

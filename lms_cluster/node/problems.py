@@ -42,6 +42,7 @@ class NodeProblems(Collector):
         certificate: Certificate | None,
         clock: Callable[[], float],
         rules: ClusterRules | None,
+        of_mail: Callable[[], list[Problem]] = list,
     ) -> None:
         """`clock` returns Unix time in seconds."""
         self._raft_node = raft_node
@@ -52,6 +53,7 @@ class NodeProblems(Collector):
         self._certificate = certificate
         self._clock = clock
         self._rules = rules
+        self._of_mail = of_mail
 
     def current(self) -> list[Problem]:
         """This node's problems. Only the leader adds the cluster's: a node that is cut off knows little."""
@@ -59,6 +61,7 @@ class NodeProblems(Collector):
         found = list(self._of_node(status.node_id))
         if status.role is Role.LEADER:
             found += (*_of_peers(status, self._rules), *self._of_tutors(), *self._of_backups())
+            found += self._of_mail()
         return found
 
     def describe(self) -> Iterable[Metric]:

@@ -185,6 +185,8 @@ class Recorder(ScriptAdapter):
                 self._classroom.set_tutor(quoting_tutor)
             case "start a runner":
                 await self._started.enter_async_context(leap_runner(self._classroom))
+            case "turn on mail":
+                self._classroom.turn_on_mail()
             case _ if later is not None:
                 self._clock.time += timedelta(**{f"{later[2]}s": int(later[1])})
                 self.recording.add(f"… {action} …")

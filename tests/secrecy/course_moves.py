@@ -149,6 +149,24 @@ def set_support_contact(story: Story) -> None:
 
 
 @move()
+def mail_invitations(story: Story) -> None:
+    story.course.accepted("", switch_mail={"on": True})
+    owner = story.pick(story.students)
+    story.send(
+        "mail_invitations", usernames=[owner.username], language=story.mark(lambda reader: reader is owner)
+    )
+
+
+@move()
+def request_mail_link(story: Story) -> None:
+    story.course.accepted("", switch_mail={"on": True})
+    owner = story.pick(story.students)
+    story.send(
+        "request_mail_link", username=owner.username, language=story.mark(lambda reader: reader is owner)
+    )
+
+
+@move()
 def save_chats(story: Story) -> None:
     owner = story.pick(story.students)
 

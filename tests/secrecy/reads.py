@@ -25,6 +25,7 @@ CALLS = {"Post", "Get", "Download", "Watch", "CorrectSpelling", "GetSupportConta
 """Those of LmsService whose results are checked."""
 CALLS_ABOUT_CALLER = {"Login", "Logout", "Upload", "AskToJoin", "CheckJoinRequests"}
 CALLS_ABOUT_CALLER |= {"BeginProviderSignIn", "FinishProviderSignIn"}
+CALLS_ABOUT_CALLER |= {"MailSignInLink", "Unsubscribe"}
 CALLS_ABOUT_CALLER |= {"SaveChats", "FindChats", "HoldLease"}
 """They return no text of the course."""
 SAMPLE = 3

@@ -23,12 +23,20 @@ from google.protobuf.message import Message
 from bot.client import LmsClient
 from lms_cluster.api.auth import Passwords, digest, new_token
 from lms_cluster.classroom.state_machine import apply_command
-from lms_cluster.config import DEFAULT_LIMITS, HourlyLimits, SignInConfig
+from lms_cluster.config import DEFAULT_LIMITS, HourlyLimits, MailConfig, SignInConfig
 from lms_cluster.node.health import Alarms, DiskMonitor
 from lms_cluster.node.node import Services, UnregisteredMethods
 from lms_cluster.node.replication import new_command
 from protos import lms_pb2
-from protos.command_pb2 import AddFirstAdministrator, AddUser, Command, CreateSession, EndSession, Outcome
+from protos.command_pb2 import (
+    AddFirstAdministrator,
+    AddUser,
+    Command,
+    CreateSession,
+    EndSession,
+    Outcome,
+    SwitchMail,
+)
 from raft.runtime.grpc_transport import SERVER_OPTIONS
 from raft.runtime.secret import ClusterSecret
 from storage.files import STATE_FILE
@@ -68,9 +76,11 @@ class SoloClassroom:
         time_zone: str = "UTC",
         *,
         sign_in: SignInConfig | None = None,
+        mail: MailConfig | None = None,
     ) -> None:
         """`state`: the content of a classroom.db to begin with."""
         self._time_zone = ZoneInfo(time_zone)
+        self._mail = mail
         self._now = now
         self._tutor = SoloTutor(tutor)
         self._state = state
@@ -102,6 +112,7 @@ class SoloClassroom:
             hourly=self._hourly,
             clock=self._time,
             time_zone=self._time_zone,
+            mail=self._mail,
         )
         self._raft_node.on_applied = lambda index: self._services.applied()
         self._server = grpc.aio.server(options=SERVER_OPTIONS)
@@ -154,6 +165,10 @@ class SoloClassroom:
         self._carry_out(token_sha256, add_user=user)
         self._carry_out(token_sha256, end_session=EndSession())
 
+    def turn_on_mail(self) -> None:
+        """Without a server: mails are owed, and never sent."""
+        self._carry_out(b"", switch_mail=SwitchMail(on=True))
+
     async def stop_serving(self) -> None:
         """As if all nodes were down."""
         await self._server.stop(None)
@@ -201,11 +216,12 @@ async def seated(
     time_zone: str = "UTC",
     *,
     sign_in: SignInConfig | None = None,
+    mail: MailConfig | None = None,
 ) -> AsyncIterator[SoloClassroom]:
     """One with the people of tests/world.py in it."""
     begins = None if now is time_of_day else now()
     async with SoloClassroom(
-        now, tutor, _states_with_people.get(begins, b""), hourly, time_zone, sign_in=sign_in
+        now, tutor, _states_with_people.get(begins, b""), hourly, time_zone, sign_in=sign_in, mail=mail
     ) as classroom:
         if begins not in _states_with_people:
             for person in PEOPLE.values():

@@ -16,7 +16,7 @@ from aiohttp import web
 from aiohttp.typedefs import Handler, Middleware
 from yarl import URL
 
-from bot.adapters.web import limits, provider_routes, retention, static, viewer
+from bot.adapters.web import limits, provider_routes, retention, static, unsubscribe_routes, viewer
 from bot.adapters.web.adapter import WebAdapter
 from bot.adapters.web.chat_routes import ChatRoutes
 from bot.adapters.web.file_routes import FileRoutes
@@ -116,6 +116,7 @@ def application(adapter: WebAdapter) -> web.Application:
     FileRoutes(adapter).add_to(routes)
     provider_routes.add_routes(routes)
     viewer.add_routes(routes)
+    unsubscribe_routes.add_routes(routes)
     app = web.Application(middlewares=[_guard(adapter)], client_max_size=BODY_BYTES_MAX)
     app[ADAPTER] = adapter
     app.on_response_prepare.append(_add_headers)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from bot.client import NodeStatus
+from bot.client import LmsError, NodeStatus
 from bot.client.cluster import TutorServer, problem_lines
 from bot.commands.chat import router
 from bot.commands.common.replies import button, card, menu_button
@@ -14,7 +14,7 @@ from bot.core.command import ADMINISTRATORS, EVERYONE, Arg, BadValue, Values
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import code
-from protos.problems import NO_MAJORITY
+from protos.problems import MAIL_UNDELIVERED, NO_MAJORITY
 
 _NODE_ROLES = {
     "leader": N_("leader"),
@@ -56,7 +56,20 @@ async def status(chat: Chat, values: Values) -> Reply:
         *_tutor_lines(nodes),
         *(f"⚠ {line}" for line in problem_lines(further)),
     ]
+    if any(each.kind == MAIL_UNDELIVERED for each in problems):
+        details += await _refused_mail_lines(chat)
     return card(_headline(nodes), *details, buttons=[refresh, menu_button("cluster")])
+
+
+async def _refused_mail_lines(chat: Chat) -> list[str]:
+    """A node's status is public, so it names nobody."""
+    try:
+        users = (await chat.lms.users_with_refused_mail()).items
+    except LmsError:  # the status also works without a majority
+        return []
+    return [
+        _("Mail is refused for {user}: {address}", user=each.username, address=each.email) for each in users
+    ]
 
 
 async def preview_transfer(chat: Chat, values: Values) -> Reply | None:

@@ -10,6 +10,7 @@ from dataclasses import replace
 
 from bot.client import LmsError, Session, User
 from bot.commands.chat import provider, router
+from bot.commands.chat.mail_login import mail_buttons
 from bot.commands.chat.own_data import EXPORT, export
 from bot.commands.common import arguments
 from bot.commands.common.links import also_in_browser
@@ -34,6 +35,7 @@ from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
 from bot.core.messages import PERMISSIONS, Button, Opens, Reply, Role
 from protos.errors import ERRORS
+from protos.shared.mail_addresses import is_mailable
 
 _NO_PASSWORD_YET = N_("You have no password yet. Choose one with /password: a sign-in link works only once.")
 _LINK_FIRST = N_("An instructor can link this group to the course with /linkgroup.")
@@ -123,12 +125,13 @@ async def start(chat: Chat, values: Values) -> Reply:
         (status,) = await chat.client.join_statuses([chat.join_token])
         if status.id:
             return card(welcome, waiting_for_approval(status.id))
-    buttons = first_steps(roles)
+    buttons = [*mail_buttons(chat), *first_steps(roles)] if roles == NOT_SIGNED_IN else first_steps(roles)
     if roles == NOT_SIGNED_IN and chat.ways.provider:
         others = [button(_("Sign in with a password"), "login")] if chat.ways.passwords else []
         buttons = [
             *(provider.sign_in_buttons(chat) if chat.has_history else []),
             *others,
+            *mail_buttons(chat),
             menu_button("help"),
         ]
         return card(welcome, *provider.how_to_sign_in(chat), buttons=buttons, menu=roles)
@@ -146,7 +149,7 @@ async def start(chat: Chat, values: Values) -> Reply:
         "username",
         N_("What is your user name?"),
         parse=arguments.username,
-        other_ways=lambda chat, values: provider.sign_in_buttons(chat),
+        other_ways=lambda chat, values: [*provider.sign_in_buttons(chat), *mail_buttons(chat)],
     ),
     Arg("password", N_("What is your password?"), secret=True),
     label=N_("Sign in"),
@@ -163,6 +166,10 @@ async def _sign_in_by_link(chat: Chat, code: str) -> Reply:
     except LmsError as error:
         if error.reason in _OPEN_LINK_AGAIN:
             return replace(card(_OPEN_LINK_AGAIN[error.reason]), refused=True)
+        if error.reason in _LINK_ERRORS and (buttons := mail_buttons(chat)):
+            return replace(
+                card(_("This link was already used, or has expired."), buttons=buttons), refused=True
+            )
         if error.reason in _LINK_ERRORS:
             raise LmsError(error.code, error.reason, str(_LINK_ERRORS[error.reason])) from error
         raise
@@ -284,12 +291,17 @@ async def change_password(chat: Chat, values: Values) -> Reply:
     )
 
 
+def _has_other_way(chat: Chat, user: User) -> bool:
+    gets_links = chat.ways.mails_links and is_mailable(user.email) and Role.ADMINISTRATOR not in chat.roles
+    return user.connected or gets_links
+
+
 async def _warn_without_password(chat: Chat, values: Values) -> Reply | None:
     """In a browser, one tap in the header signs out, and people do that as a matter of course."""
     with suppress(LmsError, TimeoutError):
         async with asyncio.timeout(ACCOUNT_SECONDS):
             user = await chat.lms.account() if chat.has_history else None
-            if user is not None and user.without_password and not user.connected:
+            if user is not None and user.without_password and not _has_other_way(chat, user):
                 password = [menu_button("password")] if _needs_password(chat, user) else []
                 return card(
                     _("Sign out without a password?"),

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import difflib
 import re
 from collections.abc import Sequence
@@ -9,8 +10,9 @@ from dataclasses import dataclass, replace
 from functools import cache
 from zoneinfo import available_timezones
 
-from bot.client import Tutoring, TutorPolicy
+from bot.client import LmsError, Tutoring, TutorPolicy
 from bot.commands.chat import router
+from bot.commands.chat.session import ACCOUNT_SECONDS
 from bot.commands.common import arguments
 from bot.commands.common.replies import button, card, menu_button, saved_card
 from bot.commands.routing import Chat
@@ -19,6 +21,8 @@ from bot.core.command import EVERYONE, SIGNED_IN, Arg, BadValue, Values
 from bot.core.i18n import LANGUAGES, N_, AnyText, LazyText, _, current_language, words_in_all_languages
 from bot.core.messages import Button, Reply, Role
 from bot.core.phrases import not_a_choice, shorten
+from protos.errors import ERRORS
+from protos.shared.mail_addresses import is_mailable
 
 _OFFSET = re.compile(r"(?:utc|gmt)?([+-])(\d{1,2})(?::?([0-5]\d))?", re.IGNORECASE)
 _EASTMOST, _WESTMOST = 14, -12
@@ -209,6 +213,13 @@ def _language(word: str) -> str:
     return tag
 
 
+def _is_on(word: str) -> bool:
+    typed = word.strip().lower()
+    if typed not in _ON_WORDS | _OFF_WORDS:
+        raise BadValue(_("Type on or off."))
+    return typed in _ON_WORDS
+
+
 @router.command(
     "settings",
     N_("notifications, time zone and language of this chat"),
@@ -247,15 +258,46 @@ def _language(word: str) -> str:
         parse=arguments.yes_or_no,
         required=False,
     ),
+    Arg(
+        "mail",
+        N_("Do you want unseen notifications by e-mail? on or off."),
+        parse=_is_on,
+        required=False,
+        named=True,
+    ),
     aside=True,
 )
 async def change_settings(chat: Chat, values: Values) -> Reply:
+    if values["mail"] is not None:
+        if not chat.ways.mail:
+            raise BadValue(_(ERRORS["MAIL_OFF"][1]))
+        if not chat.signed_in:
+            raise BadValue(_("Please sign in first."))
+        await chat.lms.set_mail(chat.request_id, on=values["mail"])
     before = chat.settings
     changed = _changed(before, values)
     # First, because the reply has to be in the new language.
     chat.change_settings(changed)
     headline = _("Settings of this chat") if changed == before else _("Changed the settings of this chat")
-    return card(headline, *_lines(chat, changed), buttons=_next_steps(changed))
+    mail_lines, mail_buttons = await _mail_setting(chat)
+    return card(headline, *_lines(chat, changed), *mail_lines, buttons=[*_next_steps(changed), *mail_buttons])
+
+
+async def _mail_setting(chat: Chat) -> tuple[list[str], list[Button]]:
+    """It belongs to the person, so the nodes have it. The other settings work without them."""
+    if not (chat.ways.mail and chat.signed_in):
+        return [], []
+    try:
+        async with asyncio.timeout(ACCOUNT_SECONDS):
+            user = await chat.lms.account()
+    except (LmsError, TimeoutError):
+        return [], []
+    if not is_mailable(user.email):
+        return [_("No e-mail: the class list has no usable address for you. Ask an administrator.")], []
+    if user.unsubscribed:
+        return [_("No notifications by e-mail.")], [button(_("Notify me by e-mail"), "settings", "mail=on")]
+    line = _("Notifications that you have not seen are mailed to {address}.", address=user.email)
+    return [line], [button(_("No e-mail"), "settings", "mail=off")]
 
 
 def _lines(chat: Chat, settings: Settings) -> list[AnyText]:
@@ -367,13 +409,6 @@ def _tutor_policy(words: str) -> TutorPolicy:
         if len(typed) == 1 and typed[0] in names:
             return policy
     raise BadValue(not_a_choice(words))
-
-
-def _is_on(word: str) -> bool:
-    typed = word.strip().lower()
-    if typed not in _ON_WORDS | _OFF_WORDS:
-        raise BadValue(_("Type on or off."))
-    return typed in _ON_WORDS
 
 
 _SWITCH_ARGS = [Arg(each.name, each.prompt, parse=_is_on, required=False, named=True) for each in _SWITCHES]

@@ -8,9 +8,10 @@ from urllib.parse import urlsplit
 
 import segno
 
+from bot.commands.common.replies import button
 from bot.commands.routing import Chat
 from bot.core.i18n import _
-from bot.core.messages import OutgoingFile
+from bot.core.messages import Button, OutgoingFile
 from bot.core.richtext import Text, code, join
 from protos.shared.web_addresses import is_loopback
 
@@ -46,6 +47,12 @@ def show_links(chat: Chat, start_code: str, file_stem: str) -> ShownLinks:
 def browser_link(chat: Chat, start_code: str) -> str:
     """Empty if the course has no web chat."""
     return next((each for each in chat.sign_in_links(start_code) if urlsplit(each).fragment), "")
+
+
+def newcomer_buttons(chat: Chat) -> list[Button]:
+    """The ways in which an administrator gives links to everybody who cannot sign in yet."""
+    by_mail = [button(_("Invite by e-mail"), "mailinvite", "newcomers")] if chat.ways.mail else []
+    return [*by_mail, button(_("Create sign-in links"), "linkcode", "newcomers")]
 
 
 def also_in_browser(chat: Chat) -> list[Text]:

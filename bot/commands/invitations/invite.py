@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.client import Admission, Invitation, current_term
 from bot.commands.common import arguments, csv_files
-from bot.commands.common.links import show_links
+from bot.commands.common.links import newcomer_buttons, show_links
 from bot.commands.common.people import user_label
 from bot.commands.common.replies import all_pages, as_saved, button, card, menu_button
 from bot.commands.invitations import router
@@ -142,7 +142,7 @@ async def _not_arrived(chat: Chat) -> Reply:
     if not students:
         return card(_("Nobody in the class is missing."), *waiting, buttons=buttons)
     if chat.roles & ADMINISTRATORS:
-        buttons.append(button(_("Create sign-in links"), "linkcode", "newcomers"))
+        buttons += newcomer_buttons(chat)
     rows = [(each.username, each.display_name, each.email, ", ".join(each.sections)) for each in students]
     table = csv_files.write([("username", "name", "email", "section"), *rows])
     return card(

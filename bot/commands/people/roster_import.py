@@ -10,8 +10,9 @@ from dataclasses import replace
 from bot.client import ImportCounts, LmsError, Receipt, User
 from bot.commands.common.columns import parse_columns, unknown_column
 from bot.commands.common.csv_files import BadSheet, row_problems
+from bot.commands.common.links import newcomer_buttons
 from bot.commands.common.people import all_users, user_label
-from bot.commands.common.replies import button, card, menu_button, saved_card
+from bot.commands.common.replies import card, menu_button, saved_card
 from bot.commands.common.sections import listed
 from bot.commands.common.student_rows import LOST_ZEROS
 from bot.commands.people import router
@@ -147,7 +148,7 @@ async def import_roster(chat: Chat, values: Values) -> Reply:
     renames = json.loads(values.get(BASIS) or "[]")
     roster = await _with_roles(chat, await _roster(chat, values), renames)
     receipt = await _import(chat, roster, renames)
-    ways_in = [menu_button("invite"), button(_("Create sign-in links"), "linkcode", "newcomers")]
+    ways_in = [menu_button("invite"), *newcomer_buttons(chat)]
     return saved_card(
         receipt,
         _imported(receipt.item.added, receipt.item.changed),

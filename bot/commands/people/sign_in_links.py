@@ -21,7 +21,7 @@ from bot.core.richtext import Text
 from protos.limits import LINK_CODES_MAX
 
 _WHO_PROMPT = N_("For whom? User names, or newcomers for everyone who cannot sign in yet.")
-_ENDS_ACCESS = N_("Opening a link ends the account's other sessions and removes its password.")
+ENDS_ACCESS = N_("Opening a link ends the account's other sessions and removes its password.")
 _LINKS_FILE = "sign-in-links.csv"
 _LINK_COLUMNS = ("username", "name", "link", "expires", "email", "browser_link")
 NEWCOMERS = "newcomers"
@@ -53,19 +53,15 @@ async def _newcomers(chat: Chat, values: Values) -> list[Choice]:
     return [Choice(NEWCOMERS, _("Everyone who cannot sign in yet"))]
 
 
+WHO = Arg("who", _WHO_PROMPT, parse=_usernames, rest=True, choices=_newcomers, check=_require_enabled)
+
+
 @router.command(
     "linkcode",
     N_("create one-time sign-in links"),
     "/linkcode barbara",
     ADMINISTRATORS,
-    Arg(
-        "who",
-        _WHO_PROMPT,
-        parse=_usernames,
-        rest=True,
-        choices=_newcomers,
-        check=_require_enabled,
-    ),
+    WHO,
 )
 async def make_links(chat: Chat, values: Values) -> Reply:
     who: tuple[str, ...] = values["who"]
@@ -87,7 +83,7 @@ async def make_links(chat: Chat, values: Values) -> Reply:
         reply = card(
             _("A sign-in link for {username}", username=link.username),
             *shown.lines,
-            *([] if link.username == chat.username else [_ENDS_ACCESS]),
+            *([] if link.username == chat.username else [ENDS_ACCESS]),
             buttons=[button(_("Create a new link"), "linkcode", link.username)],
             files=shown.qr_codes,
         )
@@ -144,7 +140,7 @@ def _links_card(
             _("Keep them private: anyone who opens a link is signed in as its user."),
         ]
     if new and not for_newcomers:
-        details.append(str(_ENDS_ACCESS))
+        details.append(str(ENDS_ACCESS))
     if old:
         details.append(_not_shown_again(old))
     files = [_file(chat, new, users)] if new else []

@@ -6,6 +6,7 @@ from collections.abc import Mapping, Sequence, Set
 
 from lms_cluster.classroom.class_list.sections import put_into_sections
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.mail.addresses import note_new_addresses
 from lms_cluster.classroom.people.accounts import check_new_username, former_owners, known_roles
 from lms_cluster.classroom.people.erased_users import erased_usernames
 from lms_cluster.classroom.people.identities import (
@@ -43,6 +44,7 @@ def import_roster(data: lms.NewRoster, context: ApplyContext, renamed: Set[str])
     _add_imported(new, context.now_ms)
     pairs = [(known[row.username], row) for row in data.rows if row.username in known]
     keep_former_names(pairs, context.version)
+    note_new_addresses(pairs, context.version)
     updated = _update_imported(pairs)
     moved = put_into_sections(
         {row.username: own for row, own in zip(data.rows, sections, strict=True) if own}, context

@@ -11,6 +11,8 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.context import Search, without_index
 from lms_cluster.classroom.deadlines.due_dates import Extensions
+from lms_cluster.classroom.mail.notifications import is_unsubscribed
+from lms_cluster.classroom.mail.outbox import has_refused_mail
 from lms_cluster.classroom.operations import COLLECTIONS, COMMANDS, collection
 from lms_cluster.classroom.people.accounts import (
     current_username,
@@ -50,7 +52,10 @@ def find_account(search: Search) -> list[lms.Item]:
     """Finds the reader's own account, with a compiled query because clients read it often."""
     if search.keys is not None or search.after is not None or search.filter.past_term:
         return find_users(search)
-    return [user_item(row) for row in _account.rows(search.principal.username) if row.role != lms.ROLE_GROUP]
+    items = [user_item(row) for row in _account.rows(search.principal.username) if row.role != lms.ROLE_GROUP]
+    for item in items:
+        item.user.unsubscribed = is_unsubscribed(item.id)
+    return items
 
 
 @collection(
@@ -65,6 +70,7 @@ def find_account(search: Search) -> list[lms.Item]:
         "person",
         "sections",
         "unused_link",
+        "refused_mail",
         "with_left",
         "with_zeros",
         "without_team",
@@ -134,6 +140,9 @@ def _of_people(query: ModelSelect[User], search: Search) -> ModelSelect[User]:
     if search.filter.unused_link:
         COMMANDS["create_link_codes"].require_role(search.principal)
         query = query.where(has_unused_link(search.now_ms))
+    if search.filter.refused_mail:
+        COMMANDS["mail_invitations"].require_role(search.principal)
+        query = query.where(has_refused_mail())
     return query
 
 

@@ -136,7 +136,7 @@ def create_link_codes(data: CreateLinkCodes, context: ApplyContext) -> lms.PostR
         codes = [code for code in codes if code.username in without_access]
         if not codes:
             raise lms_error("NOBODY_WITHOUT_ACCESS")
-    people = _checked_users(codes)
+    people = enabled_users([code.username for code in codes])
     expires_ms = context.now_ms + data.lifetime_ms
     store_links(codes, expires_ms, context)
     if len(people) > 1:
@@ -146,10 +146,9 @@ def create_link_codes(data: CreateLinkCodes, context: ApplyContext) -> lms.PostR
     return response
 
 
-def _checked_users(codes: Sequence[LinkCodeDigest]) -> list[User]:
-    """The users, in the order of the codes. Raises LmsError INVALID_FIELD."""
+def enabled_users(usernames: Sequence[str]) -> list[User]:
+    """The users who are to get a link, in this order. Raises LmsError INVALID_FIELD."""
     fields = Fields()
-    usernames = [code.username for code in codes]
     if not 1 <= len(usernames) <= LINK_CODES_MAX:
         raise invalid_field("usernames", "OUT_OF_RANGE", min=1, max=LINK_CODES_MAX, sent=len(usernames))
     people = people_among(usernames)

@@ -12,24 +12,28 @@ from lms_cluster.classroom.times import timestamp
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import LinkCodeDigest
+from storage.state.models.mail import Mailbox, OwedMail
 from storage.state.models.people import LinkCode, ProviderAccount, Session, User
 from storage.state.sets import among, delete_rows, insert_rows, values
+
+LINK_DAYS = 7
+LINK_MS = LINK_DAYS * 24 * 3_600 * 1000
 
 
 def users_without_access(now_ms: int) -> list[str]:
     """Enabled users without a password, a session and a valid sign-in link, by username. Without students of
     past terms."""
-    left = User.select(User.username).where(_cannot_sign_in() & User.username.not_in(_with_link(now_ms)))
+    left = User.select(User.username).where(cannot_sign_in() & User.username.not_in(with_valid_link(now_ms)))
     return values(left.order_by(User.username))
 
 
 def has_unused_link(now_ms: int) -> Expression:
     """A condition on User: a valid link is their only way to sign in."""
-    condition: Expression = _cannot_sign_in() & User.username.in_(_with_link(now_ms))
+    condition: Expression = cannot_sign_in() & User.username.in_(with_valid_link(now_ms))
     return condition
 
 
-def _cannot_sign_in() -> Expression:
+def cannot_sign_in() -> Expression:
     """A condition on User: an enabled person of the current term without a password, a session and an
     account at the provider."""
     condition: Expression = (User.password_hash == "") & User.username.not_in(Session.select(Session.user))
@@ -38,7 +42,7 @@ def _cannot_sign_in() -> Expression:
     return condition
 
 
-def _with_link(now_ms: int) -> ModelSelect[LinkCode]:
+def with_valid_link(now_ms: int) -> ModelSelect[LinkCode]:
     """Selects the users with a valid link: it has not expired, and its author is not disabled or erased."""
     author = User.alias()
     disabled_author = author.select().where(author.username == LinkCode.author, author.disabled)
@@ -77,11 +81,16 @@ def redeem_link(code_sha256: bytes, token_sha256: bytes, context: ApplyContext) 
         if session is None:
             raise lms_error("LINK_USED")
         return session.user
-    if not _with_link(context.now_ms).where(LinkCode.code_sha256 == code_sha256).exists():
+    if not with_valid_link(context.now_ms).where(LinkCode.code_sha256 == code_sha256).exists():
         raise lms_error("LINK_EXPIRED")
     LinkCode.delete().where(LinkCode.code_sha256 == code_sha256).execute()
     if context.version >= RIGHTS_VERSION and link.author_id != link.user_id:
         revoke_access([link.user_id])
+    if link.mail:
+        # A mail that was sent twice has two links.
+        LinkCode.delete().where(LinkCode.user == link.user_id, LinkCode.mail != 0).execute()
+        OwedMail.delete().where(OwedMail.number == link.mail).execute()
+        Mailbox.update(has_new_address=False).where(Mailbox.user == link.user_id).execute()
     return link.user
 
 

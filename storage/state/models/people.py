@@ -120,7 +120,8 @@ class CourseGroup(BaseModel):
 
 
 class LinkCode(BaseModel):
-    """A one-time sign-in code. Each person has at most one; it is deleted when it is used."""
+    """A one-time sign-in code, which is deleted when it is used. Each person has at most one that was not
+    mailed."""
 
     code_sha256 = secret(BlobField(primary_key=True))
     user = ForeignKeyField(User, column_name="username", object_id_name="user_id")
@@ -129,6 +130,8 @@ class LinkCode(BaseModel):
     author = since(9, ForeignKeyField(User, column_name="author", null=True))
     author_id: str | None
     """Who made it. None for an operator, and before rules 10."""
+    mail = since(10, BigIntegerField(default=0))
+    """The number of the OwedMail that it was made for; 0 for none."""
 
     class Meta:
         table_name = "link_code"

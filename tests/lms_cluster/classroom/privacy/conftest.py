@@ -57,6 +57,9 @@ def _enroll(course: Course) -> None:
         "username": HER,
     }
     course.accepted(HER, connect_provider={"identity": identity})
+    course.accepted("", switch_mail={"on": True})
+    for each in (HER, "cleo"):
+        course.accepted("", request_mail_link={"username": each})
     codes = [{"username": each, "code_sha256": token(f"link of {each}")} for each in (HER, "cleo")]
     course.accepted("root", create_link_codes={"codes": codes, "lifetime_ms": HOUR_MS})
 

@@ -117,6 +117,16 @@ def _accounts(run: Run) -> Iterator[Example]:
     yield "", "withdraw_join_request", {"token_sha256": token("guest")}
     yield "", "save_chats", {"chats": [{"token_sha256": token("grace"), "record": {"service": "web"}}]}
     yield "", "hold_lease", {"key_sha256": token("bot"), "holder": b"first"}
+    yield "", "switch_mail", {"on": True}
+    alan = {"username": "alan", "display_name": "Alan", "role": lms.ROLE_INSTRUCTOR, "email": "a@example.org"}
+    run.course.accepted("root", import_roster={"rows": [alan]})
+    yield "root", "mail_invitations", {"usernames": ["alan"]}
+    yield "", "issue_mail_link", {"number": 1, "code_sha256": token("mailed")}
+    yield "", "record_mail", {"number": 1}
+    yield "", "request_mail_link", {"username": "alan"}
+    yield "", "queue_notification_mails", {}
+    yield "", "unsubscribe", {"username": "alan"}
+    yield "alan", "set_mail", {"on": True}
     yield "", "expire_join_requests", {}
     identity = {"issuer": "https://login.example.edu", "subject_sha256": token("subject")}
     yield "ann", "connect_provider", {"identity": identity}

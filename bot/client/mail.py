@@ -1,0 +1,57 @@
+"""E-mail: invitations, sign-in links, and unsubscribing."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from bot.client.connection import WRITE_SECONDS
+from bot.client.derived import User
+from bot.client.types import Page, from_message
+from bot.client.users import UserCalls
+from protos import lms_pb2
+from protos.lms_pb2 import PostRequest
+
+
+@dataclass(frozen=True, slots=True)
+class MailedInvitations:
+    count: int
+    skipped: int
+    """The people without an address of their own."""
+    first_skipped: tuple[User, ...]
+
+
+class MailCalls(UserCalls):
+    async def mail_invitations(
+        self, request_id: str, usernames: Sequence[str], language: str, *, dry_run: bool = False
+    ) -> MailedInvitations:
+        """Without usernames, for everybody who cannot sign in and has no invitation yet."""
+        new = lms_pb2.NewMailInvitations(
+            usernames=usernames, newcomers=not usernames, language=language, dry_run=dry_run
+        )
+        response = await self._post(PostRequest(request_id=request_id, mail_invitations=new))
+        skipped = tuple(from_message(User, item.user) for item in response.items)
+        return MailedInvitations(response.added, response.unchanged, skipped)
+
+    async def mail_sign_in_link(self, email: str, language: str, chat: str) -> None:
+        request = lms_pb2.MailSignInLinkRequest(email=email, language=language)
+        await self._nodes.call(
+            lambda stub, seconds: stub.MailSignInLink(
+                request, timeout=seconds, metadata=self._from_chat(chat)
+            ),
+            WRITE_SECONDS,
+            writes=True,
+        )
+
+    async def set_mail(self, request_id: str, *, on: bool) -> None:
+        await self._post(PostRequest(request_id=request_id, mail_setting=lms_pb2.NewMailSetting(on=on)))
+
+    async def unsubscribe(self, code: str) -> None:
+        request = lms_pb2.UnsubscribeRequest(code=code)
+        await self._nodes.call(
+            lambda stub, seconds: stub.Unsubscribe(request, timeout=seconds), WRITE_SECONDS, writes=True
+        )
+
+    async def users_with_refused_mail(self) -> Page[User]:
+        wanted = lms_pb2.Filter(refused_mail=True, with_left=True)
+        return await self._list(User, lms_pb2.KIND_USER, wanted, page="")

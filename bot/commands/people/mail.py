@@ -1,0 +1,65 @@
+"""/mailinvite: sign-in links by e-mail. The nodes send them, so the bot never sees one."""
+
+from __future__ import annotations
+
+from bot.client import MailedInvitations
+from bot.commands.common.people import user_label
+from bot.commands.common.replies import card
+from bot.commands.people import router
+from bot.commands.people.sign_in_links import ENDS_ACCESS, NEWCOMERS, WHO
+from bot.commands.routing import Chat
+from bot.core import phrases
+from bot.core.command import ADMINISTRATORS, BadValue, Values
+from bot.core.i18n import N_, _, current_language, ngettext
+from bot.core.messages import Reply
+
+
+async def _invite(chat: Chat, values: Values, *, dry_run: bool) -> MailedInvitations:
+    usernames = () if values["who"] == (NEWCOMERS,) else values["who"]
+    return await chat.lms.mail_invitations(chat.request_id, usernames, current_language(), dry_run=dry_run)
+
+
+async def preview_invitations(chat: Chat, values: Values) -> Reply:
+    mailed = await _invite(chat, values, dry_run=True)
+    if not mailed.count:
+        everybody = _("Everyone can already sign in, or has an invitation. To send one again, name the user.")
+        raise BadValue("\n".join(_skipped_lines(mailed)) or everybody)
+    return card(
+        ngettext(
+            "Mail a sign-in link to {count} person?", "Mail sign-in links to {count} people?", mailed.count
+        ),
+        *([] if values["who"] == (NEWCOMERS,) else [ENDS_ACCESS]),
+        *_skipped_lines(mailed),
+    )
+
+
+@router.command(
+    "mailinvite",
+    N_("send sign-in links by e-mail"),
+    "/mailinvite newcomers",
+    ADMINISTRATORS,
+    WHO,
+    confirm=preview_invitations,
+    confirm_label=N_("Send"),
+    label=N_("Invite by e-mail"),
+)
+async def mail_invitations(chat: Chat, values: Values) -> Reply:
+    mailed = await _invite(chat, values, dry_run=False)
+    return card(
+        ngettext("{count} invitation is being sent", "{count} invitations are being sent", mailed.count),
+        _("If the mail server refuses one, /status shows for whom."),
+    )
+
+
+def _skipped_lines(mailed: MailedInvitations) -> list[str]:
+    if not mailed.skipped:
+        return []
+    return [
+        ngettext(
+            "{count} person has no e-mail address of their own in the roster. Use /linkcode for:",
+            "{count} people have no e-mail address of their own in the roster. Use /linkcode for:",
+            mailed.skipped,
+        ),
+        *map(user_label, mailed.first_skipped),
+        *phrases.and_more(mailed.skipped - len(mailed.first_skipped)),
+    ]

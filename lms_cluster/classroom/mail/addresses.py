@@ -1,0 +1,51 @@
+"""Whose account an address opens. Only an administrator's roster sets addresses."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable
+
+from lms_cluster.classroom.mail.outbox import add_mailboxes
+from lms_cluster.classroom.rules_versions import MAIL_VERSION
+from protos import lms_pb2 as lms
+from protos.shared import fixed_unicode
+from protos.shared.mail_addresses import is_mailable
+from storage.state.models.mail import Mailbox, OwedMail
+from storage.state.models.people import LinkCode, User
+from storage.state.sets import among, tuples
+
+
+def owners_of_addresses() -> dict[str, str]:
+    """Usernames by address, in lower case. An address that siblings share opens neither account."""
+    users: defaultdict[str, list[str]] = defaultdict(list)
+    for address, username in tuples(User.select(User.email, User.username).where(User.email != "")):
+        if is_mailable(address):
+            users[fixed_unicode.lower(address)].append(username)
+    return {address: usernames[0] for address, usernames in users.items() if len(usernames) == 1}
+
+
+def owner_of_address(typed: str) -> str:
+    """The username; empty if there is none."""
+    return owners_of_addresses().get(fixed_unicode.lower(typed), "")
+
+
+def has_own_address(user: User) -> bool:
+    sharing = User.select().where(User.email.collate("NOCASE") == user.email)
+    return is_mailable(user.email) and sharing.count() == 1
+
+
+def note_new_addresses(changes: Iterable[tuple[User, lms.RosterRow]], version: int) -> None:
+    """Nothing that was meant for the old address works any more. The first link to the new one ends the
+    account's sessions, like any link of an administrator, so nobody can read along unnoticed."""
+    usernames = [
+        user.username
+        for user, row in changes
+        if row.email and fixed_unicode.lower(row.email) != fixed_unicode.lower(user.email)
+    ]
+    if version < MAIL_VERSION or not usernames:
+        return
+    LinkCode.delete().where(among(LinkCode.user, usernames), LinkCode.mail != 0).execute()
+    OwedMail.delete().where(among(OwedMail.user, usernames)).execute()
+    add_mailboxes(usernames)
+    renewed = {"has_new_address": True, "unsubscribe_code": "", "links_asked": 0, "mailed_index": 0}
+    Mailbox.update(**renewed).where(among(Mailbox.user, usernames)).execute()

@@ -1,0 +1,154 @@
+"""Sign-in links by mail: an administrator's invitations, and links that people request for themselves.
+
+The leader creates the code when it sends the mail. Only the code's hash is stored, and no client sees it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Final
+
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.mail.addresses import has_own_address, owners_of_addresses
+from lms_cluster.classroom.mail.outbox import MINUTE_MS, MailKind, add_mailboxes, owe, require_mail
+from lms_cluster.classroom.operations import command
+from lms_cluster.classroom.people.accounts import people_among, user_items
+from lms_cluster.classroom.people.passwords import enabled_users
+from lms_cluster.classroom.people.sign_in_links import LINK_MS, cannot_sign_in, with_valid_link
+from lms_cluster.classroom.permissions import ADMINISTRATOR, CLUSTER, roles_of
+from lms_cluster.errors import lms_error
+from protos import lms_pb2 as lms
+from protos.command_pb2 import IssueMailLink, RequestMailLink
+from protos.limits import MAILED_LINK_MINUTES, MAILED_LINKS_MAX
+from storage.state.models.mail import Mailbox, OwedMail
+from storage.state.models.people import LinkCode, User
+from storage.state.sets import among, values
+
+REQUESTED_LINK_MS: Final = MAILED_LINK_MINUTES * MINUTE_MS
+SKIPPED_SHOWN_MAX: Final = 10
+EARLIER_LINKS_MAX: Final = 5
+
+
+@command(
+    "mail_invitations",
+    posted="mail_invitations",
+    roles=ADMINISTRATOR,
+    action="mail sign-in links",
+    label="invitations are mailed",
+    since=11,
+)
+def mail_invitations(data: lms.NewMailInvitations, context: ApplyContext) -> lms.PostResponse:
+    """An invitation replaces the links that were mailed to the person before."""
+    require_mail()
+    if data.newcomers:
+        usernames = _uninvited(context.now_ms)
+    else:
+        usernames = [user.username for user in enabled_users(data.usernames)]
+    reachable = set(owners_of_addresses().values())
+    invited = [each for each in usernames if each in reachable]
+    skipped = [each for each in usernames if each not in reachable]
+    LinkCode.delete().where(among(LinkCode.user, invited), LinkCode.mail != 0).execute()
+    rows = [(username, context.author.username, data.language) for username in invited]
+    owe(MailKind.INVITATION, (OwedMail.author, OwedMail.language), rows, context.now_ms)
+    context.detail = ", ".join(invited)
+    response = context.accepted()
+    response.added, response.unchanged = len(invited), len(skipped)
+    response.items.extend(user_items(_rows_of(skipped[:SKIPPED_SHOWN_MAX])))
+    return response
+
+
+def _uninvited(now_ms: int) -> list[str]:
+    owed = OwedMail.select(OwedMail.user).where(OwedMail.kind == MailKind.INVITATION.value)
+    # A link that somebody has requested has no other author, and is no invitation.
+    sent = with_valid_link(now_ms).where(LinkCode.mail != 0, LinkCode.author != LinkCode.user)
+    left = cannot_sign_in() & User.username.not_in(owed) & User.username.not_in(sent)
+    return values(User.select(User.username).where(left).order_by(User.username))
+
+
+def _rows_of(usernames: Sequence[str]) -> list[User]:
+    people = people_among(usernames)
+    return [people[each] for each in usernames]
+
+
+@command(
+    "request_mail_link",
+    roles=CLUSTER,
+    action="request a sign-in link",
+    label="somebody requests a sign-in link",
+    once=False,
+    since=11,
+)
+def request_mail_link(data: RequestMailLink, context: ApplyContext) -> lms.PostResponse:
+    """Anybody can request one for any address. So the response is always the same, and earlier links stay
+    valid. A mailbox alone does not open an administrator's account."""
+    require_mail()
+    user: User | None = User.get_or_none(User.username == data.username)
+    if user is None or user.disabled or roles_of(user.role, user.teaching_since) & ADMINISTRATOR:
+        return context.accepted()
+    add_mailboxes([user.username])
+    mailbox = Mailbox.get_by_id(user.username)
+    pause_ms = context.now_ms - mailbox.link_asked_ms
+    asked = mailbox.links_asked if pause_ms < REQUESTED_LINK_MS else 0
+    if not asked or (asked < MAILED_LINKS_MAX and pause_ms >= MINUTE_MS):
+        mailbox.links_asked, mailbox.link_asked_ms = asked + 1, context.now_ms
+        mailbox.save()
+        owe(MailKind.SIGN_IN, [OwedMail.language], [(user.username, data.language)], context.now_ms)
+    return context.accepted()
+
+
+def link_author(mail: OwedMail) -> str | None:
+    """Whose link it is. Unless that is its user, opening it ends the account's other sessions."""
+    if mail.kind == MailKind.INVITATION:
+        return mail.author_id
+    is_new = Mailbox.select().where(Mailbox.user == mail.user_id, Mailbox.has_new_address).exists()
+    return None if is_new else mail.user_id
+
+
+def ends_access(mail: OwedMail) -> bool:
+    """Whether opening the link takes a password or a session from its user."""
+    has_access = User.select().where(User.username == mail.user_id, ~cannot_sign_in()).exists()
+    return has_access and link_author(mail) != mail.user_id
+
+
+def link_lifetime_ms(mail: OwedMail) -> int:
+    return LINK_MS if mail.kind == MailKind.INVITATION else REQUESTED_LINK_MS
+
+
+def may_get_link(mail: OwedMail, now_ms: int) -> bool:
+    """Nobody waits for a requested link after it would have expired."""
+    if mail.kind == MailKind.SIGN_IN and now_ms - mail.created_ms >= REQUESTED_LINK_MS:
+        return False
+    disabled = User.select().where(User.username.in_([mail.user_id, mail.author_id]), User.disabled)
+    return not disabled.exists() and has_own_address(User.get_by_id(mail.user_id))
+
+
+@command(
+    "issue_mail_link",
+    roles=CLUSTER,
+    action="mail sign-in links",
+    label="a sign-in link is mailed",
+    once=False,
+    since=11,
+)
+def issue_mail_link(data: IssueMailLink, context: ApplyContext) -> lms.PostResponse:
+    """The links of the latest attempts stay valid: those mails may have arrived."""
+    mail: OwedMail | None = OwedMail.get_or_none(OwedMail.number == data.number)
+    if mail is None or mail.kind == MailKind.NOTIFICATIONS or not may_get_link(mail, context.now_ms):
+        raise lms_error("MAIL_NOT_OWED")
+    own = LinkCode.user == mail.user_id
+    LinkCode.delete().where(own, LinkCode.mail != 0, LinkCode.expires_ms <= context.now_ms).execute()
+    attempts = LinkCode.select(LinkCode.code_sha256).where(own, LinkCode.mail == mail.number)
+    older = (
+        attempts.order_by(LinkCode.expires_ms.desc(), LinkCode.code_sha256)
+        .limit(-1)
+        .offset(EARLIER_LINKS_MAX)
+    )
+    LinkCode.delete().where(LinkCode.code_sha256.in_(older)).execute()
+    LinkCode.insert(
+        code_sha256=data.code_sha256,
+        user=mail.user_id,
+        expires_ms=context.now_ms + link_lifetime_ms(mail),
+        author=link_author(mail),
+        mail=mail.number,
+    ).on_conflict_ignore().execute()
+    return context.accepted()

@@ -1,0 +1,207 @@
+"""Sends the owed mails. Only the leader does.
+
+A mail is recorded after the server has accepted it. So none is lost, and only a leader that fails in between
+repeats one.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import secrets
+import threading
+import time
+from collections.abc import Callable, Coroutine, Sequence
+from concurrent.futures import Future
+from functools import partial
+from typing import Any, Final
+
+import structlog
+
+from lms_cluster.api.auth import digest, new_token
+from lms_cluster.api.limits import Deadline
+from lms_cluster.classroom.mail.outbox import REFUSED_DAYS, due_mails, mailed_since, refusal_codes
+from lms_cluster.classroom.rules_versions import MAIL_VERSION
+from lms_cluster.config import MailConfig
+from lms_cluster.errors import LmsError, translatable
+from lms_cluster.mail.drafts import draft_of
+from lms_cluster.mail.smtp import Connection, MailRefused, ServerProblem
+from lms_cluster.mail.unseen import UnseenEvents
+from lms_cluster.node.replication import Proposer, Reader
+from protos.command_pb2 import Command, IssueMailLink, RecordMail, SwitchMail
+from protos.lms_pb2 import Problem, Text
+from protos.problems import MAIL, MAIL_UNDELIVERED, problem
+from raft import Role
+from raft.runtime.raft_node import RaftNode
+from storage.state.models.mail import OwedMail
+
+POLL_SECONDS = 1.0
+UNSEEN_SECONDS = 30.0
+"""How often the leader looks for unseen notifications."""
+RETRY_SECONDS_MIN = 5.0
+RETRY_SECONDS_MAX = 300.0
+OFF_SECONDS = 3_600.0
+"""A leader without [mail] turns mail off after this time: in a rolling restart, others may have it."""
+PROPOSE_SECONDS: Final = 10.0
+FINISH_SECONDS: Final = 3.0
+"""A node that stops waits this long for the mail that it is sending."""
+MAILS_AT_ONCE: Final = 20
+"""Over one connection. A sign-in link waits for no more than these."""
+
+_log = structlog.get_logger(__name__)
+
+
+class Mailer:
+    def __init__(
+        self, raft_node: RaftNode, reader: Reader, proposer: Proposer, config: MailConfig | None
+    ) -> None:
+        self._raft_node = raft_node
+        self._reader = reader
+        self._proposer = proposer
+        self._config = config
+        self._unrecorded: RecordMail | None = None
+        """Nothing else is sent until this is recorded, also without a quorum or with a full disk."""
+        self._begin_to_lead()
+
+    def _begin_to_lead(self) -> None:
+        self._since = time.monotonic()
+        self._unseen, self._look_at = UnseenEvents(self._reader.time_zone), 0.0
+        self._failure: Text | None = None
+        self._retry_at, self._retry_seconds = 0.0, 0.0
+        self._is_checked = False
+        """Whether the server is known to work. If not, it is tried also without a mail."""
+        self._refusal_codes: list[str] = []
+
+    def problems(self) -> list[Problem]:
+        found = [problem(MAIL, MAIL, self._failure)] if self._failure else []
+        if self._refusal_codes:
+            reply = ", ".join(code or "?" for code in self._refusal_codes[:5])
+            text = translatable("MAIL_UNDELIVERED", reply=reply, days=REFUSED_DAYS)
+            found.append(problem(MAIL_UNDELIVERED, MAIL, text))
+        return found
+
+    async def run(self) -> None:
+        while True:
+            try:
+                await self._record()
+                if not self._leads():
+                    self._begin_to_lead()
+                elif self._config is None:
+                    await self._turn_off()
+                elif await self._work(self._config):
+                    continue
+            except LmsError as error:
+                _log.info("mail waits", reason=error.reason)
+            await asyncio.sleep(POLL_SECONDS)
+
+    def _leads(self) -> bool:
+        return self._raft_node.status().role is Role.LEADER
+
+    async def _turn_off(self) -> None:
+        is_on = self._reader.read_now(mailed_since)
+        node = self._raft_node.status().node_id
+        self._failure = translatable("MAIL_NOT_CONFIGURED", node=node) if is_on else None
+        if is_on and time.monotonic() - self._since >= OFF_SECONDS:
+            await self._propose(Command(switch_mail=SwitchMail(on=False)))
+
+    async def _work(self, mail: MailConfig) -> bool:
+        """Returns whether more mails may be due."""
+        if not self._reader.read_now(mailed_since):
+            if self._proposer.rules_version() < MAIL_VERSION:
+                return False
+            await self._propose(Command(switch_mail=SwitchMail(on=True)))
+        if time.monotonic() >= self._look_at:
+            await self._queue_unseen(mail)
+            self._look_at = time.monotonic() + UNSEEN_SECONDS
+        if time.monotonic() < self._retry_at:
+            return False
+        now_ms = self._reader.now_ms()
+        due, self._refusal_codes = await self._reader.read(lambda: (due_mails(now_ms), refusal_codes()))
+        if due or not self._is_checked:
+            await self._use_server(mail, due[:MAILS_AT_ONCE])
+        return bool(due)
+
+    async def _queue_unseen(self, mail: MailConfig) -> None:
+        queue = await self._reader.read(partial(self._unseen.due, self._reader.now_ms(), mail.after_minutes))
+        if queue.recipients:
+            queue.seed = secrets.token_bytes(32)
+            await self._propose(Command(queue_notification_mails=queue))
+
+    async def _use_server(self, mail: MailConfig, due: Sequence[OwedMail]) -> None:
+        connection = Connection(mail)
+        try:
+            await _in_thread(connection.open)
+            if not due:
+                await _in_thread(connection.check_sender)
+            for owed in due:
+                if connection.is_open and self._leads():
+                    await _finish(self._send(connection, mail, owed))
+        except ServerProblem as failure:
+            _log.warning("mail cannot be sent", problem=failure.text.english)
+            self._failure, self._is_checked = failure.text, False
+            self._retry_seconds = min(max(2 * self._retry_seconds, RETRY_SECONDS_MIN), RETRY_SECONDS_MAX)
+            self._retry_at = time.monotonic() + self._retry_seconds
+        except BaseException:
+            connection.abort()
+            raise
+        else:
+            self._failure, self._is_checked, self._retry_seconds = None, True, 0.0
+        finally:
+            await _in_thread(connection.close)
+
+    async def _send(self, connection: Connection, mail: MailConfig, owed: OwedMail) -> None:
+        """Raises ServerProblem and LmsError."""
+        # An earlier leader may have recorded it.
+        await self._reader.barrier(Deadline.after(PROPOSE_SECONDS))
+        code, record = new_token(), RecordMail(number=owed.number)
+        draft = await self._reader.read(partial(draft_of, owed.number, code, mail, self._reader.now_ms()))
+        if draft is not None:
+            if draft.has_link:
+                link = IssueMailLink(number=owed.number, code_sha256=digest(code))
+                await self._propose(Command(issue_mail_link=link))
+            try:
+                await _in_thread(partial(connection.send, draft.recipient, draft.message))
+            except MailRefused as refusal:
+                _log.warning("mail refused", number=owed.number, kind=owed.kind, code=refusal.code)
+                record.refusal, record.reply_code = owed.refusals + 1, refusal.code
+            else:
+                _log.info("mail sent", number=owed.number, kind=owed.kind)
+                self._failure, self._retry_seconds = None, 0.0
+        self._unrecorded = record
+        await self._record()
+
+    async def _record(self) -> None:
+        if self._unrecorded is not None:
+            await self._propose(Command(record_mail=self._unrecorded))
+            self._unrecorded = None
+
+    async def _propose(self, command: Command) -> None:
+        await self._proposer.propose_new(command, b"", Deadline.after(PROPOSE_SECONDS))
+
+
+async def _in_thread(call: Callable[[], None]) -> None:
+    """Not in an executor, for whose threads the process would wait when it ends."""
+    result: Future[None] = Future()
+    result.set_running_or_notify_cancel()
+
+    def run() -> None:
+        try:
+            call()
+        except Exception as error:
+            result.set_exception(error)
+        else:
+            result.set_result(None)
+
+    threading.Thread(target=run, name="mail", daemon=True).start()
+    await asyncio.wrap_future(result)
+
+
+async def _finish(work: Coroutine[Any, Any, None]) -> None:
+    """Runs the work, which gets FINISH_SECONDS more after a cancellation."""
+    task = asyncio.create_task(work)
+    try:
+        await asyncio.shield(task)
+    except asyncio.CancelledError:
+        await asyncio.wait([task], timeout=FINISH_SECONDS)
+        task.cancel()
+        await asyncio.gather(task, return_exceptions=True)
+        raise

@@ -1,0 +1,17 @@
+"""Errors about e-mail."""
+
+from protos.errors.codes import Code
+
+ERRORS = {
+    "MAIL_OFF": (Code.FAILED_PRECONDITION, "This course sends no e-mail. The operator can turn it on."),
+    "MAIL_SIGN_IN_OFF": (
+        Code.FAILED_PRECONDITION,
+        "This course mails no sign-in links on request. Ask an administrator for a link.",
+    ),
+    "TOO_MANY_MAIL_REQUESTS": (Code.RESOURCE_EXHAUSTED, "Too many requests for a link."),
+    "MAIL_NOT_OWED": (Code.FAILED_PRECONDITION, "This mail is no longer owed."),
+    "UNSUBSCRIBE_CODE_UNKNOWN": (
+        Code.NOT_FOUND,
+        "This link is not valid. To turn off e-mail, send /settings mail=off in the chat.",
+    ),
+}

@@ -1,0 +1,73 @@
+"""E-mail: what is owed, and what was sent."""
+
+from __future__ import annotations
+
+from peewee import BigIntegerField, BooleanField, ForeignKeyField, IntegerField, TextField
+
+from storage.state.columns import PastTimeField
+from storage.state.connection import BaseModel
+from storage.state.models.people import User
+from storage.state.personal import Fate, Owned, impersonal, secret
+
+
+class Mailing(BaseModel):
+    """One row, since mail was first turned on."""
+
+    id = IntegerField(primary_key=True)
+    since_index = BigIntegerField(default=0)
+    """Only events after this log index are mailed. 0 while mail is off."""
+    last_number = BigIntegerField(default=0)
+    """That of the newest OwedMail. No number is used twice."""
+
+    class Meta:
+        since = 10
+
+
+class Mailbox(BaseModel):
+    """What was mailed to a person."""
+
+    user = ForeignKeyField(User, column_name="username", object_id_name="user_id", primary_key=True)
+    user_id: str
+    mailed_index = BigIntegerField(default=0)
+    """The events up to this log index are in a mail that is owed or sent."""
+    mailed_ms = PastTimeField(default=0)
+    """When the latest mail with notifications became owed."""
+    is_unsubscribed = BooleanField(default=False)
+    unsubscribe_code = secret(TextField(default=""))
+    links_asked = IntegerField(default=0)
+    """How many sign-in links were requested, each less than an hour after the one before."""
+    link_asked_ms = PastTimeField(default=0)
+    has_new_address = BooleanField(default=False)
+    """An administrator has changed the address, and nobody has signed in through it since."""
+
+    class Meta:
+        since = 10
+        personal = Owned("user", Fate.DELETED)
+
+
+class OwedMail(BaseModel):
+    """A mail that the server has not accepted yet. It has no text: that is written when it is sent."""
+
+    number = BigIntegerField(primary_key=True)
+    user = ForeignKeyField(User, column_name="username", object_id_name="user_id")
+    user_id: str
+    kind = impersonal(TextField())
+    """A MailKind."""
+    created_ms = PastTimeField()
+    after_index = BigIntegerField(default=0)
+    until_index = BigIntegerField(default=0)
+    """Notifications are about the events between these two log indexes."""
+    author = ForeignKeyField(User, column_name="author", null=True)
+    author_id: str | None
+    """Who has sent the invitation."""
+    language = impersonal(TextField(default=""))
+    """That of the chat that requested a link."""
+    refusals = IntegerField(default=0)
+    reply_code = impersonal(TextField(default=""))
+    """Of the server's latest refusal, such as "550 5.1.1"."""
+    refused_ms = PastTimeField(default=0)
+
+    class Meta:
+        since = 10
+        table_name = "owed_mail"
+        personal = Owned("user", Fate.DELETED)

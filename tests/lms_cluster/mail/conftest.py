@@ -1,0 +1,20 @@
+from __future__ import annotations
+
+from collections.abc import AsyncIterator
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from lms_cluster.mail import mailer
+from tests.mail_server import MailServer, mail_server
+
+
+@pytest.fixture
+async def server(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[MailServer]:
+    """With its configuration, a leader mails everything at once."""
+    for name in ("POLL_SECONDS", "UNSEEN_SECONDS", "RETRY_SECONDS_MIN", "RETRY_SECONDS_MAX"):
+        monkeypatch.setattr(mailer, name, 0.05)
+    async with mail_server(tmp_path) as server:
+        server.config = replace(server.config, after_minutes=0)
+        yield server
