@@ -6,7 +6,7 @@ import asyncio
 import re
 import shutil
 import tempfile
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from bot import transcript
@@ -20,6 +20,8 @@ from lms_cluster.dev_cluster.classrooms import exists
 from lms_cluster.dev_cluster.cluster import COMMAND, ClusterError, LocalCluster
 
 TRANSCRIPT = Path(__file__).parent / "transcript.txt"
+WITH_RUNNER = TRANSCRIPT.with_name("programs.txt")
+"""Follows where the runner's sandbox works."""
 _PASSWORD = re.compile(r"\{password of ([\w.-]+)\}")
 
 
@@ -53,7 +55,9 @@ async def play(cluster: LocalCluster, accounts: Mapping[str, Account]) -> bool:
         state = Path(folder)
         store = BotStore(state / STORE_FILE, ScriptAdapter.name)
         actions = ClusterActions(cluster)
-        script = read_transcript(TRANSCRIPT, accounts)
+        script = read_transcript(
+            [TRANSCRIPT, WITH_RUNNER] if cluster.runner.has_run else [TRANSCRIPT], accounts
+        )
         adapter = ScriptAdapter([script], state / "downloads", _print, actions.run)
         try:
             async with open_classroom(from_file(cluster.folder / CLUSTER_FILE)) as classroom:
@@ -114,10 +118,11 @@ class ClusterActions:
         return f"all {len(self._cluster.nodes)} nodes have the same state: {self._cluster.wait_equal_state()}"
 
 
-def read_transcript(path: Path, accounts: Mapping[str, Account]) -> Transcript:
+def read_transcript(parts: Sequence[Path], accounts: Mapping[str, Account]) -> Transcript:
     """Reads a transcript, and inserts the generated passwords of the demo accounts."""
-    text = _PASSWORD.sub(lambda match: accounts[match[1]].password, path.read_text(encoding="utf-8"))
-    return Transcript(transcript.parse(path.name, text), path.parent)
+    text = "".join(part.read_text(encoding="utf-8") for part in parts)
+    text = _PASSWORD.sub(lambda match: accounts[match[1]].password, text)
+    return Transcript(transcript.parse(parts[0].name, text), parts[0].parent)
 
 
 def _print(line: str) -> None:

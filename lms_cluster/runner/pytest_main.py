@@ -5,10 +5,12 @@ It appends a line of JSON for each event. Unlike JUnit XML, these survive a cras
 
 from __future__ import annotations
 
+import gc
 import json
 import os
 import sys
 import traceback
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -91,4 +93,8 @@ if __name__ == "__main__":
     events, submitted, *arguments = sys.argv[1:]
     recorder = Recorder(events, json.loads(Path(submitted).read_bytes()))
     sys.path.insert(0, str(Path.cwd()))  # only now, so that no submitted file replaces pytest
-    sys.exit(pytest.main(arguments, plugins=[recorder]))
+    gc.freeze()  # pytest ends with several collections, which need not visit its own modules
+    status = pytest.main(arguments, plugins=[recorder])
+    with suppress(ValueError):  # the program has closed it
+        sys.stdout.flush()
+    os._exit(status)  # without waiting for threads that the program has left

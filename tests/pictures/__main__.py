@@ -120,7 +120,7 @@ def live_view(cluster: LocalCluster) -> Iterator[str]:
 
 async def play(cluster: LocalCluster, client: LmsClient, folder: Path) -> str:
     """The page with the chat. Raises TranscriptFailed."""
-    transcript = read_transcript(MESSAGES, load_accounts(cluster.folder))
+    transcript = read_transcript([MESSAGES], load_accounts(cluster.folder))
     cluster_actions = ClusterActions(cluster)
     first, page = 0, ""
 

@@ -96,6 +96,12 @@ def test_a_program_that_ends_pytest_fails_the_remaining_tests() -> None:
     assert passed(result) == {"test_zero": True, "test_three": False, "test_last": False}
 
 
+@pytest.mark.long
+def test_a_thread_that_is_left_running_does_not_cost_the_result() -> None:
+    program = f"import threading, time\nthreading.Thread(target=time.sleep, args=[100]).start()\n{SOLUTION}"
+    assert list(passed(report({"test_double.py": TESTS}, {"double.py": program})).values()) == [True] * 3
+
+
 def test_a_failed_subtest_fails_its_test_and_a_skipped_test_is_worth_nothing() -> None:
     tests = """import unittest
 class T(unittest.TestCase):
