@@ -207,7 +207,7 @@ async def _overview(chat: Chat, assignment: Assignment) -> Reply:
         *overview.blocked_lines(tests),
         buttons=[
             *overview.blocked_buttons(tests),
-            _try_button(tests),
+            overview.try_button(tests.id),
             action_button(_("Replace the tests"), tests.id, SET),
             *([rerun_button(tests.id)] if tests.tested or tests.failed else []),
             *changes,
@@ -253,7 +253,7 @@ async def _save(chat: Chat, values: Values) -> Reply:
         _("Saved the tests of {assignment}", assignment=_title(tests)),
         _("Work is tested when it is handed in."),
         *overview.outdated_lines(tests),
-        buttons=[*([rerun_button(tests.id)] if tests.outdated else []), _try_button(tests)],
+        buttons=[*([rerun_button(tests.id)] if tests.outdated else []), overview.try_button(tests.id)],
     )
 
 
@@ -286,10 +286,6 @@ async def _offer_trial(chat: Chat, values: Values) -> Reply:
         _("Got {name}. Nothing is published.", name=settings.tests.name),
         buttons=[_try_first(chat, values, settings, _("Try them on a solution"))],
     )
-
-
-def _try_button(tests: Autograder) -> Button:
-    return action_button(_("Try them on a solution"), tests.id, TRY)
 
 
 def _try_first(chat: Chat, values: Values, settings: AutograderSettings, label: str) -> Button:

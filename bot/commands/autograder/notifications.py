@@ -46,7 +46,7 @@ def delayed(event: Event, run: TestRun, calendar: Calendar) -> Notice | None:
 @router.notification(Trial, lms.EVENT_KIND_TRIAL_FINISHED)
 def trial_finished(event: Event, trial: Trial, calendar: Calendar) -> Notice:
     outcome = reports.outcome(trial.report) if trial.report else _("not tested")
-    buttons = [*trials.whole_report_buttons(trial), *trials.use_buttons(trial)]
+    buttons = [*trials.whole_report_buttons(trial), *trials.use_buttons(trial), *trials.again_buttons(trial)]
     headline = f"{trials.trial_title(trial)}: {outcome}"
     return Notice(headline, lines(*trials.trial_lines(trial)), _rows(buttons))
 
@@ -73,7 +73,8 @@ def blocked(event: Event, tests: Autograder, calendar: Calendar) -> Notice | Non
     if not (details := overview.blocked_lines(tests)):
         return None
     headline = _("Work for {assignment} waits without points", assignment=_title(tests))
-    buttons = [*overview.blocked_buttons(tests), menu_button(overview.COMMAND, tests.id)]
+    to_try = [overview.try_button(tests.id)] if tests.zeros_wait else []
+    buttons = [*overview.blocked_buttons(tests), *to_try, menu_button(overview.COMMAND, tests.id)]
     return Notice(headline, lines(*details), _rows(buttons))
 
 

@@ -24,6 +24,10 @@ def rerun_button(assignment_id: str) -> Button:
     return action_button(_("Test all work again"), assignment_id, RERUN)
 
 
+def try_button(assignment_id: str) -> Button:
+    return action_button(_("Try them on a solution"), assignment_id, TRY)
+
+
 def points_line(tests: Autograder) -> str:
     if criterion := tests.settings.criterion:
         return ngettext(

@@ -6,7 +6,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from bot.client import RunFailure, RunLimit, TestCase, TestReport, TestStatus
+from bot.client import RunFailure, RunLimit, TestCase, TestReport, TestStatus, TestVisibility
 from bot.commands.autograder.options import VISIBILITIES, format_score
 from bot.core import phrases
 from bot.core.i18n import N_, _, ngettext
@@ -72,9 +72,10 @@ def remarks(report: TestReport) -> list[str]:
 def summary(report: TestReport) -> list[Text | str]:
     """Which tests pass, and what the first failure expected."""
     failed = _failed(report)
-    listed = report.tests
+    listed = list(report.tests)
     if len(listed) > TESTS_SHOWN:
-        listed = tuple(sorted(listed, key=lambda each: each.status is not TestStatus.FAILED))
+        # Without a failure, the headline says it all.
+        listed = sorted(listed, key=lambda each: each.status is not TestStatus.FAILED) if failed else []
     lines: list[Text | str] = [*remarks(report)]
     for test in listed[:TESTS_SHOWN]:
         lines.append(f"{MARKS[test.status]} {short_name(test.name)}")
@@ -103,9 +104,12 @@ def entries(report: TestReport, *, for_staff: bool) -> list[Entry]:
         notes = [score] if has_scores and test.max_score else []
         visibility = test.visibility or report.visibility
         notes += [str(VISIBILITIES[visibility])] if for_staff and visibility in VISIBILITIES else []
-        texts = _texts(*([] if test.output.startswith(test.message) else [test.message]), test.output)
+        texts = _texts(*([] if test.message in test.output else [test.message]), test.output)
         found.append(Entry(label(test.name), texts, test.status, ", ".join(notes)))
-    return [*found, *([Entry(_("Output"), _texts(report.stdout))] if report.stdout.strip() else [])]
+    if report.stdout.strip():
+        when = VISIBILITIES.get(report.stdout_visibility or TestVisibility.HIDDEN) if for_staff else None
+        found.append(Entry(_("Output"), _texts(report.stdout), remark=str(when or "")))
+    return found
 
 
 def whole(report: TestReport, *, for_staff: bool) -> list[Text | str]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.client import TestLayout, TestReport, Trial
 from bot.commands.autograder import reports
 from bot.commands.autograder.options import NONE, format_score
-from bot.commands.autograder.overview import COMMAND, REPORT
+from bot.commands.autograder.overview import COMMAND, REPORT, TRY
 from bot.commands.autograder.runs import report_card
 from bot.commands.common.replies import button
 from bot.core import phrases
@@ -77,8 +77,17 @@ def use_buttons(trial: Trial) -> list[Button]:
 
 
 def whole_report_buttons(trial: Trial) -> list[Button]:
-    words = trial.assignment_id or NONE, REPORT, f"trial={trial.id}"
-    return [button(_("Whole report"), COMMAND, *words)] if trial.report else []
+    return [_action_button(_("Whole report"), trial, REPORT)] if trial.report else []
+
+
+def again_buttons(trial: Trial) -> list[Button]:
+    """The same tests with another solution, unless this one has passed."""
+    has_passed = trial.report is not None and reports.all_pass(trial.report)
+    return [] if has_passed else [_action_button(_("Try again"), trial, TRY)]
+
+
+def _action_button(label: str, trial: Trial, action: str) -> Button:
+    return button(label, COMMAND, trial.assignment_id or NONE, action, f"trial={trial.id}")
 
 
 def trial_card(trial: Trial, report: TestReport) -> Reply:

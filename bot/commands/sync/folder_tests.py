@@ -26,6 +26,8 @@ TEST_KEYS = {f"test_{name}": name for name in OPTIONS}
 
 @dataclass(frozen=True, slots=True)
 class FolderTests:
+    path: PurePosixPath
+    """The only file, or the folder that has all of them."""
     archive: FolderFile
     settings: AutograderSettings
 
@@ -52,14 +54,23 @@ def tests_of(whole: Folder, source: FolderFile | None, table: Table) -> FolderTe
     given = {name: table.get(key, OPTIONS[name].parse) for key, name in TEST_KEYS.items()}
     if table.values.keys() & TEST_KEYS.keys():
         table.require("tests")
-    archive = _archive_of(whole, source, table)
-    if archive is None:
+    files = _files_of(whole, source, table)
+    if not files:
         return None
-    return FolderTests(archive, options.changed(options.with_tests(None, described(archive)), given))
+    if sum(file.size for file in files) > FILE_BYTES_MAX:
+        table.wrong("tests", file_too_large(ARCHIVE_NAME, FILE_BYTES_MAX))
+        return None
+    root = PurePosixPath(posixpath.commonpath([file.path.parent for file in files]))
+    archive = files[0]
+    if len(files) > 1 or archive.path.suffix.lower() != ".zip":
+        content = packed({file.path.relative_to(root): file.read() for file in files})
+        archive = FolderFile(root / ARCHIVE_NAME, len(content), lambda: content)
+    settings = options.changed(options.with_tests(None, described(archive)), given)
+    return FolderTests(root if len(files) > 1 else files[0].path, archive, settings)
 
 
-def _archive_of(whole: Folder, source: FolderFile | None, table: Table) -> FolderFile | None:
-    """The entry's tests as one zip archive; None if it has none. A `*` need not match in every week."""
+def _files_of(whole: Folder, source: FolderFile | None, table: Table) -> list[FolderFile]:
+    """A `*` need not match in every week."""
     found: dict[FolderFile, None] = {}
 
     def add(pattern: str) -> None:
@@ -69,17 +80,7 @@ def _archive_of(whole: Folder, source: FolderFile | None, table: Table) -> Folde
         found.update(dict.fromkeys(files))
 
     table.all("tests", add)
-    files = [file for file in found if file not in {source, whole.course_file} and not is_clutter(file.path)]
-    if not files:
-        return None
-    if sum(file.size for file in files) > FILE_BYTES_MAX:
-        table.wrong("tests", file_too_large(ARCHIVE_NAME, FILE_BYTES_MAX))
-        return None
-    if len(files) == 1 and files[0].path.suffix.lower() == ".zip":
-        return files[0]
-    root = PurePosixPath(posixpath.commonpath([file.path.parent for file in files]))
-    content = packed({file.path.relative_to(root): file.read() for file in files})
-    return FolderFile(root / ARCHIVE_NAME, len(content), lambda: content)
+    return [file for file in found if file not in {source, whole.course_file} and not is_clutter(file.path)]
 
 
 def _matching(whole: Folder, pattern: str, source: FolderFile | None) -> list[FolderFile]:

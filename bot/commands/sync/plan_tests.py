@@ -85,7 +85,7 @@ async def _set(
         await lms.record_sync([own_origin()])
 
     environments = await all_pages(lambda page: lms.test_environments(page=page))
-    details = [str(tests.archive.path)] if has_new_files else []
+    details = [_("{path}, which students never get", path=str(tests.path))] if has_new_files else []
     details += [
         f"{each} = {option.written(values[each]) or options.NONE}"
         for each, option in OPTIONS.items()
