@@ -103,6 +103,11 @@ explain_failure() {
     echo "pip's whole output is in $INSTALL_LOG."
 }
 
+# Otherwise the first plain message would wait for it. The bot reports any error.
+learn_new_examples() {
+    .venv/bin/python -c 'from bot.understanding.current_model import load_model; load_model()' >/dev/null 2>&1 || true
+}
+
 # Installs the package with the given extras, if any, again only if pyproject.toml or constraints.txt has changed.
 need() {
     local extras=${1:-} package=. versions=(-c constraints.txt) part state missing=
@@ -130,6 +135,7 @@ need() {
     rm -f "$INSTALL_LOG"
     # The processes that read uploaded files may not write, so they cannot store what they compile.
     .venv/bin/python -m compileall -qq -j 0 -x "$NOT_PRECOMPILED" .venv/lib bot lms_cluster protos >/dev/null || true
+    learn_new_examples
     for part in homeroom ${extras//,/ }; do
         touch ".venv/installed-$part-$state"
     done
@@ -159,6 +165,7 @@ case "$command" in
         if [ $# -eq 0 ]; then
             # In the first run, all workers would compile the same modules at the same time. They report any errors.
             [ -d tests/system/__pycache__ ] || .venv/bin/python -m pytest --collect-only >/dev/null || true
+            learn_new_examples
             # One worker more than CPUs, because tests also wait. Still more would slow down those that use real time.
             workers=$(.venv/bin/python -c 'import os; print(min(6, 1 + (len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count())))')
             set -- --numprocesses "$workers" --dist loadfile --no-loadscope-reorder

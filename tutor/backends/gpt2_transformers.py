@@ -18,8 +18,8 @@ from tutor.backends.gpt2 import Hypothesis, Writer
 from tutor.cancellation import Stop
 
 # No progress bars and hints in the server's log.
-transformers_logging.disable_progress_bar()  # type: ignore[no-untyped-call]
-transformers_logging.set_verbosity_error()  # type: ignore[no-untyped-call]
+transformers_logging.disable_progress_bar()
+transformers_logging.set_verbosity_error()
 
 
 class TransformersEngine:
