@@ -37,6 +37,11 @@ from bot.core.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
 from bot.draft_reminders import DraftReminders
 from bot.erased_people import ErasedPeople
 from bot.notifier import Notifier
+from bot.standby.keeper import RecordKeeper, position
+from bot.standby.lease import WAIT_SECONDS, Grant, Lease
+from bot.standby.restoring import SealedChats, report_lost_drafts
+from bot.standby.seals import Seal
+from bot.state_lock import only_one
 from bot.store import BotStore
 from bot.transcript_player import ScriptAdapter, Transcript
 from bot.weekly_overview import WeeklyOverview
@@ -89,6 +94,7 @@ async def run_adapter(
     clock: Callable[[], float] = time.time,
     passwords: Mapping[str, str] | None = None,
     with_engine: Callable[[Engine], None] = lambda engine: None,
+    keeper: RecordKeeper | None = None,
 ) -> None:
     """Run the adapter until it ends. Raises what `adapter.run` raises.
 
@@ -96,6 +102,7 @@ async def run_adapter(
     once signed in would never see theirs. `absences` are those of a service that loses presses of buttons.
     `with_alerts` notifies administrators of problems of the cluster.
     `passwords` are those with which chats were signed in before. `with_engine` is called first.
+    `keeper` saves the chats in the cluster.
     """
     engine = Engine(adapter, classroom.registry, store, clock)
     with_engine(engine)
@@ -130,6 +137,11 @@ async def run_adapter(
     if erased is not None:
         erased.turn = engine.turn
         background.append(asyncio.create_task(erased.run()))
+    if keeper is not None:
+        if not active_only:
+            keeper.note_all()
+            background.append(asyncio.create_task(report_lost_drafts(store, engine)))
+        background.append(asyncio.create_task(keeper.run()))
     running = asyncio.create_task(adapter.run(handle))
     try:
         await asyncio.shield(running)
@@ -143,6 +155,8 @@ async def run_adapter(
         await notifier.stop()
         running.cancel()
         await asyncio.wait({running})
+        if keeper is not None:
+            await keeper.save_briefly()
 
 
 async def forget_erased(classroom: Classroom, store: BotStore, state: Path) -> ErasedPeople:
@@ -221,6 +235,11 @@ async def run_console(config: Config, state: Path, options: ConsoleOptions) -> i
                 active_only=True,
                 with_alerts=True,
                 passwords={chat: options.password},
+                keeper=RecordKeeper(
+                    classroom.client,
+                    store,
+                    lambda chat, state: position(store.notified(chat, state.username)),
+                ),
             )
             return 1 if output.gone or (options.strict and adapter.refused) else 0
 
@@ -242,44 +261,71 @@ async def run_script(config: Config, state: Path, transcripts: Sequence[Transcri
 
 
 async def run_telegram(config: Config, state: Path, settings: TelegramSettings) -> None:
-    """Runs until it is cancelled. Raises bot.adapters.telegram.CannotStart, StoreUnreadable."""
+    """Acts or stands by, until it is cancelled. Raises bot.adapters.telegram.CannotStart, StoreUnreadable,
+    ConfigError."""
     # The console works without Telegram's library.
-    from bot.adapters.telegram import Inbox, Receiver, TelegramAdapter, Webhook  # noqa: PLC0415
+    from bot.adapters.telegram import Inbox, TelegramAdapter, Webhook  # noqa: PLC0415
 
-    receiver: Receiver | None = None
-    if settings.webhook_url:
-        receiver = Webhook(settings.webhook_url, settings.listen_host, settings.listen_port)
-    with closing(BotStore(state / STORE_FILE, TelegramAdapter.name)) as store:
+    name, seal = TelegramAdapter.name, Seal(settings.token)
+    with only_one(state, name, "Telegram bot") as place, closing(BotStore(state / STORE_FILE, name)) as store:
         async with open_classroom(config) as classroom:
+            client, commands = classroom.client, menus(classroom.registry)
+            chats = SealedChats(client, store, seal)
             erased = await forget_erased(classroom, store, state)
-            adapter = TelegramAdapter(
-                settings.token,
-                settings.base_url or None,
-                menus(classroom.registry),
-                store,
-                Inbox(state / INBOX_FILE),
-                receiver,
-                settings.file_bytes_max,
-            )
             _collect_less_garbage()
-            await run_adapter(
-                adapter, classroom, store, erased=erased, with_alerts=True, absences=adapter.absences.report
-            )
+
+            async def act(lease: Lease, grant: Grant) -> None:
+                inbox = Inbox(state / INBOX_FILE, permit=lease)
+                if grant.after_another:
+                    inbox.begin_anew(time.time() - 2 * WAIT_SECONDS)
+                if grant.is_confirmed:
+                    await chats.restore(after_another=grant.after_another)
+                    lease.note_store_is_current()
+                webhook = Webhook(settings.webhook_url, settings.listen_host, settings.listen_port)
+                adapter = TelegramAdapter(
+                    settings.token,
+                    settings.base_url or None,
+                    commands,
+                    store,
+                    inbox,
+                    webhook if settings.webhook_url else None,
+                    settings.file_bytes_max,
+                )
+                await run_adapter(
+                    adapter,
+                    classroom,
+                    store,
+                    erased=erased,
+                    with_alerts=True,
+                    absences=adapter.absences.report,
+                    keeper=RecordKeeper(client, store, chats.describe),
+                )
+
+            while True:
+                lease = Lease(client, store, seal.key, place, is_standby=settings.is_standby)
+                await lease.run(partial(act, lease), meanwhile=erased.run)
 
 
 async def run_web(config: Config, state: Path, settings: WebSettings) -> None:
     """Runs until it is cancelled. Raises StoreUnreadable, ConfigError, and OSError if it cannot listen."""
     # The console starts faster without the server's library.
     from bot.adapters.web.adapter import WebAdapter  # noqa: PLC0415
-    from bot.adapters.web.server import only_web_chat, serving  # noqa: PLC0415
+    from bot.adapters.web.server import serving  # noqa: PLC0415
 
-    with only_web_chat(state), closing(BotStore(state / STORE_FILE, WebAdapter.name)) as store:
+    name = WebAdapter.name
+    with only_one(state, name, "web chat"), closing(BotStore(state / STORE_FILE, name)) as store:
         async with open_classroom(replace(config, web_url=settings.url)) as classroom:
             erased = await forget_erased(classroom, store, state)
             adapter = WebAdapter(store, classroom.registry, classroom.client, settings, serving)
             _collect_less_garbage()
             await run_adapter(
-                adapter, classroom, store, erased=erased, with_alerts=True, with_engine=adapter.attach
+                adapter,
+                classroom,
+                store,
+                erased=erased,
+                with_alerts=True,
+                with_engine=adapter.attach,
+                keeper=adapter.records.keeper,
             )
 
 

@@ -18,6 +18,7 @@ from protos.shared.web_addresses import normalized_web_url
 
 TOKEN_VARIABLE = "TELEGRAM_BOT_TOKEN"  # noqa: S105 -- its name
 BASE_URL_VARIABLE = "TELEGRAM_BASE_URL"
+STANDBY_VARIABLE = "TELEGRAM_STANDBY"
 FILE_LIMIT_VARIABLE = "TELEGRAM_FILE_LIMIT_MB"
 WEBHOOK_URL_VARIABLE = "TELEGRAM_WEBHOOK_URL"
 WEBHOOK_LISTEN_VARIABLE = "TELEGRAM_WEBHOOK_LISTEN"
@@ -132,6 +133,8 @@ class TelegramSettings:
     listen_port: int
     file_bytes_max: int
     """The largest file that the Bot API server passes on from users."""
+    is_standby: bool = False
+    """Another bot may be running, so this one never acts without the lease."""
 
 
 def telegram_settings(environment: Mapping[str, str]) -> TelegramSettings:
@@ -159,7 +162,12 @@ def telegram_settings(environment: Mapping[str, str]) -> TelegramSettings:
     limit = environment.get(FILE_LIMIT_VARIABLE) or FILE_LIMIT_DEFAULT
     if not re.fullmatch(r"[1-9][0-9]{0,3}", limit) or int(limit) > FILE_LIMIT_MAX:
         raise ConfigError(f"{FILE_LIMIT_VARIABLE} must be a number of megabytes from 1 to {FILE_LIMIT_MAX}")
-    return TelegramSettings(token, base_url, webhook_url, host, port, int(limit) * 1024 * 1024)
+    standby = environment.get(STANDBY_VARIABLE, "").strip()
+    if standby not in {"", "0", "1"}:
+        raise ConfigError(f"{STANDBY_VARIABLE} must be 1 or 0")
+    return TelegramSettings(
+        token, base_url, webhook_url, host, port, int(limit) * 1024 * 1024, standby == "1"
+    )
 
 
 def host_and_port(address: str, setting: str, example: str) -> tuple[str, int]:

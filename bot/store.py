@@ -1,7 +1,8 @@
 """The bot's state in one SQLite file with mode 0600, because it contains session tokens.
 
 Each chat is one row, with its state (bot.core.chat_state.ChatState) as a JSON document. The position in the
-event stream has a table of its own, because the notifier writes it.
+event stream has a table of its own, because the notifier writes it. The cluster has a copy of sessions,
+settings and positions (bot.standby).
 """
 
 from __future__ import annotations
@@ -120,7 +121,7 @@ CREATE TABLE unfinished (
     UNIQUE (adapter, chat, messages)
 );
 """,
-    # For bot.history and bot.adapters.web.browsers.
+    # For bot.history, bot.standby and bot.adapters.web.
     """
 CREATE TABLE message (
     id INTEGER PRIMARY KEY,
@@ -154,6 +155,19 @@ CREATE TABLE browser (
     used_at REAL NOT NULL,
     PRIMARY KEY (adapter, chat)
 ) WITHOUT ROWID;
+CREATE TABLE browser_record (
+    adapter TEXT NOT NULL,
+    chat TEXT NOT NULL,
+    issued_for TEXT NOT NULL,
+    issued_at REAL NOT NULL,
+    key BLOB NOT NULL,
+    sealed BLOB NOT NULL,
+    seen TEXT NOT NULL,
+    PRIMARY KEY (adapter, chat)
+) WITHOUT ROWID;
+CREATE TABLE lease (adapter TEXT PRIMARY KEY, holder BLOB NOT NULL, knows_another INTEGER NOT NULL);
+CREATE TABLE identity (name TEXT NOT NULL);
+INSERT INTO identity VALUES (lower(hex(randomblob(8))));
 """,
 )
 """The first one upgrades a file from _SCHEMA_VERSION to the next version, and so on."""
@@ -210,6 +224,8 @@ class BotStore:
     def __init__(self, path: Path, adapter: str) -> None:
         """Raises StoreUnreadable, and OSError, which includes StoreFailed."""
         self._adapter = adapter
+        self.on_change: Callable[[str, ChatState | None], None] = lambda chat, state: None
+        """Called with a chat whose state or position has changed, and with the state if that has."""
         make_private(path)
         self._database = sqlite3.connect(path, isolation_level=None, factory=_Connection)
         self._database.path = path
@@ -248,6 +264,15 @@ class BotStore:
 
     def close(self) -> None:
         self._database.close()
+
+    @property
+    def adapter(self) -> str:
+        return self._adapter
+
+    @property
+    def name(self) -> str:
+        """Random, for each file."""
+        return str(self._database.execute("SELECT name FROM identity").fetchone()[0])
 
     @property
     def database(self) -> sqlite3.Connection:
@@ -318,6 +343,7 @@ class BotStore:
             " VALUES (?, ?, ?, ?, ?, ?)",
             (self._adapter, chat, session.token, session.username, session.role.value, json.dumps(document)),
         )
+        self.on_change(chat, state)
 
     def sessions(self) -> Iterator[tuple[str, Session]]:
         """All signed-in chats."""
@@ -426,6 +452,7 @@ class BotStore:
 
     def move(self, chat: str, moved_to: str) -> None:
         self._move(("chat", "on_reply", "told", "topic"), chat, moved_to)
+        self.on_change(moved_to, None)
 
     def move_attachments(self, chat: str, moved_to: str) -> None:
         """Moves what belongs to the messages of a history: commands for replies, and files."""
@@ -475,9 +502,20 @@ class BotStore:
             cursor=notified.cursor,
             ahead=json.dumps(sorted(notified.ahead)),
         )
+        self.on_change(chat, None)
 
     def forget_notified(self, chat: str, username: str) -> None:
         self._delete("told", chat=chat, username=username)
+
+    # --- the lease ---
+
+    def lease(self) -> tuple[bytes, bool]:
+        """The holder that has last acted with this store, and whether it knew of another bot."""
+        row = self._row("lease", "holder, knows_another")
+        return (row[0], bool(row[1])) if row else (b"", False)
+
+    def save_lease(self, holder: bytes, knows_another: bool) -> None:
+        self._put("lease", holder=holder, knows_another=knows_another)
 
     # --- erasures ---
 
@@ -498,6 +536,8 @@ class BotStore:
         for (adapter,) in self._database.execute("SELECT DISTINCT adapter FROM chat").fetchall():
             store = copy.copy(self)
             store._adapter = adapter
+            if adapter != self._adapter:
+                store.on_change = lambda chat, state: None
             yield store
 
     def chats(self) -> list[str]:
@@ -529,6 +569,7 @@ class BotStore:
         with self.transaction():
             for table in self._tables_with("chat"):
                 self._delete(table, chat=chat)
+        self.on_change(chat, None)
 
     def _tables_with(self, column: str) -> set[str]:
         rows = self._database.execute(
@@ -599,6 +640,9 @@ def _state(session: Session | None, document: dict[str, Any]) -> ChatState:
         open_question=tuple(document.get("open_question", ())),
         active_at=document.get("active_at", 0.0),
         join_token=document.get("join_token", ""),
+        signed_out=document.get("signed_out", ""),
+        moved_at=document.get("moved_at", 0.0),
+        has_lost_draft=document.get("has_lost_draft", False),
         past_term=document.get("past_term", 0),
         past_term_name=document.get("past_term_name", ""),
         pages_read=document.get("pages_read", {}),

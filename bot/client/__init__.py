@@ -2,6 +2,7 @@
 
 from bot.client.announcements import AnnouncementCalls
 from bot.client.autograders import AutograderCalls
+from bot.client.chats import ChatCalls, FoundChat
 from bot.client.cluster import ClusterCalls, NodeStatus, SavedBackup, TutorWriter
 from bot.client.connection import PAGE_SIZE
 from bot.client.course_total import CourseTotalCalls, weights_change
@@ -69,6 +70,7 @@ class LmsClient(
     TermCalls,
     SectionCalls,
     EventCalls,
+    ChatCalls,
     ClusterCalls,
 ):
     """Calls the classroom over gRPC, on any node that answers. Every call has a deadline and raises LmsError.

@@ -191,6 +191,8 @@ class Nodes:
         self.certificate = certificate
         self.streams = 0
         """The number of open event streams."""
+        self.unended: set[str] = set()
+        """The tokens of sessions that are still to be ended."""
         self._uploads = asyncio.Semaphore(UPLOADS_AT_ONCE)
         self._memory = MemoryBudget()
         self._channels: dict[str, grpc.aio.Channel] = {}

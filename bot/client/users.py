@@ -77,7 +77,15 @@ class UserCalls(Calls):
                 if lms_error(failure).reason != SESSION_ENDED or attempts == 1:
                     raise
 
-        await self._nodes.call(attempt, WRITE_SECONDS, writes=True)
+        try:
+            await self._nodes.call(attempt, WRITE_SECONDS, writes=True)
+        except LmsError as error:
+            if error.code == "UNAUTHENTICATED":
+                self._nodes.unended.discard(self._token)
+            else:
+                self._nodes.unended.add(self._token)
+            raise
+        self._nodes.unended.discard(self._token)
 
     async def account(self) -> User:
         return await self._one(User, lms_pb2.KIND_ACCOUNT, "")

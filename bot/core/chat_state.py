@@ -6,6 +6,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass, field, replace
+from hashlib import sha256
 from typing import Protocol
 
 from bot.core.i18n import set_language, set_time_zone, using_language, using_time_zone
@@ -177,6 +178,12 @@ class ChatState:
     """The page that the user last saw, by material."""
     join_token: str = ""
     """The token of a request to join that waits for approval. It then becomes the session's token."""
+    signed_out: str = ""
+    """The `fingerprint` of the last session that was left here. The nodes may not have heard of that."""
+    moved_at: float = 0.0
+    """When this bot took the chat over from another, until the user's next message (bot.core.moves)."""
+    has_lost_draft: bool = False
+    """The other bot had a draft, and the user has not been told yet."""
     handled: tuple[str, ...] = ()
     """The latest request ids, the newest last: a message that is delivered again is ignored."""
 
@@ -189,6 +196,11 @@ class ChatState:
     def token(self) -> str:
         """That of the session; empty if nobody is signed in."""
         return self.session.token if self.session else ""
+
+    @property
+    def access(self) -> str:
+        """The token of the session, or else of the request to join, which becomes that of a session."""
+        return self.token or self.join_token
 
     @property
     def dialogs(self) -> list[Dialog]:
@@ -240,6 +252,10 @@ class ChatStore(Protocol):
     def history_of(self, usernames: Sequence[str]) -> list[dict[str, object]]:
         """The messages that are stored under these user names, in all chats, for an export."""
         ...
+
+
+def fingerprint(token: str) -> str:
+    return sha256(token.encode()).hexdigest()
 
 
 def with_username(state: ChatState, username: str) -> ChatState:

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from bot.core import command as commands
 from bot.core import dialog as steps
-from bot.core import distress, parser
+from bot.core import distress, moves, parser
 from bot.core.answers import OLD_BUTTON, AnswerHandler
 from bot.core.chat_state import Dialog
 from bot.core.command import BadValue, Registry
@@ -17,7 +17,7 @@ from bot.core.conversation import ChatConversation
 from bot.core.dialog_runner import SESSION_ENDED, DialogRunner
 from bot.core.drafts import OUT_OF_SIGHT, Drafts, draft_with, with_edited_files, with_edited_text
 from bot.core.i18n import N_, _, words_in_all_languages
-from bot.core.last_message import GO_ON, Forwarded
+from bot.core.last_message import GO_ON, Held
 from bot.core.messages import AMBIGUOUS, NOTIFICATION_MARK, Button, Role
 from bot.core.parser import BadLine, Call
 from bot.core.plain_messages import EXPIRED, PlainMessages
@@ -80,6 +80,8 @@ class Dispatcher:
         expired = self._drop_expired()
         opened = self._dialog
         call = parse_command(self._incoming.text.strip())
+        if self._incoming.edited or self._incoming.press:
+            await moves.holds(self._conversation, self._now, may_be_answer=False)
         try:
             if self._incoming.edited:
                 await self._edited(parser.clean_line(self._incoming.text), expired)
@@ -159,6 +161,9 @@ class Dispatcher:
         if await distress.holds(self._conversation, call, self._on_reply, may_be_secret=may_be_secret):
             await self._starter.ask_secret_again()
             return
+        may_be_answer = not (call or may_be_secret or self._incoming.files or self._on_reply or self._dialog)
+        if await moves.holds(self._conversation, self._now, may_be_answer=may_be_answer):
+            return
         if may_be_secret and late:  # It can still be a password, so no part of it may be repeated.
             not_asked = _(
                 "I was no longer waiting for a password, so I ignored that. Please enter the command again."
@@ -210,7 +215,7 @@ class Dispatcher:
     async def _hold_forwarded(self) -> None:
         """The reply neither quotes the text, which may be a password, nor invites a typed "yes"."""
         tag = steps.request_id_of(self._incoming)[:8]
-        self._conversation.to_remember = Forwarded(tag, replace(self._incoming, forwarded=False))
+        self._conversation.to_remember = Held(tag, replace(self._incoming, forwarded=False))
         await self._runner.send(
             _("That text is forwarded, so I have not used it. Press the button to use it, or type your own."),
             Button(_("Use the forwarded text"), f"{GO_ON}:{tag}"),

@@ -21,6 +21,7 @@ from bot.core.chat_state import (
     ChatState,
     ChatStore,
     Session,
+    fingerprint,
     using_locale,
     with_notification,
     with_username,
@@ -132,7 +133,7 @@ class Engine:
         conversation.expected, conversation.last, conversation.was_held = expected, last, held is not None
         conversation.opened_id = self._opened_ids.take(chat, self._clock()) or ""
         await self._dispatch(conversation, on_reply)
-        after = conversation.state
+        after = conversation.state = self._dated(before, conversation.state)
         is_press_of_same_user = bool(incoming.press) and after.session == before.session
         earlier_distress = distress.after_press(last) if is_press_of_same_user else None
         if kept := earlier_distress or conversation.to_remember:
@@ -145,6 +146,16 @@ class Engine:
         if after.session != before.session or after.settings != before.settings:
             self.on_session(chat, after.session)
         show_progress(self._adapter, incoming, before, after, conversation.saved)
+
+    def _dated(self, before: ChatState, after: ChatState) -> ChatState:
+        """Notes what an older copy of the state must not undo."""
+        if after.token != before.token:
+            return replace(after, signed_out=fingerprint(before.token)) if before.token else after
+        if after.settings == before.settings:
+            return after
+        # Also later than a change by a bot whose clock is ahead.
+        changed_ms = max(int(1000 * self._clock()), before.settings.changed_ms + 1)
+        return replace(after, settings=replace(after.settings, changed_ms=changed_ms))
 
     async def _dispatch(self, conversation: ChatConversation, on_reply: str) -> None:
         incoming, before = conversation.incoming, conversation.state

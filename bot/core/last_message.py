@@ -33,20 +33,21 @@ class Distress:
 
 
 @dataclass(frozen=True, slots=True)
-class Forwarded:
-    """The last message was forwarded while the bot waited for an answer. The fields are those of Distress."""
+class Held:
+    """The last message was not used, because it is unclear what it answers. The fields are those of
+    Distress."""
 
     tag: str
     held: Incoming
 
 
-LastMessage = Distress | Forwarded | Reading
+LastMessage = Distress | Held | Reading
 """A reading is that of a plain message whose command has shown something."""
 
 
 def message_to_go_on_with(last: LastMessage | None, press: Incoming) -> Incoming | None:
     """The held message, if its author has pressed the button to go on."""
-    if not isinstance(last, Distress | Forwarded) or last.held is None or press.sender != last.held.sender:
+    if not isinstance(last, Distress | Held) or last.held is None or press.sender != last.held.sender:
         return None
     return last.held if press.press == f"{GO_ON}:{last.tag}" else None
 

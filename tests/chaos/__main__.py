@@ -30,6 +30,8 @@ def report(outcome: Outcome) -> None:
     for kind, times in sorted(outcome.faults.items()):
         print(f"  {kind:24}{times:>12}")
     print(f"longest standstill with a whole majority: {outcome.longest_standstill:.1f} s")
+    if outcome.chats:
+        print(outcome.chats)
     for violation in outcome.record.violations:
         print(f"VIOLATION {violation}")
 
@@ -46,7 +48,7 @@ def main() -> None:
     os.environ.setdefault("GRPC_VERBOSITY", "NONE")  # nodes that are gone are the point here
     folder = Path(tempfile.mkdtemp(prefix="homeroom-chaos-"))
     print(f"seed {seed}, {arguments.nodes} nodes, {arguments.minutes:g} minutes, in {folder}", flush=True)
-    run = ChaosRun(folder, seed, arguments.minutes * 60, arguments.nodes, LARGE_FILES)
+    run = ChaosRun(folder, seed, arguments.minutes * 60, arguments.nodes, LARGE_FILES, with_chats=True)
     try:
         outcome = asyncio.run(run.run(lambda line: print(line, flush=True)))
     except (ClusterError, LmsError) as error:

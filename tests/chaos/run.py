@@ -14,6 +14,7 @@ from pathlib import Path
 
 from bot.client import LmsClient, LmsError
 from lms_cluster.dev_cluster.cluster import ClusterError
+from tests.chaos.chats import Chats, Figures
 from tests.chaos.classroom import STUDENTS, Classroom, furnish
 from tests.chaos.cluster import ChaosCluster
 from tests.chaos.faults import carry_out
@@ -38,6 +39,7 @@ class Outcome:
     """By kind, without skipped ones."""
     longest_standstill: float = 0.0
     """The longest time without a write although a majority was connected, in seconds."""
+    chats: Figures | None = None
 
     def __str__(self) -> str:
         record = self.record
@@ -50,16 +52,28 @@ class Outcome:
 class ChaosRun:
     """`folder` must be new. It contains everything of the run, with a timeline in `chaos.log`, and the
     seed and the violations in `verdict.txt`. `large_files` at the start ensure that a node without its log
-    needs a snapshot."""
+    needs a snapshot. `with_chats` adds web processes and bots, with their users and faults."""
 
     def __init__(
-        self, folder: Path, seed: int, seconds: float, node_count: int, large_files: int = 0
+        self,
+        folder: Path,
+        seed: int,
+        seconds: float,
+        node_count: int,
+        large_files: int = 0,
+        *,
+        with_chats: bool = False,
     ) -> None:
         self.outcome = Outcome(Record())
         self.cluster = ChaosCluster.create(folder, node_count, self.outcome.record)
         self._seed = seed
         self._seconds = seconds
         self._large_files = large_files
+        self._chats = (
+            Chats(folder, self.cluster.local.config.addresses, self.outcome.record, seed)
+            if with_chats
+            else None
+        )
         self._log = folder / "chaos.log"
         self._verdict = folder / "verdict.txt"
         self._command = f"./cluster.sh chaos --minutes {seconds / 60:g} --seed {seed} --nodes {node_count}"
@@ -78,6 +92,9 @@ class ChaosRun:
             classroom = await furnish(self.cluster.local, client, rounds)
             workload = Workload(addresses, classroom, self.outcome.record, self._seed)
             await workload.fill(self._large_files)
+            if self._chats:
+                await self._chats.start(classroom)
+                self.outcome.chats = self._chats.figures
             await self._disturb(workload, tell)
             tell("everything has healed; waiting for equal states …")
             try:
@@ -89,6 +106,8 @@ class ChaosRun:
             return self.outcome
         finally:
             self._write_verdict(result)
+            if self._chats:
+                await self._chats.close()
             await client.close()
             await self.cluster.close()
 
@@ -104,6 +123,8 @@ class ChaosRun:
         ]
         working = asyncio.create_task(workload.run())
         async with asyncio.TaskGroup() as group:
+            if self._chats:
+                group.create_task(self._chats.disturb(self._seconds, self.outcome.faults, self._note))
             for fault in schedule(self._seed, self._seconds, len(self.cluster.members)):
                 await asyncio.sleep(max(0.0, self._began + fault.at - time.monotonic()))
                 group.create_task(self._carry_out(fault))
@@ -121,6 +142,8 @@ class ChaosRun:
         record = self.outcome.record
         await self.cluster.wait_equal_state(CONVERGE_SECONDS)
         await workload.look_everywhere(self.cluster.members)
+        if self._chats:
+            await self._chats.judge()
         record.violations += self.cluster.critical_lines()
         record.violations += await judge(record, client, classroom)
 
@@ -144,6 +167,6 @@ class ChaosRun:
         violations = [f"VIOLATION {violation}" for violation in self.outcome.record.violations]
         self._verdict.write_text("\n".join([self._command, *violations, result, ""]))
 
-    def _note(self, what: str, fault: Fault) -> None:
+    def _note(self, what: str, fault: object) -> None:
         with self._log.open("a") as log:
             log.write(f"{datetime.now(UTC).isoformat()} {what}: {fault}\n")

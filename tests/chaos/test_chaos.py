@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
+
 from tests.chaos.run import ChaosRun
 
 
@@ -19,3 +21,13 @@ async def test_a_cluster_under_faults_loses_repeats_and_contradicts_nothing(tmp_
     assert outcome.record.acknowledged.total() > 0
     assert outcome.faults.total() > 0
     assert told
+
+
+@pytest.mark.long
+async def test_chats_lose_no_work_and_no_notification_when_their_processes_die(tmp_path: Path) -> None:
+    run = ChaosRun(tmp_path / "classroom", seed=107, seconds=20.0, node_count=3, with_chats=True)
+    outcome = await run.run(lambda line: None)
+    assert outcome.record.violations == []
+    assert outcome.chats is not None
+    assert outcome.chats.takeover_seconds
+    assert outcome.chats.notifications

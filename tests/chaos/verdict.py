@@ -20,7 +20,7 @@ CLOCK_TOLERANCE = timedelta(seconds=10)
 async def judge(record: Record, client: LmsClient, classroom: Classroom) -> list[str]:
     """Returns the violations that were not noticed during the run. Raises LmsError."""
     instructor = classroom.tokens[GRADERS[0]]  # who sees everything
-    submissions = await _all_submissions(client, instructor, classroom.texts_assignment)
+    submissions = await all_submissions(client, instructor, classroom.texts_assignment)
     return [
         *judge_texts(record, Counter(submission.text for submission in submissions)),
         *_judge_times(submissions, classroom.opened_at),
@@ -69,7 +69,7 @@ def _judge_times(submissions: Sequence[Submission], opened_at: datetime) -> list
     ]
 
 
-async def _all_submissions(client: LmsClient, instructor: str, assignment: str) -> list[Submission]:
+async def all_submissions(client: LmsClient, instructor: str, assignment: str) -> list[Submission]:
     found: list[Submission] = []
     page = ""
     while True:

@@ -169,6 +169,12 @@ class SoloClassroom:
         """Without a server: mails are owed, and never sent."""
         self._carry_out(b"", switch_mail=SwitchMail(on=True))
 
+    def open_session(self, username: str) -> str:
+        """Returns the token. Faster than a sign-in."""
+        token = new_token()
+        self._carry_out(b"", create_session=CreateSession(username=username, token_sha256=digest(token)))
+        return token
+
     async def stop_serving(self) -> None:
         """As if all nodes were down."""
         await self._server.stop(None)

@@ -97,6 +97,7 @@ class TelegramAdapter:
         # The library logs URLs with the token, and updates, which may contain passwords.
         logging.getLogger("telegram").setLevel(logging.WARNING)
         self._inbox = inbox
+        self._is_initialized = asyncio.Event()
         self.absences = AbsenceWatch(inbox)
         self._receiver = receiver or Polling()
         self._processor = UpdateProcessor(inbox.handled)
@@ -104,8 +105,8 @@ class TelegramAdapter:
         builder = (
             Application.builder()
             .token(token)
-            .request(HttpClient())
-            .get_updates_request(HttpClient())
+            .request(HttpClient(inbox.permit))
+            .get_updates_request(HttpClient(inbox.permit))
             .rate_limiter(limiter)
             .concurrent_updates(self._processor)
             .updater(None)
@@ -132,12 +133,14 @@ class TelegramAdapter:
         """After a cancellation it finishes the current answers, within STOP_SECONDS. Raises CannotStart."""
 
         async def handle_update(update: Update, context: object) -> None:
-            await self._updates.handle(update, handle)
+            if await self._inbox.permit.until_held():
+                await self._updates.handle(update, handle)
 
         self._application.add_handler(TypeHandler(Update, handle_update))
         self._application.add_error_handler(_log_failure)
         try:
             await self._initialize()
+            self._is_initialized.set()
             await self._listen()
         except InvalidToken:
             # The library's message contains the token.
@@ -188,6 +191,7 @@ class TelegramAdapter:
     # --- output ---
 
     async def send(self, chat: str, reply: Reply) -> tuple[str, ...]:
+        await self._is_initialized.wait()  # a notification can be due at the start
         pressed = PRESSED.get()
         if pressed is not None and reply.notice and await pressed.notify(reply.text.plain):
             return ()

@@ -15,6 +15,8 @@ from telegram.error import NetworkError, TimedOut
 from telegram.request import BaseRequest, RequestData
 from yarl import URL
 
+from bot.adapters.telegram.permit import ALWAYS, Permit
+
 CONNECTIONS_MAX = 256
 CONNECT_SECONDS = 6.0
 """Including the wait for a free connection."""
@@ -32,6 +34,9 @@ class HttpClient(BaseRequest):
     """An HTTP client that follows HTTPS_PROXY, ALL_PROXY, NO_PROXY and SSL_CERT_FILE, as httpx does."""
 
     _session: aiohttp.ClientSession | None = None
+
+    def __init__(self, permit: Permit = ALWAYS) -> None:
+        self._permit = permit
 
     @property
     def read_timeout(self) -> float:
@@ -73,6 +78,8 @@ class HttpClient(BaseRequest):
             sock_read=read_seconds,
         )
         address = URL(url)
+        if not await self._permit.until_held():
+            raise NetworkError("another bot has taken over")
         try:
             async with self._session.request(
                 method,

@@ -30,6 +30,7 @@ from tornado.netutil import bind_sockets
 from tornado.web import Application, RequestHandler
 
 from bot.adapters.telegram.api_calls import retry_seconds, with_retry
+from bot.adapters.telegram.permit import ALWAYS, Permit
 from bot.private_files import make_private
 
 log = logging.getLogger(__name__)
@@ -73,9 +74,10 @@ class Inbox:
     _queue: asyncio.Queue[Any]
     _database: sqlite3.Connection
 
-    def __init__(self, path: Path, clock: Callable[[], float] = time.time) -> None:
+    def __init__(self, path: Path, clock: Callable[[], float] = time.time, permit: Permit = ALWAYS) -> None:
         """`clock` returns seconds since the epoch."""
         self._path = path
+        self.permit = permit
         self.clock = clock
         self._unhandled: set[int] = set()
         self._leftover: set[int] = set()
@@ -83,6 +85,13 @@ class Inbox:
         self._deleting: asyncio.TimerHandle | None = None
         self.listened_at = 0.0
         """The last time of `keep_listened_at` in an earlier run; 0 if there is none."""
+
+    def begin_anew(self, listened_at: float) -> None:
+        """Before `open`, if another bot has listened until then. Stored updates are older than those that it
+        has handled, and could undo them. Raises OSError."""
+        for path in (self._path, self._path.with_name(f"{self._path.name}-journal")):
+            path.unlink(missing_ok=True)
+        self.listened_at = listened_at
 
     def open(self, bot: Bot, queue: asyncio.Queue[Any]) -> None:
         """Put the stored updates into `queue`, and all new ones. Raises OSError."""
@@ -100,7 +109,7 @@ class Inbox:
         except sqlite3.DatabaseError as error:
             self._database.close()
             raise OSError(f"{self._path}: {error}") from error
-        self.listened_at = listened[0] if listened else 0.0
+        self.listened_at = listened[0] if listened else self.listened_at
         for update_id, written in left:
             self._unhandled.add(update_id)
             update = self._read(json.loads(written))
@@ -119,6 +128,8 @@ class Inbox:
         Invalid updates and duplicates are dropped. If they may have waited for the bot,
         `waiting_since` says since when.
         """
+        if not self.permit.is_held:
+            return False
         date = {EARLIEST_DATE: (waiting_since or self.clock()) - WAY_SECONDS}
         documents = [each | date if isinstance(each, dict) else each for each in documents]
         written = [json.dumps(document) for document in documents]
@@ -216,6 +227,7 @@ class Polling:
         # When the bot last had all updates, and whether others have had to wait for it since.
         complete_at, is_behind = inbox.listened_at, True
         while True:
+            is_behind |= not inbox.permit.is_held
             try:
                 page = await _page(bot, offset)
             except InvalidToken:

@@ -13,6 +13,7 @@ from bot.adapters.local import is_notification
 from bot.adapters.web import limits
 from bot.adapters.web.arrivals import Arrivals
 from bot.adapters.web.browsers import ADAPTER, Browsers
+from bot.adapters.web.records import Records
 from bot.adapters.web.settings import WebSettings
 from bot.adapters.web.timelines import NEWEST, Timelines
 from bot.client import LmsClient
@@ -90,17 +91,20 @@ class WebAdapter:
         self.clock = clock
         self.timelines = Timelines(store, clock)
         self.browsers = Browsers(store, self.timelines, clock)
+        self.records = Records(client, store, self.browsers, self.timelines, clock)
         self.arrivals = Arrivals()
         self._serve = serve
         self._running: dict[str, asyncio.Task[None]] = {}
 
     def attach(self, engine: Engine) -> None:
-        self.engine = engine
+        self.engine = self.records.engine = engine
         engine.on_reader = self._follow
 
     def _follow(self, chat: str, session: Session | None) -> None:
         turn = _turn.get()
         self.browsers.follow(chat, session, turn.first_id if turn else NEWEST)
+        if session is not None:
+            self.records.note_approval(chat, session.since)
 
     async def run(self, handle: Handler) -> None:
         self._handle = handle

@@ -22,6 +22,8 @@ ADAPTER = "web"
 AWAY = "away:"
 """With a user name after it: the chat of what that user has left behind."""
 COOKIE_BYTES = 32
+WITH_RECORD = "s."
+"""The beginning of a cookie whose chat another process can find in the cluster."""
 USE_SECONDS = 3600.0
 """The time of the last use is updated at most this often."""
 RENEWAL_SECONDS = 30.0
@@ -45,9 +47,8 @@ def digest(secret: str) -> str:
     return sha256(secret.encode(errors="replace")).hexdigest()
 
 
-def _access(state: ChatState) -> str:
-    """The token of a request to join becomes that of the session."""
-    return digest(state.token or state.join_token)
+def access_of(state: ChatState) -> str:
+    return digest(state.access)
 
 
 def _with_dialogs(state: ChatState, is_kept: Callable[[Dialog], bool]) -> ChatState:
@@ -60,13 +61,14 @@ def _with_dialogs(state: ChatState, is_kept: Callable[[Dialog], bool]) -> ChatSt
 
 
 def _merged(state: ChatState, added: ChatState) -> ChatState:
-    """The state with the drafts, the buttons and the settings of another. An open question is not taken over:
-    the user would not expect it."""
+    """The state with the drafts and the buttons of another, and with its settings unless those are older. An
+    open question is not taken over: the user would not expect it."""
+    newer = max(added.settings, state.settings, key=lambda each: each.changed_ms)
     return replace(
         state,
         drafts=(*state.drafts, *added.drafts),
         repeatable=(*state.repeatable, *added.repeatable)[-REPEATABLE_MAX:],
-        settings=replace(added.settings, language=added.settings.language or state.settings.language),
+        settings=replace(newer, language=newer.language or state.settings.language),
         pages_read=state.pages_read | added.pages_read,
     )
 
@@ -83,7 +85,7 @@ class Browsers:
     def create(self) -> tuple[Browser, str]:
         """A new chat, and its cookie."""
         cookie, now = secrets.token_urlsafe(COOKIE_BYTES), self._clock()
-        browser = Browser(secrets.token_hex(12), "", _access(ChatState()), now, now)
+        browser = Browser(secrets.token_hex(12), "", access_of(ChatState()), now, now)
         self._database.execute(
             f"INSERT INTO browser (adapter, cookie, {_COLUMNS}) VALUES (?, ?, ?, '', ?, ?, ?)",  # noqa: S608
             (ADAPTER, digest(cookie), browser.chat, browser.issued_for, now, now),
@@ -97,29 +99,37 @@ class Browsers:
         if not found and (found := self._select("next_cookie = ?", key)):
             chat = found[0].chat
             replaced = "cookie = next_cookie, next_cookie = NULL, issued_for = ?, issued_at = ?"
-            self._update(chat, replaced, _access(self._store.load(chat)), self._clock())
+            self._update(chat, replaced, access_of(self._store.load(chat)), self._clock())
             return self.find(cookie)
         return found[0] if found and not self._has_expired(found[0]) else None
 
     def renew(self, chat: str) -> str:
         """A new cookie if somebody has signed in or out, so that a copy of the earlier one is useless.
         Otherwise empty. The earlier one works until the new one is used, because the response can be lost."""
-        browser = self.of(chat)
-        if browser is None or browser.issued_for == _access(self._store.load(chat)):
+        browser, state = self.of(chat), self._store.load(chat)
+        if browser is None or browser.issued_for == access_of(state):
             return ""
-        cookie = secrets.token_urlsafe(COOKIE_BYTES)
+        cookie = (WITH_RECORD if state.access else "") + secrets.token_urlsafe(COOKIE_BYTES)
         self._update(chat, "next_cookie = ?", digest(cookie))
         return cookie
 
+    def adopt(self, chat: str, cookie: str, issued_at: float) -> None:
+        """Accepts the cookie that another process has issued for the chat's current session."""
+        self._database.execute(
+            f"REPLACE INTO browser (adapter, cookie, {_COLUMNS}) VALUES (?, ?, ?, '', ?, ?, ?)",  # noqa: S608
+            (ADAPTER, digest(cookie), chat, access_of(self._store.load(chat)), issued_at, self._clock()),
+        )
+
     def may_be_copy(self, browser: Browser, state: ChatState, request_id: str) -> bool:
         """Whether the request has the cookie from before a sign-in that another request has just made."""
-        is_outdated = bool(state.token or state.join_token) and browser.issued_for != _access(state)
+        is_outdated = bool(state.access) and browser.issued_for != access_of(state)
         is_recent = self._clock() < state.active_at + RENEWAL_SECONDS
         return is_outdated and is_recent and state.handled[-1:] != (request_id,)
 
     def note_use(self, browser: Browser) -> None:
         if self._clock() - browser.used_at > USE_SECONDS:
             self._update(browser.chat, "used_at = ?", self._clock())
+            self._store.on_change(browser.chat, None)
 
     def of(self, chat: str) -> Browser | None:
         return next(iter(self._select("adapter = ? AND chat = ?", ADAPTER, chat)), None)

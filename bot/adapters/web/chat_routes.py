@@ -24,6 +24,7 @@ from bot.adapters.web.visitors import (
     check_session_briefly,
     conversation_of,
     language_of,
+    page_cursor,
     set_cookie,
 )
 from bot.commands.common import arguments
@@ -77,7 +78,7 @@ class ChatRoutes:
         if BROWSER in request:
             chat, cookie = request[BROWSER].chat, ""
             adapter.browsers.note_use(request[BROWSER])
-            await check_session_briefly(adapter, chat)
+            await check_session_briefly(adapter, chat, with_settings=True)
         else:
             _count(self._new_browsers, address_of(request))
             request[BROWSER], cookie = adapter.browsers.create()
@@ -110,6 +111,8 @@ class ChatRoutes:
 
     async def _events(self, request: web.Request) -> web.Response:
         chat, cursor = browser_of(request).chat, request.query.get("after", "")
+        if "hidden" not in request.query and self._timelines.is_current(chat, cursor):
+            self._adapter.records.note_seen(chat)
         if not await self._timelines.wait(chat, cursor, POLL_SECONDS):
             return json_response({"pause": PAUSE_SECONDS})
         changes = self._timelines.changes(chat, cursor)
@@ -167,7 +170,7 @@ class ChatRoutes:
         except TimeoutError:
             return json_response({}, 202)
         self._refuse_copy(request, self._store.load(chat), request_id)
-        return self._handled(chat)
+        return await self._handled(request)
 
     def _refuse_copy(self, request: web.Request, state: ChatState, request_id: str) -> None:
         """Another tab of the same browser has the new cookie when it tries again."""
@@ -251,12 +254,18 @@ class ChatRoutes:
         await asyncio.shield(adapter.receive(typed(f"/login {account.username}"), hides_replies=True))
         if adapter.asked_secret(self._store.load(chat)):
             await asyncio.shield(adapter.receive(typed(account.password)))
-        return self._handled(chat)
+        return await self._handled(request)
 
-    def _handled(self, chat: str) -> web.Response:
-        response = json_response({})
-        if cookie := self._adapter.browsers.renew(chat):
-            set_cookie(response, self._adapter.settings, cookie)
+    async def _handled(self, request: web.Request) -> web.Response:
+        """A page that still waits for the events of another process would not get the reply."""
+        adapter, chat = self._adapter, browser_of(request).chat
+        is_foreign = self._timelines.is_foreign(page_cursor(request))
+        response = json_response({"reset": True} if is_foreign else {})
+        with self._store.transaction():
+            if cookie := adapter.browsers.renew(chat):
+                adapter.records.seal(chat, cookie)
+                set_cookie(response, adapter.settings, cookie)
+        await adapter.records.keeper.save_briefly(chat)
         return response
 
 

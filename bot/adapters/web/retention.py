@@ -59,14 +59,16 @@ async def sweep(adapter: WebAdapter) -> None:
 
 
 async def _close(adapter: WebAdapter, chat: str) -> None:
-    """Ends the chat's session on the nodes, and deletes the chat. Raises LmsError."""
+    """Ends the chat's session on the nodes, unless another process serves it, and deletes the chat. Raises
+    LmsError."""
     async with adapter.engine.turn(chat):
         if not adapter.browsers.is_abandoned(chat):
             return
         state = adapter.store.load(chat)
         if state.session is not None:
             try:
-                await adapter.client.as_user(state.token).logout()
+                if not await adapter.records.is_used_elsewhere(chat):
+                    await adapter.client.as_user(state.token).logout()
             except LmsError as error:
                 if error.code != "UNAUTHENTICATED":
                     raise

@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 import asyncio
-import fcntl
 import logging
 import resource
 import ssl
-from collections.abc import Iterator
-from contextlib import contextmanager, nullcontext, suppress
+from contextlib import nullcontext, suppress
 from pathlib import Path
 from typing import NoReturn
 
@@ -18,17 +16,17 @@ from yarl import URL
 
 from bot.adapters.web import limits, provider_routes, retention, static, unsubscribe_routes, viewer
 from bot.adapters.web.adapter import WebAdapter
+from bot.adapters.web.browsers import Browser
 from bot.adapters.web.chat_routes import ChatRoutes
 from bot.adapters.web.file_routes import FileRoutes
 from bot.adapters.web.limits import Concurrency
 from bot.adapters.web.responses import BODY_BYTES_MAX, Refusal
 from bot.adapters.web.settings import WebSettings
-from bot.adapters.web.visitors import ADAPTER, BROWSER, cookie_name, language_of
+from bot.adapters.web.visitors import ADAPTER, BROWSER, cookie_name, language_of, page_cursor
 from bot.client import LmsError
 from bot.config import ConfigError
 from bot.core.command import BadValue
 from bot.core.i18n import _, set_language, set_time_zone
-from bot.private_files import make_private
 from protos.shared.web_addresses import is_loopback
 
 log = logging.getLogger(__name__)
@@ -39,7 +37,6 @@ SHUTDOWN_SECONDS = 1.0
 BACKLOG = 1_024
 OPEN_FILES = 16_384
 CERTIFICATE_SECONDS = 60.0
-LOCK_FILE = "web.lock"
 
 _POLICY = (
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' blob: data:; font-src 'self'; "
@@ -55,20 +52,6 @@ _HEADERS = {
 }
 """Every response has these, unless it sets its own."""
 _STATUS_OF_CODE = {"UNAUTHENTICATED": 403, "PERMISSION_DENIED": 403, "NOT_FOUND": 404}
-
-
-@contextmanager
-def only_web_chat(state: Path) -> Iterator[None]:
-    """A second one with the same state would store each notification again. Raises ConfigError."""
-    make_private(state / LOCK_FILE)
-    with (state / LOCK_FILE).open() as file:
-        try:
-            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except BlockingIOError:
-            raise ConfigError(
-                f"another web chat is running with the state in {state}; stop it first"
-            ) from None
-        yield
 
 
 async def serving(adapter: WebAdapter) -> None:
@@ -136,10 +119,16 @@ def _guard(adapter: WebAdapter) -> Middleware:
 
     of_visitors = Concurrency(limits.VISITOR_REQUESTS_MAX)
 
+    async def find(request: web.Request, cookie: str) -> Browser | None:
+        if browser := adapter.browsers.find(cookie):
+            return browser
+        with of_visitors.admitted():
+            return await adapter.records.restore(cookie, page_cursor(request))
+
     async def admit(request: web.Request, handler: Handler) -> web.StreamResponse:
         _require_own_origin(request, adapter.settings)
         cookie = request.cookies.get(cookie_name(adapter.settings), "")
-        browser = adapter.browsers.find(cookie) if cookie and _is_api(request, adapter.settings) else None
+        browser = await find(request, cookie) if cookie and _is_api(request, adapter.settings) else None
         if browser is None:
             with of_visitors.admitted():
                 return await handler(request)
@@ -147,6 +136,7 @@ def _guard(adapter: WebAdapter) -> Middleware:
         set_language(chosen.language, language_of(request))
         set_time_zone(chosen.time_zone)
         with of_browser.admitted(browser.chat), nullcontext() if browser.username else of_visitors.admitted():
+            await adapter.records.note_page(browser.chat, page_cursor(request))
             return await handler(request)
 
     @web.middleware

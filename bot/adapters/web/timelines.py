@@ -6,6 +6,7 @@ As in Zulip, the queue of changes is in memory. A page whose queue is gone reads
 from __future__ import annotations
 
 import asyncio
+import re
 import secrets
 from collections import deque
 from collections.abc import Callable
@@ -25,11 +26,14 @@ TRANSIENT_MAX = 12
 TRANSIENT_CHATS_MAX = 1_000
 NEWEST = 2**62
 
+_CURSOR = re.compile(r"[0-9a-f]{32}-[0-9]{1,20}")
+
 
 @dataclass(slots=True)
 class _Queue:
     read_at: float
-    name: str = field(default_factory=lambda: secrets.token_hex(8))
+    name: str
+    """Begins with the name of the store."""
     position: int = 0
     changed: dict[int, int] = field(default_factory=dict)
     """The position of the last change by message, the latest last."""
@@ -57,6 +61,7 @@ class Timelines:
         self._store = store
         self._history = store.history
         self._clock = clock
+        self._name = store.name
         self._last_id = store.history.last_id()
         self._queues: dict[str, _Queue] = {}
         self._transient: dict[str, dict[int, Message]] = {}
@@ -117,14 +122,22 @@ class Timelines:
 
     def cursor(self, chat: str) -> str:
         """The position after all changes so far."""
-        queue = self._queues.get(chat) or self._queues.setdefault(chat, _Queue(self._clock()))
+        if (queue := self._queues.get(chat)) is None:
+            queue = self._queues[chat] = _Queue(self._clock(), self._name + secrets.token_hex(8))
         queue.read_at = self._clock()
         return f"{queue.name}-{queue.position}"
+
+    def is_current(self, chat: str, cursor: str) -> bool:
+        return chat in self._queues and cursor == self.cursor(chat)
+
+    def is_foreign(self, cursor: str) -> bool:
+        """Whether a process with another store has given a page this cursor."""
+        return _CURSOR.fullmatch(cursor) is not None and not cursor.startswith(self._name)
 
     async def wait(self, chat: str, cursor: str, seconds: float) -> bool:
         """Returns when something has changed after the cursor, or after `seconds`. Returns False if another
         page of the browser has taken the place of this one."""
-        if chat not in self._queues or cursor != self.cursor(chat):
+        if not self.is_current(chat, cursor):
             return True
         waiting = self._queues[chat].waiting
         unanswered = [poll for poll in waiting if not poll.done()]

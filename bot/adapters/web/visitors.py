@@ -24,6 +24,7 @@ ADAPTER = web.AppKey("adapter", WebAdapter)
 BROWSER = web.RequestKey("browser", Browser)
 """Missing if the request has no valid cookie."""
 CHECK_SECONDS = 3.0
+CURSOR_CHARACTERS_MAX = 64
 
 
 def cookie_name(settings: WebSettings) -> str:
@@ -48,6 +49,11 @@ def language_of(request: web.Request) -> str:
     """The first language of the browser that the bot speaks; empty if there is none."""
     wanted = (each.strip()[:2].lower() for each in request.headers.get("Accept-Language", "").split(","))
     return next((each for each in wanted if each in LANGUAGES), "")
+
+
+def page_cursor(request: web.Request) -> str:
+    """That of the page's snapshot; empty while the page is being opened."""
+    return request.headers.get("Homeroom-Cursor", "")[:CURSOR_CHARACTERS_MAX]
 
 
 def address_of(request: web.Request) -> str:
@@ -104,12 +110,14 @@ async def check_session(adapter: WebAdapter, chat: str) -> User | None:
     return user
 
 
-async def check_session_briefly(adapter: WebAdapter, chat: str) -> None:
+async def check_session_briefly(adapter: WebAdapter, chat: str, *, with_settings: bool = False) -> None:
     """If the nodes do not answer, the session counts as before: without a majority nobody can end it, and the
     chat must still tell what is wrong."""
     with suppress(TimeoutError, LmsError):
         async with asyncio.timeout(CHECK_SECONDS):
             await check_session(adapter, chat)
+            if with_settings:
+                await adapter.records.refresh_settings(chat)
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 
-from bot.client import LmsError, Session, User
+from bot.client import FoundChat, LmsError, Session, User
 from bot.commands.chat import provider, router
 from bot.commands.chat.mail_login import mail_buttons
 from bot.commands.chat.own_data import EXPORT, export
@@ -225,12 +225,14 @@ def _needs_password(chat: Chat, user: User) -> bool:
 async def signed_in(chat: Chat, session: Session) -> Reply:
     if chat.role is not Role.ANYONE:
         await _end_session(chat)
-    user = session.user
+    user, cursor = session.user, session.cursor
+    if chat.has_history and (chat.role is Role.ANYONE or chat.username != user.username):
+        cursor = await _continue_last_chat(chat, session)
     chat.sign_in(
         session.token,
         user.username,
         Role(user.role),
-        session.cursor,
+        cursor,
         former_usernames=user.former_usernames,
     )
     chat.change_role(user)
@@ -247,6 +249,20 @@ async def signed_in(chat: Chat, session: Session) -> Reply:
         ],
         menu=chat.roles,
     )
+
+
+async def _continue_last_chat(chat: Chat, session: Session) -> str:
+    """Takes the settings of the browser in which the user has last signed out, and returns its position in
+    the notifications. Another process may have served it."""
+    ended: Sequence[FoundChat] = ()
+    with suppress(LmsError):
+        ended = await chat.client.as_user(session.token).ended_chats(chat.incoming.adapter)
+    if not ended:
+        chat.change_settings(replace(chat.settings, changed_ms=0))
+        return session.cursor
+    settings = max((each.settings for each in reversed(ended)), key=lambda each: each.changed_ms)
+    chat.change_settings(replace(settings, language=settings.language or chat.settings.language))
+    return max(reversed(ended), key=lambda each: each.used_at).cursor or session.cursor
 
 
 async def _no_password_yet(chat: Chat) -> str | None:
@@ -322,7 +338,8 @@ async def _warn_without_password(chat: Chat, values: Values) -> Reply | None:
     label=N_("Sign out"),
 )
 async def logout(chat: Chat, values: Values) -> Reply:
-    """Also works while the nodes are down: only the bot has the token, and it forgets it."""
+    """Also works while the nodes are down: the chat forgets the token, and the bot ends the session
+    later."""
     ended = _("Your session has ended on all course servers.")
     try:
         await chat.lms.logout()

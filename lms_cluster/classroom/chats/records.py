@@ -123,7 +123,8 @@ def _delete_ended(new: Sequence[Row]) -> None:
 
 def _has_ended() -> Expression:
     condition: Expression = Chat.token_sha256.not_in(Session.select(Session.token_sha256))
-    return condition & Chat.token_sha256.not_in(JoinRequest.select(JoinRequest.token_sha256))
+    waiting = JoinRequest.select(JoinRequest.token_sha256).where(~JoinRequest.rejected)
+    return condition & Chat.token_sha256.not_in(waiting)
 
 
 def chats_with_key(key_sha256: bytes, after: int) -> lms.FindChatsResponse:

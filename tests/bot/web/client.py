@@ -57,7 +57,12 @@ class Page:
     async def send(self, method: str, path: str, headers: Json | None = None, **options: Any):
         """The response, already read, and its body."""
         cookie = "; ".join(f"{name}={value}" for name, value in self.cookies.items())
-        headers = {**self.headers, "Cookie": cookie, **(headers or {})}
+        headers = {
+            **self.headers,
+            "Cookie": cookie,
+            "Homeroom-Cursor": self.chat.get("cursor"),
+            **(headers or {}),
+        }
         sent = {name: value for name, value in headers.items() if value}
         async with self.http.request(method, self.url + path, headers=sent, **options) as response:
             self.cookies |= {name: morsel.value for name, morsel in response.cookies.items()}

@@ -64,7 +64,9 @@ async def serving(
     with closing(BotStore(folder / STORE_FILE, WebAdapter.name)) as store:
         adapter = WebAdapter(store, registry, client, web, serve, clock)
         room = Classroom(client, registry, shown, calendar, ways)
-        running = asyncio.create_task(run_adapter(adapter, room, store, with_engine=adapter.attach))
+        running = asyncio.create_task(
+            run_adapter(adapter, room, store, with_engine=adapter.attach, keeper=adapter.records.keeper)
+        )
         try:
             await _until_listening(port, running)
             yield Served(local, port, adapter)

@@ -8,18 +8,18 @@ import time
 import pytest
 
 from bot.adapters.web import arrivals
-from bot.adapters.web.server import only_web_chat
 from bot.config import ConfigError
+from bot.state_lock import only_one
 
 
 def test_a_state_has_one_web_chat_at_a_time(tmp_path) -> None:
     with (
-        only_web_chat(tmp_path),
+        only_one(tmp_path, "web", "web chat"),
         pytest.raises(ConfigError, match="another web chat"),
-        only_web_chat(tmp_path),
+        only_one(tmp_path, "web", "web chat"),
     ):
         pass
-    with only_web_chat(tmp_path):
+    with only_one(tmp_path, "web", "web chat"):
         pass
 
 

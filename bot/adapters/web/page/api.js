@@ -4,6 +4,9 @@ import { _ } from "./texts.js";
 
 const TIMEOUT_SECONDS = 35;
 
+/** Sent with each request, so that the server notices a page that comes from another process. */
+export const shown = { cursor: "" };
+
 export class RequestError extends Error {
   /**
    * @param {string} message for the user
@@ -62,13 +65,14 @@ export async function exchange(path, { body, signal } = {}) {
   const timer = setTimeout(abort, TIMEOUT_SECONDS * 1000);
   signal?.addEventListener("abort", abort);
   if (signal?.aborted) abort();
+  const get = { headers: { "Homeroom-Cursor": shown.cursor } };
   const post = {
     method: "POST",
-    headers: { "Content-Type": "application/json" },
+    headers: { ...get.headers, "Content-Type": "application/json" },
     body: JSON.stringify(body),
   };
   try {
-    const response = await fetch(path, { signal: controller.signal, ...(body === undefined ? {} : post) });
+    const response = await fetch(path, { signal: controller.signal, ...(body === undefined ? get : post) });
     const { status, headers } = response;
     return { status, body: readResponse(status, await response.text(), headers.get("Retry-After")) };
   } catch (error) {

@@ -1,6 +1,6 @@
 // The page's copy of the chat: reads the snapshot, follows the changes, and loads older messages.
 
-import { RequestError, request } from "./api.js";
+import { RequestError, request, shown } from "./api.js";
 import { Store } from "./store.js";
 import { setLanguage } from "./texts.js";
 
@@ -138,6 +138,7 @@ async function readSnapshot() {
   }
   setLanguage(snapshot.language, texts);
   needsSnapshot = false;
+  shown.cursor = snapshot.cursor;
   chat.set({ ...snapshot, news, loaded: true, failure: null });
   for (const resolve of waitingForSnapshot.splice(0, waiting)) resolve();
   if (known.failure) wake();
@@ -158,7 +159,8 @@ async function readChanges(signal) {
     chat.set({ failure: null });
     wake();
   }
-  const response = await request(`api/events?after=${encodeURIComponent(chat.state.cursor)}`, { signal });
+  const query = `after=${encodeURIComponent(chat.state.cursor)}${document.hidden ? "&hidden=1" : ""}`;
+  const response = await request(`api/events?${query}`, { signal });
   if (response.reset) needsSnapshot = true;
   else if (response.pause) await sleep(response.pause);
   else applyChanges(response);

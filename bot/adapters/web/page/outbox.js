@@ -195,8 +195,9 @@ async function deliver(item) {
     const { owner } = chat.state;
     try {
       update(item, { posted: true });
-      if ((await post(item, owner)).status === 202) continue;
-      if (item.signsIn) await refresh(); // the next item needs the new owner
+      const { status, body } = await post(item, owner);
+      if (status === 202) continue;
+      if (item.signsIn || body.reset) await refresh(); // the next item needs the new owner
       return remove(item);
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;

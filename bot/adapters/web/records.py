@@ -1,0 +1,193 @@
+"""Lets a browser go on with another process: its cookie finds and opens the chat's record in the cluster."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import replace
+from typing import Any
+
+from bot.adapters.web.browsers import ADAPTER, WITH_RECORD, Browser, Browsers, access_of
+from bot.adapters.web.limits import SESSION_SECONDS_MAX, UNUSED_SECONDS_MAX
+from bot.adapters.web.timelines import Timelines
+from bot.client import FoundChat, LmsClient, LmsError
+from bot.core.chat_state import ChatState, using_locale
+from bot.core.engine import Engine
+from bot.core.i18n import _
+from bot.core.last_message import RecentValues
+from bot.core.messages import Reply
+from bot.core.moves import MOVED
+from bot.core.richtext import lines
+from bot.history import without_sync
+from bot.standby.keeper import RecordKeeper, position
+from bot.standby.restoring import note_move, with_record
+from bot.standby.seals import Content, Seal
+from bot.store import BotStore, Notified
+from protos.lms_pb2 import ChatRecord
+
+SETTINGS_SECONDS = 3.0
+
+
+class Records:
+    """The position in a record is what a visible page has shown, not what is in this process's history."""
+
+    engine: Engine
+
+    def __init__(
+        self,
+        client: LmsClient,
+        store: BotStore,
+        browsers: Browsers,
+        timelines: Timelines,
+        clock: Callable[[], float],
+    ) -> None:
+        self._client = client
+        self._store = store
+        self._database = store.database
+        self._browsers = browsers
+        self._timelines = timelines
+        self._clock = clock
+        self._came_from = RecentValues[str]()
+        """By chat: the queue of another process that its pages have read last."""
+        self.keeper = RecordKeeper(client, store, self._describe)
+
+    # --- saving ---
+
+    def seal(self, chat: str, cookie: str) -> None:
+        """For a new cookie, which is never known again unless a request has it."""
+        state, seal, now = self._store.load(chat), Seal(cookie), self._clock()
+        self._keep(chat, seal.key, seal.close(Content(chat, state.access, issued_at=now)), now)
+
+    def _keep(self, chat: str, key: bytes, sealed: bytes, issued_at: float) -> None:
+        state = self._store.load(chat)
+        seen = _written(self._store.notified(chat, state.username))
+        self._database.execute(
+            "REPLACE INTO browser_record (adapter, chat, issued_for, issued_at, key, sealed, seen)"
+            " VALUES (?, ?, ?, ?, ?, ?, ?)",
+            (ADAPTER, chat, access_of(state), issued_at, key, sealed if state.access else b"", seen),
+        )
+        self._store.on_change(chat, state)
+
+    def note_seen(self, chat: str) -> None:
+        """A visible page shows all that is in the chat's history."""
+        self._keep_seen(chat, self._store.notified(chat, self._store.username(chat)))
+
+    def note_approval(self, chat: str, cursor: str) -> None:
+        """The page may be closed, and stay so until another process serves it."""
+        if self._stored(chat, "seen") == (_written(Notified()),):
+            self._keep_seen(chat, Notified(cursor))
+
+    def _keep_seen(self, chat: str, notified: Notified) -> None:
+        seen = _written(notified)
+        if self._stored(chat, "seen") not in {None, (seen,)}:
+            with without_sync(self._database):
+                change = "UPDATE browser_record SET seen = ? WHERE adapter = ? AND chat = ?"
+                self._database.execute(change, (seen, ADAPTER, chat))
+            self._store.on_change(chat, None)
+
+    def _describe(self, chat: str, state: ChatState) -> ChatRecord | None:
+        browser, stored = self._browsers.of(chat), self._stored(chat, "issued_for, key, sealed, seen")
+        if browser is None or stored is None or stored[0] != access_of(state):
+            return None
+        cursor, *ahead = json.loads(stored[3])
+        record = position(Notified(cursor, frozenset(ahead)))
+        record.key, record.sealed, record.used_ms = stored[1], stored[2], int(1000 * browser.used_at)
+        return record
+
+    def _stored(self, chat: str, columns: str) -> Any:
+        query = f"SELECT {columns} FROM browser_record WHERE adapter = ? AND chat = ?"  # noqa: S608
+        return self._database.execute(query, (ADAPTER, chat)).fetchone()
+
+    # --- continuing ---
+
+    async def restore(self, cookie: str, page_cursor: str) -> Browser | None:
+        """Takes over the chat of a cookie that this process does not know. Raises LmsError if the nodes
+        cannot tell whether it has one."""
+        if not cookie.startswith(WITH_RECORD):
+            return None
+        seal = Seal(cookie)
+        found = await self._find(seal.key)
+        content = seal.open(found.sealed) if found else None
+        if found is None or content is None or not self._is_in_use(found, content.issued_at):
+            return None
+        chat = content.chat
+        async with self.engine.turn(chat):
+            if browser := self._browsers.find(cookie):  # another request was faster
+                return browser
+            if (stored := self._stored(chat, "issued_at")) and stored[0] > content.issued_at:
+                return None  # it was replaced here, and the nodes do not know that yet
+            self._install(cookie, found, content)
+            self._keep(chat, seal.key, found.sealed, content.issued_at)
+            await self._report_move(chat, page_cursor)
+        return self._browsers.of(chat)
+
+    def _install(self, cookie: str, found: FoundChat, content: Content) -> None:
+        chat = content.chat
+        # If it is known from earlier, whoever was signed in then takes their history and settings along.
+        self.engine.on_reader(chat, None)
+        with self._store.transaction():
+            state = with_record(
+                replace(self._store.load(chat), settings=found.settings), found, content.token
+            )
+            self._store.save(chat, state)
+            self._browsers.adopt(chat, cookie, content.issued_at)
+            if state.session is not None and found.cursor:
+                self._store.save_notified(chat, state.username, Notified(found.cursor, found.ahead))
+        self.engine.on_reader(chat, state.session)
+        self.engine.on_session(chat, state.session)
+
+    async def note_page(self, chat: str, page_cursor: str) -> None:
+        """An open page may come back from another process."""
+
+        def is_new() -> bool:
+            return self._came_from.get(chat, self._clock()) != page_cursor.partition("-")[0]
+
+        if self._timelines.is_foreign(page_cursor) and is_new() and self._store.load(chat).access:
+            with suppress(LmsError, TimeoutError):
+                async with asyncio.timeout(SETTINGS_SECONDS):
+                    await self.refresh_settings(chat)
+            async with self.engine.turn(chat):
+                if is_new():
+                    await self._report_move(chat, page_cursor)
+
+    async def _report_move(self, chat: str, page_cursor: str) -> None:
+        """On a page that is just being opened, the user sees no question that they could answer."""
+        self._came_from.keep(chat, page_cursor.partition("-")[0], self._clock())
+        state = self._store.load(chat)
+        note_move(self._store, chat, state, self._clock() if page_cursor else 0.0)
+        with using_locale(state):
+            text = lines(str(MOVED), _("Earlier messages of this chat may be missing."))
+            await self.engine.send(chat, Reply(text))
+        self._timelines.reset(chat)
+
+    async def refresh_settings(self, chat: str) -> None:
+        """They may have been changed with another process. Raises LmsError."""
+        stored = self._stored(chat, "issued_for, key")
+        if stored is None or not self._store.load(chat).access:
+            return
+        found = await self._find(stored[1])
+        if found is None or found.settings.changed_ms <= self._store.load(chat).settings.changed_ms:
+            return
+        async with self.engine.turn(chat):
+            state = self._store.load(chat)
+            if access_of(state) == stored[0] and found.settings.changed_ms > state.settings.changed_ms:
+                self._store.save(chat, replace(state, settings=found.settings))
+                self.engine.on_session(chat, state.session)
+
+    async def is_used_elsewhere(self, chat: str) -> bool:
+        """For a chat that has expired here. Raises LmsError."""
+        stored = self._stored(chat, "key, issued_at")
+        found = await self._find(stored[0]) if stored else None
+        return found is not None and self._is_in_use(found, stored[1])
+
+    async def _find(self, key: bytes) -> FoundChat | None:
+        return next((each for each in await self._client.chats_with(key) if not each.has_ended), None)
+
+    def _is_in_use(self, found: FoundChat, issued_at: float) -> bool:
+        return self._clock() < min(found.used_at + UNUSED_SECONDS_MAX, issued_at + SESSION_SECONDS_MAX)
+
+
+def _written(notified: Notified) -> str:
+    return json.dumps([notified.cursor, *sorted(notified.ahead)])

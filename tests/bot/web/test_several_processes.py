@@ -1,0 +1,178 @@
+"""Browsers that go on with another process of the web chat, which has its own state."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from collections.abc import AsyncIterator
+from datetime import UTC, datetime
+from pathlib import Path
+from unittest.mock import AsyncMock
+
+import pytest
+import pytest_asyncio
+
+from bot.adapters.web import retention
+from bot.adapters.web.limits import DAY_SECONDS
+from bot.client import Admission
+from bot.client.connection import exhausted
+from bot.standby import keeper
+from lms_cluster.classroom.chats.recipients import Recipient, recipients
+from tests.bot.web.client import PATIENCE_SECONDS, Page, Refused, text_of
+from tests.bot.web.room import Room, announce
+from tests.bot.web.serving import Served, serving
+from tests.solo.classroom import seated
+from tests.world import sign_in
+
+MOVED = "I have moved to another server"
+
+
+@pytest_asyncio.fixture
+async def other(room: Room, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Served]:
+    """A second process for the same address."""
+    monkeypatch.setattr(keeper, "WAIT_SECONDS_MAX", PATIENCE_SECONDS)
+    now = room.served.adapter.clock
+    async with serving(room.classroom.client, tmp_path / "other", url=room.served.url, clock=now) as served:
+        yield served
+
+
+def count(page: Page, words: str) -> int:
+    return sum(words in text for text in page.texts)
+
+
+async def poll_once(page: Page, served: Served, **options: str) -> None:
+    """A poll that is given up, once the server has begun to wait."""
+    polling = asyncio.create_task(
+        page.send("GET", "api/events", params={"after": page.chat["cursor"], **options})
+    )
+    async with asyncio.timeout(PATIENCE_SECONDS):
+        while not (polling.done() or any(each.waiting for each in served.adapter.timelines._queues.values())):  # noqa: ASYNC110
+            await asyncio.sleep(0.005)
+    served.adapter.timelines.reset_all()
+    await polling
+    await page.load()
+    await served.adapter.records.keeper.save_briefly()
+
+
+def recipient(room: Room) -> Recipient:
+    with room.classroom.reading():
+        return recipients(["ada"])["ada"]
+
+
+async def test_a_browser_goes_on_signed_in_with_its_settings_and_with_what_it_has_not_shown(
+    room: Room, other: Served
+) -> None:
+    ada, grace = await room.open("ada"), await room.open("grace")
+    await ada.say("/settings quiet=off zone=Asia/Tokyo")
+    await announce(grace, "Seen.")
+    await ada.shows("Seen.")
+    await poll_once(ada, room.served)
+    seen = recipient(room).seen
+    await announce(grace, "In a hidden tab.")
+    await ada.shows("In a hidden tab.")
+    await poll_once(ada, room.served, hidden="1")
+    assert (recipient(room).seen, recipient(room).settings.time_zone) == (seen, "Asia/Tokyo")
+    (cookie,), owner = ada.cookies.values(), ada.chat["owner"]
+    tokens = [session.token for _chat, session in room.served.adapter.store.sessions()]
+    assert not [each for each in (cookie, *tokens) if each.encode() in room.classroom.state()]
+
+    await room.server.aclose()
+    ada.url = other.url
+    await ada.shows(MOVED)
+    await ada.shows("In a hidden tab.")
+    assert (ada.chat["user"], ada.chat["owner"]) == ("ada", owner)
+    assert "Asia/Tokyo" in text_of(await ada.say("/settings"))
+    assert (count(ada, "Seen."), count(ada, MOVED)) == (0, 1)
+
+
+async def test_a_browser_that_comes_back_keeps_newer_settings_and_answers_no_older_question(
+    room: Room, other: Served
+) -> None:
+    grace = await room.open("grace")
+    await grace.say("/announce")
+    grace.url = other.url
+    await grace.load()
+    await grace.say("/settings zone=Asia/Tokyo")
+    grace.url = room.served.url
+    assert "I have not used it" in text_of(await grace.say("What is a quorum?"))
+    assert not room.classroom.kinds["ask"]
+    await grace.press("Use it as a new message")
+    assert count(grace, "I have not used it") == count(grace, MOVED) == 1
+    assert "Asia/Tokyo" in text_of(await grace.say("/settings weekly=yes"))
+
+
+async def test_a_sign_out_holds_for_every_process_and_the_next_sign_in_continues(
+    room: Room, other: Served
+) -> None:
+    ada, grace = await room.open("ada"), await room.open("grace")
+    copied = dict(ada.cookies)
+    ada.url = other.url
+    await ada.load()
+    await ada.say("/settings zone=Asia/Tokyo")
+    await ada.say("/logout")
+    for url in (room.served.url, other.url):
+        async with Page(url, ada.headers["Origin"]) as thief:
+            thief.cookies = dict(copied)
+            await thief.load()
+            assert (thief.chat["user"], count(thief, "Welcome")) == ("", 0)
+    await announce(grace, "While she was away.")
+    await room.server.aclose()
+    for file in room.folder.glob("bot.db*"):
+        file.unlink()
+    await room.restart()
+    again = await room.open("ada")
+    await again.shows("While she was away.")
+    assert "Asia/Tokyo" in text_of(await again.say("/settings"))
+
+
+async def test_a_request_to_join_is_approved_in_another_process(room: Room, other: Served) -> None:
+    staff = room.classroom.client.as_user(await sign_in(room.classroom.client, "grace"))
+    invitation = await staff.set_invitation("invitation", admission=Admission.APPROVAL)
+    mei = await room.open()
+    await mei.say(f"/join {invitation.item.code} Mei Chen")
+    await room.server.aclose()
+    await staff.approve("approval", [("J1", "")])
+    mei.url = other.url
+    await mei.shows("Welcome, Mei Chen")
+
+
+async def test_a_process_that_cannot_ask_the_nodes_replaces_only_the_cookie_of_a_visitor(
+    room: Room, other: Served, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    ada, visitor = await room.open("ada"), await room.open()
+    ada.url = visitor.url = other.url
+    with monkeypatch.context() as outage:
+        outage.setattr(
+            room.classroom.client, "chats_with", AsyncMock(side_effect=exhausted(maybe_saved=False))
+        )
+        await visitor.load()
+        with pytest.raises(Refused, match="503"):
+            await ada.load()
+    await ada.load()
+    assert ada.chat["user"] == "ada"
+
+
+async def test_a_session_expires_by_its_last_use_in_any_process(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(keeper, "WAIT_SECONDS_MAX", PATIENCE_SECONDS)
+    now = [time.time()]
+    async with (
+        seated(lambda: datetime.fromtimestamp(now[0], UTC)) as classroom,
+        serving(classroom.client, tmp_path / "first", clock=lambda: now[0]) as first,
+        serving(classroom.client, tmp_path / "second", url=first.url, clock=lambda: now[0]) as second,
+        Page(first.url) as ada,
+    ):
+        await ada.sign_in("ada")
+        now[0] += 20 * DAY_SECONDS
+        ada.url = second.url
+        await ada.load()
+        await second.adapter.records.keeper.save_briefly()
+        now[0] += 20 * DAY_SECONDS
+        await retention.sweep(first.adapter)
+        assert not list(first.adapter.store.sessions())
+        assert "Signed in as ada" in text_of(await ada.say("/whoami"))
+        now[0] += 31 * DAY_SECONDS
+        ada.url = first.url
+        await ada.load()
+        assert ada.chat["user"] == ""

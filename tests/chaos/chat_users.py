@@ -1,0 +1,101 @@
+"""Students who use the chat, in Telegram or in a browser, and keep all that it has shown them."""
+
+from __future__ import annotations
+
+import asyncio
+from abc import ABC, abstractmethod
+from collections.abc import Sequence
+from contextlib import suppress
+from typing import Any
+
+import aiohttp
+
+from tests.bot.telegram.people import Person
+from tests.bot.telegram.server import BotApiServer
+from tests.bot.web.client import Page, Refused, text_of
+
+LOOK_SECONDS = 0.1
+RETRY_SECONDS = 0.5
+
+
+class ChatUser(ABC):
+    def __init__(self, name: str, username: str) -> None:
+        self.name = name
+        self.username = username
+
+    @property
+    @abstractmethod
+    def shown(self) -> list[str]:
+        """The latest text of each message of the bot, the oldest first."""
+
+    @abstractmethod
+    async def say(self, text: str) -> None: ...
+
+    async def ask(self, text: str, words: str, seconds: float) -> bool:
+        """Returns whether a new message with the words has come in time."""
+        known = len(self.shown)
+        with suppress(TimeoutError):
+            async with asyncio.timeout(seconds):
+                await self.say(text)
+                while not any(words in each for each in self.shown[known:]):  # noqa: ASYNC110
+                    await asyncio.sleep(LOOK_SECONDS)
+                return True
+        return False
+
+
+class TelegramUser(ChatUser):
+    def __init__(self, name: str, username: str, server: BotApiServer, number: int) -> None:
+        super().__init__(name, username)
+        self._person = Person(server, number)
+
+    @property
+    def shown(self) -> list[str]:
+        return [message.text for message in self._person.messages()]
+
+    async def say(self, text: str) -> None:
+        self._person.say(text)
+
+
+class BalancedPage(Page):
+    """Uses the first process that is up, as a proxy with a backup does. Repeats requests as the page does."""
+
+    def __init__(self, urls: Sequence[str], origin: str) -> None:
+        super().__init__(urls[0], origin)
+        self._urls = urls
+
+    async def send(self, method: str, path: str, headers: Any = None, **options: Any) -> Any:
+        while True:
+            for self.url in self._urls:  # noqa: B020 -- where Page sends it
+                with suppress(aiohttp.ClientError):
+                    response, body = await super().send(method, path, headers, **options)
+                    if response.status != 503:
+                        return response, body
+                    break
+            await asyncio.sleep(RETRY_SECONDS)
+
+
+class BrowserUser(ChatUser):
+    def __init__(self, name: str, username: str, page: BalancedPage) -> None:
+        super().__init__(name, username)
+        self._page = page
+        self._shown: dict[int, str] = {}
+
+    @property
+    def shown(self) -> list[str]:
+        return list(self._shown.values())
+
+    async def follow(self) -> None:
+        """Until it is cancelled."""
+        page = self._page
+        while True:
+            # After a reset, the page would also read older messages.
+            known, more = page.messages, page.chat["more"]
+            while more and (oldest := min(known)) not in self._shown:
+                older = await page.request("GET", "api/messages", params={"before": oldest})
+                known, more = {each["id"]: each for each in older["messages"]} | known, older["more"]
+            self._shown |= {key: text_of(each) for key, each in known.items() if not each["own"]}
+            await page.poll()
+
+    async def say(self, text: str) -> None:
+        with suppress(Refused):
+            await self._page.post(text=text)

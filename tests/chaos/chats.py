@@ -1,0 +1,212 @@
+"""The chats of a run: students hand in texts and get announcements while web processes and bots die."""
+
+from __future__ import annotations
+
+import asyncio
+import itertools
+import re
+import signal
+import time
+from collections import Counter
+from collections.abc import Awaitable, Callable, Mapping
+from contextlib import AsyncExitStack, suppress
+from dataclasses import dataclass, field
+from pathlib import Path
+from random import Random
+
+from bot.client import LmsClient, LmsError
+from tests.chaos.chat_processes import ORIGIN, WEBS, ChatProcesses, WatchedTelegram
+from tests.chaos.chat_users import BalancedPage, BrowserUser, ChatUser, TelegramUser
+from tests.chaos.classroom import GRADERS, STUDENTS, Classroom
+from tests.chaos.record import Record
+from tests.chaos.verdict import all_submissions
+from tests.world import PEOPLE
+
+SECONDS_MAX = 180.0
+"""For a process to start or to take over, and for the chats to catch up."""
+REPLY_SECONDS = 15.0
+ANNOUNCE_SECONDS = 3.0
+THINK_SECONDS = (2.0, 5.0)
+CALM_SECONDS = (8.0, 20.0)
+DOWN_SECONDS = (1.0, 8.0)
+APART_SECONDS_MIN = 1.0
+"""Calls of different bots that are closer show that both have acted."""
+ZONE = "Asia/Tokyo"
+
+Note = Callable[[str, object], None]
+
+
+@dataclass(slots=True)
+class Figures:
+    receipts: int = 0
+    notifications: int = 0
+    repeated: int = 0
+    """Notifications that a user got again."""
+    takeover_seconds: list[float] = field(default_factory=list)
+    """From the fault to the other bot's first call, also while the nodes have no majority."""
+
+    def __str__(self) -> str:
+        takeovers = ", ".join(f"{each:.0f}" for each in self.takeover_seconds)
+        return (
+            f"chats: {self.receipts} receipts, {self.notifications} notifications, {self.repeated} of them "
+            f"repeated; the other bot took over after {takeovers} s"
+        )
+
+
+class Chats:
+    _classroom: Classroom
+
+    def __init__(self, folder: Path, nodes: Mapping[str, str], record: Record, seed: int) -> None:
+        self.figures = Figures()
+        self._record = record
+        self._seed = seed
+        self._client = LmsClient(nodes)
+        self._telegram = WatchedTelegram()
+        self._processes = ChatProcesses(folder, nodes, self._telegram)
+        self._users: list[ChatUser] = []
+        self._announced: list[str] = []
+        self._following: list[asyncio.Task[None]] = []
+        self._open = AsyncExitStack()
+
+    async def start(self, classroom: Classroom) -> None:
+        """Signs everybody in, for the only time. Raises TimeoutError."""
+        self._classroom = classroom
+        await self._open.enter_async_context(self._telegram)
+        await self._telegram.listen_for_each()
+        for name in self._processes.all:
+            self._processes.start(name)
+        urls = [f"http://{address}/" for address in self._processes.addresses.values()]
+        async with asyncio.timeout(SECONDS_MAX):
+            await asyncio.gather(*map(self._processes.until_listening, WEBS))
+            for number, username in enumerate(STUDENTS[:2]):
+                page = await self._open.enter_async_context(
+                    BalancedPage(urls[number:] + urls[:number], ORIGIN)
+                )
+                in_browser = BrowserUser(f"browser-{number}", username, page)
+                self._following.append(asyncio.create_task(in_browser.follow()))
+                self._users += [
+                    in_browser,
+                    TelegramUser(f"phone-{number}", username, self._telegram, 1 + number),
+                ]
+            for user in self._users:
+                await user.ask(f"/login {user.username}", "password", SECONDS_MAX)
+                await user.ask(PEOPLE[user.username].password, "Welcome", SECONDS_MAX)
+                await user.ask(f"/settings zone={ZONE}", ZONE, SECONDS_MAX)
+
+    async def close(self) -> None:
+        for task in self._following:
+            task.cancel()
+        await asyncio.gather(*self._following, return_exceptions=True)
+        await asyncio.gather(*map(self._processes.kill, self._processes.all))
+        await self._open.aclose()
+        await self._client.close()
+
+    async def disturb(self, seconds: float, faults: Counter[str], note: Note) -> None:
+        """Returns when the last fault that began within `seconds` is over."""
+        ends = time.monotonic() + seconds
+
+        async def repeat(fault: Callable[[Random], Awaitable[str]], random: Random) -> None:
+            while True:
+                await asyncio.sleep(random.uniform(*CALM_SECONDS))
+                if time.monotonic() > ends:
+                    return
+                try:
+                    async with asyncio.timeout(SECONDS_MAX):
+                        kind = await fault(random)
+                except TimeoutError:
+                    self._record.accuse(
+                        f"{fault.__name__}: no process has continued after {SECONDS_MAX:.0f} s"
+                    )
+                    return
+                faults[kind] += 1
+                note("over", kind)
+
+        working = [asyncio.create_task(each) for each in (self._announce(), *map(self._hand_in, self._users))]
+        try:
+            await asyncio.gather(
+                repeat(self._break_web, Random(f"web {self._seed}")),
+                repeat(self._break_bot, Random(f"bot {self._seed}")),
+            )
+        finally:
+            for task in working:
+                task.cancel()
+            for ended in await asyncio.gather(*working, return_exceptions=True):
+                if isinstance(ended, Exception):
+                    self._record.accuse(f"a user of the chat has failed: {ended!r}")
+
+    async def _break_web(self, random: Random) -> str:
+        name, loses_disk = random.choice(WEBS), random.random() < 0.5
+        await self._processes.kill(name, loses_disk=loses_disk)
+        await asyncio.sleep(random.uniform(*DOWN_SECONDS))
+        self._processes.start(name)
+        await self._processes.until_listening(name)
+        return "web: disk lost" if loses_disk else "web: kill -9"
+
+    async def _break_bot(self, random: Random) -> str:
+        kind, name = random.choice(("kill -9", "disk lost", "SIGSTOP")), self._telegram.acting
+        if kind == "SIGSTOP":
+            self._processes.all[name].signal(signal.SIGSTOP)
+        else:
+            await self._processes.kill(name, loses_disk=kind == "disk lost")
+        since = time.monotonic()
+        try:
+            while self._telegram.acting == name:  # noqa: ASYNC110
+                await asyncio.sleep(0.1)
+            self.figures.takeover_seconds.append(time.monotonic() - since)
+            await asyncio.sleep(random.uniform(*DOWN_SECONDS))
+        finally:
+            self._processes.all[name].signal(signal.SIGCONT)
+            self._processes.start(name)
+        return f"bot: {kind}"
+
+    async def _announce(self) -> None:
+        instructor = self._client.as_user(self._classroom.tokens[GRADERS[0]])
+        for number in itertools.count():
+            with suppress(LmsError):
+                await instructor.announce(f"chaos-news-{number}", f"News {number}.")
+                self._announced.append(f"News {number}.")
+            await asyncio.sleep(ANNOUNCE_SECONDS)
+
+    async def _hand_in(self, user: ChatUser) -> None:
+        random = Random(f"{user.name} {self._seed}")
+        for number in itertools.count():
+            text = f"text {user.name}-{number}"
+            self._record.unknown_texts.add(text)
+            await user.say("/cancel")  # or the text would be added to a draft
+            if await user.ask(f"/submit {self._classroom.texts_assignment} {text}", text, REPLY_SECONDS):
+                await user.ask("Confirm", "Receipt", REPLY_SECONDS)
+            await asyncio.sleep(random.uniform(*THINK_SECONDS))
+
+    async def judge(self) -> None:
+        """When all faults are over. Raises LmsError."""
+        for name, process in self._processes.all.items():
+            if process.pid() is None:
+                self._record.accuse(f"{name} ended by itself. Its last words:\n{process.last_lines(15)}")
+        for pause in self._telegram.pauses():
+            if pause < APART_SECONDS_MIN:
+                self._record.accuse(f"both bots have called Telegram within {pause:.2f} s")
+        await asyncio.gather(*map(self._judge_user, self._users))
+        token, assignment = self._classroom.tokens[GRADERS[0]], self._classroom.texts_assignment
+        stored = {each.id: each.text for each in await all_submissions(self._client, token, assignment)}
+        for user in self._users:
+            for submission in set(re.findall(r"Receipt: (S\d+)-", "\n".join(user.shown))):
+                self.figures.receipts += 1
+                if not stored.get(submission, "").startswith(f"text {user.name}-"):
+                    self._record.accuse(f"{user.name} has a receipt for {submission}, which is lost")
+
+    async def _judge_user(self, user: ChatUser) -> None:
+        if not await user.ask("/whoami", f"Signed in as {user.username}", SECONDS_MAX):
+            self._record.accuse(f"{user.name} is no longer signed in: {user.shown[-3:]}")
+        if not await user.ask("/settings", f"Time zone: {ZONE}", SECONDS_MAX):
+            self._record.accuse(f"{user.name} has lost the settings: {user.shown[-3:]}")
+        ends = time.monotonic() + SECONDS_MAX
+        while True:
+            got = Counter(re.findall(r"News \d+\.", "\n".join(user.shown)))
+            missing = [each for each in self._announced if each not in got]
+            if not missing or time.monotonic() > ends:
+                break
+            await asyncio.sleep(1.0)
+        self.figures.notifications += len(got)
+        self.figures.repeated += sum(times > 1 for times in got.values())
+        if missing:
+            self._record.accuse(f"{user.name} has not got the notifications {missing}")
