@@ -430,4 +430,6 @@ async def _finish(sending: Coroutine[Any, Any, None]) -> None:
         if not finished:
             task.cancel()
             await asyncio.wait({task})
+        elif not task.cancelled() and (failure := task.exception()):
+            log.info("a notification is sent later: %s", failure)
         raise

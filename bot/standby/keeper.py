@@ -95,9 +95,12 @@ class RecordKeeper:
                 await self._end_sessions()
                 await self._send(chats)
                 self._has_failed = False
-            except (LmsError, OSError) as error:
+            except Exception as error:
                 if not self._has_failed:
-                    log.info("the chats are not saved in the cluster yet: %s", error)
+                    is_expected = isinstance(error, LmsError | OSError)
+                    log.info(
+                        "the chats are not saved in the cluster yet: %s", error, exc_info=not is_expected
+                    )
                 self._has_failed = True
             finally:
                 if chats or self._client.unended_sessions:

@@ -18,7 +18,7 @@ from typing import Any
 from bot.client import LmsClient, LmsError
 from bot.store import BotStore
 from protos.limits import CHAT_KEY_BYTES
-from protos.lms_pb2 import HoldLeaseRequest
+from protos.lms_pb2 import HoldLeaseRequest, HoldLeaseResponse
 
 log = logging.getLogger(__name__)
 
@@ -63,7 +63,7 @@ class Lease:
         self._last_holder, self._knows_another = store.lease()
         self._asked_at: tuple[float, ...] = ()
         """When the call was sent by which it may act; empty if it may not."""
-        self._has_ended = False
+        self._has_ended = self._has_failed = False
         self._changed = asyncio.Event()
 
     @property
@@ -98,11 +98,8 @@ class Lease:
             task.result()
 
     async def _acquire(self) -> Grant:
-        is_logged = False
         while (grant := await self._ask()) is None:
-            if not is_logged:
-                log.info("this bot stands by")
-                is_logged = True
+            pass
         log.info("this bot acts" if grant.is_confirmed else "this bot acts alone, without the nodes")
         return grant
 
@@ -115,13 +112,10 @@ class Lease:
         while True:
             await asyncio.sleep(RENEW_SECONDS)
             asked_at = own_clocks()
-            try:
-                response = await self._client.hold_lease(self._request)
-            except LmsError:
+            if (response := await self._call()) is None:
                 if self._is_alone:
                     self._hold(asked_at)
                 continue
-            self._note_another(response.has_standby or not response.is_held)
             if response.is_held and grant.is_confirmed:
                 self._hold(asked_at)
                 continue
@@ -138,21 +132,20 @@ class Lease:
     async def _ask(self) -> Grant | None:
         """Without the lease, it waits until the next call is due."""
         asked_at = own_clocks()
-        try:
-            response = await self._client.hold_lease(self._request)
-        except LmsError:
+        if (response := await self._call()) is None:
             if self._is_alone:
                 self._hold(asked_at)
                 return Grant(is_confirmed=False)
             await asyncio.sleep(RENEW_SECONDS)
             return None
-        self._note_another(response.has_standby or not response.is_held)
         if response.is_held:
             self._hold(asked_at)
             after_another = response.previous_holder not in {b"", self._last_holder}
             if not after_another:
                 self.note_store_is_current()
             return Grant(True, after_another)
+        if not self._request.expired_challenge:
+            log.info("this bot stands by")
         await asyncio.sleep(WAIT_SECONDS)
         self._request.expired_challenge = response.challenge
         return None
@@ -165,7 +158,17 @@ class Lease:
         self._asked_at = asked_at
         self._changed.set()
 
-    def _note_another(self, exists: bool) -> None:
-        if exists != self._knows_another:
-            self._knows_another = exists
-            self._store.save_lease(self._last_holder, exists)
+    async def _call(self) -> HoldLeaseResponse | None:
+        """None if the nodes do not answer."""
+        try:
+            response = await self._client.hold_lease(self._request)
+        except LmsError as error:
+            if not (self._has_failed or self._is_alone):
+                log.warning("without the nodes, this bot cannot hold the lease: %s", error.reason)
+            self._has_failed = True
+            return None
+        self._has_failed = False
+        if (knows_another := response.has_standby or not response.is_held) != self._knows_another:
+            self._knows_another = knows_another
+            self._store.save_lease(self._last_holder, knows_another)
+        return response
