@@ -65,8 +65,7 @@ class ErasedPeople:
             log.warning("erased people are not forgotten yet: %s", error)
 
     async def _forget(self, erased_ms: int) -> None:
-        stores = self._store.of_all_adapters()
-        chats = [(store, chat) for store in stores for chat in store.chats() if not _is_group(store, chat)]
+        chats = self._chats()
         known = {name for store, chat in chats for name in _usernames(store, chat)}
         existing, staff = await self._signed_in(store.load(chat) for store, chat in chats)
         students = {user.username for user in existing if user.role == Role.STUDENT.value}
@@ -77,15 +76,25 @@ class ErasedPeople:
         if staff is not None:
             for path in self._store.downloads_of(gone):
                 path.unlink(missing_ok=True)
-        for store, chat in chats:
-            async with self.turn(chat):
-                _forget_in(store, chat, gone)
+        await self._forget_in_each(chats, gone)
+        # The end of their session may have moved their history to another chat meanwhile.
+        chats = self._chats()
+        await self._forget_in_each([each for each in chats if _usernames(*each) & gone], gone)
         # What staff have read can be about anybody, and an unused user name may have a new owner by now.
         self._store.history.keep_only(students, erased_ms / 1000 + LATE_SECONDS)
         in_use = {handle for store, chat in chats for handle in store.files_in_use([chat])}
         self._store.files.keep_only(students, in_use)
         if self._history.exists():
             self._history.write_bytes(b"")
+
+    def _chats(self) -> list[tuple[BotStore, str]]:
+        stores = self._store.of_all_adapters()
+        return [(store, chat) for store in stores for chat in store.chats() if not _is_group(store, chat)]
+
+    async def _forget_in_each(self, chats: Iterable[tuple[BotStore, str]], gone: Set[str]) -> None:
+        for store, chat in chats:
+            async with self.turn(chat):
+                _forget_in(store, chat, gone)
 
     async def _signed_in(self, states: Iterable[ChatState]) -> tuple[list[User], LmsClient | None]:
         """The users whose sessions are valid, and the client of one who may see all users."""

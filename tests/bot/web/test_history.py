@@ -12,6 +12,7 @@ import pytest
 
 from bot import history, kept_files
 from bot.adapters.web import chat_routes, limits, timelines
+from bot.client import LmsClient, User
 from bot.core.messages import Button, Mark, Reply
 from bot.core.richtext import plain
 from bot.erased_people import ErasedPeople
@@ -197,7 +198,9 @@ async def test_the_export_has_the_history_of_all_browsers_and_nobody_elses(room:
 
 
 @pytest.mark.parametrize("signs_out", [False, True])
-async def test_an_erasure_deletes_the_history_and_what_staff_have_read(room: Room, signs_out: bool) -> None:
+async def test_an_erasure_deletes_the_history_and_what_staff_have_read(
+    room: Room, signs_out: bool, monkeypatch
+) -> None:
     room.classroom.seat("zqxuser", "Zqxfirst Zqxlast", "student", "correct horse")
     root, grace, ada, her = [await room.open(name) for name in ("root", "grace", "ada", "")]
     await her.sign_in("zqxuser", "correct horse")
@@ -210,9 +213,24 @@ async def test_an_erasure_deletes_the_history_and_what_staff_have_read(room: Roo
     await ada.say("/grades")
     if signs_out:
         await her.say("/logout")
+    adapter, has_listed_chats = room.served.adapter, asyncio.Event()
+    report_ended, account = adapter.engine.report_ended, LmsClient.account
+
+    async def reported_late(chat: str, token: str) -> None:
+        await has_listed_chats.wait()
+        await report_ended(chat, token)
+
+    async def after_her_session_has_ended(client: LmsClient) -> User:
+        monkeypatch.setattr(LmsClient, "account", account)
+        has_listed_chats.set()
+        await her.load()
+        return await account(client)
+
+    monkeypatch.setattr(adapter.engine, "report_ended", reported_late)
     await root.say("/erase zqxuser")
     await root.press("Erase")
-    adapter = room.served.adapter
+    monkeypatch.setattr(LmsClient, "account", after_her_session_has_ended)
+    monkeypatch.setattr("bot.erased_people.CHECK_SECONDS_MAX", None)
     await ErasedPeople(room.classroom.client, adapter.store, room.folder / "history").check_briefly()
     assert room.stored_markers() == set()
     await grace.until(lambda: not any("Zqx" in text for text in grace.texts))
