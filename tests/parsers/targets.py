@@ -34,6 +34,7 @@ from bot.core.dates import Calendar
 from bot.core.messages import OutgoingFile
 from bot.core.parser import LINE_CHARACTERS_MAX, BadLine, parse_arguments
 from bot.python_check.pasted import find_python, last_line_of_traceback
+from lms_cluster.api.autograder_archives import archive_of
 from lms_cluster.classroom.invitations.introductions import read_introduction
 from lms_cluster.runner import gradescope, junit
 from lms_cluster.runner.plain_pytest import Progress
@@ -218,6 +219,7 @@ PARSERS = (
     _quiz("moodle.xml", quizzes.MOODLE),
     _quiz("qti.xml", quizzes.QTI),
     replace(_quiz("word.docx", samples.WORD), pack=_as_member("word/document.xml")),
+    Parser("autograder-paths", archive_of, [samples.PATHS], _as_paths),
     Parser("folder-paths", _read_folder, [samples.PATHS], _as_paths),
     _folder_with("course.toml", samples.COURSE_FILE),
     _folder_with("week01/homework.md", samples.MARKDOWN),

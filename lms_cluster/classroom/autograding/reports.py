@@ -50,10 +50,9 @@ def with_failure(report: lms.TestReport) -> lms.TestReport:
 
 def score_of(report: lms.TestReport, settings: lms.AutograderSettings) -> Score:
     maximum = sum(test.max_score for test in report.tests)
-    # The tests that ran before a limit say nothing about the share of all.
-    is_share_unknown = (
-        report.exceeded and settings.layout == lms.TEST_LAYOUT_JUNIT and not settings.full_score
-    )
+    # The tests that ran before a limit say nothing about the share of all. Nor do tests without points.
+    is_share = settings.layout == lms.TEST_LAYOUT_JUNIT and not settings.full_score
+    is_share_unknown = is_share and (report.exceeded or not maximum)
     if report.failure or is_share_unknown or not (report.tests or report.HasField("score")):
         return Score(None, maximum)
     return Score(

@@ -78,17 +78,18 @@ def test_a_run_is_repeated_after_failures_of_runners_with_growing_pauses(course:
     assert (lab.points(), lab.autograder().failed) == ({"S1": 900}, 0)
 
 
-def test_work_that_a_limit_stops_waits_for_a_person(course: Course) -> None:
+@pytest.mark.parametrize("fields", [{"exceeded": lms.RUN_LIMIT_TIME}, {"tests": [{"name": "skipped"}]}])
+def test_work_without_a_score_waits_for_a_person(course: Course, fields: dict[str, Any]) -> None:
     lab = Lab(course)
     lab.set_tests()
-    lab.finish(lab.hand_in("ann").submission_id, lms.TestReport(exceeded=lms.RUN_LIMIT_TIME))
+    lab.finish(lab.hand_in("ann").submission_id, lms.TestReport(**fields))
     (alert,) = lab.events("grace", lms.EVENT_KIND_TESTS_BLOCKED)
     assert (
         alert.autograder.stopped_ids
         == course.ids("grace", lms.KIND_SUBMISSION, filter={"pending": True})
         == ["S1"]
     )
-    assert lab.run("ann", "S1").report.exceeded == lms.RUN_LIMIT_TIME
+    assert lab.run("ann", "S1").report == lms.TestReport(**fields)
 
 
 def test_without_a_runner_work_waits_and_everybody_is_told_once(course: Course) -> None:
