@@ -138,15 +138,19 @@ class Mailer:
         except ServerProblem as failure:
             _log.warning("mail cannot be sent", problem=failure.text.english)
             self._failure, self._is_checked = failure.text, False
-            self._retry_seconds = min(max(2 * self._retry_seconds, RETRY_SECONDS_MIN), RETRY_SECONDS_MAX)
-            self._retry_at = time.monotonic() + self._retry_seconds
+            self._back_off()
         except BaseException:
             connection.abort()
+            self._back_off()
             raise
         else:
             self._failure, self._is_checked, self._retry_seconds = None, True, 0.0
         finally:
             await _in_thread(connection.close)
+
+    def _back_off(self) -> None:
+        self._retry_seconds = min(max(2 * self._retry_seconds, RETRY_SECONDS_MIN), RETRY_SECONDS_MAX)
+        self._retry_at = time.monotonic() + self._retry_seconds
 
     async def _send(self, connection: Connection, mail: MailConfig, owed: OwedMail) -> None:
         """Raises ServerProblem and LmsError."""

@@ -9,15 +9,17 @@ from pathlib import Path
 import aiohttp
 import pytest
 
-from bot.client import LmsError
+from bot.client import LmsError, RosterRow
 from bot.core.sign_in_ways import SignInWays
 from lms_cluster.api.auth import Passwords
 from lms_cluster.dev_cluster.process import free_ports
+from lms_cluster.mail import mailer
 from tests.bot.web.client import Page, text_of
 from tests.bot.web.serving import serving
 from tests.lms_cluster.cluster import eventually
-from tests.mail_server import HOST, MailServer, Received
+from tests.mail_server import HOST, SECONDS, MailServer, Received
 from tests.solo.classroom import SoloClassroom, seated
+from tests.world import PEOPLE
 
 ROSTER = b"username,name,email\nann,Ann,ann@example.org\nbob,Bob,bob@example.org\ncleo,Cleo,\n"
 
@@ -77,6 +79,26 @@ async def test_a_student_is_invited_notified_and_unsubscribes(server: MailServer
             await ann.say(link_in(await server.next_mail()))
             assert "Keine Benachrichtigungen per E-Mail" in text_of(await ann.say("/settings language=de"))
             assert "gehen an ann@example.org" in text_of(await ann.press("Per E-Mail benachrichtigen"))
+    assert len(server.mails) == 3
+
+
+async def test_a_node_that_stops_records_the_mail_that_it_is_sending(
+    server: MailServer, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(mailer, "FINISH_SECONDS", SECONDS)
+    async with seated(mail=server.config) as classroom:
+        await eventually(lambda: asyncio.sleep(0, classroom.kinds["switch_mail"]))
+        root = classroom.client.as_user((await classroom.client.login("root", PEOPLE["root"].password)).token)
+        row = RosterRow(username="ann", display_name="Ann", role="student", email="ann@example.org")
+        await root.import_roster("import of ann", [row], dry_run=False)
+        server.confirms.clear()
+        await root.mail_invitations("invitation of ann", ["ann"], "en")
+        await server.next_mail()
+        (sending,) = (task for task in asyncio.all_tasks() if task.get_name() == "mail")
+        sending.cancel()
+        server.confirms.set()
+        await asyncio.wait([sending])
+        assert classroom.kinds["record_mail"] == 1
 
 
 async def test_no_link_is_mailed_on_request_where_passwords_are_off(

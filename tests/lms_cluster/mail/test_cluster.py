@@ -2,18 +2,18 @@
 
 from __future__ import annotations
 
-import asyncio
 from collections.abc import AsyncIterator
 from dataclasses import replace
 from pathlib import Path
 
+import grpc
 import pytest
 
 from lms_cluster.api.mail_requests import REQUESTS_PER_CHAT_MAX
 from lms_cluster.mail import mailer
 from protos import lms_pb2 as lms
 from protos.problems import MAIL
-from tests.lms_cluster.cluster import SECONDS, Person, RunningCluster, eventually, refusal
+from tests.lms_cluster.cluster import SECONDS, Person, Refusal, RunningCluster, eventually, refusal
 from tests.mail_server import MailServer
 
 NEW = ("ann", "bob", "cleo")
@@ -38,14 +38,16 @@ async def enroll(cluster: RunningCluster) -> dict[str, Person]:
         for name in (*NEW, "ada")
     ]
     await people["root"].post(roster=lms.NewRoster(rows=rows))
-    await eventually(lambda: is_on(people["root"]))
+    await eventually(lambda: is_mail(people["root"], on=True))
     return people
 
 
-async def is_on(root: Person, node: str = "n1") -> bool:
-    trial = root.post(node, mail_invitations=lms.NewMailInvitations(newcomers=True, dry_run=True))
-    (result,) = await asyncio.gather(trial, return_exceptions=True)
-    return isinstance(result, lms.PostResponse)
+async def is_mail(root: Person, *, on: bool) -> bool:
+    try:
+        await root.post(mail_invitations=lms.NewMailInvitations(newcomers=True, dry_run=True))
+    except grpc.aio.AioRpcError as error:
+        return not on and Refusal(error).reason == "MAIL_OFF"
+    return on
 
 
 async def problem(cluster: RunningCluster) -> str:
@@ -54,7 +56,7 @@ async def problem(cluster: RunningCluster) -> str:
     return " ".join(each.text.english for each in status.problems if each.subject == MAIL)
 
 
-async def test_every_mail_arrives_and_only_an_unconfirmed_one_twice(
+async def test_a_new_leader_repeats_the_unconfirmed_mail_and_sends_the_rest(
     cluster: RunningCluster, server: MailServer, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     people = await enroll(cluster)
@@ -73,20 +75,12 @@ async def test_every_mail_arrives_and_only_an_unconfirmed_one_twice(
     monkeypatch.setattr(mailer, "FINISH_SECONDS", 0.0)
     leader = await eventually(cluster.leader)
     await cluster.stop_node(leader)
-    await cluster.start_node(leader)
     again = await server.next_mail()
     assert again.message["Message-ID"] == first.message["Message-ID"]
-
-    # The server confirms while the next leader is stopping.
-    monkeypatch.setattr(mailer, "FINISH_SECONDS", SECONDS)
-    leader = await eventually(cluster.leader)
-    stopping = asyncio.create_task(cluster.stop_node(leader))
-    await asyncio.sleep(0)
     server.confirms.set()
-    await stopping
     while (await server.next_mail()).recipients != ["ada@example.org"]:
         pass
-    # A machine that is busy can cause more elections, and with them more copies of one mail.
+    # By id, because every election can repeat a mail.
     ids = {each.message["Message-ID"]: each.recipients[0].partition("@")[0] for each in server.mails}
     assert list(ids.values()) == [*NEW, "ada"]
 
@@ -121,7 +115,7 @@ async def test_requests_look_alike_and_a_leader_without_a_server_turns_mail_off(
     monkeypatch.setattr(mailer, "OFF_SECONDS", 0.0)
 
     async def is_quiet() -> bool:
-        return not await problem(cluster) and not await is_on(root)
+        return not await problem(cluster) and await is_mail(root, on=False)
 
     await eventually(is_quiet)
     assert (await refusal(cluster.lms("n1").MailSignInLink(request, timeout=SECONDS))).reason == "MAIL_OFF"
