@@ -64,9 +64,10 @@ async def test_every_command_has_a_transcript_in_which_it_succeeds_and_one_in_wh
 ) -> None:
     """Plays the transcripts that name most of the missing commands first, and stops when none is missing."""
     async with seated() as classroom:
-        names = room_over(classroom.client, ZoneInfo("UTC"), Outcomes()).registry.commands
+        registry = room_over(classroom.client, ZoneInfo("UTC"), Outcomes()).registry
     texts = {path: path.read_text(encoding="utf-8") for path in TRANSCRIPTS}
-    succeeds, fails = set(names), set(names)
+    # Transcripts have no mail server. The commands that need one succeed in tests/lms_cluster/mail/.
+    succeeds, fails = set(registry.commands) - registry.unlisted, set(registry.commands)
     while texts and (succeeds or fails):
         path = max(texts, key=lambda path: sum(f"/{name}" in texts[path] for name in succeeds | fails))
         del texts[path]
