@@ -94,6 +94,16 @@ async def test_only_the_button_that_says_so_connects_the_signed_in_account(
     assert "“x1” → a new account" in text_of(await grace.say("/approve"))
 
 
+async def test_another_web_process_finishes_the_sign_in(
+    room: Room, provider: ScriptedProvider, tmp_path: Path
+) -> None:
+    page = await room.open()
+    query = await leave(page, provider, person("ada"))
+    room.folder = tmp_path / "another"
+    await room.restart(ways=WAYS)
+    assert "Signed in as ada" in await come_back(page, query)
+
+
 async def test_an_instructor_without_a_password_syncs_with_the_line_of_a_link(
     room: Room, provider: ScriptedProvider, tmp_path: Path
 ) -> None:
