@@ -12,11 +12,11 @@ from protos import lms_pb2 as lms
 
 _NO_MODULE: Final = re.compile(r"No module named '(\w{1,100})'")
 _COMPILER_ERROR: Final = re.compile(
-    r"^(?:\[ERROR\] )?([^\s:]+)(?::\d+(?::\d+)?: (?:fatal )?error:|:\[\d+,\d+\]) .*", re.MULTILINE
+    r"^(?:\[ERROR\] )?([^\s:]+):\[?(\d{1,5})(?:(?::\d+)?: (?:fatal )?error:|,\d+\]) .*", re.MULTILINE
 )
 """Of gcc, clang, javac and Maven."""
 _SYNTAX_ERROR: Final = re.compile(
-    r'File "([^"\n]{1,1100})", line \d+\n(?:.*\n){0,2}?(?:E +)?(?:Syntax|Indentation|Tab)Error: .*'
+    r'File "([^"\n]{1,1100})", line (\d{1,5})\n(?:.*\n){0,2}?(?:E +)?(?:Syntax|Indentation|Tab)Error: .*'
 )
 _NO_LIBRARY: Final = re.compile(r"No such file|file not found|does not exist")
 
@@ -40,12 +40,20 @@ def _is_needed(path: str, suite: Suite) -> bool:
     return suite.mentions(file.name)
 
 
-def compiler_errors(output: str, suite: Suite, submission: Files) -> lms.TestReport | None:
-    """A result for a run without one, if the compiler's first error is in a submitted file."""
-    names = {PurePosixPath(path).name for path in submission if path not in suite.files}
+def compiler_errors(
+    output: str, suite: Suite, submission: Files, *, may_quote: bool
+) -> lms.TestReport | None:
+    """A result for a run without one, if the compiler's first error is in a submitted file. Compilers name
+    files relative to any folder, so a name that the tests also have is not the submission's."""
+    names = _names(submission) - _names(suite.files)
     errors = [*_COMPILER_ERROR.finditer(output), *_SYNTAX_ERROR.finditer(output)]
-    own = [error[0] for error in errors if PurePosixPath(error[1]).name in names]
-    if not own or own[0] != errors[0][0] or _NO_LIBRARY.search(own[0]):
+    own = [error for error in errors if PurePosixPath(error[1]).name in names]
+    if not own or own[0] is not errors[0] or _NO_LIBRARY.search(own[0][0]):
         return None
-    text = "\n".join(own)
+    place = f"{PurePosixPath(own[0][1]).name} has an error in line {own[0][2]}."
+    text = "\n".join(error[0] for error in own) if may_quote else place
     return lms.TestReport(tests=[case("Compilation", lms.TEST_STATUS_FAILED, text, text)])
+
+
+def _names(files: Files) -> set[str]:
+    return {PurePosixPath(path).name for path in files}

@@ -16,7 +16,8 @@ WORK: Final = "/autograder/work"
 RESULTS: Final = "/autograder/results"
 _DEPTH_MAX: Final = 5
 _ELEMENTS_MAX: Final = 200_000
-_SUITE: Final = re.compile(rb"<testsuites?[\s>/]")
+_TEST_CASE: Final = re.compile(rb"<testcase[\s>/]")
+"""Marks a report. Configurations such as phpunit.xml also have a <testsuite>."""
 _OUTPUTS: Final = ("failure", "error", "system-out", "system-err")
 
 
@@ -51,7 +52,7 @@ def reports_among(files: Mapping[str, bytes]) -> list[bytes]:
 
 
 def _is_report(path: str, content: bytes) -> bool:
-    return path.endswith(".xml") and _SUITE.search(content) is not None
+    return path.endswith(".xml") and _TEST_CASE.search(content) is not None
 
 
 def read_results(reports: Iterable[bytes]) -> lms.TestReport:

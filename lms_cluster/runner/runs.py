@@ -58,7 +58,9 @@ def _report(run: Run, contents: Mapping[str, bytes], sandbox: Sandbox, cancelled
         causes.require_modules(report, suite, submission)
     except BrokenTests as error:
         last_lines = "\n".join(printed.strip().splitlines()[-_LAST_LINES:])
-        report = causes.compiler_errors(printed, suite, submission) or failure(
+        # Only in Gradescope's layout can some tests be hidden and others not, and all print to one output.
+        may_quote = run.settings.layout != lms.TEST_LAYOUT_GRADESCOPE
+        report = causes.compiler_errors(printed, suite, submission, may_quote=may_quote) or failure(
             lms.RUN_FAILURE_TESTS, f"{error}\n{last_lines}".strip()
         )
     if run.settings.layout == lms.TEST_LAYOUT_JUNIT and (paths := junit.replaced(suite, submission)):

@@ -10,6 +10,7 @@ from threading import Event
 
 import pytest
 
+from lms_cluster.classroom.autograding.visibility import shown_report
 from lms_cluster.runner.environments import Environment
 from lms_cluster.runner.runs import report_of
 from lms_cluster.runner.sandbox import Sandbox
@@ -175,8 +176,8 @@ echo works >own 2>/dev/null; cat own"""
 
 
 def test_only_xml_that_the_command_has_written_counts() -> None:
-    tests = {"old.xml": PASSING_XML, "pom.xml": "<project/>"}
-    command = """mkdir -p target/reports
+    tests = {"old.xml": PASSING_XML, "phpunit.xml": "<phpunit><testsuite name='all'/></phpunit>"}
+    command = """test -e phpunit.xml && mkdir -p target/reports
 echo '<testsuite><testcase name="own"><failure/></testcase></testsuite>' >target/reports/TEST-A.xml"""
     assert passed(report(tests, {"a.xml": PASSING_XML}, command=command)) == {"own": False}
     assert report(tests, {"a.xml": PASSING_XML}, command="true").failure == lms.RUN_FAILURE_TESTS
@@ -192,7 +193,27 @@ def test_a_compilers_error_in_a_submitted_file_is_a_result() -> None:
 def test_a_syntax_error_in_a_submitted_file_is_a_result_also_without_results() -> None:
     result = report({"run_autograder": "cd submission; python3 -S -c 'import a'"}, {"a.py": "def f("})
     assert passed(result) == {"Compilation": False}
-    assert "SyntaxError" in result.tests[0].message
+    assert result.tests[0].message == "a.py has an error in line 1."
+
+
+def test_an_error_in_the_tests_is_not_the_students_who_has_a_file_of_that_name() -> None:
+    command = "echo 'hidden/test.c:2:1: error: zqxsecret'"
+    result = report({"hidden/test.c": "", "Makefile": ""}, {"a.c": "", "test.c": ""}, command=command)
+    assert (result.failure, list(result.tests)) == (lms.RUN_FAILURE_TESTS, [])
+
+
+@pytest.mark.parametrize(
+    "printed",
+    [
+        "a.py:7:1: error: zqxhidden",
+        "[ERROR] /zqxhidden/a.py:[7,1] zqxhidden",
+        '  File "a.py", line 7\n    raise SyntaxError(token)\nSyntaxError: zqxhidden',
+    ],
+)
+def test_what_hidden_tests_have_printed_is_not_shown_as_a_compilers_error(printed: str) -> None:
+    result = report({"run_autograder": f"echo '{printed}'"}, {"a.py": ""})
+    assert result.tests[0].message == "a.py has an error in line 7."
+    assert "zqx" not in str(shown_report(result, lms.AutograderSettings()))
 
 
 def test_a_damaged_submitted_zip_is_a_result() -> None:
