@@ -94,13 +94,16 @@ class Meter:
     def _has_too_much_memory(self, paths: dict[str, list[str]]) -> bool:
         # The last thread, because the first one shows no memory once it has ended.
         statuses = {each[-1]: self._read(f"{each[-1]}/status") for each in paths.values() if each}
-        resident = {path: _bytes(_RESIDENT, status) for path, status in statuses.items()}
         allowed = self._limits.memory_mb * MB - sum(_bytes(_PAGE_TABLES, each) for each in statuses.values())
-        if sum(resident.values()) <= allowed:
+        if sum(_bytes(_RESIDENT, each) for each in statuses.values()) <= allowed:
             return False
-        # This takes longer, and counts pages once that several processes share.
-        shares = (_bytes(_PROPORTIONAL, self._read(f"{path}/smaps_rollup")) for path in resident)
-        return sum(share or whole for share, whole in zip(shares, resident.values(), strict=True)) > allowed
+        return sum(map(self._share_of_memory, statuses)) > allowed
+
+    def _share_of_memory(self, path: str) -> int:
+        """Slow, but counts pages once that several processes share. A process that hides its share counts
+        in full, unless it has ended meanwhile."""
+        share = _bytes(_PROPORTIONAL, self._read(f"{path}/smaps_rollup"))
+        return share or _bytes(_RESIDENT, self._read(f"{path}/status"))
 
     def _numbers(self, folder: str) -> list[str]:
         """The numbered entries of a folder; none if its process has ended."""
