@@ -104,13 +104,8 @@ class Sandbox:
 
     def check(self) -> None:
         """Raises SandboxError, which says how to get a working sandbox."""
-        if sys.platform != "linux" or platform.machine() not in MACHINES:
-            raise SandboxError(
-                "The sandbox, bubblewrap, needs Linux on x86-64 or ARM64. "
-                "Start the runner on such a machine, or in a virtual one."
-            )
-        if tuple(map(int, re.findall(r"\d+", platform.release())[:2])) < _LINUX_MIN:
-            raise SandboxError("The sandbox needs Linux 5.14 or later to limit processes. Upgrade it.")
+        if reason := unsupported_system():
+            raise SandboxError(reason)
         if not shutil.which("bwrap"):
             raise SandboxError("bubblewrap is not installed. Install it, as with apt install bubblewrap.")
         try:
@@ -206,6 +201,18 @@ class Sandbox:
         for name, value in variables.items():
             command += ["--setenv", name, value]
         return command
+
+
+def unsupported_system() -> str:
+    """Why the sandbox cannot work with this kernel or processor; empty if it can."""
+    if sys.platform != "linux" or platform.machine() not in MACHINES:
+        return (
+            "The sandbox, bubblewrap, needs Linux on x86-64 or ARM64. "
+            "Start the runner on such a machine, or in a virtual one."
+        )
+    if tuple(map(int, re.findall(r"\d+", platform.release())[:2])) < _LINUX_MIN:
+        return "The sandbox needs Linux 5.14 or later to limit processes. Upgrade it."
+    return ""
 
 
 def _as_nobody(program: Path, sources: Mapping[Path, Path]) -> list[str]:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import os
-import secrets
 import signal
 from collections.abc import Iterator
 from contextlib import suppress
@@ -16,7 +15,7 @@ from bot import client as values
 from bot.client import LmsClient
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from tests.lms_cluster.course_files import zipped
-from tests.sandboxes import processes_named, require_sandbox, wait_until
+from tests.sandboxes import own_sleep, processes_of, require_sandbox, wait_until
 from tests.world import sign_in
 
 
@@ -36,8 +35,8 @@ def runner(cluster: LocalCluster) -> Iterator[None]:
 async def test_an_interrupted_run_is_repeated(
     cluster: LocalCluster, client: LmsClient, runner: None, killed: str
 ) -> None:
-    name = secrets.token_hex(8)
-    script = f"""(exec -a {name} sleep 200); echo "{{\\"score\\": $(<submission/a)}}" >results/results.json"""
+    sleep = own_sleep(200)
+    script = f"""{sleep}; echo "{{\\"score\\": $(<submission/a)}}" >results/results.json"""
     instructor, student = [client.as_user(await sign_in(client, each)) for each in ("grace", "ada")]
     due = datetime.now(UTC) + timedelta(days=1)
     assignment = (await instructor.add_assignment("assignment", "Sum", "Add.", 10, due)).item.id
@@ -47,14 +46,14 @@ async def test_an_interrupted_run_is_repeated(
     work = await student.upload("a", "text/plain", b"7")
     submission = (await student.submit("the-work", assignment, "", (work,))).item.id
 
-    first = wait_until(lambda: processes_named(name))[0]
+    first = wait_until(lambda: processes_of(sleep))[0]
     cluster.process(cluster.wait_for_leader() if killed == "leader" else killed).kill()
     cluster.start_runner()
-    wait_until(lambda: first not in processes_named(name))
+    wait_until(lambda: first not in processes_of(sleep))
 
     async with asyncio.timeout(120):
         while (run := await instructor.test_run(submission)).state is values.TestRunState.QUEUED:
-            for pid in processes_named(name):
+            for pid in processes_of(sleep):
                 with suppress(ProcessLookupError):
                     os.kill(pid, signal.SIGTERM)  # the script of the repeated run goes on
             await asyncio.sleep(0.05)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import pickle
-import secrets
 import socket
 import subprocess
 import sys
@@ -21,7 +20,7 @@ from lms_cluster.runner.environments import Environment
 from lms_cluster.runner.limits import Limit, Limits
 from lms_cluster.runner.sandbox import OUTPUT_BYTES_KEPT, Outcome, Sandbox, SandboxError, Task
 from tests.lms_cluster.runner import as_user
-from tests.sandboxes import processes_named, require_sandbox, wait_until
+from tests.sandboxes import own_sleep, processes_of, require_sandbox, wait_until
 
 LIMITS = Limits(seconds=100, memory_mb=48, processes=16, disk_mb=4, output_mb=1)
 SANDBOX = Sandbox(Environment())
@@ -87,12 +86,12 @@ HOLD_20_MB = "dd if=/dev/zero bs=20M count=1 | sleep 60"
 def test_a_limit_holds_for_the_whole_run_and_the_next_is_unharmed(
     run: Run, script: str, limit: Limit
 ) -> None:
-    name = secrets.token_hex(8)
+    sleep = own_sleep(100)
     limits = replace(LIMITS, seconds=0.2) if limit is Limit.TIME else LIMITS
-    outcome = run(shell(f"(exec -a {name} setsid sleep 60) & {script}"), limits)
+    outcome = run(shell(f"setsid {sleep} & {script}"), limits)
     assert outcome.exceeded is limit
     assert len(outcome.output) < 2 * OUTPUT_BYTES_KEPT + 10
-    assert not processes_named(name)
+    assert not processes_of(sleep)
     assert SANDBOX.run(shell("ls -A /tmp /dev/shm | grep -c '^a'"), LIMITS) == Outcome(None, 1, b"0\n", {})
 
 
@@ -117,7 +116,7 @@ def test_a_run_sees_no_file_variable_or_process_of_the_runner(
 ) -> None:
     (tmp_path / "token").write_text("zqxsecret")
     monkeypatch.setenv("HOMEROOM_TOKEN", "zqxsecret")
-    script = f"cat {tmp_path}/token /proc/*/root{tmp_path}/token {__file__} /proc/*/environ"
+    script = f"cat {tmp_path}/token /proc/*/root{tmp_path}/token /etc/shadow /proc/*/environ"
     output = run(shell(f"{script}; env; echo /proc/[0-9]*")).output
     assert b"zqxsecret" not in output
     assert output.endswith(b"\n/proc/1 /proc/%s\n" % output.split(b"/")[-1].strip())
@@ -173,29 +172,29 @@ def test_a_run_that_kills_all_it_can_still_has_an_outcome() -> None:
 
 
 def test_a_run_ends_with_its_runner(user: str) -> None:
-    name = secrets.token_hex(8)
+    sleep = own_sleep(120)
     with subprocess.Popen([*HELPER, user], stdin=subprocess.PIPE) as runner:
-        pickle.dump((shell(f"exec -a {name} sleep 120"), LIMITS), runner.stdin)
+        pickle.dump((shell(f"exec {sleep}"), LIMITS), runner.stdin)
         runner.stdin.close()
-        wait_until(lambda: processes_named(name))
+        wait_until(lambda: processes_of(sleep))
         runner.kill()
-    wait_until(lambda: not processes_named(name))
+    wait_until(lambda: not processes_of(sleep))
 
 
 @pytest.mark.parametrize("how", ["cancelled", "killed"])
 def test_an_interrupted_run_has_no_outcome(how: str) -> None:
-    name, cancelled = secrets.token_hex(8), Event()
+    sleep, cancelled = own_sleep(90), Event()
     with ThreadPoolExecutor() as threads:
-        outcome = threads.submit(SANDBOX.run, shell(f"exec -a {name} sleep 60"), LIMITS, cancelled)
-        wait_until(lambda: processes_named(name))
+        outcome = threads.submit(SANDBOX.run, shell(f"exec {sleep}"), LIMITS, cancelled)
+        wait_until(lambda: processes_of(sleep))
         if how == "cancelled":
             cancelled.set()
         else:
-            status = Path(f"/proc/{processes_named(name)[0]}/stat").read_text()
+            status = Path(f"/proc/{processes_of(sleep)[0]}/stat").read_text()
             os.kill(int(status.split()[3]), 9)  # process 1 of the sandbox
         with pytest.raises(SandboxError, match=how):
             outcome.result()
-    assert not processes_named(name)
+    assert not processes_of(sleep)
 
 
 def test_the_check_says_how_to_get_a_sandbox(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
