@@ -203,7 +203,7 @@ class Document:
     """Of a PDF."""
     sections: tuple[str, ...] = ()
     """Those of the gradebook's students; empty for the whole class."""
-    report: bool = False
+    at_report: bool = False
     """It opens at the report of the tests."""
 
 

@@ -104,7 +104,7 @@ async def run_card(
     waiting = waiting_lines(run, chat.calendar, for_staff=for_staff)
     if run.report is None:
         return card(name, *waiting, buttons=buttons)
-    document = Document(submission.id, version=f"{run.finished_at} {len(run.report.tests)}", report=True)
+    document = Document(submission.id, version=f"{run.finished_at} {len(run.report.tests)}", at_report=True)
     notes = [*waiting, *_points(run, assignment)]
     return report_card(name, run.report, notes, buttons, document, for_staff=for_staff)
 

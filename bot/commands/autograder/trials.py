@@ -91,7 +91,7 @@ def _action_button(label: str, trial: Trial, action: str) -> Button:
 
 
 def trial_card(trial: Trial, report: TestReport) -> Reply:
-    document = Document(trial.id, report=True)
+    document = Document(trial.id, at_report=True)
     return report_card(
         trial_title(trial), report, points_lines(trial), use_buttons(trial), document, for_staff=True
     )

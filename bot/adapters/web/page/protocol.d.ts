@@ -23,7 +23,7 @@ export interface MessageDocument {
   position: number;
   page: number;
   sections: string[];
-  report?: boolean;
+  at_report?: boolean;
 }
 
 export interface Message {

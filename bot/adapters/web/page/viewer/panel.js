@@ -35,7 +35,7 @@ function Opened({ subject, onClose, onInsert, onPress }) {
   const parts =
     "file" in subject ? [sentPart(subject.file)] : itemParts(subject.document, response.data?.parts);
   const title = "file" in subject ? subject.file.name : (response.data?.title ?? _("Document"));
-  const first = shown?.report ? parts.findIndex(({ source }) => source.report) : 0;
+  const first = shown?.at_report ? parts.findIndex(({ source }) => source.report) : 0;
   const chosen = choice ?? Math.max(0, first);
   const part = parts[chosen];
   const only = parts.length === 1 && part.name !== title && part.name;

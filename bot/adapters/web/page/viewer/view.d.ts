@@ -44,9 +44,7 @@ export interface Content {
 export interface Part {
   name: string;
   /** The start of its requests. */
-  source: Partial<
-    Omit<MessageDocument, "report"> & StoredFile & { message: number; file: number; report: string }
-  >;
+  source: Partial<MessageDocument & StoredFile & { message: number; file: number; report: string }>;
   download: string;
 }
 
