@@ -25,6 +25,7 @@ from lms_cluster.node import node
 from lms_cluster.node.data_dir import init_node
 from lms_cluster.node.health import FreeBytes, free_bytes
 from lms_cluster.node.node import Node
+from lms_cluster.operator_client import OperationRefused
 from protos.lms_pb2 import (
     NODE_ROLE_LEADER,
     ROLE_INSTRUCTOR,
@@ -70,6 +71,21 @@ async def eventually(probe: Callable[[], Awaitable[T]], seconds: float = SECONDS
         assert time.monotonic() < deadline, f"not within {seconds} s"
         await asyncio.sleep(0.02)
     return answer
+
+
+async def transferred(transfer: Callable[[], Awaitable[T]]) -> T:
+    """Repeats a transfer of leadership that was given up, as on a machine that stalls."""
+
+    async def attempt() -> T | None:
+        try:
+            return await transfer()
+        except (OperationRefused, grpc.aio.AioRpcError) as error:
+            reason = (error if isinstance(error, OperationRefused) else Refusal(error)).reason
+            if reason not in {"NOT_TRANSFERRED", "NOT_LEADER"}:
+                raise
+            return None
+
+    return await eventually(attempt)
 
 
 class Refusal(Exception):

@@ -7,6 +7,7 @@ import os
 import re
 import stat
 from contextlib import closing
+from functools import partial
 from pathlib import Path
 
 import grpc
@@ -37,7 +38,7 @@ from protos.lms_pb2 import (
     WatchRaftRequest,
 )
 from storage.state.classroom import Classroom
-from tests.lms_cluster.cluster import NODES, SECONDS, Person, RunningCluster, eventually, refusal
+from tests.lms_cluster.cluster import NODES, SECONDS, Person, RunningCluster, eventually, refusal, transferred
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -83,11 +84,13 @@ async def newest_acts(root: Person, count: int) -> list[tuple[str, str, str]]:
 async def test_an_administrator_hands_leadership_over_and_it_is_recorded(
     cluster: RunningCluster, root: Person
 ) -> None:
-    for node_id in NODES:
-        leader = await eventually(cluster.leader)
+    async def transfer(node_id: str) -> str:
+        admin = cluster.admin(await eventually(cluster.leader))
         request = TransferLeadershipRequest(node_id=node_id)
-        call = cluster.admin(leader).TransferLeadership(request, timeout=SECONDS, metadata=root.metadata)
-        assert (await call).leader_id == node_id
+        return (await admin.TransferLeadership(request, timeout=SECONDS, metadata=root.metadata)).leader_id
+
+    for node_id in NODES:
+        assert await transferred(partial(transfer, node_id)) == node_id
         assert await newest_acts(root, 1) == [("root", "transfer leadership", node_id)]
 
 

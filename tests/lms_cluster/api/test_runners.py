@@ -9,7 +9,7 @@ import pytest
 
 from lms_cluster.operator_client import operator_client
 from protos import lms_pb2 as lms
-from tests.lms_cluster.cluster import Person, RunningCluster, eventually, refusal
+from tests.lms_cluster.cluster import Person, RunningCluster, eventually, refusal, transferred
 from tests.solo.runner import PlayedRunner
 from tests.solo.test_runner_service import PASSED, TESTS
 
@@ -39,7 +39,7 @@ async def test_a_new_leader_repeats_an_interrupted_run_and_it_counts_once(
 
     first, interrupted = await eventually(lambda: take(reports=False))
     other = next(node.id for node in cluster.config.nodes if node.address != first.address)
-    await asyncio.to_thread(operator.transfer_leadership, other)
+    await transferred(lambda: asyncio.to_thread(operator.transfer_leadership, other))
     assert (await refusal(first.report(interrupted, lms.TestReport()))).reason in {"NOT_LEADER", "CLAIM_LOST"}
 
     async def grades() -> list[lms.Item]:

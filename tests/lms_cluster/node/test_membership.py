@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from functools import partial
 
 import pytest
 
@@ -18,7 +19,7 @@ from protos.lms_pb2 import (
     ResetTimeRequest,
     TransferLeadershipRequest,
 )
-from tests.lms_cluster.cluster import NODES, RunningCluster, eventually, refusal
+from tests.lms_cluster.cluster import NODES, RunningCluster, eventually, refusal, transferred
 from tests.unreachable import UNREACHABLE
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -57,10 +58,10 @@ async def test_a_follower_names_the_leader_to_go_to(cluster: RunningCluster) -> 
 
 async def test_leadership_goes_where_it_is_sent(cluster: RunningCluster, operator: OperatorClient) -> None:
     for node_id in NODES:
-        assert await asyncio.to_thread(operator.transfer_leadership, node_id) == node_id
+        assert await transferred(partial(asyncio.to_thread, operator.transfer_leadership, node_id)) == node_id
         view = await cluster.admin(node_id).GetClusterStatus(GetClusterStatusRequest())
         assert (view.leader_id, list(view.membership.voters)) == (node_id, list(NODES))
-    leader = await asyncio.to_thread(operator.transfer_leadership)
+    leader = await transferred(partial(asyncio.to_thread, operator.transfer_leadership))
     assert leader in NODES
 
 
