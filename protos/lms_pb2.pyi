@@ -10344,8 +10344,9 @@ class AutograderSettings(_message.Message):
     criterion: _builtins.str
     """The criterion of the rubric that the tests fill. Empty: they give all points of the assignment."""
     full_score: _builtins.int
-    """The score that earns all these points. 0: for JUnit, the report's maximum. Gradescope's scores are then points, and are scaled down
-    only if the report's maximum is higher than the points.
+    """The score that earns all these points. 0: the maximum in a trial that has passed all tests. Without such a trial, work waits,
+    because a report can lack tests. Two cases need none: pytest files of which no test is skipped, and Gradescope's scores, which
+    are points unless their maximum is higher than the points.
     """
     visibility: Global___TestVisibility.ValueType
     """For tests that have none of their own."""
@@ -10496,6 +10497,8 @@ class Autograder(_message.Message):
     FAILED_TESTS_FIELD_NUMBER: _builtins.int
     RERUN_FIELD_NUMBER: _builtins.int
     ZEROS_WAIT_FIELD_NUMBER: _builtins.int
+    WITHOUT_FULL_SCORE_FIELD_NUMBER: _builtins.int
+    FULL_SCORE_FIELD_NUMBER: _builtins.int
     assignment_title: _builtins.str
     points: _builtins.int
     """The points that the tests can give: those of the criterion, or of the assignment."""
@@ -10514,6 +10517,10 @@ class Autograder(_message.Message):
     stopped: _builtins.int
     zeros_wait: _builtins.int
     """Work that has scored 0 and has no grade, because these tests have given points to no trial and no submission yet."""
+    without_full_score: _builtins.int
+    """Work that has a score and no grade, because the full score is unknown: see AutograderSettings.full_score."""
+    full_score: _builtins.int
+    """The score that earns all points, from the settings or from a trial. 0 if neither has set one."""
     @_builtins.property
     def settings(self) -> Global___AutograderSettings:
         """The layout, the environment and all limits are set."""
@@ -10551,10 +10558,12 @@ class Autograder(_message.Message):
         failed_tests: _abc.Iterable[Global___FailedTest] | None = ...,
         rerun: Global___Rerun | None = ...,
         zeros_wait: _builtins.int = ...,
+        without_full_score: _builtins.int = ...,
+        full_score: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["rerun", b"rerun", "settings", b"settings"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_title", b"assignment_title", "environment_exists", b"environment_exists", "failed", b"failed", "failed_ids", b"failed_ids", "failed_tests", b"failed_tests", "has_setup_script", b"has_setup_script", "no_runner", b"no_runner", "outdated", b"outdated", "points", b"points", "rerun", b"rerun", "settings", b"settings", "stopped", b"stopped", "stopped_ids", b"stopped_ids", "tested", b"tested", "waiting", b"waiting", "zeros_wait", b"zeros_wait"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_title", b"assignment_title", "environment_exists", b"environment_exists", "failed", b"failed", "failed_ids", b"failed_ids", "failed_tests", b"failed_tests", "full_score", b"full_score", "has_setup_script", b"has_setup_script", "no_runner", b"no_runner", "outdated", b"outdated", "points", b"points", "rerun", b"rerun", "settings", b"settings", "stopped", b"stopped", "stopped_ids", b"stopped_ids", "tested", b"tested", "waiting", b"waiting", "without_full_score", b"without_full_score", "zeros_wait", b"zeros_wait"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

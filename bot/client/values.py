@@ -277,6 +277,8 @@ class Autograder:
     failed_tests: tuple[FailedTest, ...] = ()
     rerun: Rerun | None = None
     zeros_wait: int = 0
+    without_full_score: int = 0
+    full_score: int = 0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -37,6 +37,11 @@ class Recorder:
             self._file = collector.nodeid
             self._record("started", self._file)
 
+    def pytest_collectreport(self, report: pytest.CollectReport) -> None:
+        """A file can skip itself, as with importorskip. The nodes must learn that its tests are missing."""
+        if report.skipped:
+            self._record("skipped", report.nodeid)
+
     def pytest_internalerror(self, excinfo: pytest.ExceptionInfo[BaseException]) -> None:
         """As after sys.exit() in an imported module."""
         self._record_import(self._file, excinfo.value)

@@ -371,8 +371,7 @@ async def _settings(
     if values["assignment"] != NONE and (await find_assignment(chat, values["assignment"])).autograded:
         current = base = (await chat.lms.autograder(values["assignment"])).settings
     if values["trial"]:
-        trial = await chat.lms.trial(values["trial"])
-        base = options.changed(trial.settings, {"full_score": trials.proven_full_score(trial)})
+        base = (await chat.lms.trial(values["trial"])).settings
     if tests := await _upload_tests(chat, files) if files else values["archive"]:
         base = options.with_tests(base, tests)
     if base is None:
@@ -420,7 +419,7 @@ async def _described(chat: Chat, tests: Autograder) -> list[str]:
     return [
         phrases.file_line(tests.settings.tests.name, tests.settings.tests.size),
         *await _how(chat, tests),
-        *options.describe_rules(tests.settings),
+        *options.describe_rules(tests.settings, tests.full_score),
         overview.points_line(tests),
     ]
 

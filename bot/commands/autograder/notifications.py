@@ -73,7 +73,7 @@ def blocked(event: Event, tests: Autograder, calendar: Calendar) -> Notice | Non
     if not (details := overview.blocked_lines(tests)):
         return None
     headline = _("Work for {assignment} waits without points", assignment=_title(tests))
-    to_try = [overview.try_button(tests.id)] if tests.zeros_wait else []
+    to_try = [overview.try_button(tests.id)] if tests.zeros_wait or tests.without_full_score else []
     buttons = [*overview.blocked_buttons(tests), *to_try, menu_button(overview.COMMAND, tests.id)]
     return Notice(headline, lines(*details), _rows(buttons))
 

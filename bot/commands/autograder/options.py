@@ -166,7 +166,7 @@ def describe_environments(name: str, existing: Sequence[TestEnvironment]) -> lis
     return [line, *([others] if names else [])]
 
 
-def describe_rules(settings: AutograderSettings) -> list[str]:
+def describe_rules(settings: AutograderSettings, full_score: int) -> list[str]:
     """The limits, and the other options that differ from their defaults."""
     values = comparable(settings)
     lines = [
@@ -175,8 +175,8 @@ def describe_rules(settings: AutograderSettings) -> list[str]:
             **{name: values[name] for name in ("seconds", "memory", "processes", "disk")},
         )
     ]
-    if settings.full_score:
-        lines.append(_("A score of {score} earns all points", score=format_score(settings.full_score)))
+    if full_score:
+        lines.append(_("A score of {score} earns all points", score=format_score(full_score)))
     if settings.runs_per_day:
         lines.append(ngettext("{count} test run a day", "{count} test runs a day", settings.runs_per_day))
     if settings.visibility in VISIBILITIES:

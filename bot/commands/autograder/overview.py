@@ -85,6 +85,16 @@ def blocked_lines(tests: Autograder) -> list[str]:
                 tests.zeros_wait,
             )
         )
+    if tests.without_full_score:
+        lines.append(
+            ngettext(
+                "{count} submission has no points, because its report may lack tests. Try the tests on a "
+                "solution that passes them all, or set full_score.",
+                "{count} submissions have no points, because their reports may lack tests. Try the tests on "
+                "a solution that passes them all, or set full_score.",
+                tests.without_full_score,
+            )
+        )
     if tests.stopped:
         lines.append(
             ngettext(
@@ -94,6 +104,16 @@ def blocked_lines(tests: Autograder) -> list[str]:
             )
         )
     return lines
+
+
+def release_warnings(tests: Autograder) -> list[str]:
+    """The work whose points are missing, or can still change."""
+    waiting = ngettext(
+        "{count} submission still waits for its tests. Release again after its result.",
+        "{count} submissions still wait for their tests. Release again after their results.",
+        tests.waiting,
+    )
+    return [*([waiting] if tests.waiting else []), *outdated_lines(tests), *blocked_lines(tests)]
 
 
 def blocked_buttons(tests: Autograder) -> list[Button]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.client import TestLayout, TestReport, Trial
+from bot.client import TestReport, Trial
 from bot.commands.autograder import reports
 from bot.commands.autograder.options import NONE, format_score
 from bot.commands.autograder.overview import COMMAND, REPORT, TRY
@@ -55,13 +55,6 @@ def trial_lines(trial: Trial) -> list[Text | str]:
         )
     lines.append(bold(_("A student would see: {outcome}", outcome=reports.outcome(seen))))
     return [*lines, *reports.summary(seen)]
-
-
-def proven_full_score(trial: Trial) -> int | None:
-    """The number of tests, if a solution has passed them all. Without it, a file of tests that a student's
-    program cannot import would count as one test."""
-    is_proven = trial.settings.layout is TestLayout.JUNIT and trial.report and reports.all_pass(trial.report)
-    return _maximum(trial.report) if trial.report and is_proven and not trial.settings.full_score else None
 
 
 def _maximum(report: TestReport) -> int:

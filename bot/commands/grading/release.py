@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from bot.client import LmsError
+from bot.client import Assignment, LmsError
 from bot.commands.assignments.assignments import find_assignment
+from bot.commands.autograder.overview import release_warnings
 from bot.commands.common import arguments
 from bot.commands.common.grade_lines import grade_details, grade_points
 from bot.commands.common.replies import all_pages, card, menu_button, previewed, saved_card
@@ -31,14 +32,16 @@ _VERSION = VersionArgument(
 
 @by_section("release")
 async def preview_release(chat: Chat, values: Values) -> Reply | None:
-    """Asks for confirmation, except for a single grade or if the user has given the number of grades."""
+    """Asks for confirmation, except for a single grade or if the user has given the number of grades and
+    no test run is missing."""
     item: str = values["item"]
     if item.startswith("S"):
         return None
     assignment = await find_assignment(chat, item)
     preview = await previewed(chat.lms.previewing.release(chat.request_id, assignment.id))
     count = await _count_drafts(chat, item) if preview is None else preview.item
-    if count in {0, values["count"]}:
+    warnings = await _test_warnings(chat, assignment)
+    if not count or (count == values["count"] and not warnings):
         return None
     _next, ungraded = await next_ungraded(chat, item)
     waiting = ngettext(
@@ -53,7 +56,12 @@ async def preview_release(chat: Chat, values: Values) -> Reply | None:
         ),
         _("The students are notified and see their points and feedback."),
         *([waiting] if ungraded else []),
+        *warnings,
     )
+
+
+async def _test_warnings(chat: Chat, assignment: Assignment) -> list[str]:
+    return release_warnings(await chat.lms.autograder(assignment.id)) if assignment.autograded else []
 
 
 async def _count_drafts(chat: Chat, assignment_id: str) -> int:
@@ -121,7 +129,7 @@ async def _release_all(chat: Chat, values: Values) -> Reply:
     title, count = phrases.item_label(assignment.id, assignment.title), receipt.item
     if not count:
         headline = _("{assignment} has no draft grades; nothing was released", assignment=title)
-        return card(headline, buttons=[pending])
+        return card(headline, *await _test_warnings(chat, assignment), buttons=[pending])
     headline = ngettext(
         "Released {count} grade of {assignment}",
         "Released {count} grades of {assignment}",

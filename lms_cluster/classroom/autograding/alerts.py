@@ -17,6 +17,7 @@ class Cause(IntFlag):
     STOPPED = 2
     ZEROS_WAIT = 4
     NO_RUNNER = 8
+    NO_FULL_SCORE = 16
 
 
 def alert(autograder: Autograder, cause: Cause, context: ApplyContext) -> None:

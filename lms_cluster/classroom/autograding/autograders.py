@@ -24,7 +24,7 @@ from lms_cluster.classroom.autograding.settings import (
     existing_autograder,
     give_same_results,
 )
-from lms_cluster.classroom.autograding.trials import has_given_points
+from lms_cluster.classroom.autograding.trials import learn_from_trials
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR
@@ -33,7 +33,7 @@ from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import SetAutograder
 from storage.state.models.assignments import Assignment
-from storage.state.models.autograding import Autograder, SubmissionRun, Trial
+from storage.state.models.autograding import Autograder, SubmissionRun
 from storage.state.models.grading import GradeVersion, RubricScore
 from storage.state.models.submissions import Submission
 from storage.state.sets import among
@@ -85,10 +85,12 @@ def _store(
     row.content, row.has_setup_script = settings.SerializeToString(deterministic=True), has_setup_script
     row.author_id = context.author.username
     if not give_same_results(before, settings):
-        trials = Trial.select().where(Trial.tests == row.tests_id)
-        row.version, row.alerts = context.index, 0
-        row.proven = any(has_given_points(trial, settings) for trial in list(trials))
+        row.version, row.alerts, row.proven = context.index, 0, False
+        learn_from_trials(row)
         queue_again(assignment, (SubmissionRun.ticket > 0) | (fn.LENGTH(SubmissionRun.failure) > 0), context)
+    elif before.full_score and not settings.full_score:
+        # A run that is under way may leave out a file that does not load.
+        queue_again(assignment, SubmissionRun.ticket > 0, context)
     row.save(force_insert=current is None)
     if current is None or settings.criterion != before.criterion:
         # A person has graded what the tests fill from now on.
@@ -139,5 +141,6 @@ def rerun_tests(data: lms.NewRerun, context: ApplyContext) -> lms.PostResponse:
 def copy_autograder(assignment: Assignment, copy: Assignment) -> None:
     """Gives the assignment's copy in a new term the same tests."""
     if (row := autograder_of(assignment)) is not None:
-        kept = ("tests", "environment", "content", "has_setup_script", "version", "author", "proven")
+        kept = ["tests", "environment", "content", "has_setup_script", "version", "author"]
+        kept += ["proven", "tried_score"]
         Autograder.create(assignment=copy, **{name: row.__data__[name] for name in kept})

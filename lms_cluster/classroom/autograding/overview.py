@@ -8,6 +8,7 @@ from peewee import fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.autograding.queue import counting_work, runs
+from lms_cluster.classroom.autograding.reports import full_score_of
 from lms_cluster.classroom.autograding.results import rerun_waiting
 from lms_cluster.classroom.autograding.runners import environment_exists
 from lms_cluster.classroom.autograding.settings import part_of
@@ -57,12 +58,22 @@ def autograder_item(row: Autograder, assignment: Assignment) -> lms.Item:
         environment_exists=environment_exists(row.environment),
         rerun=_rerun(row, assignment) if row.rerun_ms else None,
     )
+    if row.settings.full_score or row.tried_score:
+        data.full_score = full_score_of(row.settings, data.points, row.tried_score)
     run = SubmissionRun
-    states = run.ticket, run.delayed, fn.LENGTH(run.failure), run.finished_ms, run.version, run.score
+    states = (
+        run.ticket,
+        run.delayed,
+        fn.LENGTH(run.failure),
+        run.finished_ms,
+        run.version,
+        run.score,
+        run.earned,
+    )
     rows = runs(PIECE, run.submission, *states).where(counting_work(assignment))
     pieces = {piece: rest for piece, *rest in tuples(rows.order_by(run.submission.desc()))}
     failed, stopped = [], []
-    for number, ticket, delayed, has_failed, finished_ms, version, score in sorted(pieces.values()):
+    for number, ticket, delayed, has_failed, finished_ms, version, score, earned in sorted(pieces.values()):
         data.tested += bool(finished_ms)
         data.outdated += bool(finished_ms) and version != row.version
         data.no_runner |= bool(delayed)
@@ -72,8 +83,9 @@ def autograder_item(row: Autograder, assignment: Assignment) -> lms.Item:
             data.waiting += 1
         elif score is None:
             stopped.append(ids.SUBMISSION.id(number))
-        elif version == row.version and not row.proven:
-            data.zeros_wait += 1
+        elif version == row.version and earned is None:
+            data.zeros_wait += not row.proven
+            data.without_full_score += row.proven
     data.failed, data.stopped = len(failed), len(stopped)
     data.failed_ids.extend(failed[:IDS_SHOWN])
     data.stopped_ids.extend(stopped[:IDS_SHOWN])

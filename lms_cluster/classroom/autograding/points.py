@@ -5,21 +5,23 @@ A grade with `by_tests` follows the tests, always as a new draft. Every other gr
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 
 from peewee import Expression, fn
 
 from lms_cluster.classroom.autograding.reports import Score, points_for
 from lms_cluster.classroom.autograding.settings import autograder_of, part_of
 from lms_cluster.classroom.context import ApplyContext, without_index
+from lms_cluster.classroom.standing.grade_versions import is_newest
 from lms_cluster.classroom.standing.penalties import Penalties
 from lms_cluster.classroom.standing.stored_grades import Marks, NewVersion, newest_grades, write_versions
+from lms_cluster.classroom.submissions.claims import PIECE
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
 from storage.state.models.autograding import Autograder, SubmissionRun
 from storage.state.models.grading import FeedbackFile, GradeVersion, RubricScore
 from storage.state.models.submissions import Submission
-from storage.state.sets import among, delete_rows, tuples, update_rows
+from storage.state.sets import among, delete_rows, tuples, update_rows, values
 
 
 def can_count() -> Expression:
@@ -72,22 +74,25 @@ def follow_results(
     work = Submission.assignment == assignment.number if only is None else among(Submission.number, only)
     run = SubmissionRun
     columns = run.submission, Submission.student, Submission.submitted_ms, can_count()
-    rows = run.select(*columns, run.version, run.score, run.max_score, run.earned)
-    rows = rows.join(Submission).join(Assignment).where(work, run.finished_ms > 0).order_by(run.submission)
+    result = run.version, run.earned, run.points, run.score, run.max_score, run.is_whole
+    rows = run.select(*columns, *result).join(Submission).join(Assignment)
+    rows = rows.where(work, run.finished_ms > 0).order_by(run.submission)
     changed, counting, without_grade = [], {}, []
-    for number, student, submitted_ms, counts, version, score, maximum, stored in tuples(rows):
+    for number, student, submitted_ms, counts, version, stored, out_of, *score in tuples(rows):
         if version != autograder.version:
-            # The settings belong to other tests, so the points wait for a rerun.
-            earned = stored and min(stored, 100 * part.points)
+            # The settings belong to other tests, so the share stays until a rerun.
+            earned = stored and (2 * stored * part.points + out_of) // (2 * out_of)
+        elif autograder.proven:
+            earned = points_for(Score._make(score), settings, part.points, autograder.tried_score)
         else:
-            earned = points_for(Score(score, maximum), settings, part.points) if autograder.proven else None
-        if earned != stored:
-            changed.append((earned, number))
+            earned = None
+        if (earned, part.points) != (stored, out_of):
+            changed.append((earned, part.points, number))
         if earned is not None and counts:
             counting[number] = student, submitted_ms, earned
         if number not in counting or part.place is not None:
             without_grade.append(number)
-    update_rows([run.earned], [run.submission], changed)
+    update_rows([run.earned, run.points], [run.submission], changed)
     withdraw_drafts(without_grade)
     if counting:
         _write_drafts(autograder, assignment, part.place, counting, context)
@@ -111,10 +116,11 @@ def _write_drafts(
             if version == grades[number].version:
                 scores.setdefault(number, {})[line] = score
     penalties = Penalties([assignment.number], {student for student, _, _ in work.values()})
-    drafts = []
+    drafts, for_person = [], _left_to_a_person(assignment, work.keys() - grades.keys())
     for number, (student, submitted_ms, from_tests) in work.items():
         grade, lines = grades.get(number), scores.get(number, {})
-        if (grade is not None and not grade.by_tests) or (place is not None and not lines):
+        is_persons = number in for_person if grade is None else not grade.by_tests
+        if is_persons or (place is not None and not lines):
             continue
         if place is not None:
             lines[place] = from_tests
@@ -128,6 +134,32 @@ def _write_drafts(
             draft = NewVersion(number, grade.version + 1, marks, grade.feedback, sorted(lines.items()))
             drafts.append(draft._replace(files_from=grade.version))
     write_versions(drafts)
+
+
+def _left_to_a_person(assignment: Assignment, ungraded: Collection[int]) -> set[int]:
+    """Of these submissions, those whose draft would undo a person's decision: a grade for the same work of a
+    teammate, or an excuse or points that the student got for work that was not handed in."""
+    if not ungraded:
+        return set()
+    work = Submission.select(Submission.number, Submission.student, PIECE)
+    rows = tuples(work.where(among(Submission.number, ungraded)))
+    of_assignment = Submission.assignment == assignment.number
+    pieces = {piece for _, _, piece in rows}
+    same_work = among(Submission.number, pieces) | among(Submission.team_submission, pieces)
+    of_teams = GradeVersion.select(PIECE).join(Submission).where(same_work, is_newest())
+    graded_pieces = set(values(of_teams.where(~GradeVersion.by_tests, ~GradeVersion.excused)))
+    own = newest_grades(of_assignment & among(Submission.student, {student for _, student, _ in rows}))
+    newest = {grade.student: grade for grade in own.values()}
+    settled = {
+        student: grade.submission
+        for student, grade in newest.items()
+        if grade.excused or (grade.earned and not grade.submitted_ms)
+    }
+    return {
+        number
+        for number, student, piece in rows
+        if piece in graded_pieces or settled.get(student, number) < number
+    }
 
 
 def criterion_points(assignment: Assignment, submission: int) -> dict[str, int | None]:

@@ -10,7 +10,12 @@ from peewee import JOIN, Expression, ModelSelect, fn
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.autograding.points import can_count, follow_results, withdraw_drafts
-from lms_cluster.classroom.autograding.settings import autograder_of, existing_autograder, part_of
+from lms_cluster.classroom.autograding.settings import (
+    autograder_of,
+    existing_autograder,
+    part_of,
+    settings_for_runner,
+)
 from lms_cluster.classroom.autograding.visibility import end_ms
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import due_dates
@@ -125,7 +130,7 @@ def run_for_runner(waiting: Waiting) -> Run:
     queued = of_piece(ids.SUBMISSION.number(waiting.id) or 0) & (SubmissionRun.ticket == waiting.ticket)
     rows = Submission.select(Submission, Assignment).join(Assignment).switch(Submission).join(SubmissionRun)
     work = rows.where(queued).order_by(Submission.number).get()
-    settings = existing_autograder(work.assignment).settings
+    settings = settings_for_runner(existing_autograder(work.assignment))
     dates = due_dates(work.assignment, work.student_id)
     return Run(
         settings=settings,

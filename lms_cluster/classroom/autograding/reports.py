@@ -15,6 +15,8 @@ class Score(NamedTuple):
     reached: int | None
     """None if a limit has stopped the run before there was a score."""
     maximum: int
+    is_whole: bool
+    """No test can be missing from `maximum`. A file that does not load usually hides its tests."""
 
 
 def check_report(report: lms.TestReport) -> None:
@@ -49,23 +51,37 @@ def with_failure(report: lms.TestReport) -> lms.TestReport:
 
 
 def score_of(report: lms.TestReport, settings: lms.AutograderSettings) -> Score:
+    """`settings` are those that the runner has got."""
     maximum = sum(test.max_score for test in report.tests)
-    # The tests that ran before a limit say nothing about the share of all. Nor do tests without points.
-    is_share = settings.layout == lms.TEST_LAYOUT_JUNIT and not settings.full_score
-    is_share_unknown = is_share and (report.exceeded or not maximum)
-    if report.failure or is_share_unknown or not (report.tests or report.HasField("score")):
-        return Score(None, maximum)
-    return Score(
-        report.score if report.HasField("score") else sum(test.score for test in report.tests), maximum
-    )
+    is_junit = settings.layout == lms.TEST_LAYOUT_JUNIT
+    if report.failure or (is_junit and not maximum) or not (report.tests or report.HasField("score")):
+        return Score(None, maximum, is_whole=False)
+    # Only there, the runner fails all tests if a file does not load. A file can still skip itself.
+    is_strict_pytest = is_junit and not (settings.command or settings.full_score)
+    has_all_run = not report.exceeded and all(test.max_score for test in report.tests)
+    reached = report.score if report.HasField("score") else sum(test.score for test in report.tests)
+    return Score(reached, maximum, is_whole=is_strict_pytest and has_all_run)
 
 
-def points_for(score: Score, settings: lms.AutograderSettings, points: int) -> int | None:
-    """The share of `points` that the score earns, in hundredths and rounded to the nearest."""
-    full = score.maximum
-    if settings.layout == lms.TEST_LAYOUT_GRADESCOPE:
-        full = max(full, points * limits.SCORE_UNIT)
-    full = settings.full_score or full
-    if score.reached is None or not full:
+def maximum_if_passed(report: lms.TestReport) -> int:
+    """The report's maximum if no test has failed, otherwise 0."""
+    has_failed = any(test.status == lms.TEST_STATUS_FAILED for test in report.tests)
+    is_passed = not (report.failure or report.exceeded or has_failed)
+    return sum(test.max_score for test in report.tests) if is_passed else 0
+
+
+def full_score_of(settings: lms.AutograderSettings, points: int, maximum: int) -> int:
+    """The score that earns all `points`. Gradescope's scores are points, unless their maximum is higher."""
+    least = points * limits.SCORE_UNIT if settings.layout == lms.TEST_LAYOUT_GRADESCOPE else 0
+    return settings.full_score or max(maximum, least)
+
+
+def points_for(score: Score, settings: lms.AutograderSettings, points: int, tried_score: int) -> int | None:
+    """The share of `points` that the score earns, in hundredths and rounded to the nearest. None if there is
+    no score, or if the full score is unknown. `tried_score`: as in Autograder."""
+    full = full_score_of(settings, points, max(score.maximum, tried_score))
+    needs_maximum = full != full_score_of(settings, points, 0)
+    is_known = tried_score or score.is_whole or not needs_maximum
+    if score.reached is None or not (full and is_known):
         return None
     return (200 * points * min(max(score.reached, 0), full) + full) // (2 * full)

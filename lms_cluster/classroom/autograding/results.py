@@ -13,8 +13,8 @@ from lms_cluster.classroom.autograding.alerts import Cause, alert
 from lms_cluster.classroom.autograding.points import can_count, follow_results
 from lms_cluster.classroom.autograding.queue import TRIAL, is_runnable, of_piece, runs
 from lms_cluster.classroom.autograding.reports import check_report, score_of, with_failure
-from lms_cluster.classroom.autograding.settings import existing_autograder
-from lms_cluster.classroom.autograding.trials import finish_trial, has_given_points
+from lms_cluster.classroom.autograding.settings import existing_autograder, settings_for_runner
+from lms_cluster.classroom.autograding.trials import finish_trial, learn_from_trials
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import CLUSTER
@@ -85,16 +85,11 @@ def _record_trial(trial: Trial, report: lms.TestReport, tries: int, context: App
         trial.save()
         return
     finish_trial(trial, report, context)
-    unproven = Autograder.select().where(Autograder.tests == trial.tests_id, ~Autograder.proven)
-    for autograder in list(unproven.order_by(Autograder.assignment)):
-        if has_given_points(trial, autograder.settings):
-            _prove(autograder, autograder.assignment, context)
-
-
-def _prove(autograder: Autograder, assignment: Assignment, context: ApplyContext) -> None:
-    autograder.proven = True
-    autograder.save()
-    follow_results(autograder, assignment, context)
+    same_tests = Autograder.select().where(Autograder.tests == trial.tests_id)
+    for autograder in list(same_tests.order_by(Autograder.assignment)):
+        if learn_from_trials(autograder):
+            autograder.save()
+            follow_results(autograder, autograder.assignment, context)
 
 
 def _record_result(
@@ -104,7 +99,7 @@ def _record_result(
     report: lms.TestReport,
     context: ApplyContext,
 ) -> None:
-    numbers, score = [each.number for each in members], score_of(report, autograder.settings)
+    numbers, score = [each.number for each in members], score_of(report, settings_for_runner(autograder))
     SubmissionRun.update(
         ticket=0,
         deferred=False,
@@ -117,16 +112,21 @@ def _record_result(
         version=autograder.version,
         score=score.reached,
         max_score=score.maximum,
+        is_whole=score.is_whole,
     ).where(among(SubmissionRun.submission, numbers)).execute()
     if autograder.alerts & Cause.NO_RUNNER:
         autograder.alerts &= ~Cause.NO_RUNNER.value
         autograder.save()
     if (score.reached or 0) > 0 and not autograder.proven:
-        _prove(autograder, assignment, context)
+        autograder.proven = True
+        autograder.save()
+        follow_results(autograder, assignment, context)
     else:
         follow_results(autograder, assignment, context, numbers)
-    if any(each.can_count for each in members) and (score.reached is None or not autograder.proven):
-        alert(autograder, Cause.STOPPED if score.reached is None else Cause.ZEROS_WAIT, context)
+    earned = SubmissionRun.select(SubmissionRun.earned).where(SubmissionRun.submission == numbers[0])
+    if any(each.can_count for each in members) and earned.scalar() is None:
+        unsure = Cause.NO_FULL_SCORE if autograder.proven else Cause.ZEROS_WAIT
+        alert(autograder, Cause.STOPPED if score.reached is None else unsure, context)
     _notify([each for each in members if not each.has_result], context)
 
 
@@ -174,6 +174,13 @@ def end_finished_rerun(autograder: Autograder, context: ApplyContext) -> None:
         context.notify_each(lms.EVENT_KIND_RERUN_FINISHED, [event])
         autograder.rerun_by_id = None
         autograder.save()
+
+
+def end_finished_reruns(context: ApplyContext) -> None:
+    """Call it after deleting runs."""
+    in_rerun = Autograder.select().where(Autograder.rerun_by.is_null(False))
+    for autograder in list(in_rerun.order_by(Autograder.assignment)):
+        end_finished_rerun(autograder, context)
 
 
 @command(

@@ -47,11 +47,19 @@ def part_of(assignment: Assignment, settings: lms.AutograderSettings) -> TestedP
     return TestedPart(assignment.points)
 
 
-def give_same_results(one: lms.AutograderSettings, other: lms.AutograderSettings) -> bool:
-    def of_run(settings: lms.AutograderSettings) -> tuple[object, ...]:
-        return settings.tests.sha256, settings.layout, settings.command, settings.environment, settings.limits
+def have_same_tests(one: lms.AutograderSettings, other: lms.AutograderSettings) -> bool:
+    return (one.tests.sha256, one.layout, one.command) == (other.tests.sha256, other.layout, other.command)
 
-    return of_run(one) == of_run(other)
+
+def give_same_results(one: lms.AutograderSettings, other: lms.AutograderSettings) -> bool:
+    return have_same_tests(one, other) and (one.environment, one.limits) == (other.environment, other.limits)
+
+
+def settings_for_runner(autograder: Autograder) -> lms.AutograderSettings:
+    """With a full score, pytest goes on after a file that does not load."""
+    settings = autograder.settings
+    settings.full_score = settings.full_score or autograder.tried_score
+    return settings
 
 
 def checked_settings(

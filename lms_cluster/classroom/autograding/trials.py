@@ -5,12 +5,13 @@ from __future__ import annotations
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.autograding.queue import TRIAL
-from lms_cluster.classroom.autograding.reports import points_for, score_of
+from lms_cluster.classroom.autograding.reports import maximum_if_passed, points_for, score_of
 from lms_cluster.classroom.autograding.runners import environment_exists
 from lms_cluster.classroom.autograding.settings import (
     checked_settings,
     existing_autograder,
     give_same_results,
+    have_same_tests,
     part_of,
 )
 from lms_cluster.classroom.autograding.visibility import shown_report
@@ -22,7 +23,7 @@ from lms_cluster.classroom.validation import Fields
 from protos import lms_pb2 as lms
 from protos.command_pb2 import StartTrial
 from protos.limits import POINTS_MAX, SCORE_UNIT
-from storage.state.models.autograding import Trial, TrialFile
+from storage.state.models.autograding import Autograder, Trial, TrialFile
 from storage.state.sets import insert_rows, values
 
 TRIALS_KEPT = 10
@@ -81,10 +82,20 @@ def finish_trial(trial: Trial, report: lms.TestReport, context: ApplyContext) ->
     context.notify_each(lms.EVENT_KIND_TRIAL_FINISHED, [(TRIAL.id(trial.number), trial.author_id)])
 
 
-def has_given_points(trial: Trial, settings: lms.AutograderSettings) -> bool:
-    """Whether the trial shows that tests with these settings can be passed."""
-    reached = score_of(lms.TestReport.FromString(trial.report), settings).reached
-    return give_same_results(trial.settings, settings) and (reached or 0) > 0
+def learn_from_trials(autograder: Autograder) -> bool:
+    """Sets `proven` and `tried_score`, and returns whether either has changed. Old trials are deleted, so it
+    also takes the score that is stored for the same tests."""
+    settings, before = autograder.settings, (autograder.proven, autograder.tried_score)
+    stored = Autograder.select().where(Autograder.tests == autograder.tests_id)
+    scores = [each.tried_score for each in stored if have_same_tests(each.settings, settings)]
+    for trial in list(Trial.select().where(Trial.tests == autograder.tests_id)):
+        report = lms.TestReport.FromString(trial.report)
+        if have_same_tests(trial.settings, settings):
+            scores.append(maximum_if_passed(report))
+        if give_same_results(trial.settings, settings):
+            autograder.proven |= (score_of(report, settings).reached or 0) > 0
+    autograder.tried_score = max(scores, default=0)
+    return before != (autograder.proven, autograder.tried_score)
 
 
 @collection(
@@ -113,7 +124,7 @@ def _item(row: Trial, *, in_full: bool) -> lms.Item:
         score = score_of(report, trial.settings)
         points = row.points or min(-(-(score.maximum or score.reached or 0) // SCORE_UNIT), POINTS_MAX)
         trial.earned_max = 100 * max(points, 0)
-        if points > 0 and (earned := points_for(score, trial.settings, points)) is not None:
+        if points > 0 and (earned := points_for(score, trial.settings, points, score.maximum)) is not None:
             trial.earned = earned
         if in_full:
             trial.report.CopyFrom(report)

@@ -10,6 +10,7 @@ from collections.abc import Sequence
 
 from peewee import fn
 
+from lms_cluster.classroom.autograding.results import end_finished_reruns
 from lms_cluster.classroom.class_list.renaming import change_usernames
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.operations import collection, command
@@ -94,6 +95,7 @@ def erase(data: lms.NewErasure, context: ApplyContext) -> lms.PostResponse:
     mentions.erase_from_audit(names, eraser)
     erased = _replace_users(people, context)
     questions = erase_rows(context)
+    end_finished_reruns(context)
     mentions.erase_from_texts(eraser)
     mentions.erase_from_outcomes(names, eraser, questions)
     rebuild_known_answer_index()

@@ -39,6 +39,8 @@ class Autograder(BaseModel):
     author_id: str
     proven = BooleanField(default=False)
     """This version has given points to a trial or a submission. Until then, a zero may be its own fault."""
+    tried_score = BigIntegerField(default=0)
+    """The maximum of these tests in a trial that has passed them all, in millionths; 0 without one."""
     alerts = IntegerField(default=0)
     """A bit for each kind of problem of which the instructors were notified."""
     alerted_ms = PastTimeField(default=0)
@@ -84,8 +86,12 @@ class SubmissionRun(BaseModel):
     score = BigIntegerField(null=True)
     """In millionths. Null if a limit has stopped the run before there was a score."""
     max_score = BigIntegerField(default=0)
+    is_whole = BooleanField(default=False)
+    """No test can be missing from `max_score`."""
     earned = IntegerField(null=True)
     """The points from the tests, in hundredths."""
+    points = IntegerField(default=0)
+    """The points of which `earned` is a share."""
     in_rerun = BooleanField(default=False)
     """It is part of the latest rerun."""
     earned_before = IntegerField(null=True)

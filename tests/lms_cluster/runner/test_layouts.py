@@ -119,6 +119,12 @@ class T(unittest.TestCase):
     ]
 
 
+def test_a_file_that_skips_itself_is_in_the_report() -> None:
+    tests = {"test_double.py": TESTS, "test_half.py": "import pytest; pytest.importorskip('half')"}
+    result = report(tests, {"double.py": SOLUTION})
+    assert [test.name for test in result.tests if not test.max_score] == ["test_half.py"]
+
+
 def test_a_limit_gives_no_score_and_names_the_test() -> None:
     program = "def double(n):\n    for _ in range(n and 200): print('x' * 100_000)\n    return 0"
     result = report({"test_double.py": TESTS}, {"double.py": program})

@@ -10,6 +10,7 @@ from uuid import uuid4
 import pytest
 
 from bot.client import AssignmentRules, Event, RubricLine
+from bot.commands.grading.release import preview_release
 from bot.commands.grading.rubric_input import parse_marks
 from bot.core.messages import Reply
 from bot.core.richtext import Style
@@ -61,6 +62,7 @@ async def test_a_student_reads_the_first_failure_and_nothing_of_hidden_tests(lab
     passing = [case(f"fine{number}", passes=True) for number in range(11)]
     failing = [case(name, message=f"<b>{name}</b>\x1b[2J\u202e", output="x\n" * 900) for name in "XY"]
     skipped = lms.TestCase(name="later", status=lms.TEST_STATUS_SKIPPED)
+    await lab.grace.run("tests", assignment="A1", full_score=14_000_000)
     await lab.hand_in(hidden, *passing, *failing, skipped, stdout="zebra")
     told = await lab.told(lab.ada)
     assert told.text.plain.splitlines()[:4] == [
@@ -116,6 +118,18 @@ async def test_a_rerun_names_whose_points_change_and_the_statistics_the_hardest_
     ]
 
 
+async def test_a_release_asks_while_a_rerun_waits_even_with_the_expected_count(lab: Lab) -> None:
+    await lab.hand_in(case("easy", passes=True))
+    values = {"item": "A1", "count": 1, "section": None}
+    assert await preview_release(lab.grace, values) is None
+    await lab.grace.run("tests", assignment="A1", action="rerun")
+    assert "1 submission still waits for its tests." in (await preview_release(lab.grace, values)).text.plain
+    await lab.report(case("easy", passes=True), lms.TestCase(name="b.py", status=lms.TEST_STATUS_SKIPPED))
+    blocked = await lab.told(lab.grace, lms.EVENT_KIND_TESTS_BLOCKED)
+    assert "its report may lack tests" in blocked.text.plain and "Try them on a solution" in labels(blocked)
+    assert "its report may lack tests" in (await lab.grace.run("release", item="A1")).text.plain
+
+
 async def test_a_grader_gives_only_the_criteria_that_the_tests_do_not_fill(lab: Lab) -> None:
     await lab.grace.run("tests", assignment="A1", criterion="code")
     await lab.hand_in(case("easy", passes=True), case("hard"))
@@ -154,7 +168,11 @@ async def test_tests_are_tried_before_their_assignment_exists_and_a_copy_keeps_t
     await grace.run("tests", assignment="A1", trial="V1")
     await grace.run("copyassignment", assignment="A1", title="Again", due=grace.calendar.now() + timedelta(9))
     settings = (await grace.lms.autograder("A2")).settings
-    assert (settings.tests, settings.limits.seconds, settings.full_score) == (tests, 7, 2_000_000)
+    assert (settings.tests, settings.limits.seconds) == (tests, 7)
+    assert "A score of 2 earns all points" in (await grace.run("tests", assignment="A2")).text.plain
+    await lab.ada.run("submit", assignment="A2", text="pass")
+    assert (await lab.runner.claim()).settings.full_score == 2_000_000
+    await grace.run("tests", assignment="A2", full_score=1_000_000)
     await grace.run("tests", assignment="A2", files=(grace.attach("test_other.py", b"pass"),))
     settings = (await grace.lms.autograder("A2")).settings
     assert (settings.limits.seconds, settings.full_score) == (7, 0)

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from typing import Any
 
-from lms_cluster.classroom.autograding.queue import Waiting, waiting_runs
+from lms_cluster.classroom.autograding.queue import Waiting, run_for_runner, waiting_runs
 from protos import lms_pb2 as lms
 from protos.limits import SCORE_UNIT
+from protos.runner_pb2 import Run
 from tests.lms_cluster.course import Course, at
 
 HOUR_MS = 3_600_000
@@ -43,7 +44,8 @@ class Lab:
             if tried:
                 self.finish(self.trial(settings=self.settings), passing(10))
         request = {"assignment_id": "A1", "settings": self.settings}
-        response = self.course.accepted("grace", set_autograder={"request": request, "archive": PYTEST})
+        archive = PYTEST | {"has_run_autograder": self.settings.get("layout") == lms.TEST_LAYOUT_GRADESCOPE}
+        response = self.course.accepted("grace", set_autograder={"request": request, "archive": archive})
         return response.item.autograder
 
     def trial(self, **request: Any) -> str:
@@ -69,6 +71,11 @@ class Lab:
     def waiting(self) -> dict[str, Waiting]:
         with self.course.classroom.reading():
             return {each.id: each for each in waiting_runs(self.course.now_ms)}
+
+    def for_runner(self, id_: str) -> Run:
+        waiting = self.waiting()[id_]
+        with self.course.classroom.reading():
+            return run_for_runner(waiting)
 
     def finish(self, run: str | Waiting, report: lms.TestReport) -> None:
         waiting = self.waiting()[run] if isinstance(run, str) else run

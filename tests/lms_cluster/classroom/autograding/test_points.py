@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 
 from lms_cluster.classroom.autograding.reports import points_for, score_of
+from lms_cluster.classroom.autograding.trials import TRIALS_KEPT
 from protos import lms_pb2 as lms
 from protos.limits import SCORE_UNIT
 from tests.lms_cluster.classroom.autograding.lab import DAY_MS, HOUR_MS, PYTEST, RUBRIC, Lab, passing
@@ -22,7 +23,8 @@ THIRD = {"score": 333_333, "max_score": 333_333}
         (passing(2, of=3), {"layout": JUNIT}, 667),
         (passing(3, of=3), {"layout": JUNIT, "full_score": 6 * SCORE_UNIT}, 500),
         (passing(3, of=3), {"layout": GRADESCOPE}, 300),
-        (passing(10, of=20), {"layout": GRADESCOPE}, 500),
+        (passing(10, of=20), {"layout": GRADESCOPE}, None),
+        (passing(10, of=20), {"layout": GRADESCOPE, "full_score": 20 * SCORE_UNIT}, 500),
         (lms.TestReport(tests=[THIRD] * 30), {"layout": GRADESCOPE}, 1000),
         (passing(3, score=7 * SCORE_UNIT), {"layout": GRADESCOPE}, 700),
         (passing(3, score=99 * SCORE_UNIT), {"layout": GRADESCOPE}, 1000),
@@ -32,13 +34,105 @@ THIRD = {"score": 333_333, "max_score": 333_333}
         (lms.TestReport(exceeded=lms.RUN_LIMIT_MEMORY), {"layout": GRADESCOPE}, None),
         (passing(3, failure=lms.RUN_FAILURE_TESTS), {"layout": GRADESCOPE}, None),
     ],
-    ids=range(12),
+    ids=range(13),
 )
 def test_a_report_earns_its_share_of_ten_points(
     report: lms.TestReport, settings: dict[str, Any], earned: int | None
 ) -> None:
     message = lms.AutograderSettings(**settings)
-    assert points_for(score_of(report, message), message, 10) == earned
+    assert points_for(score_of(report, message), message, 10, tried_score=0) == earned
+
+
+@pytest.mark.parametrize(
+    ("settings", "skipped"),
+    [({"command": "make test"}, []), ({}, [{"name": "test_b.py"}]), ({"layout": GRADESCOPE}, [])],
+    ids=["command", "importorskip", "gradescope"],
+)
+def test_tests_that_are_missing_from_a_report_never_raise_its_share(
+    course: Course, settings: dict[str, Any], skipped: list[dict[str, str]]
+) -> None:
+    lab = Lab(course)
+    lab.set_tests(tried=False, **settings)
+    lab.finish(lab.hand_in("ann").submission_id, passing(12, of=12, tests=skipped))
+    (alert,) = lab.events("alan", lms.EVENT_KIND_TESTS_BLOCKED)
+    assert alert.autograder.without_full_score == 1
+    lab.finish(lab.trial(assignment_id="A1"), passing(11, of=12))
+    assert lab.points() == {}
+    for count in (24, 12):
+        lab.finish(lab.trial(assignment_id="A1"), passing(count, of=count))
+        assert (lab.points(), lab.autograder().without_full_score) == ({"S1": 500}, 0)
+    for _ in range(TRIALS_KEPT):
+        lab.trial(assignment_id="A1")
+    lab.set_tests(limits={"seconds": 5})
+    assert lab.for_runner(lab.hand_in("bob").submission_id).settings.full_score == 24 * SCORE_UNIT
+    lab.finish("S2", passing(6, of=6))
+    assert lab.points() == {"S1": 500, "S2": 250}
+    lab.set_tests(b"other tests", tried=False)
+    assert not lab.for_runner(lab.hand_in("bob").submission_id).settings.full_score
+
+
+def test_a_result_that_relied_on_a_full_score_does_not_count_without_it(course: Course) -> None:
+    lab = Lab(course)
+    lab.set_tests(tried=False, full_score=20 * SCORE_UNIT)
+    lab.hand_in("ann", 10)
+    lab.hand_in("bob")
+    under_way = lab.waiting()["S2"]
+    assert lab.points() == {"S1": 500}
+    lab.set_tests(full_score=0)
+    lab.finish(under_way, passing(10))
+    assert (lab.points(), list(lab.waiting())) == ({}, ["S2"])
+
+
+def test_the_result_of_earlier_tests_keeps_its_share_when_the_points_change(course: Course) -> None:
+    lab = Lab(course)
+    lab.set_tests()
+    lab.hand_in("ann", 8)
+    lab.set_tests(b"other tests")
+    for points in (5, 20):
+        lab.change(points=points)
+        assert lab.points() == {"S1": 80 * points}
+
+
+@pytest.mark.parametrize("best", [False, True])
+@pytest.mark.parametrize(
+    ("given", "is_drafted"), [({"excused": True}, False), ({"points": 9}, False), ({"points": 0}, True)]
+)
+def test_a_teammates_work_replaces_a_zero_but_no_excuse_and_no_points_of_a_person(
+    course: Course, given: dict[str, Any], is_drafted: bool, best: bool
+) -> None:
+    lab = Lab(course, best_attempt=best)
+    lab.set_tests()
+    course.accepted("grace", set_teams={"assignment_id": "A1", "teams": [{"members": ["ann", "bob"]}]})
+    course.now_ms = lab.due_ms + HOUR_MS
+    course.accepted("grace", grade={"assignment_id": "A1", "student": "bob", **given})
+    lab.hand_in("ann", 4)
+    assert ("S3" in lab.points(), lab.points()["S2"]) == (is_drafted, 400)
+    assert course.ids("grace", lms.KIND_SUBMISSION, filter={"pending": True}) == ["S3"] * (not is_drafted)
+
+
+def test_a_new_member_gets_no_points_that_a_person_has_overridden_for_the_team(course: Course) -> None:
+    lab = Lab(course)
+    lab.set_tests()
+    lab.hand_in("ann", 10)
+    course.grade("S1", points=2, version=1)
+    course.accepted("grace", set_teams={"assignment_id": "A1", "teams": [{"members": ["ann", "bob"]}]})
+    assert lab.points() == {"S1": 200}
+    assert course.ids("grace", lms.KIND_SUBMISSION, filter={"pending": True}) == ["S2"]
+
+
+@pytest.mark.parametrize("is_tested", [False, True])
+@pytest.mark.parametrize(("row", "points"), [({"points": 3}, 300), ({"excused": True}, 0)])
+def test_an_imported_grade_wins_before_and_after_the_result(
+    course: Course, row: dict[str, Any], points: int, is_tested: bool
+) -> None:
+    lab = Lab(course)
+    lab.set_tests()
+    lab.hand_in("ann", 8 if is_tested else None)
+    grades = [{"assignment_id": "A1", "student": "ann", "version": int(is_tested), **row}]
+    course.accepted("grace", import_grades={"grades": grades})
+    lab.rerun()
+    lab.finish("S1", passing(9))
+    assert lab.points() == {"S1": points}
 
 
 def test_a_release_never_has_the_draft_of_a_replaced_attempt(course: Course) -> None:

@@ -2,13 +2,21 @@
 
 from __future__ import annotations
 
+from pathlib import Path
 from typing import Any
 
 import pytest
 
+from lms_cluster.classroom.autograding.runners import runner_name
+from lms_cluster.classroom.state_machine import apply_command
 from protos import lms_pb2 as lms
+from raft import Membership
+from storage.recovery import restore_backup
+from storage.state import blobs
+from storage.state.classroom import Classroom
 from tests.lms_cluster.classroom.autograding.lab import DAY_MS, HOUR_MS, PYTEST, Lab, passing
-from tests.lms_cluster.course import Course, at
+from tests.lms_cluster.classroom.privacy.conftest import erase
+from tests.lms_cluster.course import Course, at, token
 
 RUNNER_FAILED = lms.TestReport(failure=lms.RUN_FAILURE_RUNNER, failure_detail="No sandbox.")
 
@@ -105,6 +113,48 @@ def test_without_a_runner_work_waits_and_everybody_is_told_once(course: Course) 
     assert course.one("grace", lms.KIND_TRIAL, trial).trial.state == lms.TEST_RUN_STATE_FAILED
     lab.finish("S1", passing(9))
     assert (lab.points(), lab.autograder().no_runner) == ({"S1": 900}, False)
+
+
+def test_a_rerun_ends_when_an_erasure_deletes_its_last_run(course: Course) -> None:
+    lab = Lab(course)
+    lab.set_tests()
+    lab.hand_in("ann", 5)
+    lab.hand_in("bob", 5)
+    lab.rerun()
+    lab.finish("S1", passing(9))
+    erase(course, "bob")
+    (item,) = lab.events("grace", lms.EVENT_KIND_RERUN_FINISHED)
+    assert [each.student for each in item.autograder.rerun.changes] == ["ann"]
+
+
+def test_a_restored_backup_has_the_tests_the_results_and_the_queue(course: Course, tmp_path: Path) -> None:
+    lab = Lab(course)
+    lab.set_tests(runs_per_day=1)
+    course.accepted("", change_runner={"name": "lab", "token_sha256": token("lab")})
+    course.accepted("", record_environments={"token_sha256": token("lab"), "environments": [{"name": "c"}]})
+    lab.hand_in("ann", 5)
+    lab.rerun()
+    lab.hand_in("bob")
+    lab.trial(assignment_id="A1")
+
+    def everything() -> list[object]:
+        kinds = lms.KIND_AUTOGRADER, lms.KIND_TEST_RUN, lms.KIND_TRIAL, lms.KIND_TEST_ENVIRONMENT
+        runs = [lab.for_runner(id_) for id_ in ("V2", "S1", "S2")]
+        with course.classroom.reading():
+            tests = b"".join(blobs.read_file(runs[0].settings.tests.sha256))
+            runner = runner_name(token("lab"))
+        return [*(course.get("grace", kind).items for kind in kinds), lab.waiting(), runs, tests, runner]
+
+    before, backup, state = everything(), tmp_path / "backup", tmp_path / "restored.db"
+    course.classroom.write_snapshot(backup)
+    course.classroom.close()
+    restore_backup(backup, tmp_path / "raft.db", state, Membership(voters=("n2",)))
+    course.classroom = Classroom(state, apply_command)
+    assert all(before) and everything() == before
+    lab.finish("S1", passing(9))
+    lab.finish("S2", passing(3))
+    assert lab.points() == {"S1": 900, "S2": 300}
+    assert len(lab.events("grace", lms.EVENT_KIND_RERUN_FINISHED)) == 1
 
 
 @pytest.mark.parametrize(

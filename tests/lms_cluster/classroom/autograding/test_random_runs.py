@@ -147,6 +147,10 @@ def test_work_that_counts_is_tested_in_the_end_and_gets_the_points_of_its_tests(
     story.drain()
     story.check()
     expected = {id_: 100 * story.passed(story.work[id_][1], story.tests) for id_ in story.counting()}
+    graded_by_person = {story.work[id_][1] for id_ in story.by_person}
+    for id_ in expected.keys() - story.lab.points().keys():
+        assert story.work[id_][1] in graded_by_person, "only a teammate's grade leaves work to a person"
+        del expected[id_]
     assert expected and (expected | story.by_person).items() <= story.lab.points().items()
 
 

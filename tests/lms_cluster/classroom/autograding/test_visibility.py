@@ -59,7 +59,7 @@ def test_each_test_appears_when_its_visibility_allows_it(course: Course) -> None
 
 def test_a_student_reads_the_same_whatever_the_hidden_tests_give(course: Course) -> None:
     lab = Lab(course)
-    lab.set_tests()
+    lab.set_tests(tried=False)
     lab.finish(lab.hand_in("ann").submission_id, report(passed=1))
 
     def everything() -> list[object]:
