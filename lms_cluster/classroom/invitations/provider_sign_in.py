@@ -8,7 +8,7 @@ from lms_cluster.classroom.invitations.join_requests import add_request
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import is_person, open_session
 from lms_cluster.classroom.people.provider_accounts import connect, connected_user, user_of
-from lms_cluster.classroom.people.sign_in_links import revoke_access
+from lms_cluster.classroom.people.sign_in_links import confirm_mailbox, revoke_access
 from lms_cluster.classroom.permissions import CLUSTER
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
@@ -36,6 +36,7 @@ def sign_in_by_provider(data: SignInByProvider, context: ApplyContext) -> lms.Po
         response.changed = int(has_session or bool(user.password_hash))
         revoke_access([user.username])
         connect([(user.username, identity.issuer, identity.subject_sha256)])
+        confirm_mailbox(user.username)
     open_session(data.request.token_sha256, user.username, context.now_ms)
     User.update(arrived=True).where(User.username == user.username, ~User.arrived).execute()
     return response

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable
 
-from lms_cluster.classroom.mail.outbox import add_mailboxes
 from lms_cluster.classroom.rules_versions import MAIL_VERSION
 from protos import lms_pb2 as lms
 from protos.shared import fixed_unicode
@@ -46,6 +45,5 @@ def note_new_addresses(changes: Iterable[tuple[User, lms.RosterRow]], version: i
         return
     LinkCode.delete().where(among(LinkCode.user, usernames), LinkCode.mail != 0).execute()
     OwedMail.delete().where(among(OwedMail.user, usernames)).execute()
-    add_mailboxes(usernames)
-    renewed = {"has_new_address": True, "unsubscribe_code": "", "links_asked": 0, "mailed_index": 0}
+    renewed = {"is_confirmed": False, "unsubscribe_code": "", "links_asked": 0, "mailed_index": 0}
     Mailbox.update(**renewed).where(among(Mailbox.user, usernames)).execute()

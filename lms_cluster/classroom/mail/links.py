@@ -59,7 +59,7 @@ def mail_invitations(data: lms.NewMailInvitations, context: ApplyContext) -> lms
 
 def _uninvited(now_ms: int) -> list[str]:
     owed = OwedMail.select(OwedMail.user).where(OwedMail.kind == MailKind.INVITATION.value)
-    # A link that somebody has requested has no other author, and is no invitation.
+    # A link that somebody has requested has no author or its own user, and is no invitation.
     sent = with_valid_link(now_ms).where(LinkCode.mail != 0, LinkCode.author != LinkCode.user)
     left = cannot_sign_in() & User.username.not_in(owed) & User.username.not_in(sent)
     return values(User.select(User.username).where(left).order_by(User.username))
@@ -80,10 +80,13 @@ def _rows_of(usernames: Sequence[str]) -> list[User]:
 )
 def request_mail_link(data: RequestMailLink, context: ApplyContext) -> lms.PostResponse:
     """Anybody can request one for any address. So the response is always the same, and earlier links stay
-    valid. A mailbox alone does not open an administrator's account."""
+    valid. A mailbox alone does not open an administrator's account, nor one of a past term: schools give
+    addresses again."""
     require_mail()
     user: User | None = User.get_or_none(User.username == data.username)
-    if user is None or user.disabled or roles_of(user.role, user.teaching_since) & ADMINISTRATOR:
+    if user is None or user.disabled or user.left_term:
+        return context.accepted()
+    if roles_of(user.role, user.teaching_since) & ADMINISTRATOR:
         return context.accepted()
     add_mailboxes([user.username])
     mailbox = Mailbox.get_by_id(user.username)
@@ -100,8 +103,8 @@ def link_author(mail: OwedMail) -> str | None:
     """Whose link it is. Unless that is its user, opening it ends the account's other sessions."""
     if mail.kind == MailKind.INVITATION:
         return mail.author_id
-    is_new = Mailbox.select().where(Mailbox.user == mail.user_id, Mailbox.has_new_address).exists()
-    return None if is_new else mail.user_id
+    is_confirmed = Mailbox.select().where(Mailbox.user == mail.user_id, Mailbox.is_confirmed).exists()
+    return mail.user_id if is_confirmed else None
 
 
 def ends_access(mail: OwedMail) -> bool:

@@ -56,6 +56,13 @@ def revoke_access(usernames: Collection[str]) -> None:
     User.update(password_hash="").where(among(User.username, usernames)).execute()
     Session.delete().where(among(Session.user, usernames)).execute()
     LinkCode.delete().where(among(LinkCode.user, usernames)).execute()
+    Mailbox.update(is_confirmed=False).where(among(Mailbox.user, usernames)).execute()
+
+
+def confirm_mailbox(username: str) -> None:
+    """From now on, a link that is requested for the user's address ends no other way into the account."""
+    Mailbox.insert(user=username).on_conflict_ignore().execute()
+    Mailbox.update(is_confirmed=True).where(Mailbox.user == username).execute()
 
 
 def store_links(codes: Sequence[LinkCodeDigest], expires_ms: int, context: ApplyContext) -> None:
@@ -90,7 +97,7 @@ def redeem_link(code_sha256: bytes, token_sha256: bytes, context: ApplyContext) 
         # A mail that was sent twice has two links.
         LinkCode.delete().where(LinkCode.user == link.user_id, LinkCode.mail != 0).execute()
         OwedMail.delete().where(OwedMail.number == link.mail).execute()
-        Mailbox.update(has_new_address=False).where(Mailbox.user == link.user_id).execute()
+        confirm_mailbox(link.user_id)
     return link.user
 
 

@@ -37,8 +37,8 @@ class Mailbox(BaseModel):
     links_asked = IntegerField(default=0)
     """How many sign-in links were requested, each less than an hour after the one before."""
     link_asked_ms = PastTimeField(default=0)
-    has_new_address = BooleanField(default=False)
-    """An administrator has changed the address, and nobody has signed in through it since."""
+    is_confirmed = BooleanField(default=False)
+    """The account's owner got it through this address, or through a claim of the OpenID provider."""
 
     class Meta:
         since = 10

@@ -17,7 +17,7 @@ from lms_cluster.mail.drafts import draft_of
 from lms_cluster.mail.unseen import UnseenEvents
 from protos import lms_pb2 as lms
 from storage.state.models.mail import OwedMail
-from tests.lms_cluster.course import MINUTE_MS, PEOPLE, Course, token
+from tests.lms_cluster.course import MINUTE_MS, PEOPLE, Course, at, token
 from tests.mail_server import HOST, SENDER, WEB_URL, Received
 
 CONFIG = MailConfig(f"{HOST}:1", SENDER, "Raft", WEB_URL)
@@ -92,9 +92,9 @@ class Office:
 
 @pytest.fixture
 def office(course: Course) -> Office:
-    """Ann has had an address since before her account was used, as if from the first roster."""
     office = Office(course)
     row = {"username": "ann", "display_name": "Ann", "role": lms.ROLE_STUDENT, "email": "Ann@example.org"}
+    # As imported by 0.4.0, which has no mailboxes.
     course.apply(course.command("root", version=10, import_roster={"rows": [row]}))
     course.announcement("From before mail was turned on.")
     course.accepted("", switch_mail={"on": True})
@@ -252,20 +252,60 @@ def is_signed_in(course: Course, username: str) -> bool:
     return course.outcome(username, set_mail={"on": True}).HasField("accepted")
 
 
-def test_a_requested_link_works_once_and_ends_no_session(office: Office) -> None:
+def test_a_requested_link_works_once(office: Office) -> None:
     office.request("ann@EXAMPLE.org")
     mail = office.send(records=False)["ann"]
     assert mail.recipients == ["Ann@example.org"]
     assert mail.message["Subject"] == "Anmeldung bei Raft"
     assert f"{WEB_URL}#start={office.codes[0]}\n" in mail.text
-    assert "Sitzungen" not in mail.text
     assert office.send(records=False)["ann"].message["Message-ID"] == mail.message["Message-ID"]
     assert [office.open(code) for code in (*office.codes, office.codes[0])] == [
         "ann",
         "LINK_USED",
         "LINK_USED",
     ]
-    assert is_signed_in(office.course, "ann")
+    assert not office.due()
+
+
+@pytest.mark.parametrize("way", ["password", "link", "approval", "mail", "provider"])
+def test_a_requested_link_shares_the_account_only_with_a_confirmed_owner(office: Office, way: str) -> None:
+    """Somebody else may have asked to join in Ann's name, or have found her link."""
+    course, session = office.course, {"token_sha256": token("ann")}
+    names = {"introduction": "Ann", "display_name": "Ann", "username": "ann", **session}
+    if way != "password":
+        office.request("ann@example.org")
+        office.send()
+        office.open(office.codes[-1])
+        course.outcome("ann", end_session={})
+    match way:
+        case "link":
+            codes = [{"username": "ann", "code_sha256": token("on paper")}]
+            course.accepted("root", create_link_codes={"codes": codes, "lifetime_ms": HOUR_MS})
+            course.accepted("", create_session={"link_code_sha256": token("on paper"), **session})
+        case "approval":
+            code = course.accepted("grace", set_invitation={}).item.invitation.code
+            course.accepted("", ask_to_join={"code": code, **names})
+            approval = {"id": "J1", "username": "ann", "take_over": True}
+            course.accepted("root", decide_join_requests={"approvals": [approval]})
+        case "mail":
+            course.accepted("root", mail_invitations={"usernames": ["ann"]})
+            office.send()
+            course.accepted("", create_session={"link_code_sha256": token(office.codes[-1]), **session})
+        case "provider":
+            identity = {"issuer": "https://example.edu", "subject_sha256": token("one"), "username": "ann"}
+            course.accepted("", sign_in_by_provider={"identity": identity, "request": names})
+    assert is_signed_in(course, "ann")
+    course.now_ms += MINUTE_MS
+    office.request("ann@example.org")
+    is_confirmed = way in ("mail", "provider")
+    assert ("Sitzungen" in office.send()["ann"].text) != is_confirmed
+    assert office.open(office.codes[-1]) == "ann"
+    assert is_signed_in(course, "ann") == is_confirmed
+
+
+def test_an_address_of_a_past_term_may_be_somebody_elses_now(office: Office) -> None:
+    office.course.accepted("root", start_term={"name": "Next", "starts": at(office.course.now_ms)})
+    office.request("ann@example.org")
     assert not office.due()
 
 
@@ -298,6 +338,11 @@ def test_a_new_address_ends_the_old_one_s_links_and_its_first_link_ends_the_sess
     course = office.course
     course.announcement()
     unsubscribe_code = office.send(10)["ann"].text.split("/")[-1].strip()
+    office.request("ann@example.org")
+    office.send()
+    office.open(office.codes.pop())
+    course.sign_in("ann")
+    course.now_ms += MINUTE_MS
     office.request("ann@example.org")
     office.send(records=False)
     row = {"username": "ann", "display_name": "Ann", "role": lms.ROLE_STUDENT, "email": "eve@example.org"}
