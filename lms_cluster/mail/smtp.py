@@ -136,6 +136,8 @@ class Connection:
         except smtplib.SMTPServerDisconnected:
             reason = "MAIL_NO_REPLY" if config.has_implicit_tls else "MAIL_NO_GREETING"
             raise ServerProblem(reason, server=config.server) from None
+        except UnicodeError:  # a part of the name is empty or too long
+            raise ServerProblem("MAIL_NAME", host=config.host) from None
         if not _is_positive(code):
             raise smtplib.SMTPConnectError(code, words)
         smtp.ehlo_or_helo_if_needed()

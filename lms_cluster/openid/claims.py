@@ -10,12 +10,13 @@ from protos.command_pb2 import ProviderIdentity
 from protos.limits import DISPLAY_NAME_CHARACTERS_MAX, EMAIL_CHARACTERS_MAX, INTRODUCTION_CHARACTERS_MAX
 
 Claims = Mapping[str, object]
+GOOGLE = "https://accounts.google.com"
 
 
 def identity_in(claims: Claims, config: SignInConfig) -> ProviderIdentity:
     subject = f"{config.issuer}\n{claims['sub']}".encode(errors="surrogatepass")
     identity = ProviderIdentity(issuer=config.issuer, subject_sha256=sha256(subject).digest())
-    if config.claim == "email" and not _has_verified_email(claims):
+    if config.claim == "email" and not _has_verified_email(claims, config):
         identity.has_unverified_email = True
     elif value := _roster_value(claims, config):
         match config.match:
@@ -42,8 +43,11 @@ def introduction_in(claims: Claims, config: SignInConfig) -> str:
     return text[:INTRODUCTION_CHARACTERS_MAX]
 
 
-def _has_verified_email(claims: Claims) -> bool:
-    """Entra ID has `xms_edov` instead of `email_verified`. Some providers send a string."""
+def _has_verified_email(claims: Claims, config: SignInConfig) -> bool:
+    """Entra ID has `xms_edov` instead of `email_verified`. Some providers send a string. Google verifies an
+    address that it does not host only once, so it may be somebody else's by now."""
+    if config.issuer == GOOGLE and not (claims.get("hd") or str(claims.get("email")).endswith("@gmail.com")):
+        return False
     verified = claims.get("email_verified", claims.get("xms_edov"))
     return verified is True or verified == "true"
 

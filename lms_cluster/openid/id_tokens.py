@@ -17,6 +17,7 @@ from joserfc.jws import JWSRegistry
 
 from lms_cluster.config import SignInConfig
 from lms_cluster.openid.attempt import ProviderError
+from lms_cluster.openid.claims import GOOGLE
 
 ALGORITHMS: Final = (
     *(f"{family}{bits}" for family in ("RS", "PS", "ES") for bits in (256, 384, 512)),
@@ -28,8 +29,6 @@ LEEWAY_SECONDS: Final = 120
 AGE_SECONDS_MAX: Final = 600
 KEYS_MAX: Final = 50
 RSA_BITS_MIN: Final = 2048
-_GOOGLE: Final = "https://accounts.google.com"
-"""Its tokens may name it without the scheme."""
 _MALFORMED: Final = (JoseError, ValueError, TypeError, KeyError, AssertionError, RecursionError)
 
 
@@ -54,7 +53,8 @@ def verified_claims(
 ) -> dict[str, Any]:
     """Raises ProviderError."""
     claims = _signed_claims(token, keys)
-    issuers = [config.issuer, *([_GOOGLE.removeprefix("https://")] if config.issuer == _GOOGLE else [])]
+    # Google's tokens may name it without the scheme.
+    issuers = [config.issuer, *([GOOGLE.removeprefix("https://")] if config.issuer == GOOGLE else [])]
     rules = jwt.JWTClaimsRegistry(
         now,
         LEEWAY_SECONDS,

@@ -33,6 +33,11 @@ ERRORS = {
         Code.PERMISSION_DENIED,
         "Administrators first sign in with /login, and then connect their university account in /whoami.",
     ),
+    "STAFF_NOT_CONNECTED": (
+        Code.PERMISSION_DENIED,
+        "This staff account is in use. Sign in here with its password or a link from an administrator, and "
+        "then connect your university account in /whoami.",
+    ),
     "NOT_ON_ROSTER": (
         Code.PERMISSION_DENIED,
         "You are not on the roster, and the class takes no requests to join. Ask your instructor.",

@@ -104,11 +104,12 @@ async def test_another_web_process_finishes_the_sign_in(
     assert "Signed in as ada" in await come_back(page, query)
 
 
-async def test_an_instructor_without_a_password_syncs_with_the_line_of_a_link(
+async def test_a_connected_instructor_syncs_with_the_line_of_a_link(
     room: Room, provider: ScriptedProvider, tmp_path: Path
 ) -> None:
     page = await room.open()
-    await come_back(page, await leave(page, provider, person("grace")))
+    await page.sign_in("grace")
+    await come_back(page, await leave(page, provider, person("grace"), connect=True))
     line = text_of(await page.say("/whoami link")).splitlines()[1]
     assert not any(
         line[7:].encode() in each.read_bytes() for each in room.folder.rglob("*") if each.is_file()

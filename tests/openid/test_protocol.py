@@ -219,6 +219,7 @@ async def test_without_passwords_only_administrators_have_or_use_one(
 
 
 EMAIL = {"match": RosterField.EMAIL, "claim": "email"}
+GOOGLE = EMAIL | {"issuer": "https://accounts.google.com"}
 UPN = {"claim": "upn", "pattern": "{}@example.edu"}
 CODE = "urn:schac:personalUniqueCode:int:esi:example.edu:"
 NUMBER = {"match": RosterField.STUDENT_NUMBER, "claim": "code", "pattern": CODE + "{}"}
@@ -236,6 +237,9 @@ NUMBER = {"match": RosterField.STUDENT_NUMBER, "claim": "code", "pattern": CODE 
         (EMAIL, {"email": "a@example.edu", "email_verified": "false"}, True),
         (EMAIL, {"email": "a@example.edu", "email_verified": False}, True),
         (EMAIL, {"email": "a@example.edu"}, True),
+        (GOOGLE, {"email": "a@example.edu", "email_verified": True, "hd": "example.edu"}, "a@example.edu"),
+        (GOOGLE, {"email": "a@gmail.com", "email_verified": True}, "a@gmail.com"),
+        (GOOGLE, {"email": "a@example.edu", "email_verified": True}, True),
         (UPN, {"upn": "Ada@Example.edu"}, "ada"),
         (UPN, {"upn": "ada@example.edu.example.org"}, None),
         (UPN, {"upn": "ada"}, None),
@@ -246,7 +250,7 @@ NUMBER = {"match": RosterField.STUDENT_NUMBER, "claim": "code", "pattern": CODE 
 )
 def test_the_value_for_the_roster_is_read_from_the_claims(tmp_path: Path, config, claims, expected) -> None:
     """True stands for an address that is not verified."""
-    config = sign_in_config(tmp_path, "https://login.example.edu", **config)
+    config = sign_in_config(tmp_path, **{"issuer": "https://login.example.edu"} | config)
     identity = identity_in({"sub": "1", **claims}, config)
     field = identity.WhichOneof("claim")
     assert (field and getattr(identity, field)) == expected

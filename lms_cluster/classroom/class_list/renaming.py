@@ -82,7 +82,7 @@ def _rename_account(data: lms.NewName, context: ApplyContext) -> str:
     elif User.select().where(User.username == data.new_username).exists():
         raise lms_error("USER_EXISTS", username=data.new_username)
     else:
-        user = User.create(**{**user.__data__, "username": data.new_username})
+        user = User.create(**{**user.__data__, "username": data.new_username, "self_named": False})
     if context.author.username == data.username:
         # The outcome and the audit record of this command belong to the new username.
         context.signed_in = replace(context.author, username=user.username, display_name=display_name)

@@ -12,12 +12,12 @@ from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import is_person
 from lms_cluster.classroom.people.identities import plain_number
 from lms_cluster.classroom.people.sign_in_links import link_item, store_links
-from lms_cluster.classroom.permissions import ADMINISTRATOR, EVERYONE, roles_of
+from lms_cluster.classroom.permissions import ADMINISTRATOR, EVERYONE, STAFF, roles_of
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import ConnectProvider, CreateOwnLink, LinkCodeDigest, ProviderIdentity
 from storage.state.models.invitations import JoinRequest
-from storage.state.models.people import ProviderAccount, User
+from storage.state.models.people import ProviderAccount, Session, User
 from storage.state.sets import among, insert_rows
 
 
@@ -55,9 +55,17 @@ def user_of(identity: ProviderIdentity) -> User | None:
         _require_not_connected(user.username, identity)
         if roles_of(user.role, user.teaching_since) & ADMINISTRATOR:
             raise lms_error("ADMINISTRATOR_NOT_CONNECTED")
+        # Staff often have a short name of their choice, and a number from another series than students.
+        if user.role in STAFF and not identity.email and _signs_in_without_provider(user):
+            raise lms_error("STAFF_NOT_CONNECTED")
     if user.disabled:
         raise lms_error("ACCOUNT_DISABLED")
     return user
+
+
+def _signs_in_without_provider(user: User) -> bool:
+    has_access = bool(user.password_hash) or Session.select().where(Session.user == user.username).exists()
+    return has_access and not ProviderAccount.select().where(ProviderAccount.user == user.username).exists()
 
 
 def _require_not_connected(username: str, identity: ProviderIdentity) -> None:

@@ -149,6 +149,12 @@ async def test_the_check_names_an_unknown_host(monkeypatch: pytest.MonkeyPatch) 
     )
 
 
+async def test_the_check_names_a_host_that_is_no_name() -> None:
+    assert "the name ..localhost is unknown" in await problems(
+        MailConfig("..localhost:1", SENDER, "Raft", WEB_URL)
+    )
+
+
 def cluster_file(folder: Path, table: str, web_url: str = f'web_url = "{WEB_URL}"') -> Path:
     path, (tutor, node) = folder / "cluster.toml", (f"{HOST}:{port}" for port in free_ports(2))
     write_config(path, "Raft", [tutor], "cluster.secret", {"n1": node})

@@ -16,6 +16,7 @@ from protos import lms_pb2 as lms
 from tests.lms_cluster.course import HASH, Course, at, token
 
 ISSUER = "https://login.example.edu"
+LINK = {"username": "tom", "code_sha256": token("link")}
 
 
 def identity(subject: str, **claim: Any) -> dict[str, Any]:
@@ -44,7 +45,7 @@ def sign_in(course: Course, subject: str, name: str = "Some Body", **claim: Any)
     return LmsError.of(outcome).reason if outcome.HasField("refused") else status(course, subject)
 
 
-def enroll(course: Course, username: str, **row: str) -> None:
+def enroll(course: Course, username: str, **row: Any) -> None:
     rows = [{"username": username, "display_name": f"{username} Lee", "role": lms.ROLE_STUDENT, **row}]
     course.accepted("root", import_roster={"rows": rows})
 
@@ -53,7 +54,6 @@ def enroll(course: Course, username: str, **row: str) -> None:
     ("claim", "expected"),
     [
         ({"username": "noor"}, "noor"),
-        ({"username": "grace"}, "grace"),
         ({"email": "NOOR@example.edu"}, "noor"),
         ({"sourced_id": "4711"}, "noor"),
         ({"username": "nobody"}, "J1"),
@@ -71,6 +71,22 @@ def test_a_claim_opens_only_the_one_account_that_it_names(course: Course, claim,
         enroll(course, sibling, email="family@example.org")
     course.accepted("root", set_disabled={"username": "ida", "disabled": True})
     assert sign_in(course, "one", **claim) == expected
+
+
+@pytest.mark.parametrize("role", [lms.ROLE_INSTRUCTOR, lms.ROLE_ASSISTANT])
+def test_a_name_or_a_number_takes_no_account_of_staff_that_is_in_use(course: Course, role: int) -> None:
+    """At the university, "tom" and the number 4711 may be a student's."""
+    enroll(course, "tom", role=role, email="tom@example.edu", sourced_id="4711")
+    course.accepted("root", create_link_codes={"codes": [LINK], "lifetime_ms": 600_000})
+    course.accepted("", create_session={"link_code_sha256": token("link"), "token_sha256": token("tom")})
+    assert sign_in(course, "one", username="tom") == "STAFF_NOT_CONNECTED"
+    course.accepted("tom", set_password={"password_hash": HASH})
+    course.accepted("tom", end_session={})
+    assert sign_in(course, "one", sourced_id="4711") == "STAFF_NOT_CONNECTED"
+    assert sign_in(course, "two", email="tom@example.edu") == "tom"
+    assert sign_in(course, "three", username="tom", issuer="https://new.example.edu") == "tom"
+    course.accepted("root", reset_password={"code": LINK})
+    assert sign_in(course, "four", username="tom") == "tom"
 
 
 def test_after_the_first_match_only_the_subject_counts_until_a_reset(course: Course) -> None:
@@ -120,6 +136,8 @@ def test_an_open_invitation_admits_no_stranger_and_a_closed_one_takes_no_request
     # At the university, the name that was made for Jo is that of somebody else.
     assert sign_in(course, "one", username="jo.smith") == "J1"
     assert status(course, "jo") == "jo.smith"
+    course.accepted("root", rename_user={"username": "jo.smith", "new_username": "jsmith7"})
+    assert sign_in(course, "seven", username="jsmith7") == "jsmith7"
     course.accepted("grace", set_invitation={"off": True})
     assert sign_in(course, "two") == "NOT_ON_ROSTER"
     assert sign_in(course, "two", username="bob") == "bob"
