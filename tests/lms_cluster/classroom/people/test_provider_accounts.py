@@ -98,7 +98,8 @@ def test_after_the_first_match_only_the_subject_counts_until_a_reset(course: Cou
     assert sign_in(course, "one", username="ann") == "robert"
     assert sign_in(course, "one", has_unverified_email=True) == "robert"
     with course.classroom.reading():
-        assert json.loads(own_data(principal_of(token("one"))))["provider_account"][0]["issuer"] == ISSUER
+        exported = json.loads(own_data(principal_of(token("one")), course.now_ms))
+    assert exported["provider_account"][0]["issuer"] == ISSUER
     course.accepted("one", end_session={})
     with course.classroom.reading():
         assert users_without_access(course.now_ms) == []
