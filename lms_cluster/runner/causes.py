@@ -7,7 +7,7 @@ from pathlib import PurePosixPath
 from typing import Final
 
 from lms_cluster.runner.inputs import Files, Suite
-from lms_cluster.runner.reports import BrokenTests, case
+from lms_cluster.runner.reports import BrokenTests, case, cut, plain
 from protos import lms_pb2 as lms
 
 _NO_MODULE: Final = re.compile(r"No module named '(\w{1,100})'")
@@ -19,6 +19,14 @@ _SYNTAX_ERROR: Final = re.compile(
     r'File "([^"\n]{1,1100})", line (\d{1,5})\n(?:.*\n){0,2}?(?:E +)?(?:Syntax|Indentation|Tab)Error: .*'
 )
 _NO_LIBRARY: Final = re.compile(r"No such file|file not found|does not exist")
+_NO_FILE: Final = re.compile(r"No such file|No rule to make target|file not found")
+_FILE_NAME: Final = re.compile(r"(?<![\w.-])[\w-]{1,100}\.\w{1,10}")
+_RENAMING: Final = re.compile(r"(?: ?\(\d+\)| \d+|(?: -)? copy)(?=\.)|(?<=\.)(\w+)\.(?:txt|\1)$")
+"""What browsers, file managers and editors add to a name."""
+_LIST_CHARACTERS_MAX: Final = 200
+_NATIVE: Final = (".c", ".cc", ".cpp", ".cxx", ".h", ".hpp", ".s")
+_CRASHES: Final = {6: "Aborted", 7: "Bus error", 8: "Floating point exception", 11: "Segmentation fault"}
+"""By their signals on Linux. The words are those of the shell and of make."""
 
 
 def require_modules(report: lms.TestReport, suite: Suite, submission: Files) -> None:
@@ -53,6 +61,43 @@ def compiler_errors(
     place = f"{PurePosixPath(own[0][1]).name} has an error in line {own[0][2]}."
     text = "\n".join(error[0] for error in own) if may_quote else place
     return lms.TestReport(tests=[case("Compilation", lms.TEST_STATUS_FAILED, text, text)])
+
+
+def missing_file(output: str, suite: Suite, submission: Files) -> str:
+    """A sentence if tests have failed for lack of a file that the student should have handed in. It names no
+    other file, because hidden tests also print to the output."""
+    if sentence := renamed_file(output, suite, submission):
+        return sentence
+    for name in sorted(suite.subjects.intersection(_NO_MODULE.findall(output))):
+        if f"{name}.py" not in submission:
+            handed_in = cut(plain(", ".join(sorted(submission))), _LIST_CHARACTERS_MAX)
+            return f"The tests need {name}.py. Handed in: {handed_in}"
+    return ""
+
+
+def renamed_file(output: str, suite: Suite, submission: Files) -> str:
+    """A sentence if the run has not found a file that was handed in under nearly that name."""
+    lines = (line for line in output.splitlines() if _NO_FILE.search(line))
+    modules = {f"{name}.py" for name in suite.imports.intersection(_NO_MODULE.findall(output))}
+    wanted = {name for line in lines for name in _FILE_NAME.findall(line)} | modules
+    originals = {_RENAMING.sub(r"\1", name.lower()): name for name in sorted(_names(submission))}
+    for name in sorted(wanted - _names(submission)):
+        if (own := originals.get(name.lower())) and (name in modules or suite.mentions(name)):
+            return f"The tests need {name}, but the file is named {plain(own)}."
+    return ""
+
+
+def crash(output: str, exit_status: int, submission: Files) -> str:
+    """A sentence if the last thing that a run did was to crash, and the submission is in a language whose
+    programs do that. Otherwise empty."""
+    if not any(path.lower().endswith(_NATIVE) for path in submission):
+        return ""
+    last_line = output.strip().rpartition("\n")[2]
+    for signal, words in _CRASHES.items():
+        by_make = re.match(rf"make\S*: \*\*\* \[.*\] (?:Error {128 + signal}$|{words})", last_line)
+        if exit_status == 128 + signal or by_make:
+            return f"The program crashed, which ended the tests: {words}."
+    return ""
 
 
 def _names(files: Files) -> set[str]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import html
 import json
 import re
+from codecs import BOM_UTF8
 from collections.abc import Mapping
 from datetime import UTC
 from decimal import Decimal, InvalidOperation
@@ -38,7 +39,7 @@ def task(run: Run, suite: Suite, submission: Files) -> Task:
     if "run_autograder" not in suite.files:
         raise BrokenTests("The tests have no file run_autograder.")
     files = {
-        "/autograder/run_autograder": suite.files["run_autograder"],
+        "/autograder/run_autograder": _with_unix_line_ends(suite.files["run_autograder"]),
         "/autograder/confine": Path(__file__).with_name("confine.py").read_bytes(),
         "/autograder/submission_metadata.json": json.dumps(_metadata(run)).encode(),
         **{f"/autograder/source/{path}": content for path, content in suite.files.items()},
@@ -46,6 +47,11 @@ def task(run: Run, suite: Suite, submission: Files) -> Task:
     }
     folders = ("/autograder/results", "/autograder/submission")
     return Task(["/autograder/run_autograder"], "/autograder", files, folders, [RESULTS, UNCONFINED])
+
+
+def _with_unix_line_ends(program: bytes) -> bytes:
+    """Gradescope also converts a script that was written on Windows."""
+    return program if b"\0" in program else program.removeprefix(BOM_UTF8).replace(b"\r\n", b"\n")
 
 
 def _metadata(run: Run) -> dict[str, object]:

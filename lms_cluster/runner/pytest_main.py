@@ -58,7 +58,8 @@ class Recorder:
         if report.failed:
             crash = getattr(report.longrepr, "reprcrash", None)
             output = report.capstdout + report.capstderr + report.longreprtext
-            self._record("failed", report.nodeid, crash.message if crash else report.longreprtext, output)
+            message = f"{_assertion(report)}{crash.message}" if crash else report.longreprtext
+            self._record("failed", report.nodeid, message, output)
         elif report.skipped and not hasattr(report, "context"):  # which a subtest has
             self._record("skipped", report.nodeid)
         elif report.when == "teardown":
@@ -88,6 +89,13 @@ class Recorder:
         self._record(
             "failed" if is_caused or isinstance(error, ModuleNotFoundError) else "broken", name, message
         )
+
+
+def _assertion(report: pytest.TestReport) -> str:
+    """The line of a failed assertion of unittest, whose message lacks the call: "True is not False"."""
+    entries = getattr(getattr(report.longrepr, "reprtraceback", None), "reprentries", None)
+    line = entries[-1].lines[0].strip() if entries and entries[-1].lines else ""
+    return f"{line}\n" if line.startswith("self.assert") and line.endswith(")") else ""
 
 
 def _has_null(path: str) -> bool:

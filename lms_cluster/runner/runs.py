@@ -56,11 +56,12 @@ def _report(run: Run, contents: Mapping[str, bytes], sandbox: Sandbox, cancelled
     try:
         report = _read(run.settings, outcome)
         causes.require_modules(report, suite, submission)
+        if failed := [test for test in report.tests if test.status == lms.TEST_STATUS_FAILED]:
+            errors = "\n".join([printed, *(f"{test.message}\n{test.output}" for test in failed)])
+            report.output = f"{causes.missing_file(errors, suite, submission)}\n{report.output}".strip()
     except BrokenTests as error:
         last_lines = "\n".join(printed.strip().splitlines()[-_LAST_LINES:])
-        # Only in Gradescope's layout can some tests be hidden and others not, and all print to one output.
-        may_quote = run.settings.layout != lms.TEST_LAYOUT_GRADESCOPE
-        report = causes.compiler_errors(printed, suite, submission, may_quote=may_quote) or failure(
+        report = _caused_by_submission(run, outcome, suite, submission) or failure(
             lms.RUN_FAILURE_TESTS, f"{error}\n{last_lines}".strip()
         )
     if run.settings.layout == lms.TEST_LAYOUT_JUNIT and (paths := junit.replaced(suite, submission)):
@@ -68,6 +69,20 @@ def _report(run: Run, contents: Mapping[str, bytes], sandbox: Sandbox, cancelled
         report.output = f"{report.output}\n{note}".strip()
     report.stdout = printed
     return report
+
+
+def _caused_by_submission(
+    run: Run, outcome: Outcome, suite: Suite, submission: Files
+) -> lms.TestReport | None:
+    """A result for a run that has written none."""
+    printed = plain(outcome.output)
+    if sentence := causes.renamed_file(printed, suite, submission):
+        return lms.TestReport(tests=[case("Files", lms.TEST_STATUS_FAILED, sentence)])
+    if sentence := causes.crash(printed, outcome.exit_status, submission):
+        return lms.TestReport(tests=[case("Run", lms.TEST_STATUS_FAILED, sentence)])
+    # Only in Gradescope's layout can some tests be hidden and others not, and all print to one output.
+    may_quote = run.settings.layout != lms.TEST_LAYOUT_GRADESCOPE
+    return causes.compiler_errors(printed, suite, submission, may_quote=may_quote)
 
 
 def _in_words(error: ArchiveError) -> str:

@@ -70,16 +70,17 @@ def remarks(report: TestReport) -> list[str]:
 
 
 def summary(report: TestReport) -> list[Text | str]:
-    """Which tests pass, and what the first failure expected."""
+    """Which tests pass, and what the first failure with a text expected."""
     failed = _failed(report)
     listed = list(report.tests)
     if len(listed) > TESTS_SHOWN:
         # Without a failure, the headline says it all.
         listed = sorted(listed, key=lambda each: each.status is not TestStatus.FAILED) if failed else []
+    explained = next((each for each in failed if _texts(each.message, each.output)), None)
     lines: list[Text | str] = [*remarks(report)]
     for test in listed[:TESTS_SHOWN]:
         lines.append(f"{MARKS[test.status]} {short_name(test.name)}")
-        if failed and test is failed[0]:
+        if test is explained:
             lines += _beginning(test.message or test.output)
     lines += phrases.and_more(len(listed) - TESTS_SHOWN)
     return [*lines, *_beginning(report.output)]
@@ -104,7 +105,8 @@ def entries(report: TestReport, *, for_staff: bool) -> list[Entry]:
         notes = [score] if has_scores and test.max_score else []
         visibility = test.visibility or report.visibility
         notes += [str(VISIBILITIES[visibility])] if for_staff and visibility in VISIBILITIES else []
-        texts = _texts(*([] if test.message in test.output else [test.message]), test.output)
+        is_repeated = all(line.strip() in test.output for line in test.message.splitlines())
+        texts = _texts(*([] if is_repeated else [test.message]), test.output)
         found.append(Entry(label(test.name), texts, test.status, ", ".join(notes)))
     if report.stdout.strip():
         when = VISIBILITIES.get(report.stdout_visibility or TestVisibility.HIDDEN) if for_staff else None

@@ -11,7 +11,9 @@ from threading import Event
 import pytest
 
 from lms_cluster.classroom.autograding.visibility import shown_report
+from lms_cluster.runner.causes import missing_file
 from lms_cluster.runner.environments import Environment
+from lms_cluster.runner.inputs import Suite
 from lms_cluster.runner.runs import report_of
 from lms_cluster.runner.sandbox import Sandbox
 from protos import lms_pb2 as lms
@@ -81,13 +83,62 @@ def test_only_the_instructors_pytest_files_count_and_only_the_submission_is_test
         pytest.param("double.py", "import zqxlibrary", "named 'zqxlibrary'", marks=pytest.mark.long),
         ("double.py", "raise SystemExit", "SystemExit"),
         pytest.param("double.py", "x\0", "null bytes", marks=pytest.mark.long),
-        ("double (1).py", SOLUTION, "No module named 'double'"),
     ],
 )
 def test_a_program_that_does_not_load_has_a_result(name: str, program: str, message: str) -> None:
     result = report({"test_double.py": TESTS}, {name: program})
     assert passed(result) == {"test_double.py": False}
     assert message in result.tests[0].message
+
+
+def test_a_student_is_told_that_a_file_has_the_wrong_name() -> None:
+    result = report({"test_double.py": TESTS}, {"double (1).py": SOLUTION})
+    assert passed(result) == {"test_double.py": False}
+    assert result.output == "The tests need double.py, but the file is named double (1).py."
+    result = report({"run_autograder": "cp submission/add.c ."}, {"Add.c": ""})
+    assert passed(result) == {"Files": False}
+    assert result.tests[0].message == "The tests need add.c, but the file is named Add.c."
+
+
+@pytest.mark.parametrize(
+    ("printed", "path", "sentence"),
+    [
+        ("No rule to make target 'add.c', needed by 't'.", "add.c.txt", "but the file is named add.c.txt."),
+        ("gcc: error: ../add.c: No such file or directory", "add 2.c", "but the file is named add 2.c."),
+        ("No module named 'double'", "double.py.py", "but the file is named double.py.py."),
+        ("No module named 'double'", "double - Copy.py", "but the file is named double - Copy.py."),
+        ("No module named 'double'", "double.ipynb", "need double.py. Handed in: double.ipynb"),
+        ("No module named 'double'", "src/double.py", "need double.py. Handed in: src/double.py"),
+        ("cp: cannot stat 'typo/add.c': No such file or directory", "add.c", ""),
+        ("cat: zqxhidden.txt: No such file or directory", "add.c", ""),
+        ("cat: own.txt: No such file or directory", "Own.txt", ""),
+    ],
+)
+def test_only_a_file_that_the_student_owes_is_named(printed: str, path: str, sentence: str) -> None:
+    suite = Suite({"test_double.py": TESTS.encode(), "Makefile": b"t: add.c zqxhidden.txt"})
+    found = missing_file(printed, suite, {path: b""})
+    assert found.endswith(sentence) if sentence else not found
+
+
+@pytest.mark.parametrize(
+    ("command", "name", "is_result"),
+    [
+        ("echo '<testsuite><testcase ' >a.xml; sh -c 'kill -SEGV $$'; exit", "a.c", True),
+        ("echo 'make: *** [Makefile:2: test] Error 139'; exit 2", "a.c", True),
+        ("echo 'make[1]: *** [test] Segmentation fault (core dumped)'; exit 2", "a.cpp", True),
+        ("sh -c 'kill -SEGV $$'; zqxtool", "a.c", False),
+        ("exit 139", "a.java", False),
+    ],
+)
+def test_a_crash_is_a_result_if_it_has_ended_the_run(command: str, name: str, is_result: bool) -> None:
+    result = report({"test.c": ""}, {name: ""}, command=command)
+    messages = ["The program crashed, which ended the tests: Segmentation fault."] if is_result else []
+    assert ([test.message for test in result.tests], not result.failure) == (messages, is_result)
+
+
+def test_run_autograder_may_have_the_line_ends_of_windows() -> None:
+    script = """\ufeff#!/bin/sh\r\necho '{"score": 1}' >results/results.json\r\n"""
+    assert report({"run_autograder": script}, {}).score == 1_000_000
 
 
 def test_a_program_that_ends_pytest_fails_the_remaining_tests() -> None:
@@ -108,7 +159,8 @@ def test_a_failed_subtest_fails_its_test_and_a_skipped_test_is_worth_nothing() -
 class T(unittest.TestCase):
     def test_a(self):
         for n in (1, 0, 1):
-            with self.subTest(n): assert n
+            with self.subTest(n):
+                self.assertTrue(n)
     @unittest.skip("later")
     def test_b(self): pass
 """
@@ -117,6 +169,7 @@ class T(unittest.TestCase):
         ("test_a", 0, 1_000_000),
         ("test_b", 0, 0),
     ]
+    assert result.tests[0].message == "self.assertTrue(n)\nAssertionError: 0 is not true"
 
 
 def test_a_file_that_skips_itself_is_in_the_report() -> None:

@@ -85,6 +85,12 @@ async def test_a_student_reads_the_first_failure_and_nothing_of_hidden_tests(lab
     assert "Points from the tests: 7.86 / 10" in card and "7.86 / 10, from the tests, draft" in card
 
 
+async def test_the_first_failure_that_has_a_text_is_explained_once(lab: Lab) -> None:
+    await lab.hand_in(case("mute"), case("leap", message="leap(4)\nNot True", output="  leap(4)\nE Not True"))
+    assert (await lab.told(lab.ada)).text.plain.endswith("✗ mute\n✗ leap\nleap(4)\nNot True")
+    assert (await lab.ada.run("submissions", about="tests")).text.plain.count("Not True") == 1
+
+
 async def test_work_without_a_score_waits_and_both_sides_are_told(lab: Lab, chat) -> None:
     await lab.hand_in(failure=lms.RUN_FAILURE_TESTS, failure_detail="No module named zebra")
     told = (await lab.told(lab.ada)).text.plain
