@@ -48,7 +48,7 @@ def _report(run: Run, contents: Mapping[str, bytes], sandbox: Sandbox, cancelled
         handed_in = [(file.name, contents[file.sha256]) for file in run.files]
         submission = unpack_submission(handed_in, run.text, suite)
     except ArchiveError as error:
-        return lms.TestReport(tests=[case("Archive", lms.TEST_STATUS_FAILED, _in_words(error))])
+        return _not_unpacked(error)
     given = run.settings.limits
     limits = Limits(given.seconds, given.memory_megabytes, given.processes, given.disk_megabytes)
     outcome = sandbox.run(_task(run, suite, submission), limits, cancelled)
@@ -83,6 +83,15 @@ def _caused_by_submission(
     # Only in Gradescope's layout can some tests be hidden and others not, and all print to one output.
     may_quote = run.settings.layout != lms.TEST_LAYOUT_GRADESCOPE
     return causes.compiler_errors(printed, suite, submission, may_quote=may_quote)
+
+
+def _not_unpacked(error: ArchiveError) -> lms.TestReport:
+    """A valid archive that only the runner cannot unpack gets no score."""
+    if error.fault in (Fault.TOO_LARGE, Fault.TOO_MANY_MEMBERS):
+        return lms.TestReport(exceeded=lms.RUN_LIMIT_DISK, output=_in_words(error))
+    if error.fault is Fault.UNUSUAL_COMPRESSION:
+        return failure(lms.RUN_FAILURE_TESTS, _in_words(error))
+    return lms.TestReport(tests=[case("Archive", lms.TEST_STATUS_FAILED, _in_words(error))])
 
 
 def _in_words(error: ArchiveError) -> str:

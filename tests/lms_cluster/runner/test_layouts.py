@@ -7,9 +7,11 @@ import hashlib
 import json
 from collections.abc import Mapping
 from threading import Event
+from unittest.mock import Mock
 
 import pytest
 
+from lms_cluster.classroom.autograding.reports import score_of
 from lms_cluster.classroom.autograding.visibility import shown_report
 from lms_cluster.runner.causes import missing_file
 from lms_cluster.runner.environments import Environment
@@ -19,6 +21,7 @@ from lms_cluster.runner.sandbox import Sandbox
 from protos import lms_pb2 as lms
 from protos.limits import RUN_LIMITS_DEFAULT
 from protos.runner_pb2 import Run
+from protos.shared.archives import ArchiveError, Fault
 from tests.lms_cluster.course_files import zipped
 from tests.sandboxes import require_sandbox
 
@@ -273,6 +276,16 @@ def test_what_hidden_tests_have_printed_is_not_shown_as_a_compilers_error(printe
     result = report({"run_autograder": f"echo '{printed}'"}, {"a.py": ""})
     assert result.tests[0].message == "a.py has an error in line 7."
     assert "zqx" not in str(shown_report(result, lms.AutograderSettings()))
+
+
+@pytest.mark.parametrize("fault", [Fault.TOO_LARGE, Fault.TOO_MANY_MEMBERS, Fault.UNUSUAL_COMPRESSION])
+def test_a_valid_zip_that_the_runner_cannot_unpack_has_no_score(
+    fault: Fault, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("lms_cluster.runner.runs.unpack_submission", Mock(side_effect=ArchiveError(fault)))
+    result = report({"test_a.py": ""}, {"a.zip": ""})
+    assert score_of(result, lms.AutograderSettings()).reached is None
+    assert (result.output or result.failure_detail).startswith("The zip archive")
 
 
 def test_a_damaged_submitted_zip_is_a_result() -> None:
