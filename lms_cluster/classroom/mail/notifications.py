@@ -21,6 +21,7 @@ from lms_cluster.classroom.times import instant_ms
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import QueueNotificationMails, Unsubscribe
+from protos.shared.deadlines import has_passed_ms
 from protos.shared.mail_addresses import is_mailable
 from protos.shared.topics import TOPIC_OF_EVENT
 from storage.state.connection import PARAMETER, CompiledStatement
@@ -99,7 +100,7 @@ def _title(item: lms.Item) -> str:
 def _is_outdated(event: Event, item: lms.Item, now_ms: int) -> bool:
     if event.kind != lms.EVENT_KIND_DUE_SOON:
         return False
-    return bool(item.assignment.submissions) or (instant_ms(item.assignment.due) or 0) < now_ms
+    return bool(item.assignment.submissions) or has_passed_ms(instant_ms(item.assignment.due) or 0, now_ms)
 
 
 def recipient_of(username: str) -> Recipient:
