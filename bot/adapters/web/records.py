@@ -11,7 +11,7 @@ from typing import Any
 
 from bot.adapters.web.browsers import ADAPTER, WITH_RECORD, Browser, Browsers, access_of
 from bot.adapters.web.limits import SESSION_SECONDS_MAX, UNUSED_SECONDS_MAX
-from bot.adapters.web.timelines import Timelines
+from bot.adapters.web.timelines import NEWEST, Timelines
 from bot.client import FoundChat, LmsClient, LmsError
 from bot.core.chat_state import ChatState, using_locale
 from bot.core.engine import Engine
@@ -128,14 +128,16 @@ class Records:
         # If it is known from earlier, whoever was signed in then takes their history and settings along.
         self.engine.on_reader(chat, None)
         with self._store.transaction():
-            state = with_record(
-                replace(self._store.load(chat), settings=found.settings), found, content.token
-            )
+            before = self._store.load(chat)
+            if before.access != content.token:
+                self._store.history.forget_visitor(chat, NEWEST)
+            state = with_record(replace(before, settings=found.settings), found, content.token)
             self._store.save(chat, state)
             self._browsers.adopt(chat, cookie, content.issued_at)
+            # This can bring back the position of a browser that the user has left here long ago.
+            self.engine.on_reader(chat, state.session)
             if state.session is not None and found.cursor:
                 self._store.save_notified(chat, state.username, Notified(found.cursor, found.ahead))
-        self.engine.on_reader(chat, state.session)
         self.engine.on_session(chat, state.session)
 
     async def note_page(self, chat: str, page_cursor: str) -> None:

@@ -125,6 +125,45 @@ async def test_a_sign_out_holds_for_every_process_and_the_next_sign_in_continues
     assert "Asia/Tokyo" in text_of(await again.say("/settings"))
 
 
+async def test_a_sign_out_of_long_ago_in_the_other_process_repeats_no_notification(
+    room: Room, other: Served
+) -> None:
+    async with Page(other.url, room.served.url.rstrip("/")) as earlier:
+        await earlier.sign_in("ada")
+        await earlier.say("/logout")
+    ada, grace = await room.open("ada"), await room.open("grace")
+    await announce(grace, "Seen.")
+    await ada.shows("Seen.")
+    await poll_once(ada, room.served)
+    await announce(grace, "New.")
+    ada.url = other.url
+    await ada.shows(MOVED)
+    await ada.shows("New.")
+    assert not count(ada, "Seen.")
+
+
+async def test_the_next_user_of_a_browser_sees_nothing_that_a_visitor_has_left_in_another_process(
+    room: Room, other: Served
+) -> None:
+    staff = room.classroom.client.as_user(await sign_in(room.classroom.client, "grace"))
+    code = (await staff.set_invitation("invitation", admission=Admission.APPROVAL)).item.code
+    page = await room.open()
+    await page.say(f"/join {code} Mei Chen")
+    page.url = other.url
+    await page.load()
+    await room.server.aclose()
+    await staff.approve("approval", [("J1", "")])
+    await page.shows("Welcome, Mei Chen")
+    await page.say("/logout")
+    await page.press("Sign out")
+    await page.say(f"/join {code} Eve Stranger")
+    await room.restart()
+    page.url = room.served.url
+    await page.load()
+    assert count(page, MOVED)
+    assert "Mei Chen" not in str(page.chat)
+
+
 async def test_a_request_to_join_is_approved_in_another_process(room: Room, other: Served) -> None:
     staff = room.classroom.client.as_user(await sign_in(room.classroom.client, "grace"))
     invitation = await staff.set_invitation("invitation", admission=Admission.APPROVAL)
