@@ -139,6 +139,7 @@ async def run_adapter(
         background.append(asyncio.create_task(erased.run()))
     if keeper is not None:
         if not active_only:
+            engine.save_in_cluster = keeper.save_ahead
             keeper.note_all()
             background.append(asyncio.create_task(report_lost_drafts(store, engine)))
         background.append(asyncio.create_task(keeper.run()))

@@ -116,9 +116,7 @@ class Notifier:
         if session is not None and not self._stopped:
             # Now, so that no event is lost before the stream starts.
             if session.since and not self._store.notified(chat, session.username).cursor:
-                earlier = (self._store.notified(chat, name) for name in session.former_usernames)
-                known = next((each for each in earlier if each.cursor), Notified(session.since))
-                self._store.save_notified(chat, session.username, known)
+                self._store.save_notified(chat, session.username, self._store.first_position(chat, session))
             stream = self._run(chat, session, previous)
             # Without the context of the message that starts it: its notifications are no replies to that.
             self._streams[chat] = asyncio.create_task(

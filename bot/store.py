@@ -494,6 +494,11 @@ class BotStore:
         row = self._row("told", "cursor, ahead", chat=chat, username=username)
         return Notified(row[0], frozenset(json.loads(row[1]))) if row else Notified()
 
+    def first_position(self, chat: str, session: Session) -> Notified:
+        """Where the session's notifications begin, or go on."""
+        known = (self.notified(chat, name) for name in (session.username, *session.former_usernames))
+        return next((each for each in known if each.cursor), Notified(session.since))
+
     def save_notified(self, chat: str, username: str, notified: Notified) -> None:
         self._put(
             "told",

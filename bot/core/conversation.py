@@ -105,6 +105,8 @@ class ChatConversation:
         """Changes each reply for the chat."""
         self.history_of: Callable[[Sequence[str]], list[dict[str, object]]] = lambda usernames: []
         """ChatStore.history_of."""
+        self.before_reply: Callable[[], Awaitable[str]] | None = None
+        """Returns a line for the reply, or nothing."""
         self._before = state
         self._send_once_calls = 0
         self._save = save
@@ -406,6 +408,8 @@ class ChatConversation:
         return await titles.arguments(self, command, body) if titles else parse_arguments(body, command.args)
 
     async def _for_chat(self, reply: Reply) -> Reply:
+        if self.before_reply and not reply.refused and (warning := await self.before_reply()):
+            reply = reply.with_line(warning)
         reply = replace(self.registry.without_forbidden(reply, self.roles), reader=self.state.username)
         if self.running is not None and self.running.intent == DISTRESS_INTENT:  # its card quotes the message
             reply = replace(reply, transient=True)

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import asyncio
 import logging
-from collections.abc import AsyncIterator, Callable, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field, replace
 from functools import partial
@@ -74,6 +74,8 @@ class Engine:
         self.on_session = on_session
         self.on_reader: SessionListener = lambda chat, session: None
         """Called in the chat's turn, before `on_session`, when another user or nobody may read the chat."""
+        self.save_in_cluster: Callable[[str, ChatState], Awaitable[bool]] | None = None
+        """Called before a reply confirms a new session or setting. Returns False if it has failed."""
         self._queues: dict[str, _Queue] = {}
         self._answering: dict[str, ChatConversation] = {}
         self._secrets: dict[str, dict[str, str]] = {}
@@ -132,6 +134,7 @@ class Engine:
         expected = "" if incoming.reply_to else self._chats.on_reply(chat, NEXT_MESSAGE)
         conversation.expected, conversation.last, conversation.was_held = expected, last, held is not None
         conversation.opened_id = self._opened_ids.take(chat, self._clock()) or ""
+        conversation.before_reply = self._saving_changes(conversation)
         await self._dispatch(conversation, on_reply)
         after = conversation.state = self._dated(before, conversation.state)
         is_press_of_same_user = bool(incoming.press) and after.session == before.session
@@ -147,11 +150,29 @@ class Engine:
             self.on_session(chat, after.session)
         show_progress(self._adapter, incoming, before, after, conversation.saved)
 
+    def _saving_changes(self, conversation: ChatConversation) -> Callable[[], Awaitable[str]]:
+        known = conversation.state
+
+        async def save() -> str:
+            nonlocal known
+            state = conversation.state
+            if not self.save_in_cluster or (state.access, state.settings) == (known.access, known.settings):
+                return ""
+            known = conversation.state = self._dated(known, state)
+            if await self.save_in_cluster(conversation.incoming.chat, known):
+                return ""
+            return _(
+                "The course servers did not answer. Until they do, this change is lost if I have to move to "
+                "another server."
+            )
+
+        return save
+
     def _dated(self, before: ChatState, after: ChatState) -> ChatState:
         """Notes what an older copy of the state must not undo."""
         if after.token != before.token:
             return replace(after, signed_out=fingerprint(before.token)) if before.token else after
-        if after.settings == before.settings:
+        if after.settings == before.settings or after.settings.changed_ms > before.settings.changed_ms:
             return after
         # Also later than a change by a bot whose clock is ahead.
         changed_ms = max(int(1000 * self._clock()), before.settings.changed_ms + 1)

@@ -1,7 +1,8 @@
 """Keeps the records of an adapter's chats in the cluster up to date.
 
-The store is written first, so the chat also works without a majority. A sign-in or a setting follows at once,
-and positions in the notifications follow together. The nodes merge records, so an old one undoes nothing.
+A sign-in or a setting is saved before the reply confirms it. The store has it too, so the chat also works
+without a majority. Positions in the notifications follow together. The nodes merge records, so an old one
+undoes nothing.
 """
 
 from __future__ import annotations
@@ -77,6 +78,16 @@ class RecordKeeper:
             if self._has_failed:
                 await asyncio.sleep(RETRY_SECONDS)
 
+    async def save_ahead(self, chat: str, state: ChatState) -> bool:
+        """For a state that the store will get. Returns False if the nodes do not answer. After a refusal, as
+        by nodes of an earlier release, no other bot could continue anyway."""
+        try:
+            if record := self._record(chat, state):
+                await self._client.save_chats([record])
+        except LmsError as error:
+            return error.code not in {"UNAVAILABLE", "UNKNOWN"}
+        return True
+
     async def save_briefly(self, chat: str = "") -> None:
         """Waits until the nodes have this chat's session and settings, or else all that has changed. Gives up
         soon if they do not answer."""
@@ -133,9 +144,13 @@ class RecordKeeper:
         """The record. Without a session also the time of the last message: the nodes ignore a record until
         its request to join exists."""
         state = self._store.load(chat)
+        record = self._record(chat, state)
+        return None if record is None else (record, -1.0 if state.session else state.active_at)
+
+    def _record(self, chat: str, state: ChatState) -> ChatRecord | None:
         record = self._describe(chat, state) if state.access else None
         if record is None:
             return None
         record.token, record.service, record.app_language = state.access, self._store.adapter, state.language
         record.settings.CopyFrom(settings_message(state.settings))
-        return record, -1.0 if state.session else state.active_at
+        return record

@@ -44,7 +44,10 @@ def with_record(state: ChatState, found: FoundChat, token: str) -> ChatState:
         # If the request was approved, the user is still to be told.
         state = replace(state, session=None, join_token=token)
     else:
-        state = with_username(state, found.user.username) if token == state.token else state
+        if token == state.token:
+            state = with_username(state, found.user.username)
+        else:
+            state = replace(state, past_term=0, past_term_name="")
         join_token = "" if token == state.join_token else state.join_token
         state = replace(state, session=Session.of(found.user, token, ""), join_token=join_token)
     # Earlier releases have not dated the settings.
@@ -69,7 +72,7 @@ class SealedChats:
         self._seal = seal
 
     def describe(self, chat: str, state: ChatState) -> ChatRecord:
-        record = position(self._store.notified(chat, state.username))
+        record = position(self._store.first_position(chat, state.session) if state.session else Notified())
         content = Content(chat, state.access, has_draft=bool(state.drafts) or state.has_lost_draft)
         record.key, record.sealed = self._seal.key, self._seal.close(content)
         return record

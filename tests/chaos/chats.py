@@ -32,6 +32,7 @@ DOWN_SECONDS = (1.0, 8.0)
 APART_SECONDS_MIN = 1.0
 """Calls of different bots that are closer show that both have acted."""
 ZONE = "Asia/Tokyo"
+NOT_SAVED = "this change is lost if"
 
 Note = Callable[[str, object], None]
 
@@ -92,6 +93,9 @@ class Chats:
                 await user.ask(f"/login {user.username}", "password", SECONDS_MAX)
                 await user.ask(PEOPLE[user.username].password, "Welcome", SECONDS_MAX)
                 await user.ask(f"/settings zone={ZONE}", ZONE, SECONDS_MAX)
+                while NOT_SAVED in next(each for each in reversed(user.shown) if ZONE in each):
+                    await user.ask("/settings zone=Europe/Oslo", "Europe/Oslo", SECONDS_MAX)
+                    await user.ask(f"/settings zone={ZONE}", ZONE, SECONDS_MAX)
 
     async def close(self) -> None:
         for task in self._following:

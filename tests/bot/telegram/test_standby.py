@@ -19,7 +19,7 @@ import pytest
 
 from bot import app, notifier
 from bot.adapters.telegram.http_client import CONNECT_SECONDS, HttpClient
-from bot.client import Admission, FoundChat, LmsClient
+from bot.client import Admission, FoundChat, LmsClient, LmsError
 from bot.client.connection import exhausted
 from bot.config import Config, TelegramSettings
 from bot.core.chat_state import ChatState, Session, Settings
@@ -129,6 +129,30 @@ async def test_a_bot_without_its_disk_has_sessions_settings_and_positions_and_sa
         await newcomer.hears("Welcome")
     assert (heard(ada, "Before."), heard(ada, "umgezogen"), heard(grace, MOVED)) == (1, 0, 1)
     assert heard(stranger, "not approved") == 1
+
+
+async def test_a_reply_confirms_a_sign_in_or_a_setting_only_when_the_nodes_have_it(
+    bot: Bots, client: LmsClient, ada: Person, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(RecordKeeper, "_save", AsyncMock())
+    monkeypatch.setattr(RecordKeeper, "run", lambda self: asyncio.Event().wait())
+    async with bot("first"):
+        await enter(ada, "ada")
+        await announce(client, "After the sign-in.")
+        await ada.hears("After the sign-in.")
+        (found,) = await client.chats_with(Seal(TOKEN).key)
+        assert found.cursor
+        ada.say("/settings zone=Asia/Tokyo")
+        assert "is lost" not in (await ada.hears("Asia/Tokyo")).text
+        outdated = LmsError("UNIMPLEMENTED", "", "")
+        for zone, error in (("Europe/Oslo", exhausted(maybe_saved=True)), ("Europe/Rome", outdated)):
+            with monkeypatch.context() as outage:
+                outage.setattr(LmsClient, "save_chats", AsyncMock(side_effect=error))
+                ada.say(f"/settings zone={zone}")
+                assert ("is lost" in (await ada.hears(zone)).text) == (error is not outdated)
+    async with bot("second"):
+        ada.say("/settings")
+        assert "Asia/Tokyo" in (await ada.hears("Settings of this chat")).text
 
 
 @pytest.mark.parametrize("later", ["first", "second"], ids=["an older copy", "after another bot"])
