@@ -12,6 +12,7 @@ from zoneinfo import ZoneInfo
 import pytest
 import pytest_asyncio
 
+from bot.adapters.web.provider_routes import ATTEMPTS_MAX
 from bot.commands.registry import build_registry
 from bot.config import Config
 from bot.core.dates import Calendar
@@ -63,10 +64,19 @@ async def test_the_first_sign_in_says_what_it_has_ended_and_leaves_no_secret(
     assert (page.chat["user"], page.chat["secret"]) == ("ada", "")
     assert "now replaces your password" in welcome
     assert "/password" not in welcome
-    (secret,) = (value for name, value in page.cookies.items() if name.endswith("provider"))
+    (secret,) = (value[:64] for name, value in page.cookies.items() if name.endswith("provider"))
     assert not any(secret.encode() in each.read_bytes() for each in room.folder.rglob("*") if each.is_file())
     assert "Signed out" in text_of(await page.say("/logout"))
     assert "replaces" not in await come_back(page, await leave(page, provider, person("ada")))
+
+
+async def test_a_sign_in_goes_on_although_other_tabs_have_begun_theirs(
+    room: Room, provider: ScriptedProvider
+) -> None:
+    page = await room.open()
+    dropped, first, *_later = [await leave(page, provider, person("ada")) for _ in range(ATTEMPTS_MAX + 1)]
+    assert "Please sign in again" in await come_back(page, dropped)
+    assert "Signed in as ada" in await come_back(page, first)
 
 
 async def test_only_the_button_that_says_so_connects_the_signed_in_account(

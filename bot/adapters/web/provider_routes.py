@@ -6,6 +6,7 @@ from __future__ import annotations
 import re
 import secrets
 from dataclasses import replace
+from urllib.parse import parse_qsl, urlsplit
 
 from aiohttp import web
 
@@ -16,7 +17,9 @@ from bot.core.messages import Incoming
 from protos.limits import PROVIDER_RESPONSE_CHARACTERS_MAX
 
 SECRET_BYTES = 32
-_SECRET = re.compile(r"[0-9a-f]{64}")
+ATTEMPTS_MAX = 5
+"""That a browser can have open, each in a tab."""
+_ATTEMPT = re.compile(r"([0-9a-f]{64}):([\w-]{1,64})", re.ASCII)
 
 
 def add_routes(routes: web.RouteTableDef) -> None:
@@ -28,6 +31,15 @@ def _cookie_name(request: web.Request) -> str:
     return f"{cookie_name(request.app[ADAPTER].settings)}-provider"
 
 
+def _attempts(request: web.Request) -> list[tuple[str, str]]:
+    """The secret and the state of the sign-ins that this browser has begun, the latest first."""
+    return _ATTEMPT.findall(request.cookies.get(_cookie_name(request), ""))
+
+
+def _state_in(query: str) -> str:
+    return dict(parse_qsl(query)).get("state", "")
+
+
 async def _begin(request: web.Request) -> web.Response:
     """The cookie stays until the browser is closed, as the provider's does. If it is there, the provider asks
     again who signs in: the next person at a shared computer must not get the account of the last one."""
@@ -35,13 +47,12 @@ async def _begin(request: web.Request) -> web.Response:
     adapter, connects = request.app[ADAPTER], field_of(await body_of(request), "connect", False)
     client = (await signed_in(request)).chat.lms if connects else adapter.client
     secret, name = secrets.token_hex(SECRET_BYTES), _cookie_name(request)
-    response = json_response(
-        {"url": await client.begin_provider_sign_in(secret, again=name in request.cookies)}
-    )
-    settings = adapter.settings
+    url = await client.begin_provider_sign_in(secret, again=name in request.cookies)
+    attempts = [(secret, _state_in(urlsplit(url).query)), *_attempts(request)][:ATTEMPTS_MAX]
+    response, settings = json_response({"url": url}), adapter.settings
     response.set_cookie(
         name,
-        secret,
+        ".".join(map(":".join, attempts)),
         path=f"{settings.prefix}/",
         secure=settings.is_encrypted,
         httponly=True,
@@ -54,11 +65,12 @@ def returned(request: web.Request, incoming: Incoming, query: str) -> Incoming:
     """The message that finishes the sign-in of this browser. Raises Refusal."""
     if len(query) > PROVIDER_RESPONSE_CHARACTERS_MAX or not query.isascii():
         raise bad_request()
-    secret = request.cookies.get(_cookie_name(request), "")
-    if not _SECRET.fullmatch(secret):
+    if not (attempts := _attempts(request)):
         raise Refusal(
             400, _("This sign-in was already used, or began in another browser. Please sign in again.")
         )
+    # The nodes check the state. If none fits, their refusal comes with a button to try again.
+    secret, _state = max(attempts, key=lambda attempt: attempt[1] == _state_in(query))
     return replace(incoming, text=f"/start {secret}", provider_response=query)
 
 
