@@ -130,6 +130,16 @@ async def test_a_connected_instructor_syncs_with_the_line_of_a_link(
     assert "Signed in as grace" in text_of(await page.say("/whoami"))
 
 
+async def test_a_link_of_somebody_else_warns_the_user_whom_it_signs_out(
+    room: Room, provider: ScriptedProvider
+) -> None:
+    owner, page = await room.open(), await room.open("grace")
+    await come_back(owner, await leave(owner, provider, person("ada")))
+    for warns in (True, False):
+        welcome = text_of(await page.say(text_of(await owner.say("/whoami link")).splitlines()[1]))
+        assert ("Signed in as ada" in welcome, "no longer signed in" in welcome) == (True, warns)
+
+
 async def test_other_chats_send_a_visitor_to_the_browser(room: Room) -> None:
     calendar, ways = (
         Calendar(lambda: datetime.now(UTC), ZoneInfo("UTC")),

@@ -173,7 +173,18 @@ async def _sign_in_by_link(chat: Chat, code: str) -> Reply:
         if error.reason in _LINK_ERRORS:
             raise LmsError(error.code, error.reason, str(_LINK_ERRORS[error.reason])) from error
         raise
-    return await signed_in(chat, session)
+    before, user = chat.username if chat.signed_in else "", session.user
+    welcome = await signed_in(chat, session)
+    if not before or before in (user.username, *user.former_usernames):
+        return welcome
+    # Anybody can send a link to their own account, and in Telegram one tap opens it.
+    warning = _(
+        "You are no longer signed in as {before}. If this link was not made for you, type /logout now: "
+        "{username} can read what you send here.",
+        before=before,
+        username=user.username,
+    )
+    return welcome.with_line(warning)
 
 
 async def _sign_in_by_provider(chat: Chat, secret: str) -> Reply:
