@@ -1807,7 +1807,6 @@ class RequestMailLink(_message.Message):
     USERNAME_FIELD_NUMBER: _builtins.int
     LANGUAGE_FIELD_NUMBER: _builtins.int
     username: _builtins.str
-    """Empty if nobody has the address. The command is proposed anyway, so that the response takes as long."""
     language: _builtins.str
     def __init__(
         self,

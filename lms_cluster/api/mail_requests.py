@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import asyncio
 from functools import partial
 
 from lms_cluster.api.auth import Caller
 from lms_cluster.api.limits import Deadline, HourlyUse
 from lms_cluster.classroom.mail.addresses import owner_of_address
+from lms_cluster.classroom.mail.links import number_of_request
 from lms_cluster.classroom.mail.notifications import is_unsubscribed, owner_of_unsubscribe_code
 from lms_cluster.classroom.mail.outbox import require_mail
 from lms_cluster.errors import lms_error
@@ -16,8 +18,9 @@ from protos import lms_pb2 as lms
 from protos.command_pb2 import Command, RequestMailLink, Unsubscribe
 
 REQUESTS_PER_CHAT_MAX = 5
-REQUESTS_PER_ADDRESS_MAX = 2_000
-"""Both limits count the requests of the last hour. A whole class comes through one bot's network address."""
+"""In the last hour. Anybody can begin a new chat, so the log is protected by the limit of each mailbox."""
+RESPONSE_SECONDS = 0.5
+"""Longer than a write takes, so the time of a response does not show whether the address is known."""
 
 
 class MailRequests:
@@ -27,22 +30,22 @@ class MailRequests:
         self._reader = reader
         self._mails_links = mails_links
         self._by_chat = HourlyUse(REQUESTS_PER_CHAT_MAX)
-        self._by_address = HourlyUse(REQUESTS_PER_ADDRESS_MAX)
 
     async def mail_link(self, request: lms.MailSignInLinkRequest, caller: Caller, deadline: Deadline) -> None:
-        """Does the same work for a known and an unknown address. Raises LmsError."""
+        """Only a request that gets a link reaches the log. Raises LmsError."""
         await self._reader.barrier(deadline)
         self._reader.read_now(require_mail)
         if not self._mails_links:
             raise lms_error("MAIL_SIGN_IN_OFF")
-        limits = (self._by_chat, str(caller)), (self._by_address, caller.address)
-        if seconds := max(limit.seconds_until(key, 1) for limit, key in limits):
+        if seconds := self._by_chat.seconds_until(str(caller), 1):
             raise lms_error("TOO_MANY_MAIL_REQUESTS", retry_seconds=max(1.0, seconds))
-        for limit, key in limits:
-            limit.add(key, 1)
+        self._by_chat.add(str(caller), 1)
+        responds = Deadline.after(RESPONSE_SECONDS)
         username = await self._reader.read(partial(owner_of_address, request.email))
-        data = RequestMailLink(username=username, language=known_language(request.language))
-        await self._proposer.propose_new(Command(request_mail_link=data), b"", deadline)
+        if self._reader.read_now(partial(number_of_request, username, self._reader.now_ms())):
+            data = RequestMailLink(username=username, language=known_language(request.language))
+            await self._proposer.propose_new(Command(request_mail_link=data), b"", deadline)
+        await asyncio.sleep(responds.remaining())
 
     async def unsubscribe(self, request: lms.UnsubscribeRequest, deadline: Deadline) -> None:
         """Only a change reaches the log. Raises LmsError."""

@@ -11,7 +11,7 @@ from protos.shared import fixed_unicode
 from protos.shared.mail_addresses import is_mailable
 from storage.state.models.mail import Mailbox, OwedMail
 from storage.state.models.people import LinkCode, User
-from storage.state.sets import among, tuples
+from storage.state.sets import among, tuples, values
 
 
 def owners_of_addresses() -> dict[str, str]:
@@ -25,12 +25,12 @@ def owners_of_addresses() -> dict[str, str]:
 
 def owner_of_address(typed: str) -> str:
     """The username; empty if there is none."""
-    return owners_of_addresses().get(fixed_unicode.lower(typed), "")
+    usernames = values(User.select(User.username).where(User.email.collate("NOCASE") == typed))
+    return usernames[0] if is_mailable(typed) and len(usernames) == 1 else ""
 
 
 def has_own_address(user: User) -> bool:
-    sharing = User.select().where(User.email.collate("NOCASE") == user.email)
-    return is_mailable(user.email) and sharing.count() == 1
+    return bool(owner_of_address(user.email))
 
 
 def note_new_addresses(changes: Iterable[tuple[User, lms.RosterRow]], version: int) -> None:

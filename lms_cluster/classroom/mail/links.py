@@ -80,23 +80,26 @@ def _rows_of(usernames: Sequence[str]) -> list[User]:
 )
 def request_mail_link(data: RequestMailLink, context: ApplyContext) -> lms.PostResponse:
     """Anybody can request one for any address. So the response is always the same, and earlier links stay
-    valid. A mailbox alone does not open an administrator's account, nor one of a past term: schools give
-    addresses again."""
+    valid."""
     require_mail()
-    user: User | None = User.get_or_none(User.username == data.username)
-    if user is None or user.disabled or user.left_term:
-        return context.accepted()
-    if roles_of(user.role, user.teaching_since) & ADMINISTRATOR:
-        return context.accepted()
-    add_mailboxes([user.username])
-    mailbox = Mailbox.get_by_id(user.username)
-    pause_ms = context.now_ms - mailbox.link_asked_ms
-    asked = mailbox.links_asked if pause_ms < REQUESTED_LINK_MS else 0
-    if not asked or (asked < MAILED_LINKS_MAX and pause_ms >= MINUTE_MS):
-        mailbox.links_asked, mailbox.link_asked_ms = asked + 1, context.now_ms
-        mailbox.save()
-        owe(MailKind.SIGN_IN, [OwedMail.language], [(user.username, data.language)], context.now_ms)
+    if number := number_of_request(data.username, context.now_ms):
+        add_mailboxes([data.username])
+        counted = Mailbox.update(links_asked=number, link_asked_ms=context.now_ms)
+        counted.where(Mailbox.user == data.username).execute()
+        owe(MailKind.SIGN_IN, [OwedMail.language], [(data.username, data.language)], context.now_ms)
     return context.accepted()
+
+
+def number_of_request(username: str, now_ms: int) -> int:
+    """Which of the user's recent requests for a link this one would be; 0 if it gets none. A mailbox alone
+    does not open an administrator's account, nor one of a past term: schools give addresses again."""
+    user: User | None = User.get_or_none(User.username == username, ~User.disabled, User.left_term == 0)
+    if user is None or roles_of(user.role, user.teaching_since) & ADMINISTRATOR:
+        return 0
+    mailbox: Mailbox = Mailbox.get_or_none(Mailbox.user == username) or Mailbox()
+    pause_ms = now_ms - mailbox.link_asked_ms
+    asked = mailbox.links_asked if pause_ms < REQUESTED_LINK_MS else 0
+    return asked + 1 if not asked or (asked < MAILED_LINKS_MAX and pause_ms >= MINUTE_MS) else 0
 
 
 def link_author(mail: OwedMail) -> str | None:

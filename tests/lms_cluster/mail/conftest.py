@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from lms_cluster.api import mail_requests
 from lms_cluster.mail import mailer
 from tests.mail_server import MailServer, mail_server
 
@@ -15,6 +16,7 @@ async def server(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> AsyncIterat
     """With its configuration, a leader mails everything at once."""
     for name in ("POLL_SECONDS", "UNSEEN_SECONDS", "RETRY_SECONDS_MIN", "RETRY_SECONDS_MAX"):
         monkeypatch.setattr(mailer, name, 0.05)
+    monkeypatch.setattr(mail_requests, "RESPONSE_SECONDS", 0.0)
     async with mail_server(tmp_path) as server:
         server.config = replace(server.config, after_minutes=0)
         yield server

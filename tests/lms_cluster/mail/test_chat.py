@@ -14,6 +14,7 @@ from bot.core.sign_in_ways import SignInWays
 from lms_cluster.api.auth import Passwords
 from lms_cluster.dev_cluster.process import free_ports
 from lms_cluster.mail import mailer
+from protos.limits import MAILED_LINKS_MAX
 from tests.bot.web.client import Page, text_of
 from tests.bot.web.serving import serving
 from tests.lms_cluster.cluster import eventually
@@ -99,6 +100,17 @@ async def test_a_node_that_stops_records_the_mail_that_it_is_sending(
         server.confirms.set()
         await asyncio.wait([sending])
         assert classroom.kinds["record_mail"] == 1
+
+
+async def test_visitors_write_to_the_log_only_for_a_link_that_is_mailed(server: MailServer) -> None:
+    async with seated(mail=server.config) as classroom:
+        await eventually(lambda: asyncio.sleep(0, classroom.kinds["switch_mail"]))
+        root = classroom.client.as_user((await classroom.client.login("root", PEOPLE["root"].password)).token)
+        row = RosterRow(username="ann", display_name="Ann", role="student", email="ann@example.org")
+        await root.import_roster("import of ann", [row], dry_run=False)
+        for chat, address in enumerate(["nobody@example.org", "ann@example.org"] * 2 * MAILED_LINKS_MAX):
+            await classroom.client.mail_sign_in_link(address, "en", str(chat))
+        assert 1 <= classroom.kinds["request_mail_link"] <= MAILED_LINKS_MAX
 
 
 async def test_no_link_is_mailed_on_request_where_passwords_are_off(
