@@ -177,6 +177,8 @@ def describe_rules(settings: AutograderSettings, full_score: int) -> list[str]:
     ]
     if full_score:
         lines.append(_("A score of {score} earns all points", score=format_score(full_score)))
+    elif settings.layout is TestLayout.GRADESCOPE:
+        lines.append(_("Scores count as points. If their maximum is lower, set full_score= to it."))
     if settings.runs_per_day:
         lines.append(ngettext("{count} test run a day", "{count} test runs a day", settings.runs_per_day))
     if settings.visibility in VISIBILITIES:

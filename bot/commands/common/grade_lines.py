@@ -25,6 +25,11 @@ def grade_points(grade: Grade) -> str:
     return points_after_lateness(grade.earned, grade.maximum, grade.late_percent, grade.deducted_hundredths)
 
 
+def is_from_tests(grade: Grade) -> bool:
+    """No person has given any of its points. Its `grader` has only set the tests."""
+    return grade.by_tests and not grade.rubric
+
+
 def points_after_lateness(earned: int, maximum: int, late_percent: int, deducted_hundredths: int) -> str:
     """`earned` and `maximum` are in hundredths of a point."""
     points, points_max = phrases.format_points(earned), phrases.format_points(maximum)

@@ -9,7 +9,7 @@ from functools import partial
 
 from bot.client import Grade, LmsError, Part, Regrade, Submission
 from bot.commands.common import arguments
-from bot.commands.common.grade_lines import FEEDBACK_LABEL, grade_details, grade_points
+from bot.commands.common.grade_lines import FEEDBACK_LABEL, grade_details, grade_points, is_from_tests
 from bot.commands.common.late_day_lines import late_days_spent
 from bot.commands.common.replies import (
     PAGE,
@@ -152,7 +152,7 @@ async def _one_grade(chat: Chat, grade: Grade) -> Reply:
         *late_days_spent(grade.late_days),
         *([_("The best attempt counts")] if assignment.rules.best_attempt else []),
         *grade_details(grade, assignment.rules.rubric),
-        _("Graded by {grader}, {when}", grader=grade.grader, when=chat.calendar.absolute(grade.graded_at)),
+        _graded_by(grade, chat.calendar.absolute(grade.graded_at)),
         buttons=[
             *file_buttons("grades", grade.assignment_id, grade.files),
             button(_("Request a regrade"), "regrade", grade.assignment_id),
@@ -160,6 +160,12 @@ async def _one_grade(chat: Chat, grade: Grade) -> Reply:
         ],
         files=files,
     )
+
+
+def _graded_by(grade: Grade, when: str) -> str:
+    if is_from_tests(grade):
+        return _("Graded by the tests, {when}", when=when)
+    return _("Graded by {grader}, {when}", grader=grade.grader, when=when)
 
 
 def _title_and_points(grade: Grade) -> str:

@@ -10,7 +10,13 @@ from bot.client import File, Grade, LmsError, Part, Receipt, Submission
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.common import arguments
-from bot.commands.common.grade_lines import grade_details, grade_points, release_one_button, version_word
+from bot.commands.common.grade_lines import (
+    grade_details,
+    grade_points,
+    is_from_tests,
+    release_one_button,
+    version_word,
+)
 from bot.commands.common.replies import (
     PAGE,
     all_pages,
@@ -175,12 +181,15 @@ class VersionArgument:
             return error
         # The grader gave the points. Somebody else may have written the feedback.
         points, when = grade_points(current), chat.calendar.absolute(current.graded_at)
-        message = _(
-            "This grade is now {points}, by {grader}, {when}.",
-            points=points,
-            grader=current.grader,
-            when=when,
-        )
+        if is_from_tests(current):
+            message = _("This grade is now {points}, from the tests, {when}.", points=points, when=when)
+        else:
+            message = _(
+                "This grade is now {points}, by {grader}, {when}.",
+                points=points,
+                grader=current.grader,
+                when=when,
+            )
         if feedback := phrases.excerpt(current.feedback, FEEDBACK_SHOWN):
             message += " " + _("Its feedback: “{feedback}”", feedback=feedback)
         return BadArgument(self.name, message)
@@ -198,6 +207,8 @@ class VersionArgument:
 
 
 def _overwrite_label(current: Grade, values: Values) -> str:
+    if is_from_tests(current):
+        return _("Overwrite {points} from the tests", points=grade_points(current))
     return _("Overwrite {points} by {grader}", points=grade_points(current), grader=current.grader)
 
 

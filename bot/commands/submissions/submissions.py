@@ -12,7 +12,13 @@ from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment, wi
 from bot.commands.assignments.submission_drafts import describe_drafts
 from bot.commands.autograder import runs
 from bot.commands.common import arguments
-from bot.commands.common.grade_lines import excuse_warning, grade_details, grade_points, release_one_button
+from bot.commands.common.grade_lines import (
+    excuse_warning,
+    grade_details,
+    grade_points,
+    is_from_tests,
+    release_one_button,
+)
 from bot.commands.common.late_day_lines import late_days_spent
 from bot.commands.common.people import STUDENT, find_student, require_instructor, student_names
 from bot.commands.common.replies import (
@@ -232,7 +238,7 @@ async def _open(chat: Chat, submission_id: str) -> Reply:
         *same_files(submission),
         *runs.card_lines(chat, run, assignment),
         *_being_graded(submission),
-        *([_grade_detail(grade, assignment, instructor)] if grade else []),
+        *([_grade_detail(grade, instructor)] if grade else []),
         *(await _different_grades(chat, submission, grade) if instructor else []),
         *(grade_details(grade) if grade and instructor else []),
         # Submissions from before there were receipts have no hash.
@@ -438,11 +444,11 @@ def submission_line(submission: Submission, calendar: Calendar, instructor: bool
     return ", ".join([headline, when, *marks, *sent_earlier.mark(submission), *_being_graded(submission)])
 
 
-def _grade_detail(grade: Grade, assignment: Assignment, instructor: bool) -> str:
+def _grade_detail(grade: Grade, instructor: bool) -> str:
     points = grade_points(grade)
     if not instructor:
         return _("Grade: {points}", points=points)
-    if grade.by_tests and not assignment.test_criterion:
+    if is_from_tests(grade):
         if grade.released:
             return _("Grade: {points}, from the tests, released", points=points)
         return _("Grade: {points}, from the tests, draft", points=points)

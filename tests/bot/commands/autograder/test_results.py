@@ -12,12 +12,14 @@ import pytest
 from bot.client import AssignmentRules, Event, RubricLine
 from bot.commands.grading.release import preview_release
 from bot.commands.grading.rubric_input import parse_marks
+from bot.core.errors import BadArgument
 from bot.core.messages import Reply
 from bot.core.richtext import Style
 from bot.notifications import AWAITED_SECONDS, is_awaited, notification
 from protos import lms_pb2 as lms
 from tests.bot.commands.autograder.lab import add_tests, case
 from tests.bot.commands.chatting import Chat, labels
+from tests.lms_cluster.course_files import zipped
 from tests.solo.runner import PlayedRunner
 
 RUBRIC = RubricLine(criterion="code", points=6), *(RubricLine(criterion=name, points=2) for name in "ab")
@@ -89,6 +91,20 @@ async def test_the_first_failure_that_has_a_text_is_explained_once(lab: Lab) -> 
     await lab.hand_in(case("mute"), case("leap", message="leap(4)\nNot True", output="  leap(4)\nE Not True"))
     assert (await lab.told(lab.ada)).text.plain.endswith("✗ mute\n✗ leap\nleap(4)\nNot True")
     assert (await lab.ada.run("submissions", about="tests")).text.plain.count("Not True") == 1
+
+
+async def test_nobody_is_named_as_the_grader_of_points_from_the_tests(lab: Lab) -> None:
+    await lab.hand_in(case("easy", passes=True), case("hard"))
+    with pytest.raises(BadArgument, match="now 5 / 10, from the tests"):
+        await lab.grace.run("grade", submission="S1", points=parse_marks("7"))
+    await lab.grace.run("release", item="A1")
+    assert "Graded by the tests" in (await lab.ada.run("grades", assignment="A1")).text.plain
+
+
+async def test_the_card_says_that_low_scores_of_gradescope_are_not_scaled_up(lab: Lab) -> None:
+    tests = lab.grace.attach("tests.zip", zipped({"run_autograder": ""}))
+    await lab.grace.run("tests", assignment="A1", files=[tests])
+    assert "Scores count as points" in (await lab.grace.run("tests", assignment="A1")).text.plain
 
 
 async def test_work_without_a_score_waits_and_both_sides_are_told(lab: Lab, chat) -> None:
