@@ -20,6 +20,7 @@ _SYNTAX_ERROR: Final = re.compile(
 )
 _NO_LIBRARY: Final = re.compile(r"No such file|file not found|does not exist")
 _NO_FILE: Final = re.compile(r"No such file|No rule to make target|file not found")
+_NOT_COPIED: Final = re.compile(r"cannot stat '[^'\n]{0,100}submission/([^'/\n]{1,255})'")
 _FILE_NAME: Final = re.compile(r"(?<![\w.-])[\w-]{1,100}\.\w{1,10}")
 _RENAMING: Final = re.compile(r"(?: ?\(\d+\)| \d+|(?: -)? copy)(?=\.)|(?<=\.)(\w+)\.(?:txt|\1)$")
 """What browsers, file managers and editors add to a name."""
@@ -39,6 +40,15 @@ def require_modules(report: lms.TestReport, suite: Suite, submission: Files) -> 
             raise BrokenTests(
                 f"The tests import {name}, which neither the environment nor the submission has."
             )
+
+
+def require_own_work(report: lms.TestReport, output: str, suite: Suite, submission: Files) -> None:
+    """Raises BrokenTests if the points are those of a solution that was left among the tests: the script has
+    not found the file that should replace it, and needs none that was handed in."""
+    has_points = report.score > 0 or any(test.score > 0 for test in report.tests)
+    left = _names(suite.files).intersection(_NOT_COPIED.findall(output))
+    if has_points and left and not any(_is_needed(path, suite) for path in submission):
+        raise BrokenTests(f"The submission has no {min(left)}, so the tests have tested their own.")
 
 
 def _is_needed(path: str, suite: Suite) -> bool:

@@ -56,6 +56,7 @@ def _report(run: Run, contents: Mapping[str, bytes], sandbox: Sandbox, cancelled
     try:
         report = _read(run.settings, outcome)
         causes.require_modules(report, suite, submission)
+        causes.require_own_work(report, printed, suite, submission)
         if failed := [test for test in report.tests if test.status == lms.TEST_STATUS_FAILED]:
             errors = "\n".join([printed, *(f"{test.message}\n{test.output}" for test in failed)])
             report.output = f"{causes.missing_file(errors, suite, submission)}\n{report.output}".strip()

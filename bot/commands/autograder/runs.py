@@ -106,6 +106,8 @@ async def run_card(
         return card(name, *waiting, buttons=buttons)
     document = Document(submission.id, version=f"{run.finished_at} {len(run.report.tests)}", at_report=True)
     notes = [*waiting, *_points(run, assignment)]
+    if reports.all_pass(run.report) and not for_staff:
+        notes.append(_("The grade can also depend on tests that you do not see."))
     return report_card(name, run.report, notes, buttons, document, for_staff=for_staff)
 
 

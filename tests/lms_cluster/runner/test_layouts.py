@@ -139,6 +139,15 @@ def test_a_crash_is_a_result_if_it_has_ended_the_run(command: str, name: str, is
     assert ([test.message for test in result.tests], not result.failure) == (messages, is_result)
 
 
+def test_a_solution_among_the_tests_earns_no_points_for_work_that_lacks_its_file() -> None:
+    script = """cp /autograder/submission/fib.c source/
+echo '{"score": 1}' >results/results.json"""
+    tests = {"run_autograder": script, "fib.c": "", "Makefile": "fib: part2.c"}
+    assert "tested their own" in report(tests, {"notes.txt": ""}).failure_detail
+    assert passed(report(tests, {"Fib.c": ""})) == {"Files": False}
+    assert report(tests, {"part2.c": ""}).score == 1_000_000  # fib.c can be a stub
+
+
 def test_run_autograder_may_have_the_line_ends_of_windows() -> None:
     script = """\ufeff#!/bin/sh\r\necho '{"score": 1}' >results/results.json\r\n"""
     assert report({"run_autograder": script}, {}).score == 1_000_000

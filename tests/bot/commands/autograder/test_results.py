@@ -107,6 +107,11 @@ async def test_the_card_says_that_low_scores_of_gradescope_are_not_scaled_up(lab
     assert "Scores count as points" in (await lab.grace.run("tests", assignment="A1")).text.plain
 
 
+async def test_a_report_in_which_all_pass_promises_no_full_points(lab: Lab) -> None:
+    await lab.hand_in(case("easy", passes=True), case("zebra", visibility=lms.TEST_VISIBILITY_HIDDEN))
+    assert "tests that you do not see" in (await lab.ada.run("submissions", about="tests")).text.plain
+
+
 async def test_work_without_a_score_waits_and_both_sides_are_told(lab: Lab, chat) -> None:
     await lab.hand_in(failure=lms.RUN_FAILURE_TESTS, failure_detail="No module named zebra")
     told = (await lab.told(lab.ada)).text.plain
