@@ -12,6 +12,7 @@ from bot.charts import Cell, heading_lines, table
 from bot.client import Assignment, CourseTotal, Grade, GradeWeights, Progress, User
 from bot.commands.common import csv_files, workbooks
 from bot.commands.common.arguments import EXCUSED
+from bot.commands.common.grade_lines import is_from_tests
 from bot.commands.common.people import all_users
 from bot.commands.common.replies import PAGE, ListPage, all_pages, button, card, menu_button, read_page
 from bot.commands.common.sections import SECTION, by_section
@@ -204,7 +205,7 @@ def grade_cells(grade: Grade) -> list[str]:
         "" if grade.excused else phrases.plain_points(grade.score_hundredths),
         "released" if grade.released else "draft",
         str(grade.version),
-        grade.grader,
+        "(tests)" if is_from_tests(grade) else grade.grader,
         grade.graded_at.strftime("%Y-%m-%dT%H:%M:%SZ"),
         ", ".join(f"{score.criterion}:{phrases.plain_points(score.earned)}" for score in grade.rubric),
         grade.feedback,

@@ -97,6 +97,8 @@ async def test_nobody_is_named_as_the_grader_of_points_from_the_tests(lab: Lab) 
     await lab.hand_in(case("easy", passes=True), case("hard"))
     with pytest.raises(BadArgument, match="now 5 / 10, from the tests"):
         await lab.grace.run("grade", submission="S1", points=parse_marks("7"))
+    (table,) = (await lab.grace.run("gradebook", form="long")).files
+    assert b",draft,1,(tests)," in table.content
     await lab.grace.run("release", item="A1")
     assert "Graded by the tests" in (await lab.ada.run("grades", assignment="A1")).text.plain
 
