@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import json
 import re
 import secrets
 import time
@@ -32,6 +33,7 @@ from bot.core.chat_state import ChatState
 from bot.core.command import signs_in
 from bot.core.completion import Completer
 from bot.core.i18n import _, current_language, duration, set_language
+from bot.core.last_message import RecentValues
 from bot.core.messages import FileRef, Incoming
 from bot.core.parser import LINE_CHARACTERS_MAX, BadLine, clean_line
 from bot.history import IDS_PER_SECOND, Json, Message
@@ -40,6 +42,8 @@ from protos.shared.web_addresses import is_loopback
 POLL_SECONDS = 25.0
 """Proxies give up after a minute."""
 ANSWER_SECONDS = 20.0
+GIVEN_UP_SECONDS = 30.0
+"""After this time, a proxy or a page may have taken its request to another process."""
 PAUSE_SECONDS = 5
 PRESS_CHARACTERS_MAX = 200
 COMPLETED_CHARACTERS_MAX = 500
@@ -62,6 +66,8 @@ class ChatRoutes:
         self._visitor_messages = Rate(limits.VISITOR_POSTS_MAX, adapter.clock)
         self._wrong_passwords = Rate(limits.WRONG_PASSWORDS_MAX, adapter.clock)
         self._wrong_for_user = Rate(limits.WRONG_PASSWORDS_FOR_USER_MAX, adapter.clock)
+        self._to_repeat = RecentValues[tuple[int, float]]()
+        """By chat: the hash and the time of a message that has waited too long."""
 
     def add_to(self, routes: web.RouteTableDef) -> None:
         routes.get("/api/chat", allow_head=False)(self._snapshot)
@@ -148,11 +154,11 @@ class ChatRoutes:
 
     async def _post(self, request: web.Request) -> web.Response:
         browser, body = browser_of(request), await body_of(request)
-        # Only now: a client that sends its body slowly must not get an earlier time.
-        sent_at = self._adapter.clock() - self._adapter.arrivals.age_seconds()
         chat, request_id = browser.chat, field_of(body, "id", "")
         if not _REQUEST_ID.fullmatch(request_id):
             raise bad_request()
+        # Only now: a client that sends its body slowly must not get an earlier time.
+        sent_at = self._sent_at(chat, body)
         self._adapter.browsers.note_use(browser)
         try:
             async with asyncio.timeout(ANSWER_SECONDS):
@@ -171,6 +177,17 @@ class ChatRoutes:
             return json_response({}, 202)
         self._refuse_copy(request, self._store.load(chat), request_id)
         return await self._handled(request)
+
+    def _sent_at(self, chat: str, body: Json) -> float:
+        """Raises Refusal after the process has hung: the user may have gone on elsewhere, and an old draft
+        must not replace their newer work. A page that waits repeats the message, which keeps its time."""
+        now, age = self._adapter.clock(), self._adapter.arrivals.age_seconds()
+        content, earlier = hash(json.dumps(body)), self._to_repeat.take(chat, now)
+        sent_at = earlier[1] if earlier and earlier[0] == content else now - age
+        if age > GIVEN_UP_SECONDS:
+            self._to_repeat.keep(chat, (content, sent_at), now)
+            raise limits.too_busy()
+        return sent_at
 
     def _refuse_copy(self, request: web.Request, state: ChatState, request_id: str) -> None:
         """Another tab of the same browser has the new cookie when it tries again."""

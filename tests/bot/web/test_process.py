@@ -10,6 +10,7 @@ import pytest
 from bot.adapters.web import arrivals
 from bot.config import ConfigError
 from bot.state_lock import only_one
+from tests.bot.web.client import Refused
 
 
 def test_a_state_has_one_web_chat_at_a_time(tmp_path) -> None:
@@ -36,9 +37,25 @@ async def test_a_request_counts_as_sent_before_the_loop_was_blocked(room, monkey
     assert dating.age_seconds() == 0
     ticking.cancel()
 
-    now[0] += 3600
+    now[0] += 20
     received, receive = [], adapter.receive
     monkeypatch.setattr(adapter, "arrivals", dating)
     monkeypatch.setattr(adapter, "receive", lambda incoming: received.append(incoming) or receive(incoming))
     await page.say("/help")
-    assert 0 < received[0].sent_at <= time.time() - 3600
+    assert 0 < received[0].sent_at <= time.time() - 20
+
+
+@pytest.mark.parametrize("repeated", ["/help", "/whoami"])
+async def test_after_a_hang_a_message_counts_only_if_its_page_repeats_it(room, monkeypatch, repeated) -> None:
+    adapter, page, age = room.served.adapter, await room.open(), [3600.0]
+    received, receive = [], adapter.receive
+    monkeypatch.setattr(adapter.arrivals, "age_seconds", lambda: age[0])
+    monkeypatch.setattr(adapter, "receive", lambda incoming: received.append(incoming) or receive(incoming))
+    for _copy in range(2):
+        with pytest.raises(Refused, match="503"):
+            await page.post(id="a" * 16, text="/help")
+    assert received == []
+    age[0] = 0.0
+    await page.post(id="a" * 16, text=repeated)
+    (incoming,) = received
+    assert (incoming.sent_at <= time.time() - 3600) == (repeated == "/help")
