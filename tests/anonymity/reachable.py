@@ -82,6 +82,7 @@ def _filters(course: Course, kind: int) -> list[Filter]:
         "with_zeros": [True],
         "with_left": [True],
         "with_ended": [True],
+        "refused_mail": [True],
         "people": [["ann"], ["bob", "cid"]],
         "sections": [["Lab"]],
         "not_arrived": [True],
