@@ -55,7 +55,7 @@ export interface Snapshot {
   owner: string;
   messages: Message[];
   more: boolean;
-  cursor: string | number;
+  cursor: string;
   secret: "current" | "new" | "";
   writing: Span[] | null;
   limits: { textCharacters: number; files: number; fileBytes: number };
