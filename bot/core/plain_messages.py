@@ -199,7 +199,7 @@ class PlainMessages:
             changed = steps.with_unused(steps.without_basis(dialog), best.unused)
             await self._answers.fill(command, changed, dict(best.words))
         elif best.sense is Sense.ANSWER and asked and asked.name in best.words and may_interpret:
-            await self._answer_as_read(dialog, asked, best)
+            await self._answer_as_read(dialog, asked, line, best)
         elif is_valid_answer and asked and asked.rest and self._belongs_elsewhere(dialog, best):
             self._conversation.state = replace(self._conversation.state, dialog=None)
             await self.guesses.follow(best)
@@ -214,8 +214,11 @@ class PlainMessages:
         else:
             await self._answers.handle(dialog, line)
 
-    async def _answer_as_read(self, dialog: Dialog, asked: Arg, reading: Reading) -> None:
+    async def _answer_as_read(self, dialog: Dialog, asked: Arg, line: str, reading: Reading) -> None:
         others = {name: word for name, word in reading.words.items() if name != asked.name}
+        # Whether the model has recognised the answer must not decide what becomes of a remark.
+        if reading.unused and not others and await self._answers.takes_with_remark(dialog, asked, line):
+            return
         if others or reading.unused:
             # The user has to see how the sentence was divided. With an intent, there is a card.
             dialog = replace(dialog, intent=dialog.intent or steps.INSTEAD)

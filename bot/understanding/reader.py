@@ -266,10 +266,20 @@ class _Message:
             for name, share in takewhile(lambda each: each[1] >= OFFERED_MIN, guessed.ranked):
                 is_new = name != besides and name not in offers and len(offers) < OFFERS_MAX
                 if is_new and family(name) != QUESTION and intents()[name].templates:
-                    reading = await self._reading(self._words_for(name, guessed, whole), name, share)
+                    read = self._words_for(name, guessed, whole)
+                    reading = await self._reading(read, name, share)
                     if reading is not None and reading.intent and reading.sense is Sense.COMMAND:
-                        offers[name] = reading
+                        offers[name] = self._with_other_parts(reading, read, whole)
         return list(offers.values())
+
+    def _with_other_parts(self, offer: Reading, part: Guess, whole: Guess) -> Reading:
+        """An offer for one part of a message does not use the others. Beside a password they may be one."""
+        has_secret = any(arg.secret for arg in self._chat.registry.commands[offer.command].args)
+        if has_secret or not intents()[offer.intent].saves:
+            return offer
+        before, _part, after = whole.sentence.text.partition(part.sentence.text)
+        unused = (before.strip(",; "), *offer.unused, after.strip(",; "))
+        return replace(offer, unused=tuple(filter(None, unused)))
 
     async def _question(self, whole: Guess) -> Reading | None:
         return await self._reading(whole, QUESTION, whole.probability_of(QUESTION))

@@ -67,7 +67,8 @@ async def test_no_word_of_a_request_is_lost(course: Course, seed: int) -> None:
                 and intents()[dialog.intent].saves
                 and "You also wrote" not in shown
             ):
-                kept = " ".join([*dialog.words.values(), *dialog.unused]).lower()
+                refusal = shown if dialog is state.dialog and dialog.asking else ""  # quotes a faulty value
+                kept = " ".join([*dialog.words.values(), *dialog.unused, refusal]).lower()
                 assert all(word in kept for word in strange), (message, dialog)
                 checked += 1
         if state.dialog is not None and not state.dialog.asking:
