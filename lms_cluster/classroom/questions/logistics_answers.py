@@ -73,7 +73,8 @@ class LogisticsAnswers:
 
     def __init__(self, now_ms: int, principal: Principal | None = None, past_term: int = 0) -> None:
         self._now_ms = now_ms
-        self._past_term = past_term
+        # A student who has left never gets the dates and announcements of the current term.
+        self._past_term = past_term or (principal.left_term if principal else 0)
         self._student = principal.username if principal and principal.role == lms.ROLE_STUDENT else None
 
     def answer(self, question: str, query_id: str = "") -> lms.Answer | None:

@@ -37,7 +37,7 @@ class Chat(BaseModel):
     quiet_until = impersonal(TextField())
     digest = impersonal(TextField())
     weekly = BooleanField()
-    changed_ms = BigIntegerField()
+    changed_ms = PastTimeField()
     """When the user last changed the settings, by the bot's clock."""
 
     class Meta:

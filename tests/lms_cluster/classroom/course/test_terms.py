@@ -278,6 +278,19 @@ def test_the_faq_stays_without_answers_from_announcements(course: Course) -> Non
     assert course.one("ann", KIND_QUERY, dated).query.answers[0].text == answer.text
 
 
+def test_a_student_who_has_left_reads_no_later_announcement_in_the_faq(course: Course) -> None:
+    course.accepted("grace", announce={"text": "The exam is in room Aula."})
+    question = course.question("ann", TUTOR, "Where is the exam?")
+    with course.classroom.reading():
+        answer = answer_logistics("Where is the exam?", course.now_ms)
+    course.accepted("", record_tutor_answer=RecordTutorAnswer(query_id=question, answer=answer))
+    start(course)
+    course.accepted("grace", endorse=NewEndorsement(query_id=question))
+    course.accepted("grace", announce={"text": "The exam is in room Annex."})
+    assert "Annex" in str(course.get("grace", KIND_FAQ))
+    assert "Annex" not in str(course.get("bob", KIND_FAQ))
+
+
 def test_the_preview_counts_what_is_left_and_changes_nothing(course: Course) -> None:
     assignment = course.assignment()
     course.submission("ann", assignment)
