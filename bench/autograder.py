@@ -192,9 +192,25 @@ async def run(students: int, seconds: float) -> None:
         await client.close()
 
 
+async def run_apart(students: int, seconds: float) -> None:
+    """Only the receipts. The runner has one core and everything else the others, as on two machines."""
+    of_runner, *others = sorted(os.sched_getaffinity(0))
+    os.sched_setaffinity(0, others)
+    async with running_cluster() as (cluster, instructor):
+        os.sched_setaffinity(0, [of_runner])
+        cluster.start_runner()
+        os.sched_setaffinity(0, others)
+        client = connect(cluster)
+        course = Course(cluster, client.as_user(instructor), await enrol(cluster, client, students))
+        await last_minute(course, seconds, is_tested=False)
+        await last_minute(course, seconds, is_tested=True)
+        await client.close()
+
+
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(prog="python -m bench.autograder", description=__doc__)
     parser.add_argument("--students", type=int, default=200)
     parser.add_argument("--seconds", type=float, default=60, help="in which they hand in")
+    parser.add_argument("--apart", action="store_true", help=run_apart.__doc__)
     arguments = parser.parse_args()
-    asyncio.run(run(arguments.students, arguments.seconds))
+    asyncio.run((run_apart if arguments.apart else run)(arguments.students, arguments.seconds))
