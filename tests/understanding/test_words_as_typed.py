@@ -96,7 +96,10 @@ async def test_a_person_gets_every_word_but_the_address(course: Course, seed: in
                 for arg, word in template.words.items() if template else ():
                     if word.strip("{}") in SENT_TEXTS and (sent := dialog.words.get(arg)):
                         assert (address + text).endswith(sent), (address + text, sent)
-                        assert sent.endswith(text), (address + text, sent)
+                        # Without another address, "hw2:" may be one, if the command gets that assignment.
+                        names_it = not address and "A2" in dialog.words.values()
+                        expected = text.removeprefix("hw2: ") if names_it else text
+                        assert sent.endswith(expected), (address + text, sent, dialog.words)
                         assert _NEGATION.findall(sent) == _NEGATION.findall(text)
                         checked += 1
             await person.say("/cancel")
