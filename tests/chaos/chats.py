@@ -178,7 +178,10 @@ class Chats:
             self._record.unknown_texts.add(text)
             await user.say("/cancel")  # or the text would be added to a draft
             if await user.ask(f"/submit {self._classroom.texts_assignment} {text}", text, REPLY_SECONDS):
-                await user.ask("Confirm", "Receipt", REPLY_SECONDS)
+                # A process that missed the /cancel still has its draft, and the card shows both texts.
+                card = next((each for each in reversed(user.shown) if text in each), "")
+                if card.count(f"text {user.name}-") == 1:
+                    await user.ask("Confirm", "Receipt", REPLY_SECONDS)
             await asyncio.sleep(random.uniform(*THINK_SECONDS))
 
     async def judge(self) -> None:
