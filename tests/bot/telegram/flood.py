@@ -1,7 +1,8 @@
 """Telegram's limits on how fast a bot speaks.
 
-Telegram documents the rates, and that it may allow short bursts in one chat. The size of a burst, that any
-second counts, and that an edited text counts as a message are assumptions.
+The rates, and that short bursts may be allowed in one chat, are from Telegram's FAQ for bots, as quoted by
+others. The rest is assumed: the size of a burst; that any second counts; that replies and edited texts count
+as messages; and that "typing", reactions, menus, removed buttons and answers to presses do not.
 """
 
 from __future__ import annotations
