@@ -1,3 +1,0 @@
-def halve(n: float) -> float:
-    """Return half of n."""
-    return n / 2
