@@ -32,7 +32,7 @@ def _share(label: str, results: list[Result]) -> str:
 def main() -> None:
     parser = argparse.ArgumentParser(prog="python -m tests.understanding", description=__doc__)
     parser.add_argument(
-        "file", type=Path, nargs="?", default=MESSAGES, help="messages, as docs/talking.md says"
+        "file", type=Path, nargs="?", default=MESSAGES, help="messages, as docs/evaluation.md says"
     )
     parser.add_argument("--failures", action="store_true", help="list the messages that are not right")
     options = parser.parse_args()
