@@ -6,6 +6,7 @@ Texts without a translation are shown in English.
 from __future__ import annotations
 
 import sys
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from datetime import UTC, datetime
 from itertools import chain
@@ -49,6 +50,13 @@ OPENING = """\
 This page is generated: after changing a command, run `python -m bot.generate`.
 """
 
+COMMON = """\
+## Common arguments
+
+The bot asks these questions, unless a command lists another one.
+"""
+_COMMON_USES_MIN = 3
+
 _NAMES = {
     Role.STUDENT: "students",
     Role.INSTRUCTOR: "instructors",
@@ -69,7 +77,13 @@ def commands_page(registry: Registry) -> str:
         groups.setdefault(command.roles - GROUP, []).append(command)
     order = sorted(groups, key=lambda roles: (-len(roles), [role not in roles for role in Role]))
     sections = [(capitalize(people(roles)), groups[roles]) for roles in order]
-    return "\n".join((OPENING, *_overview(sections), *_descriptions(sections)))
+    uses = Counter(line for command in registry.commands.values() for line in _arguments(command))
+    common: dict[str, str] = {}
+    for line, count in uses.most_common():
+        if count >= _COMMON_USES_MIN:
+            common.setdefault(line.partition(":")[0], line)
+    shared = sorted(common.values())
+    return "\n".join((OPENING, *_overview(sections), COMMON, *shared, "", *_descriptions(sections, shared)))
 
 
 def _overview(sections: Sequence[tuple[str, Sequence[Command]]]) -> Iterator[str]:
@@ -80,11 +94,11 @@ def _overview(sections: Sequence[tuple[str, Sequence[Command]]]) -> Iterator[str
     yield ""
 
 
-def _descriptions(sections: Sequence[tuple[str, Sequence[Command]]]) -> Iterator[str]:
+def _descriptions(sections: Sequence[tuple[str, Sequence[Command]]], common: Sequence[str]) -> Iterator[str]:
     for who, commands in sections:
         yield f"## {who}\n"
         for command in commands:
-            yield _described(command)
+            yield _described(command, common)
 
 
 def people(roles: frozenset[Role]) -> str:
@@ -98,28 +112,22 @@ def people(roles: frozenset[Role]) -> str:
     return names_together(names)
 
 
-def _described(command: Command) -> str:
+def _described(command: Command, common: Sequence[str]) -> str:
     lines = [f"### /{command.name}", "", f"`{usage(command)}`", "", f"{capitalize(command.summary)}."]
     if command.works_in_groups:
         lines[-1] += " Works in class groups."
     if command.confirm is not None:
         lines[-1] += f" {command.confirms}"
     lines.append("")
-    if command.args:
-        lines += [
-            "| argument | | question |",
-            "|---|---|---|",
-            *(
-                f"| `{arg.name}` | {'required' if arg.required else 'optional'} | {_cell(str(arg.prompt))} |"
-                for arg in command.args
-            ),
-            "",
-        ]
-    return "\n".join((*lines, f"Example: `{command.example}`", ""))
+    if own := [line for line in _arguments(command) if line not in common]:
+        lines += [*own, ""]
+    if command.example != f"/{command.name}":
+        lines += [f"Example: `{command.example}`", ""]
+    return "\n".join(lines)
 
 
-def _cell(words: str) -> str:
-    return words.replace("|", "\\|").replace("\n", " ")
+def _arguments(command: Command) -> list[str]:
+    return [f"- `{arg.name}`: {' '.join(str(arg.prompt).split())}" for arg in command.args]
 
 
 def extract_texts(template: Path) -> None:

@@ -77,14 +77,14 @@ def _permissions(commands: list[CommandType], collections: list[Collection]) -> 
     writing, cluster = [], []
     for each in commands:
         if each.roles is None:
-            cluster.append([each.action, f"`{each.name}`", each.audit.value])
+            cluster.append([f"{each.action} (`{each.name}`)", each.audit.value])
         else:
             allowed = [_allowed(each, role) for role in ROLES]
-            writing.append([each.action, f"`{each.name}`", *allowed, each.audit.value])
+            writing.append([f"{each.action} (`{each.name}`)", *allowed, each.audit.value])
     return PERMISSIONS.format(
         reading=_table(["kind", *roles], reading),
-        writing=_table(["action", "command", *roles, "audited"], writing),
-        cluster=_table(["action", "command", "audited"], cluster),
+        writing=_table(["action (command)", *roles, "audited"], writing),
+        cluster=_table(["action (command)", "audited"], cluster),
     )
 
 
@@ -101,6 +101,11 @@ def _seen(collection: Collection, role: lms.Role.ValueType) -> str:
 
 
 def _table(heads: list[str], rows: Iterable[list[str]]) -> str:
+    """Rows that differ only in their first cell become one row."""
+    alike: dict[tuple[str, ...], list[str]] = {}
+    for first, *others in rows:
+        alike.setdefault(tuple(others), []).append(first)
+    rows = ([" <br>".join(firsts), *others] for others, firsts in sorted(alike.items(), reverse=True))
     return "\n".join(f"| {' | '.join(row)} |" for row in (heads, ["---"] * len(heads), *rows))
 
 

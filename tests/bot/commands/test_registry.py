@@ -130,7 +130,8 @@ def test_help_explains_each_command_as_the_reference_does(registry: Registry) ->
             f"### /{command.name}\n\n`{usage(command)}`\n\n{phrases.capitalize(command.summary)}."
             in described
         )
-        assert f"Example: `{command.example}`" in described
+        assert f"Example: `{command.example}`" in described or command.example == f"/{command.name}"
+        assert all(f"`{arg.name}`: {' '.join(str(arg.prompt).split())}" in described for arg in command.args)
 
 
 async def test_help_and_reference_say_when_a_command_asks_for_confirmation(registry: Registry) -> None:

@@ -36,13 +36,17 @@ PERSON_OF = {"student": "ann", "instructor": "grace", "administrator": "root", "
 
 
 def documented(heading: str) -> list[dict[str, str]]:
-    """The rows of the table below this heading."""
+    """The rows of the table below this heading, one for each kind or command."""
     page = (ROOT / "docs" / "permissions.md").read_text("utf-8")
     lines = page.split(f"## {heading}\n")[1].split("\n## ")[0].splitlines()
     heads, _, *rows = (
         [cell.strip(" `") for cell in line.split("|")] for line in lines if line.startswith("|")
     )
-    return [dict(zip(heads, row, strict=True)) for row in rows]
+    return [
+        dict(zip(heads, row, strict=True), kind=name.strip("`"), action=name, command=command.strip("`)"))
+        for row in rows
+        for name, _, command in (each.partition(" (`") for each in row[1].split(" <br>"))
+    ]
 
 
 def test_the_generated_files_are_current() -> None:
