@@ -108,6 +108,13 @@ learn_new_examples() {
     .venv/bin/python -c 'from bot.understanding.current_model import load_model; load_model()' >/dev/null 2>&1 || true
 }
 
+# Everything else works without it. Arguments: pip's options for the versions.
+install_site_generator() {
+    local requirements=bot/manual/requirements.txt
+    .venv/bin/python -m pip install --no-compile --disable-pip-version-check --only-binary zensical "$@" -r $requirements >/dev/null 2>&1 ||
+        echo "The web chat shows the manual as plain text until this succeeds: .venv/bin/pip install -r $requirements" >&2
+}
+
 # Installs the package with the given extras, if any, again only if pyproject.toml or constraints.txt has changed.
 need() {
     local extras=${1:-} package=. versions=(-c constraints.txt) part state missing=
@@ -133,9 +140,11 @@ need() {
         exit 1
     fi
     rm -f "$INSTALL_LOG"
+    install_site_generator "${versions[@]}" &
     # The processes that read uploaded files may not write, so they cannot store what they compile.
     .venv/bin/python -m compileall -qq -j 0 -x "$NOT_PRECOMPILED" .venv/lib bot lms_cluster protos >/dev/null || true
     learn_new_examples
+    wait $!
     for part in homeroom ${extras//,/ }; do
         touch ".venv/installed-$part-$state"
     done

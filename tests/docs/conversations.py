@@ -27,6 +27,7 @@ from bot.core.engine import Engine
 from bot.core.messages import Handler, OutgoingFile, Reply
 from bot.core.phrases import format_size
 from bot.core.shown_answers import ShownAnswers
+from bot.manual.pages import TYPED_COMMAND
 from bot.notifier import Notifier
 from bot.store import BotStore
 from bot.transcript import Expect, Step
@@ -42,7 +43,6 @@ NOON = datetime(2026, 11, 3, 12, 0, tzinfo=UTC)
 ZONE = ZoneInfo("Europe/Berlin")
 
 _BLOCK = re.compile(r"(<!-- played: ([^>]+?) -->\n```text\n)(.*?)(```\n)", re.DOTALL)
-_TYPED_COMMAND = re.compile(r"^[\w./-]+> (?::file \S+ )*/(\w+)", re.MULTILINE)
 _SECTION = re.compile(r"# === (.+)")
 _MESSAGE = re.compile(r"([\w./-]+) > (.*)", re.DOTALL)
 _LATER = re.compile(r"(\d+) (hour|day)s? later")
@@ -74,7 +74,7 @@ async def with_conversations(page: Path, text: str) -> str:
 
 def typed_commands(text: str) -> set[str]:
     """The names of the commands that are typed in the conversations of a page."""
-    return {name for block in _BLOCK.finditer(text) for name in _TYPED_COMMAND.findall(block[3])}
+    return {name for block in _BLOCK.finditer(text) for name in TYPED_COMMAND.findall(block[3])}
 
 
 async def record(path: Path) -> dict[str, str]:

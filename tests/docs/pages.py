@@ -12,7 +12,7 @@ from functools import cache
 from itertools import pairwise
 from pathlib import Path
 
-from markdown_it import MarkdownIt
+from bot.manual.pages import parse
 
 ROOT = Path(__file__).parents[2]
 DOCS = ROOT / "docs"
@@ -25,18 +25,11 @@ _PAGES = re.compile(r"(?<=<!-- pages -->\n)(?:.+\n)*")
 @cache
 def headings(text: str) -> dict[str, tuple[int, str]]:
     """The level and the text of each heading, by its anchor on GitHub."""
-    found: dict[str, tuple[int, str]] = {}
-    tokens = MarkdownIt().parse(text)
-    for opening, inline in pairwise(tokens):
-        if opening.type == "heading_open":
-            words = "".join(child.content for child in inline.children or [])
-            anchor = first = re.sub(r"[^\w -]", "", words.lower()).replace(" ", "-")
-            repeats = 0
-            while anchor in found:
-                repeats += 1
-                anchor = f"{first}-{repeats}"
-            found[anchor] = (int(opening.tag[1:]), inline.content)
-    return found
+    return {
+        str(opening.attrs["id"]): (int(opening.tag[1:]), inline.content)
+        for opening, inline in pairwise(parse(text))
+        if opening.type == "heading_open"
+    }
 
 
 def with_contents(page: Path, text: str) -> str:

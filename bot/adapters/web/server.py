@@ -20,6 +20,7 @@ from bot.adapters.web.browsers import Browser
 from bot.adapters.web.chat_routes import ChatRoutes
 from bot.adapters.web.file_routes import FileRoutes
 from bot.adapters.web.limits import Concurrency
+from bot.adapters.web.manual_routes import ManualRoutes
 from bot.adapters.web.responses import BODY_BYTES_MAX, Refusal
 from bot.adapters.web.settings import WebSettings
 from bot.adapters.web.visitors import ADAPTER, BROWSER, cookie_name, language_of, page_cursor
@@ -97,6 +98,7 @@ def application(adapter: WebAdapter) -> web.Application:
     static.add_routes(routes)
     ChatRoutes(adapter).add_to(routes)
     FileRoutes(adapter).add_to(routes)
+    ManualRoutes(adapter.settings).add_to(routes)
     provider_routes.add_routes(routes)
     viewer.add_routes(routes)
     unsubscribe_routes.add_routes(routes)

@@ -18,19 +18,36 @@ _MEDIA_TYPES = {
     ".js": "text/javascript; charset=utf-8",
     ".mjs": "text/javascript; charset=utf-8",
     ".css": "text/css; charset=utf-8",
+    ".json": "application/json",
     ".svg": "image/svg+xml",
     ".png": "image/png",
     ".woff2": "font/woff2",
 }
-_LICENCE_TYPE = "text/plain; charset=utf-8"
+_TEXT_TYPE = "text/plain; charset=utf-8"
 
 
 @dataclass(frozen=True, slots=True)
-class _File:
+class StaticFile:
     media_type: str
     content: bytes
     compressed: bytes
     tag: str
+
+    @classmethod
+    def of(cls, name: str, content: bytes) -> StaticFile:
+        compressed = zlib.compress(content, zlib.Z_BEST_COMPRESSION, _GZIP_BITS)
+        media_type = _MEDIA_TYPES.get(Path(name).suffix, _TEXT_TYPE)
+        return cls(media_type, content, compressed, sha256(content).hexdigest()[:16])
+
+    def response(self, request: web.Request) -> web.Response:
+        """Browsers keep the file, and ask each time whether it has changed."""
+        headers = {"ETag": f'W/"{self.tag}"', "Cache-Control": "no-cache", "Vary": "Accept-Encoding"}
+        if self.tag in request.headers.get("If-None-Match", ""):
+            return web.Response(status=304, headers=headers)
+        headers["Content-Type"] = self.media_type
+        if "gzip" not in request.headers.get("Accept-Encoding", ""):
+            return web.Response(body=self.content, headers=headers)
+        return web.Response(body=self.compressed, headers={**headers, "Content-Encoding": "gzip"})
 
 
 def add_routes(routes: web.RouteTableDef) -> None:
@@ -39,18 +56,10 @@ def add_routes(routes: web.RouteTableDef) -> None:
 
 
 async def _serve(request: web.Request) -> web.Response:
-    """Browsers keep the files, and ask each time whether they have changed."""
     path = _paths().get(request.match_info.get("path", "index.html"))
     if path is None:
         raise web.HTTPNotFound
-    file = _read(path)
-    headers = {"ETag": f'W/"{file.tag}"', "Cache-Control": "no-cache", "Vary": "Accept-Encoding"}
-    if file.tag in request.headers.get("If-None-Match", ""):
-        return web.Response(status=304, headers=headers)
-    headers["Content-Type"] = file.media_type
-    if "gzip" not in request.headers.get("Accept-Encoding", ""):
-        return web.Response(body=file.content, headers=headers)
-    return web.Response(body=file.compressed, headers={**headers, "Content-Encoding": "gzip"})
+    return _read(path).response(request)
 
 
 @cache
@@ -60,9 +69,5 @@ def _paths() -> dict[str, Path]:
 
 
 @cache
-def _read(path: Path) -> _File:
-    content = path.read_bytes()
-    compressed = zlib.compress(content, zlib.Z_BEST_COMPRESSION, _GZIP_BITS)
-    return _File(
-        _MEDIA_TYPES.get(path.suffix, _LICENCE_TYPE), content, compressed, sha256(content).hexdigest()[:16]
-    )
+def _read(path: Path) -> StaticFile:
+    return StaticFile.of(path.name, path.read_bytes())

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from urllib.parse import urlsplit
 
 from bot.commands.chat import router
 from bot.commands.chat.session import first_steps
@@ -24,12 +25,12 @@ from bot.core.command import (
     BadValue,
     Choice,
     Command,
-    Registry,
     Values,
 )
 from bot.core.i18n import N_, _
 from bot.core.messages import PERMISSIONS, Button, Reply, Role
-from bot.core.richtext import code, join
+from bot.core.richtext import Span, Style, Text, code, join
+from protos.shared.web_addresses import is_loopback
 
 ESSENTIALS: Mapping[frozenset[Role], Sequence[str]] = {
     NOT_SIGNED_IN: ("login",),
@@ -45,6 +46,8 @@ ESSENTIALS: Mapping[frozenset[Role], Sequence[str]] = {
 
 
 _BUTTONS_IN_ROW = 2
+_GUIDES = {"students": STUDENTS, "instructors": STAFF, "administrators": ADMINISTRATORS}
+"""The parts of the manual, and their readers."""
 
 
 async def _available_commands(chat: Chat, values: Values) -> list[Choice]:
@@ -97,7 +100,7 @@ async def show_help(chat: Chat, values: Values) -> Reply:
     available = {command.name: command for command in chat.registry.for_roles(chat.roles)}
     name = values["command"]
     if name is None:
-        return _overview(chat.registry, available, chat.roles - PERMISSIONS, values["topic"])
+        return _overview(chat, available, values["topic"])
     if name not in available:
         raise BadValue(
             _(
@@ -112,14 +115,27 @@ async def show_help(chat: Chat, values: Values) -> Reply:
         join((_("Usage:"), " ", code(usage(command)))),
         *(join((code(_argument_name(arg)), f"  {arg.prompt}")) for arg in command.args),
         join((_("Example:"), " ", code(command.example))),
+        *_manual_link(chat, name),
         buttons=[menu_button("help")],
     )
 
 
-def _overview(
-    registry: Registry, available: Mapping[str, Command], roles: frozenset[Role], topic: str | None
-) -> Reply:
+def _manual_link(chat: Chat, command: str = "") -> list[Text]:
+    """To the command's page or the user's first page, if the user can reach the web chat."""
+    url = chat.registry.services.web_url if chat.registry.services else ""
+    if not url or (not chat.has_history and is_loopback(urlsplit(url).hostname or "")):
+        return []
+    guides = [guide for guide, readers in _GUIDES.items() if chat.roles & readers]
+    if command:
+        address = f"{url}manual/help/{command}?for={','.join(guides) or 'students'}"
+    else:
+        address = f"{url}manual/{guides[0] if guides else 'index'}.html"
+    return [Text(tuple(Span(text, Style.LINK, address) for text in (_("Open the manual"), f" ({address})")))]
+
+
+def _overview(chat: Chat, available: Mapping[str, Command], topic: str | None) -> Reply:
     """The most important commands, or those of a topic, with buttons for the topics."""
+    roles = chat.roles - PERMISSIONS
     titles = {each.key: each.title for each in TOPICS}
     offered = [key for key in titles if any(command.topic == key for command in available.values())]
     if len(ESSENTIALS.get(roles, ())) < 2:
@@ -129,7 +145,7 @@ def _overview(
         headline = str(titles[topic])
         shown = [
             name
-            for name, command in registry.commands.items()
+            for name, command in chat.registry.commands.items()
             if name in available and command.topic == topic
         ]
     else:
@@ -147,7 +163,7 @@ def _overview(
     if topic in offered:
         others.append(button(_("◀ Most important"), "help", "topic=-"))
     return replace(
-        card(headline, *lines, hint),
+        card(headline, *lines, hint, *_manual_link(chat)),
         buttons=_in_rows(others or [step for step in first_steps(roles) if step.data != "help"]),
     )
 

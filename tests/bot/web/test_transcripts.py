@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import re
 import time
 from contextlib import AsyncExitStack
 from pathlib import Path
@@ -41,6 +42,8 @@ IN_EVERY_RUN = {
 """What the web chat does in its own way: sessions, passwords, uploads, edited messages, languages."""
 IN_PRIVATE = [each for each in transcripts(IN_EVERY_RUN) if each.id != "groups"]
 """The web chat has no groups."""
+MANUAL_LINK = re.compile(rf"\n.*\({PUBLIC}/manual/.*")
+"""The course of the transcripts has no web address."""
 
 
 class Speaker:
@@ -86,7 +89,7 @@ class Speaker:
             )
             self.messages_by_data |= dict.fromkeys(data, message["id"])
             names = [file["name"] for file in message["files"]]
-            self._player.receive(self.name, shown(text_of(message), labels, names), data)
+            self._player.receive(self.name, shown(MANUAL_LINK.sub("", text_of(message)), labels, names), data)
 
 
 class WebStage:

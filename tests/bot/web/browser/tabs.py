@@ -141,9 +141,9 @@ class Tab:
         speeds = {"latency": 0, "downloadThroughput": -1, "uploadThroughput": bytes_per_second}
         await self._devtools.send("Network.emulateNetworkConditions", {"offline": False, **speeds})
 
-    async def sign_in(self, username: str) -> None:
+    async def sign_in(self, username: str, password: str = "") -> None:
         await self.send(f"/login {username}")
-        await self.password.fill(PEOPLE[username].password)
+        await self.password.fill(password or PEOPLE[username].password)
         await self.password.press("Enter")
         await expect(self.page.locator(".titles")).to_contain_text(username)
 
