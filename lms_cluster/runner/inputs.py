@@ -18,6 +18,7 @@ UNPACKED_BYTES_MAX: Final = 256 * 1024 * 1024
 _PATH_BYTES_MAX: Final = 1000
 _NAME_BYTES_MAX: Final = 255
 _LITTER: Final = frozenset({"__MACOSX", ".DS_Store", "__pycache__", ".pytest_cache", ".git"})
+_COMPILED: Final = {".c": ".o", ".cc": ".o", ".cpp": ".o", ".cxx": ".o", ".java": ".class"}
 _TEST_FILE: Final = re.compile(r"test_(.*)\.py|(.*)_test\.py")
 _IMPORT: Final = re.compile(rb"^[ \t]*(?:from +\.*(\w+)|import +([\w., ]+))", re.MULTILINE)
 
@@ -69,7 +70,14 @@ def unpack_submission(handed_in: Sequence[tuple[str, bytes]], text: str, suite: 
     if text:
         is_program = not files and len(suite.subjects) == 1
         files.setdefault(f"{min(suite.subjects)}.py" if is_program else "submission.txt", text.encode())
-    return usable(files.items())
+    return usable(_without_compiled(files).items())
+
+
+def _without_compiled(files: Files) -> Files:
+    """Leaves out object files whose source is there. Once a script has copied them, they look up to date."""
+    paths = {path: PurePosixPath(path) for path in files}
+    compiled = {path.stem + _COMPILED[path.suffix] for path in paths.values() if path.suffix in _COMPILED}
+    return {path: content for path, content in files.items() if paths[path].name not in compiled}
 
 
 def usable(files: Iterable[tuple[str, bytes]]) -> dict[str, bytes]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from typing import Final
 from xml.etree.ElementTree import Element, ParseError, fromstring
 
@@ -18,6 +18,8 @@ _DEPTH_MAX: Final = 5
 _ELEMENTS_MAX: Final = 200_000
 _TEST_CASE: Final = re.compile(rb"<testcase[\s>/]")
 """Marks a report. Configurations such as phpunit.xml also have a <testsuite>."""
+_NO_SOLUTION: Final = re.compile(r"(?:conf|py)?[Tt]est.*|.*(?:[_.-]t|T)ests?\.\w+|[^.]*|.*\.(?:toml|ini|cfg)")
+"""The names of tests and of their configuration."""
 _OUTPUTS: Final = ("failure", "error", "system-out", "system-err")
 
 
@@ -36,6 +38,26 @@ def replaced(suite: Suite, submission: Files) -> list[str]:
     """The submitted files that the tests replace with other content."""
     provided = _provided(suite)
     return sorted(path for path, content in submission.items() if provided.get(path, content) != content)
+
+
+def require_tested_work(
+    report: lms.TestReport, used: Collection[str], suite: Suite, submission: Files
+) -> None:
+    """Raises BrokenTests if the result is that of a solution or stub among the tests: the run has `used` no
+    submitted file, but one that replaces it, or has passed without it."""
+    provided = _provided(suite)
+    read = {path.removeprefix(f"{WORK}/") for path in used}
+    if not report.tests or any(submission[path] for path in (read & submission.keys()) - provided.keys()):
+        return
+    candidates = {path for path in read & provided.keys() if not _NO_SOLUTION.fullmatch(path.split("/")[-1])}
+    replacing = candidates & submission.keys()
+    has_passed = all(test.status != lms.TEST_STATUS_FAILED for test in report.tests)
+    if replacing or (candidates and has_passed):
+        names = ", ".join(sorted(replacing or candidates))
+        raise BrokenTests(
+            f"The tests have read no submitted file, but their own {names}. "
+            "Remove the files that students write from the tests."
+        )
 
 
 def _provided(suite: Suite) -> Files:

@@ -57,6 +57,8 @@ def _report(run: Run, contents: Mapping[str, bytes], sandbox: Sandbox, cancelled
         report = _read(run.settings, outcome)
         causes.require_modules(report, suite, submission)
         causes.require_own_work(report, printed, suite, submission)
+        if run.settings.layout == lms.TEST_LAYOUT_JUNIT:
+            junit.require_tested_work(report, outcome.used, suite, submission)
         if failed := [test for test in report.tests if test.status == lms.TEST_STATUS_FAILED]:
             errors = "\n".join([printed, *(f"{test.message}\n{test.output}" for test in failed)])
             report.output = f"{causes.missing_file(errors, suite, submission)}\n{report.output}".strip()

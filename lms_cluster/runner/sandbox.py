@@ -29,6 +29,7 @@ from typing import IO, Final
 
 from lms_cluster.runner.cgroups import Cgroup, kills_for_memory
 from lms_cluster.runner.environments import Environment, system_paths
+from lms_cluster.runner.file_times import set_times, was_used
 from lms_cluster.runner.leftovers import read_matching
 from lms_cluster.runner.limits import MB, Limit, Limits, Meter
 from lms_cluster.runner.system_calls import MACHINES, seccomp_filter
@@ -95,6 +96,8 @@ class Outcome:
     exit_status: int
     output: bytes
     results: Mapping[str, bytes]
+    used: frozenset[str] = frozenset()
+    """The files of the task that the run has read, moved or deleted."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -162,10 +165,12 @@ class Sandbox:
         stack.callback(running.close)
         root = os.open(f"/proc/{running.wait_until_ready(line)}/root", os.O_RDONLY | os.O_DIRECTORY)
         stack.callback(os.close, root)
+        set_times(root, task.files)
         meter, kills = Meter(root, limits), kills_for_memory(cgroup)
         line.sendall(b"\n")
         exceeded = running.watch(meter, limits, cancelled)
         running.stop()
+        used = frozenset(path for path in task.files if was_used(root, path))
         results = read_matching(root, task.results)
         if cgroup and cgroup.ran_out_of_memory():
             exceeded = Limit.MEMORY
@@ -177,7 +182,7 @@ class Sandbox:
             raise SandboxError("The runner's machine ran out of memory.")
         if not exceeded and not line.recv(1):
             raise SandboxError("Something outside the sandbox killed the run.")
-        return Outcome(exceeded, process.returncode, running.output, results or {})
+        return Outcome(exceeded, process.returncode, running.output, results or {}, used)
 
     def _bubblewrap(self, disk_bytes: int, rules: int) -> list[str]:
         program = Path(shutil.which("bwrap") or "/usr/bin/bwrap")

@@ -148,6 +148,23 @@ echo '{"score": 1}' >results/results.json"""
     assert report(tests, {"part2.c": ""}).score == 1_000_000  # fib.c can be a stub
 
 
+@pytest.mark.parametrize(
+    ("left", "name", "is_held"),
+    [("exit 0", "add.sh", True), ("exit 1", "add.sh", True), ("exit 0", "a.sh", True), ("", "add.sh", False)],
+)
+def test_a_result_counts_only_if_it_is_that_of_the_submission(left: str, name: str, is_held: bool) -> None:
+    command = """sh given.sh; echo "<testcase>$(sh add.sh || echo '<failure/>')</testcase>" >a.xml"""
+    tests = {"given.sh": ":", **({"add.sh": left} if left else {})}
+    result = report(tests, {name: "true", "notes.txt": "Unread."}, command=command)
+    assert ("but their own add.sh" in result.failure_detail, bool(result.tests)) == (is_held, not is_held)
+
+
+def test_what_a_student_has_compiled_is_compiled_again() -> None:
+    submission = {"add.c": "int a;", "add.o": "\0", "given.o": "\0", "program": "\0"}
+    result = report({"run_autograder": "cd submission; test program -ot add.c && echo *"}, submission)
+    assert result.stdout == "add.c given.o program\n"
+
+
 def test_run_autograder_may_have_the_line_ends_of_windows() -> None:
     script = """\ufeff#!/bin/sh\r\necho '{"score": 1}' >results/results.json\r\n"""
     assert report({"run_autograder": script}, {}).score == 1_000_000

@@ -61,8 +61,9 @@ def run(user: str) -> Run:
 def test_a_run_gets_its_files_and_returns_its_output_and_results(run: Run) -> None:
     script = b"#!/bin/sh\ncat ../in/*; echo err >/dev/stderr; id -un >b.txt; echo 1 >a.txt; exit 3"
     files = {"/work/go": script, "/in/größe.txt": b"out\n"}
-    outcome = run(Task(["./go"], "/work", files, results=["/work/*.txt"]))
-    assert outcome == Outcome(None, 3, b"out\nerr\n", {"/work/a.txt": b"1\n", "/work/b.txt": b"student\n"})
+    outcome = run(Task(["./go"], "/work", {**files, "/work/unread": b"1"}, results=["/work/*.txt"]))
+    results = {"/work/a.txt": b"1\n", "/work/b.txt": b"student\n"}
+    assert outcome == Outcome(None, 3, b"out\nerr\n", results, frozenset(files))
 
 
 HOLD_20_MB = "dd if=/dev/zero bs=20M count=1 | sleep 60"
