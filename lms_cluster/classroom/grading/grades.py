@@ -284,14 +284,13 @@ def grade(data: lms.NewGrade, context: ApplyContext) -> lms.PostResponse:
 
 
 def _with_tested_criterion(data: lms.NewGrade, submission: Submission) -> tuple[lms.NewGrade, bool]:
-    """Adds the points from the tests if the rubric's scores lack them. Also returns whether the grade has
-    these points, and so follows the tests. Raises LmsError NOT_TESTED."""
+    """Adds the points from the tests if the rubric's scores lack them. Also returns whether it has added
+    them: only then the grade follows the tests. Raises LmsError NOT_TESTED."""
     if not data.rubric or not (tested := criterion_points(submission.assignment, submission.number)):
         return data, False
     ((criterion, earned),) = tested.items()
-    for score in data.rubric:
-        if score.criterion == criterion:
-            return data, hundredths_of(score) == earned
+    if any(score.criterion == criterion for score in data.rubric):
+        return data, False
     if earned is None:
         raise lms_error("NOT_TESTED", submission=ids.SUBMISSION.id(submission.number), criterion=criterion)
     completed = lms.NewGrade()

@@ -162,10 +162,12 @@ def grade_piece(data: lms.NewPieceGrade, context: ApplyContext) -> lms.PostRespo
     queue = _Queue(assignment, context)
     piece = queue.take(submission)
     shown = queue.describe(piece)
-    for criterion, earned in criterion_points(assignment, queue.ungraded[piece][0]).items():
+    tested = criterion_points(assignment, queue.ungraded[piece][0])
+    for criterion, earned in tested.items():
         if earned is None and not data.HasField("grade"):
             raise lms_error("NOT_TESTED", submission=shown.submission_id, criterion=criterion)
-    new = _with_typed_points(data.grade, shown.comments) if data.HasField("grade") else _as_shown(data, shown)
+    is_typed = data.HasField("grade")
+    new = _with_typed_points(data.grade, shown.comments) if is_typed else _as_shown(data, shown, tested)
     items = []
     for number in queue.ungraded.pop(piece):
         new.submission_id = ids.SUBMISSION.id(number)
@@ -181,16 +183,19 @@ def grade_piece(data: lms.NewPieceGrade, context: ApplyContext) -> lms.PostRespo
     return response
 
 
-def _as_shown(data: lms.NewPieceGrade, shown: lms.Piece) -> lms.NewGrade:
-    """Raises LmsError COMMENTS_CHANGED, INVALID_FIELD."""
+def _as_shown(data: lms.NewPieceGrade, shown: lms.Piece, tested: Mapping[str, int | None]) -> lms.NewGrade:
+    """Leaves a criterion to the tests unless a comment deducts from it.
+    Raises LmsError COMMENTS_CHANGED, INVALID_FIELD."""
     if not data.HasField("earned"):
         raise invalid_field("earned", "EMPTY")
     if data.earned != shown.earned:
         raise lms_error("COMMENTS_CHANGED", points=points_text(shown.earned))
+    from_tests = [score for score in shown.rubric if hundredths_of(score) == tested.get(score.criterion)]
+    earned = shown.earned - sum(map(hundredths_of, from_tests))
     return lms.NewGrade(
-        points=shown.earned // 100,
-        hundredths=shown.earned % 100,
-        rubric=shown.rubric,
+        points=earned // 100,
+        hundredths=earned % 100,
+        rubric=[score for score in shown.rubric if score not in from_tests],
         feedback="\n".join(map(comments.feedback_line, shown.comments)),
     )
 
@@ -216,7 +221,8 @@ def _comment_in(typed: lms.NewGrade, shown: lms.Piece) -> lms.Comment | None:
     given = {score.criterion: hundredths_of(score) for score in typed.rubric}
     missing = {"": shown.earned - hundredths_of(typed)}
     if given and shown.rubric:
-        missing = {each.criterion: hundredths_of(each) - given[each.criterion] for each in shown.rubric}
+        by_hand = (each for each in shown.rubric if each.criterion in given)
+        missing = {each.criterion: hundredths_of(each) - given[each.criterion] for each in by_hand}
     if min(missing.values()) < 0:
         return None
     deductions = [lms.Deduction(criterion=name, amount=amount) for name, amount in missing.items() if amount]

@@ -228,6 +228,29 @@ def test_the_tests_fill_their_criterion_unless_a_person_gives_other_points(cours
         assert lab.points() == {"S1": 900, "S2": 400}
 
 
+STYLE = {"criterion": "style", "points": 3}
+
+
+@pytest.mark.parametrize(
+    ("given", "after_rerun"),
+    [
+        ({"earned": 700}, 1000),
+        ({"grade": {"points": 3, "rubric": [STYLE], "feedback": "Long lines."}}, 900),
+        ({"grade": {"points": 6, "rubric": [STYLE, {"criterion": "tests", "points": 3}]}}, 600),
+    ],
+)
+def test_typed_points_stay_even_if_the_tests_gave_the_same(
+    course: Course, given: dict[str, object], after_rerun: int
+) -> None:
+    lab = Lab(course, rubric=RUBRIC)
+    lab.set_tests(criterion="tests")
+    lab.hand_in("ann", 5)
+    course.accepted("grace", grade_piece={"submission_id": "S1", **given})
+    lab.rerun()
+    lab.finish("S1", passing(10))
+    assert lab.points() == {"S1": after_rerun}
+
+
 def test_drafts_follow_the_assignments_points_and_the_criterion_must_stay(course: Course) -> None:
     lab = Lab(course)
     lab.set_tests()
