@@ -8,7 +8,6 @@ from dataclasses import dataclass, field
 from lxml import etree, html
 
 from lms_cluster.text_extraction import Section, numbered_sections
-from lms_cluster.text_extraction.formulas import formula_text, index_text
 from lms_cluster.text_extraction.structure import (
     CELL_BORDER,
     HEADER,
@@ -18,6 +17,7 @@ from lms_cluster.text_extraction.structure import (
 )
 from lms_cluster.text_extraction.text import COLOUR_CODE, code, decode
 from protos.shared.latex_formulas import formula_as_text
+from protos.shared.markup_formulas import formula_text, index_text
 
 UNSEEN = (
     *("script", "style", "noscript", "template", "head", "svg", "nav"),

@@ -18,9 +18,9 @@ from pylatexenc.latexwalker import LatexGroupNode
 from pylatexenc.latexwalker import get_default_latex_context_db as get_default_walker_context_db
 from pylatexenc.macrospec import EnvironmentSpec, MacroSpec
 
-from lms_cluster.text_extraction.formulas import is_ordinal
 from protos.material_formats import DRAWING
 from protos.shared.latex_formulas import formula_as_text, operand
+from protos.shared.markup_formulas import is_ordinal
 
 HEADINGS = ("part", "chapter", "section", "subsection", "subsubsection", "paragraph")
 SHOWN = {

@@ -9,9 +9,9 @@ from lxml import etree
 
 from lms_cluster.text_extraction import SLIDES_MAX, ExtractionError, Section
 from lms_cluster.text_extraction.archives import open_archive
-from lms_cluster.text_extraction.formulas import formula_text
 from lms_cluster.text_extraction.html import sections_of
 from protos.shared.archives import Archive
+from protos.shared.markup_formulas import formula_text
 
 _OFFICE = "{urn:oasis:names:tc:opendocument:xmlns:office:1.0}"
 _TEXT = "{urn:oasis:names:tc:opendocument:xmlns:text:1.0}"

@@ -11,8 +11,8 @@ from pptx.enum.shapes import PP_PLACEHOLDER
 
 from lms_cluster.text_extraction import SLIDES_MAX, ExtractionError, Section
 from lms_cluster.text_extraction.archives import open_archive
-from lms_cluster.text_extraction.formulas import OFFICE_MATH, formula_text, index_text
 from lms_cluster.text_extraction.structure import CELL_BORDER, HEADER
+from protos.shared.markup_formulas import OFFICE_MATH, formula_text, index_text
 
 GROUPS_DEEP_MAX = 20
 BODIES = (PP_PLACEHOLDER.BODY, PP_PLACEHOLDER.OBJECT)

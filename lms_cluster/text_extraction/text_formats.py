@@ -11,10 +11,10 @@ from docutils.core import publish_string
 from striprtf.striprtf import rtf_to_text
 
 from lms_cluster.text_extraction import ExtractionError, Section
-from lms_cluster.text_extraction.formulas import index_text
 from lms_cluster.text_extraction.html import sections_of
 from lms_cluster.text_extraction.markdown import markdown_sections
 from lms_cluster.text_extraction.text import decode, plain_sections, with_line_feeds
+from protos.shared.markup_formulas import index_text
 
 CODE_FENCE = "`" * 12
 RST_SETTINGS = {

@@ -7,8 +7,8 @@ from lxml import etree
 
 from lms_cluster.text_extraction import Section
 from lms_cluster.text_extraction.archives import open_archive
-from lms_cluster.text_extraction.formulas import OFFICE_MATH, formula_text
 from lms_cluster.text_extraction.html import sections_of
+from protos.shared.markup_formulas import OFFICE_MATH, formula_text
 
 WORD = "{http://schemas.openxmlformats.org/wordprocessingml/2006/main}"
 COMPATIBILITY = "{http://schemas.openxmlformats.org/markup-compatibility/2006}"

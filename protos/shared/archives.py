@@ -165,13 +165,13 @@ class Archive:
                 target.writestr(new, content, zipfile.ZIP_DEFLATED)
         return packed.getvalue()
 
-    def workbook(self) -> Any:
+    def workbook(self, change: Callable[[str, bytes], bytes] | None = None) -> Any:
         """The archive as a read-only workbook of openpyxl, with the results of formulas."""
         from openpyxl import load_workbook  # noqa: PLC0415 (takes longer to load than the rest of the bot)
 
         # Its warnings quote cells and names, which must not reach the log. Some come while rows are read.
         warnings.filterwarnings("ignore", module="openpyxl")
-        return load_workbook(self.copy_for_library(), read_only=True, data_only=True, keep_links=False)
+        return load_workbook(self.copy_for_library(change), read_only=True, data_only=True, keep_links=False)
 
 
 def has_member(content: bytes, path: str) -> bool:

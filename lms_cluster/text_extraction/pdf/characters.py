@@ -13,7 +13,6 @@ from typing import Any
 
 from pypdfium2 import PdfDocument, PdfiumError, PdfPage, raw
 
-from lms_cluster.text_extraction.formulas import index_text
 from lms_cluster.text_extraction.pdf.formulas import Formulas, read_formulas
 from lms_cluster.text_extraction.pdf.layout import DIVIDED, SAME_LINE, Page, Rule, Style, Word, lines_of
 from lms_cluster.text_extraction.pdf.runs import Run, run_at, runs_of, text_object, turned
@@ -21,6 +20,7 @@ from lms_cluster.text_extraction.pdf.shapes import Box, rules_and_dots
 from lms_cluster.text_extraction.pdf.tex_fonts import Family
 from lms_cluster.text_extraction.pdf.unread_formulas import mark_unread
 from lms_cluster.text_extraction.structure import BULLETS
+from protos.shared.markup_formulas import index_text
 
 WORD_GAP = 0.1
 """The gap that separates words, in font sizes beyond the usual gap between letters."""

@@ -11,9 +11,9 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import pairwise
 
-from lms_cluster.text_extraction.formulas import index_text, is_ordinal
 from lms_cluster.text_extraction.pdf.layout import Style
 from protos.material_formats import DOUBTFUL
+from protos.shared.markup_formulas import index_text, is_ordinal
 
 AXIS = 0.25
 """The height of a minus and of a fraction bar. Like all distances here, in font sizes."""

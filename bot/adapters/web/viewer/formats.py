@@ -5,11 +5,9 @@ from __future__ import annotations
 import csv
 import json
 from contextlib import suppress
-from dataclasses import replace
 from pathlib import PurePosixPath
 from typing import Any
 
-import mammoth  # noqa: TID251 (it gets only Archive.copy_for_library)
 from pypdfium2 import PdfiumError
 
 from bot.adapters.web.viewer.elements import Element, element, trim
@@ -18,25 +16,25 @@ from bot.adapters.web.viewer.jobs import INSTRUCTIONS, TYPED, Job, Shown
 from bot.adapters.web.viewer.pictures import page_element, picture_data
 from bot.adapters.web.viewer.prose import Prose
 from bot.adapters.web.viewer.quotes import mark
-from bot.adapters.web.viewer.tables import csv_table, table_element, workbook_table
+from bot.adapters.web.viewer.tables import csv_table, has_drawings, table_element, workbook_table
+from bot.adapters.web.viewer.word import word_element
 from bot.commands.common.archives import ReceivedArchive
 from bot.commands.common.replies import doubtful_notes
-from bot.commands.common.workbooks import UNPACKED_BYTES_MAX
 from bot.commands.reading.addresses import PICTURES, find_by_path, path_key
 from bot.commands.reading.dialects import language_of
 from bot.commands.reading.reading import decoded, instruction_parts, read_parts
 from bot.commands.submissions.previews import is_own_work, text_in
 from bot.core.command import BadFiles
-from bot.core.i18n import _
+from bot.core.i18n import N_, _
 from bot.core.richtext import without_control_characters
 from protos.limits import FILE_BYTES_MAX
 from protos.material_formats import Format, format_of
-from protos.shared.archives import Archive
 
 ADDRESSES_MAX = 300
 """Of each kind in one text: includes, pictures and links."""
 PATH_CHARACTERS_MAX = 300
 
+_ONLY_TEXT = N_("This is only the text of the file. Download it for its layout, pictures and comments.")
 _PROSE = frozenset({"", ".txt", ".text", ".md", ".markdown", ".rmd", ".qmd", ".rst", ".tex", ".srt", ".vtt"})
 """Their lines can be paragraphs, so they are wrapped."""
 
@@ -103,15 +101,14 @@ class _View:
             return element("picture", label=job.name, data=data)
         if format_ is Format.WORKBOOK:
             table, self.is_cut, self.choices["sheets"] = workbook_table(job.content, job.place.sheet)
+            self.notes += [str(_ONLY_TEXT)] if has_drawings(job.content) else []
             return table
         if text_in(job.content) is not None:
             return self._text(decoded(job.content))
-        if format_ is Format.WORD and not job.extracted:
-            document = Archive(job.content, UNPACKED_BYTES_MAX).copy_for_library()
-            self._job = replace(
-                job, extracted=without_control_characters(mammoth.extract_raw_text(document).value)
-            )
-        if not self._job.extracted.strip():
+        if format_ is Format.WORD and not job.extracted and (root := word_element(job.content)).children:
+            self.notes.append(str(_ONLY_TEXT))
+            return root
+        if not job.extracted.strip():
             raise CannotShow(_("I cannot show this kind of file. Download it to open it."))
         return self._extracted()
 
@@ -141,7 +138,7 @@ class _View:
         return root
 
     def _extracted(self, text: str = "") -> Element:
-        self.notes.append(_("This is the text of the file, without its layout."))
+        self.notes.append(str(_ONLY_TEXT))
         self.notes += doubtful_notes(self._job.extracted)
         return self._read(text)
 

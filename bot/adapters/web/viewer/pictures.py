@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import base64
+import ctypes
 import io
-from collections.abc import Sequence
-from itertools import groupby
+from collections.abc import Iterator, Sequence
+from itertools import groupby, islice
 from typing import Any
 
 from PIL import Image, ImageChops, ImageDraw, ImageOps, UnidentifiedImageError
@@ -13,6 +14,7 @@ from pypdfium2 import PdfDocument, PdfPage, raw
 
 from bot.adapters.web.viewer.elements import Element, element
 from bot.adapters.web.viewer.quotes import quoted_characters
+from bot.core.phrases import excerpt
 from bot.core.richtext import without_control_characters
 
 SIDE_PIXELS = 2_200
@@ -20,6 +22,7 @@ SIDE_PIXELS = 2_200
 UNCHANGED_BYTES_MAX = 1024 * 1024
 DRAWING_BYTES_MAX = 4 * 1024 * 1024
 PAGE_CHARACTERS_MAX = 50_000
+COMMENTS_MAX = 200
 YELLOW = (255, 240, 120)
 
 _FOR_BROWSERS = ("PNG", "JPEG", "GIF", "WEBP")
@@ -75,8 +78,24 @@ def page_element(content: bytes, number: int, quotes: Sequence[str]) -> Element:
         width=picture.width,
         height=picture.height,
         data=_as_jpeg(picture),
+        comments=list(islice(_comments(page), COMMENTS_MAX)),
         **values,
     )
+
+
+def _comments(page: PdfPage) -> Iterator[str]:
+    """The texts of notes and highlights, for which the picture of the page has only an icon or a colour."""
+    others = {raw.FPDF_ANNOT_LINK, raw.FPDF_ANNOT_POPUP, raw.FPDF_ANNOT_WIDGET}
+    unseen = raw.FPDF_ANNOT_FLAG_HIDDEN | raw.FPDF_ANNOT_FLAG_NOVIEW
+    for at in range(raw.FPDFPage_GetAnnotCount(page)):
+        comment = raw.FPDFPage_GetAnnot(page, at)
+        size = raw.FPDFAnnot_GetStringValue(comment, b"Contents", None, 0)
+        units = (ctypes.c_ushort * (size // 2))()
+        if raw.FPDFAnnot_GetSubtype(comment) not in others and not raw.FPDFAnnot_GetFlags(comment) & unseen:
+            raw.FPDFAnnot_GetStringValue(comment, b"Contents", units, size)
+        raw.FPDFPage_CloseAnnot(comment)
+        if text := " ".join(bytes(units).decode("utf-16-le", "replace").rstrip("\0").split()):
+            yield without_control_characters(excerpt(text, PAGE_CHARACTERS_MAX))
 
 
 def _quoted_boxes(page: PdfPage, quotes: Sequence[str]) -> list[tuple[float, float, float, float]]:

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterator, Sequence
 from urllib.parse import unquote
 
+from markdown_it.rules_block.table import escapedSplit
 from markdown_it.token import Token
 
 from bot.adapters.web.viewer.elements import Element, Node, element, note
@@ -111,11 +113,15 @@ class Prose:
         return element("reference", *children, address=address)
 
     def _markdown(self, text: Markdown) -> list[Node]:
-        opened = [element("prose")]
+        opened, lines, row = [element("prose")], re.split(r"\r\n?|\n", text.source), ""
         for token in text.tokens():
             parent = opened[-1]
             if token.hidden or token.tag in {"thead", "tbody"}:
                 continue
+            if token.type == "tr_open" and token.map:
+                row = lines[token.map[0]]
+            elif token.type == "tr_close" and len(opened[-2].children) > 1:
+                parent.children += _surplus_cells(row, len(parent.children))
             if token.nesting == 1:
                 parent.children.append(child := _opened(token))
                 opened.append(child)
@@ -206,9 +212,18 @@ def _opened(token: Token) -> Element:
         return element("heading", level=int(token.tag[1]))
     if token.type == "ordered_list_open":
         return element("list", start=int(token.attrs.get("start", 1)))
+    if token.type == "list_item_open" and int(token.info or 0) > 1:
+        # It can be the number of an exercise. Authors who want automatic numbers repeat 0 or 1.
+        return element("item", number=int(token.info))
     if align := str(token.attrs.get("style", "")).removeprefix("text-align:"):
         return element("cell", align=align)
     return element(_BLOCKS[token.tag])
+
+
+def _surplus_cells(row: str, columns: int) -> list[Element]:
+    """The parser drops the cells beyond those of the header, as after the bar in P(A|B)."""
+    cells = escapedSplit(row.lstrip("> \t").removeprefix("|"))[columns:]
+    return [element("cell", without_control_characters(each.strip())) for each in cells if each.strip()]
 
 
 def _file_address(token: Token) -> str:

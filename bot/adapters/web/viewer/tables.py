@@ -20,6 +20,7 @@ COLUMNS_MAX = 200
 CELLS_MAX = 50_000
 CELL_CHARACTERS_MAX = 2_000
 
+_WITHOUT_RESULT = re.compile(rb"</f>(?!<v>[^<])")
 _NUMBER = re.compile(r"[-+−]?[\d.,]+(?:e[-+]?\d+)?\s?[%*]?|[-–]|NaN|")
 
 
@@ -57,11 +58,29 @@ def csv_table(text: str) -> tuple[Element, bool]:
 
 def workbook_table(content: bytes, sheet: int) -> tuple[Element, bool, list[str]]:
     """One sheet, whether it was cut, and the names of all visible sheets. Raises what openpyxl raises."""
-    sheets = [
-        each for each in workbooks.opened(content).workbook().worksheets if each.sheet_state == "visible"
-    ]
+    workbook = workbooks.opened(content).workbook(_with_uncalculated_formulas)
+    sheets = [each for each in workbook.worksheets if each.sheet_state == "visible"]
     rows = text_files.WorkbookRows().of(sheets[min(sheet, len(sheets) - 1)])
     return *table_element(cells for _number, cells in rows), [each.title for each in sheets]
+
+
+def _with_uncalculated_formulas(_path: str, part: bytes) -> bytes:
+    """Programs other than spreadsheets save formulas without results. Such a cell shows its formula."""
+    if not _WITHOUT_RESULT.search(part):
+        return part
+    root = etree.fromstring(part, etree.XMLParser(resolve_entities=False))
+    for cell in root.findall(".//{*}c[{*}f]"):
+        result, formula = cell.findtext("{*}v"), cell.find("{*}f")
+        if result is None or (not result and cell.get("t") != "str"):
+            formula.tag, formula.text = formula.tag.removesuffix("f") + "v", f"={formula.text or '…'}"
+            cell[:] = [formula]
+            cell.set("t", "str")
+    return bytes(etree.tostring(root))
+
+
+def has_drawings(workbook: bytes) -> bool:
+    """Charts, pictures, text boxes and comments are drawings."""
+    return any(each.path.startswith("xl/drawings/") for each in workbooks.opened(workbook).members)
 
 
 def output_table(markup: str) -> tuple[Element, bool] | None:

@@ -128,6 +128,7 @@ function Sheet({ root, zoom }) {
       <img src=${source} alt=${label} width=${root.width} height=${root.height} />
     </div>
     <p class="visually-hidden" role="status">${label}</p>
+    ${root.comments?.map((text) => html`<p class="panel-note">${_("Comment: {text}", { text })}</p>`)}
     <details class="page-text">
       <summary>${_("Text of this page")}</summary>
       <p dir="auto">${textOf(root) || _("This page has no text, only a picture.")}</p>

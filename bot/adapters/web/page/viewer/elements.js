@@ -9,7 +9,6 @@ import { ExternalLink, Formula, Scroller } from "./parts.js";
 
 const TAGS = new Map([
   ["paragraph", "p"],
-  ["item", "li"],
   ["quote", "blockquote"],
   ["bold", "strong"],
   ["italic", "em"],
@@ -112,6 +111,8 @@ function element(node, context) {
       return html`<p class="as-typed">${content()}</p>`;
     case "list":
       return node.start === undefined ? h("ul", null, content()) : h("ol", { start: node.start }, content());
+    case "item":
+      return html`<li ...${node.number ? { value: node.number } : {}}>${content()}</li>`;
     case "rule":
       return html`<hr />`;
     case "note":

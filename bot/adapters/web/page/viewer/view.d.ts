@@ -10,6 +10,7 @@ export interface Element {
   children: Node[];
   address: string;
   align?: string;
+  comments?: string[];
   data: string;
   display: boolean;
   height: number;
