@@ -115,6 +115,7 @@ class AnswerHandler:
             if arg.name in words:
                 try:
                     word = steps.without_formatting(arg, words[arg.name], self._incoming)
+                    word = steps.with_indentation(command, arg, word, self._incoming)
                     dialog = steps.fill(dialog, arg, word, self._secrets, self._incoming.message)
                     given.append(arg)
                 except BadValue as bad:
@@ -193,6 +194,7 @@ class AnswerHandler:
         elif command.collects and cancels(line) and not self._incoming.files:
             await self._runner.cancel(dialog)
         elif line and not done and text is not None:
+            line = steps.with_indentation(command, text, line, self._incoming)
             try:
                 longer = steps.append_paragraph(dialog, text, line, self._incoming.message)
             except BadValue as bad:

@@ -149,6 +149,13 @@ def without_formatting(arg: Arg, word: str, incoming: Incoming) -> str:
     return bare if incoming.unformatted and not (arg.rest or arg.takes(word)) and arg.takes(bare) else word
 
 
+def with_indentation(command: Command, arg: Arg, text: str, incoming: Incoming) -> str:
+    """Collected work can be code, so its first line gets back the indentation that it has in the message."""
+    before = incoming.text.replace("\r\n", "\n").rpartition(text)[0] if text else ""
+    indentation = before.rpartition("\n")[2]
+    return indentation + text if command.collects and arg.rest and indentation.isspace() else text
+
+
 def keep_unformatted(arg: Arg, incoming: Incoming, secrets: dict[str, str]) -> None:
     """Keeps the password in `incoming` without its markers too, for `use_unformatted`."""
     secrets[f"{arg.name}{_UNFORMATTED}"] = incoming.unformatted.strip()

@@ -193,6 +193,7 @@ class DialogRunner:
             meant, word = await self._questions.resolve(command, dialog, arg, word)
             part = await self._questions.part(command, dialog, meant)
             value, text = (word, "") if part is None else keep_part(part, meant, word)
+            value = steps.with_indentation(command, meant, value, self._conversation.incoming)
             message = self._conversation.incoming.message
             if command.collects and meant is not arg:
                 filled = steps.append_paragraph(dialog, meant, value, message)

@@ -117,7 +117,7 @@ class Dispatcher:
         try:
             text = await self._text_for(draft, line)
             if edited and any(part.message == message for part in draft.texts):
-                edited = with_edited_text(self._commands[draft.command], edited, message, text)
+                edited = with_edited_text(self._commands[draft.command], edited, self._incoming, text)
             elif text and edited == draft:
                 edited = None  # a new caption can be a part of the work, or name the assignment
         except BadValue as bad:

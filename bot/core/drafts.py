@@ -157,12 +157,13 @@ def with_edited_files(draft: Dialog, edit: Incoming) -> Dialog | None:
     return _with_request_id(replace(draft, files=files), draft)
 
 
-def with_edited_text(command: Command, draft: Dialog, message: str, text: str) -> Dialog | None:
-    """The draft with `text` in the place of the part that came with `message`. None if the text is empty, or
-    if Telegram's app may have split that part into several messages. Raises BadValue if it is too long."""
+def with_edited_text(command: Command, draft: Dialog, edit: Incoming, text: str) -> Dialog | None:
+    """The draft with `text` in the place of the part that came with the message. None if the text is empty,
+    or if Telegram's app may have split that part into several messages. Raises BadValue if it is too long."""
     arg = steps.text_arg(command)
     if arg is None or not text:
         return None
+    message, text = edit.message, steps.with_indentation(command, arg, text, edit)
     edited = steps.without(draft, arg)
     for source, paragraph in _paragraphs(draft, arg):
         if source == message and units(paragraph) > EDITABLE_UNITS_MAX:
@@ -175,7 +176,7 @@ def _paragraphs(draft: Dialog, arg: Arg) -> Iterator[tuple[str, str]]:
     """The message and the text of each part of the draft's text."""
     begin = 0
     for part in draft.texts:
-        yield part.message, draft.words[arg.name][begin : part.end].strip()
+        yield part.message, draft.words[arg.name][begin : part.end].lstrip("\n")
         begin = part.end
 
 

@@ -164,7 +164,7 @@ async def preview_submission(chat: Chat, values: Values) -> Card:
         *_same_name_warnings(files),
         *await syntax_warnings(chat, assignment, files),
         *await same_file_warnings(chat, files, earlier, assignment.id),
-        *([quote(phrases.excerpt(words, SHOWN_CHARACTERS))] if words else []),
+        *([quote(_indentation(words) + phrases.excerpt(words, SHOWN_CHARACTERS))] if words else []),
     ]
     members = [] if team is None else [each.username for each in team.joined if not each.closed]
     shown = card(
@@ -185,6 +185,16 @@ async def preview_submission(chat: Chat, values: Values) -> Card:
 
 async def _check_open(chat: Chat, assignment_id: str) -> None:
     await _open_assignment(chat, assignment_id)
+
+
+def _indentation(words: str) -> str:
+    return words.removesuffix(words.lstrip())
+
+
+def _typed_work(words: str) -> str:
+    """Unlike other texts, it keeps the indentation of its first line."""
+    indentation = _indentation(words)
+    return indentation + arguments.bounded(TEXT_CHARACTERS_MAX - len(indentation))(words)
 
 
 async def _check_not_title(chat: Chat, words: str) -> None:
@@ -219,7 +229,7 @@ async def _open_choices(chat: Chat, values: Values) -> list[Choice]:
     Arg(
         "text",
         N_("Your work, as text."),
-        parse=arguments.bounded(TEXT_CHARACTERS_MAX),
+        parse=_typed_work,
         required=False,
         rest=True,
         check=_check_not_title,

@@ -6,6 +6,7 @@ import asyncio
 import base64
 import io
 import json
+import re
 import subprocess
 import sys
 from contextlib import AsyncExitStack
@@ -15,6 +16,8 @@ from uuid import uuid4
 
 import pytest
 import pytest_asyncio
+from openpyxl import Workbook
+from openpyxl.comments import Comment
 from PIL import Image
 
 from bot.adapters.console.output import render
@@ -31,10 +34,10 @@ from bot.commands.quiz_content.markdown import formatted
 from bot.commands.reading.blocks import text_of as text_of_blocks
 from bot.commands.reading.reading import read_blocks
 from bot.core.richtext import Span, Style, Text
-from tests.bot.web.client import Json, Page, Refused
+from tests.bot.web.client import Json, Page, Refused, text_of
 from tests.bot.web.documents import DRAWING, HOSTILE, LAB, NOTES, SCRIPT, SORT, Course, in_days, notebook, png
 from tests.bot.web.serving import Served, serving
-from tests.lms_cluster.course_files import pdf, word, zipped
+from tests.lms_cluster.course_files import pdf, word, word_xml, zipped
 from tests.solo.classroom import seated
 from tests.solo.extraction import short_texts_in_process  # noqa: F401 -- a fixture
 from tests.transcripts.quoting_tutor import quoting_tutor
@@ -233,6 +236,16 @@ async def test_a_grader_sees_all_of_the_work_with_its_own_line_numbers(room: Roo
     assert "secret" in words((await room.shown("lab.ipynb", notebook((SOLVED,))))["root"])
 
 
+async def test_typed_code_keeps_the_indentation_of_the_first_line_of_each_message(room: Room) -> None:
+    assignment = await room.course.assign()
+    await room.ada.say(f"/submit {assignment}\n    x = 1\n    y = 2")
+    await room.ada.say("\tz = 3")
+    await room.ada.say(f"/submit {assignment}\n  w = 4")
+    work = re.search(r"Receipt: (S\d+)", text_of(await room.ada.press("Hand in")))[1]
+    lines = texts((await read(room.grace, work))["view"], "line")
+    assert lines == ["    x = 1", "    y = 2", "", "\tz = 3", "", "  w = 4"]
+
+
 async def test_a_pdf_is_shown_by_page_with_its_text(room: Room) -> None:
     work = await room.handed_in({"essay.pdf": pdf(["First page"], ["Second page"])})
     for wanted, number, text in [(0, 1, "First page"), (2, 2, "Second page"), (99, 2, "Second page")]:
@@ -254,6 +267,47 @@ async def test_tables_pictures_and_word_files(room: Room) -> None:
     ]
     slides = await room.course.publish("notes.docx", word(("heading", "Votes"), ("text", "A majority.")))
     assert texts((await read(room.ada, slides))["view"], "heading") == ["Votes"]
+
+
+async def test_a_word_file_keeps_formulas_and_exponents_and_names_what_is_missing(room: Room) -> None:
+    view = await room.shown(
+        "answers.docx",
+        word_xml(
+            '<w:p><w:r><w:t>10</w:t></w:r><w:r><w:rPr><w:vertAlign w:val="superscript"/></w:rPr><w:t>3</w:t>'
+            "</w:r><w:r><w:rPr><w:strike/></w:rPr><w:t>wrong</w:t></w:r><w:r><w:drawing/></w:r>"
+            "<w:moveFrom><w:r><w:t>moved</w:t></w:r></w:moveFrom></w:p>"
+            '<w:tbl><w:tr><w:tc><w:tcPr><w:gridSpan w:val="2"/></w:tcPr><w:p><m:oMath><m:f>'
+            "<m:num><m:r><m:t>1</m:t></m:r></m:num><m:den><m:r><m:t>2</m:t></m:r></m:den>"
+            "</m:f></m:oMath></w:p></w:tc></w:tr></w:tbl>"
+        ),
+    )
+    assert [texts(view, kind) for kind in ("above", "struck", "cell")] == [["3"], ["wrong"], ["1/2", ""]]
+    assert "Only in the original file" in texts(view, "note")[0]
+    assert "moved" not in words(view["root"])
+
+
+async def test_a_workbook_shows_a_formula_that_has_no_result_and_names_what_is_missing(room: Room) -> None:
+    book, saved = Workbook(), io.BytesIO()
+    book.active.append([1, "=A1+1"])
+    book.active["A1"].comment = Comment("Estimated.", "Ada")
+    book.save(saved)
+    view = await room.shown("sums.xlsx", saved.getvalue())
+    assert texts(view, "cell") == ["1", "=A1+1"]
+    assert "pictures and comments" in view["notes"][0]
+
+
+async def test_markdown_keeps_the_numbers_of_answers_and_every_cell(room: Room) -> None:
+    view = await room.shown(
+        "a.md", "| a | b |\n|-|-|\n| P(A|B) | 0.3 |\n| c | d |\n\n1. yes\n1. no\n5. yes\n"
+    )
+    assert texts(view, "cell") == ["a", "b", "P(A", "B)", "0.3", "c", "d"]
+    assert [each.get("number") for each in every(view, "item")] == [None, None, 5]
+
+
+async def test_the_comments_of_a_pdf_can_be_read(room: Room) -> None:
+    notes = b"/Annots [<</Subtype/Text/Contents(Say why.)>> <</Subtype/Text/F 2/Contents(Hidden)>>] /MediaBox"
+    view = await room.shown("marked.pdf", pdf(["Text"]).replace(b"/MediaBox", notes))
+    assert view["root"]["comments"] == ["Say why."]
 
 
 async def test_an_archive_lists_its_files_and_shows_each(room: Room) -> None:
