@@ -5,7 +5,7 @@ import { draft } from "./draft.js";
 import { SentFile, UploadingFile } from "./files.js";
 import { input } from "./focus.js";
 import { icon } from "./icons.js";
-import { outbox, press, sendCommand, takeBack } from "./outbox.js";
+import { hasUnsent, outbox, press, sendCommand, takeBack } from "./outbox.js";
 import { side } from "./side.js";
 import { leavesPage } from "./sign_in.js";
 import { Spans } from "./spans.js";
@@ -70,6 +70,19 @@ function replyTo({ id, spans }) {
   input()?.focus();
 }
 
+/**
+ * Asks before a button saves work or a grade without what is still in the message box.
+ * @param {Message} message
+ * @param {string} data
+ */
+function waitsForUnsent({ document }, data) {
+  const maySave = /^(confirm|done):/.test(data) || document?.grading;
+  if (!maySave || !hasUnsent()) return false;
+  if (confirm(_("You have text or files that are not sent yet. Continue without them?"))) return false;
+  draft.set({ problem: _("Send your message first, then press the button again.") });
+  return true;
+}
+
 /** @param {{message: Message, pressed: string | undefined, onOpen: (subject: Subject) => void}} props */
 export function SentMessage({ message, pressed, onOpen }) {
   const language = locale();
@@ -83,6 +96,7 @@ export function SentMessage({ message, pressed, onOpen }) {
     const marks = { received: _("Received, not saved yet"), saved: _("Saved") };
     /** @param {string} data */
     function pressHere(data) {
+      if (waitsForUnsent(message, data)) return;
       if (data.startsWith("materials:read=")) setWhole(true); // the next page replaces this one
       if (!leavesPage(data)) press(data, id);
     }

@@ -94,12 +94,27 @@ export function press(data, pressedOn) {
   if (!isUnderWay) add({ press: data, pressedOn, signsIn: !chat.state.user });
 }
 
+/** Whether the user has written or attached something that is not on its way to the bot. */
+export function hasUnsent() {
+  return !isEmpty(draft.state) || outbox.state.items.some((item) => item.status === "refused");
+}
+
+/**
+ * For a message that will not arrive: "Hand in" was pressed for the work with that message.
+ * @param {Item} item
+ */
+function dropPressesAfter(item) {
+  const { items } = outbox.state;
+  outbox.set({ items: items.filter((other, at) => at <= items.indexOf(item) || !other.pressedOn) });
+}
+
 /**
  * Moves an item that the server does not have back into the draft.
  * @param {Item} item
  */
 export function takeBack(item) {
   const { text, files, replyTo } = draft.state;
+  if (isQueued(item)) dropPressesAfter(item);
   remove(item);
   draft.set({
     text: [item.text, text].filter(Boolean).join("\n"),
@@ -155,6 +170,7 @@ function isQueued(item) {
  */
 function refuse(item, reason) {
   if (!isQueued(item)) return;
+  dropPressesAfter(item);
   if (item.hidden || isEmpty(item)) remove(item);
   else if (isEmpty(draft.state)) takeBack(item);
   else return update(item, { status: "refused", reason, posted: false });

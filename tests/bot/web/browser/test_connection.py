@@ -10,6 +10,7 @@ from playwright.async_api import Route, expect
 from bot.core.messages import Reply, StreamedReply
 from bot.core.richtext import plain
 from tests.bot.web.browser.tabs import Tab
+from tests.bot.web.documents import Course
 from tests.bot.web.room import announce
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -214,3 +215,24 @@ async def test_files_are_dropped_pasted_cancelled_and_refused(site) -> None:
     await ada.check_screen("refused")
     await ada.button("Edit").click()
     await expect(ada.box).to_have_value("With this file.\nNext.")
+
+
+async def test_work_is_not_handed_in_without_a_file_that_is_unsent_or_refused(site) -> None:
+    assignment, ada = await Course(site.client).assign(), await site.open("ada")
+    ada.failures_allowed = "413"
+    problem = ada.page.locator(".problem")
+    await ada.say(f"/submit {assignment} The first part.", "attempt 1?")
+    held = await ada.hold("api/uploads?*")
+    await ada.attach("second.txt", b"The second part.")
+    await ada.button("Hand in").click()  # Playwright dismisses the question
+    await expect(problem).to_contain_text("Send your message first")
+
+    await ada.send("")
+    await ada.button("Hand in").click()
+    await (await held.get()).fulfill(status=413, json={"error": "Too large."})
+    await expect(problem).to_contain_text("Not sent: second.txt")
+    await expect(ada.button("Hand in")).to_have_attribute("aria-disabled", "false")
+    await expect(ada.replies("Receipt")).to_have_count(0)
+
+    ada.page.once("dialog", lambda question: question.accept())
+    await ada.press("Hand in", "Receipt")
