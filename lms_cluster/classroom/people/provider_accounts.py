@@ -17,7 +17,7 @@ from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import ConnectProvider, CreateOwnLink, LinkCodeDigest, ProviderIdentity
 from storage.state.models.invitations import JoinRequest
-from storage.state.models.people import ProviderAccount, Session, User
+from storage.state.models.people import LinkCode, ProviderAccount, Session, User
 from storage.state.sets import among, insert_rows
 
 
@@ -115,12 +115,16 @@ def connect_provider(data: ConnectProvider, context: ApplyContext) -> lms.PostRe
     since=11,
 )
 def create_own_link(data: CreateOwnLink, context: ApplyContext) -> lms.PostResponse:
-    """For those who sign in with the provider, which only a browser can do."""
+    """For those who sign in with the provider, which only a browser can do. The link ends with the session,
+    because it stays in the history of a shared computer."""
     if not ProviderAccount.select().where(ProviderAccount.user == context.author.username).exists():
         raise lms_error("NOT_CONNECTED")
     code = LinkCodeDigest(username=context.author.username, code_sha256=data.code_sha256)
     expires_ms = context.now_ms + data.lifetime_ms
     store_links([code], expires_ms, context)
+    LinkCode.update(token_sha256=context.token_sha256).where(
+        LinkCode.code_sha256 == code.code_sha256
+    ).execute()
     response = context.accepted()
     response.link_codes.append(link_item(code, expires_ms))
     return response

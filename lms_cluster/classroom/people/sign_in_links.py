@@ -43,10 +43,16 @@ def cannot_sign_in() -> Expression:
 
 
 def with_valid_link(now_ms: int) -> ModelSelect[LinkCode]:
-    """Selects the users with a valid link: it has not expired, and its author is not disabled or erased."""
+    """Selects the users with a valid link: it has not expired, its session has not ended, and its author is
+    not disabled or erased."""
     author = User.alias()
     disabled_author = author.select().where(author.username == LinkCode.author, author.disabled)
-    return LinkCode.select(LinkCode.user).where(LinkCode.expires_ms > now_ms, ~fn.EXISTS(disabled_author))
+    session = Session.select().where(Session.token_sha256 == LinkCode.token_sha256)
+    return LinkCode.select(LinkCode.user).where(
+        LinkCode.expires_ms > now_ms,
+        (LinkCode.token_sha256 == b"") | fn.EXISTS(session),
+        ~fn.EXISTS(disabled_author),
+    )
 
 
 def revoke_access(usernames: Collection[str]) -> None:

@@ -132,6 +132,8 @@ class LinkCode(BaseModel):
     """Who made it. None for an operator, and before rules 10."""
     mail = since(10, BigIntegerField(default=0))
     """The number of the OwedMail that it was made for; 0 for none."""
+    token_sha256 = since(10, secret(BlobField(default=b"")))
+    """The session with which the link ends; empty for none."""
 
     class Meta:
         table_name = "link_code"

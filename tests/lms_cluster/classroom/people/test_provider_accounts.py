@@ -175,3 +175,15 @@ def test_an_own_link_adds_a_session_and_ends_nothing(course: Course) -> None:
     course.accepted("one", create_own_link=link)
     course.accepted("", create_session={"link_code_sha256": token("link"), "token_sha256": token("phone")})
     assert status(course, "one") == status(course, "phone") == sign_in(course, "one") == "bob"
+
+
+@pytest.mark.parametrize(("signs_out", "expected"), [("one", ""), ("bob", "bob")])
+def test_an_own_link_ends_with_the_session_that_made_it(
+    course: Course, signs_out: str, expected: str
+) -> None:
+    course.accepted("bob", connect_provider={"identity": identity("one")})
+    sign_in(course, "one")
+    course.accepted("one", create_own_link={"code_sha256": token("link"), "lifetime_ms": 600_000})
+    course.accepted(signs_out, end_session={})
+    course.outcome("", create_session={"link_code_sha256": token("link"), "token_sha256": token("phone")})
+    assert status(course, "phone") == expected
