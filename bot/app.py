@@ -135,7 +135,7 @@ async def run_adapter(
         )
         background.append(asyncio.ensure_future(absences(ask)))
     if erased is not None:
-        erased.turn = engine.turn
+        erased.turn, erased.on_erasure = engine.turn, notifier.restart
         background.append(asyncio.create_task(erased.run()))
     if keeper is not None:
         if not active_only:

@@ -9,9 +9,10 @@ from __future__ import annotations
 
 import asyncio
 import logging
+import math
 import re
 import sqlite3
-from collections.abc import Callable, Iterable, Set
+from collections.abc import Callable, Iterable, Mapping, Set
 from contextlib import AbstractAsyncContextManager, nullcontext, suppress
 from dataclasses import replace
 from pathlib import Path
@@ -40,6 +41,10 @@ class ErasedPeople:
     def __init__(self, client: LmsClient, store: BotStore, history: Path) -> None:
         """`history` is the file with the lines that were typed at the console."""
         self.turn: Turn = lambda chat: nullcontext()
+        self.on_erasure: Callable[[], None] = lambda: None
+        """Drops what this process has in memory and would store or send later."""
+        self._known_ms = store.last_erasure_ms()
+        """The last erasure that this process has handled. Another one may share the store."""
         self._client = client
         self._store = store
         self._history = history
@@ -58,9 +63,11 @@ class ErasedPeople:
     async def _check(self) -> None:
         try:
             erased_ms = await self._client.last_erasure_ms()
-            if erased_ms > self._store.last_erasure_ms():
+            if erased_ms > min(self._known_ms, self._store.last_erasure_ms()):
+                self.on_erasure()
                 await self._forget(erased_ms)
                 self._store.finish_erasure(erased_ms)
+                self._known_ms = erased_ms
         except (LmsError, OSError, sqlite3.OperationalError) as error:
             log.warning("erased people are not forgotten yet: %s", error)
 
@@ -70,7 +77,9 @@ class ErasedPeople:
         existing, staff = await self._signed_in(store.load(chat) for store, chat in chats)
         students = {user.username for user in existing if user.role == Role.STUDENT.value}
         if staff is not None:
-            existing += await staff.users_among(known, all_terms=True)
+            first_uses = _first_uses(chats)
+            found = await staff.users_among(known, all_terms=True)
+            existing += [user for user in found if not _is_new_owner(user, first_uses)]
         gone = known - {name for user in existing for name in (user.username, *user.former_usernames)}
         # Otherwise this may be a student's own machine, with the export that they have made.
         if staff is not None:
@@ -122,6 +131,22 @@ def _usernames(store: BotStore, chat: str) -> set[str]:
     state = store.load(chat)
     owners = [state.username, *(each.username for each in state.dialogs)]
     return {*owners, *store.usernames_in(chat)} - {""}
+
+
+def _first_uses(chats: Iterable[tuple[BotStore, str]]) -> dict[str, float]:
+    """By user name, the earliest time at which it is known to have been in use."""
+    uses: list[tuple[float, str]] = []
+    for store, chat in chats:
+        state = store.load(chat)
+        uses += [(state.active_at, name) for name in _usernames(store, chat)]
+        uses += [(at, draft.username) for draft in state.drafts for at in draft.sent.values()]
+    return {name: at for at, name in sorted(uses, reverse=True) if at}
+
+
+def _is_new_owner(user: User, first_uses: Mapping[str, float]) -> bool:
+    """An erased person's user name can be given again while the bot is down."""
+    used_at = min(first_uses.get(name, math.inf) for name in (user.username, *user.former_usernames))
+    return user.created_at is not None and used_at < user.created_at.timestamp()
 
 
 def _forget_in(store: BotStore, chat: str, gone: Set[str]) -> None:

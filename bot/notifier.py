@@ -99,6 +99,11 @@ class Notifier:
         for chat, session in self._store.sessions():
             self.session_changed(chat, session)
 
+    def restart(self) -> None:
+        """The notifications that wait, as for a digest, are written again from the current items."""
+        for chat in [chat for chat, stream in self._streams.items() if not stream.done()]:
+            self.session_changed(chat, self._store.load(chat).session)
+
     def ensure_stream(self, chat: str) -> None:
         """Start the chat's stream if it has ended: a user who had blocked the bot gets notifications
         again."""

@@ -1262,3 +1262,4 @@ class UserFields:
     unused: bool = False
     connected: bool = False
     unsubscribed: bool = False
+    created_at: datetime | None = None

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import AsyncIterator, Iterator
 from dataclasses import replace
 from datetime import UTC, datetime
@@ -79,6 +80,21 @@ async def test_with_a_session_of_an_instructor_only_the_erased_are_forgotten(
     assert store.load("grace").session is not None
     assert store.load("ada").drafts == with_draft("ada", "Mine").drafts
     assert store.load("linus") == with_draft("linus", "Signed out")
+
+
+async def test_the_next_owner_of_a_user_name_gets_nothing_of_the_erased_one(
+    client: LmsClient, store: BotStore, tmp_path: Path
+) -> None:
+    store.save("grace", ChatState(await signed_in(client, "grace")))
+    store.save("away", replace(with_draft(HER, "zqxleft"), active_at=time.time()))
+    await use_and_erase(client, store, tmp_path)
+    await client.as_user(await sign_in(client, "root")).add_user(
+        "add-again", HER, "New", "student", "a new horse"
+    )
+    store.save("linus", replace(store.load("linus"), active_at=time.time()))
+    await ErasedPeople(client, store, tmp_path / "history").check_briefly()
+    assert markers_below(tmp_path) == {}
+    assert store.load("linus").drafts
 
 
 async def test_without_an_instructor_everybody_who_is_signed_out_is_forgotten_once(

@@ -112,8 +112,14 @@ def find_users(search: Search) -> list[lms.Item]:
     elif search.keys is None:
         query = query.where(is_person())
     rows = list(_page(search.in_sections(query, User.username, past_term), words, search))
+    return _items(rows, past_term, search)
+
+
+def _items(rows: Sequence[User], past_term: int, search: Search) -> list[lms.Item]:
     items = user_items(rows, past_term)
-    for item in items:
+    for row, item in zip(rows, items, strict=True):
+        if search.filter.with_left:
+            item.user.created_at.CopyFrom(timestamp(row.created_ms))
         item.user.unused = search.in_full and has_unused_account(item.id)
         if past_term and item.user.role == lms.ROLE_STUDENT:
             # As they were in that term.

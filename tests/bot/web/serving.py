@@ -14,7 +14,7 @@ from zoneinfo import ZoneInfo
 from bot.adapters.web.adapter import WebAdapter
 from bot.adapters.web.server import serving as serve
 from bot.adapters.web.settings import DemoAccount, WebSettings
-from bot.app import STORE_FILE, Classroom, run_adapter
+from bot.app import STORE_FILE, Classroom, forget_erased, run_adapter
 from bot.client import LmsClient
 from bot.commands.registry import build_registry
 from bot.core.dates import Calendar
@@ -50,6 +50,7 @@ async def serving(
     title: str = TITLE,
     clock: Callable[[], float] = time.time,
     ways: SignInWays = PASSWORDS_AND_LINKS,
+    follows_erasures: bool = False,
     **settings,
 ) -> AsyncIterator[Served]:
     """`client` is that of any classroom. `folder` has the bot's state: the same folder and port again are a
@@ -64,8 +65,11 @@ async def serving(
     with closing(BotStore(folder / STORE_FILE, WebAdapter.name)) as store:
         adapter = WebAdapter(store, registry, client, web, serve, clock)
         room = Classroom(client, registry, shown, calendar, ways)
+        erased = await forget_erased(room, store, folder) if follows_erasures else None
         running = asyncio.create_task(
-            run_adapter(adapter, room, store, with_engine=adapter.attach, keeper=adapter.records.keeper)
+            run_adapter(
+                adapter, room, store, erased=erased, with_engine=adapter.attach, keeper=adapter.records.keeper
+            )
         )
         try:
             await _until_listening(port, running)

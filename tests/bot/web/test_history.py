@@ -238,6 +238,25 @@ async def test_an_erasure_deletes_the_history_and_what_staff_have_read(
     assert "/grades" in ada.texts
 
 
+async def test_a_notification_that_has_waited_does_not_name_somebody_who_was_erased_meanwhile(
+    room: Room, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("bot.notifier.SUBMISSIONS_MAX", 1)
+    monkeypatch.setattr("bot.erased_people.POLL_SECONDS", 0.05)
+    monkeypatch.setattr("bot.erased_people.LATE_SECONDS", 0.0)
+    await room.restart(follows_erasures=True)
+    root, grace = await room.open("root"), await room.open("grace")
+    await set_assignment(grace)
+    for username in ("ada", "linus"):
+        student = await room.open(username)
+        await student.say("/submit Essay Because.")
+        await student.press("Hand in")
+        await grace.shows("Ada handed in")
+    await root.say("/erase linus")
+    await root.press("Erase")
+    await grace.shows("Erased person 1 handed in")
+
+
 async def test_messages_and_files_are_deleted_after_their_time_unless_a_draft_needs_them(room: Room) -> None:
     await room.restart(history_days=20)
     grace, ada = await room.open("grace"), await room.open("ada")
