@@ -99,6 +99,8 @@ def lms_error(failure: grpc.aio.AioRpcError) -> LmsError:
     if status is None:
         if failure.code() in _TRANSPORT_FAILURES:
             return LmsError("UNKNOWN", OUTCOME_UNKNOWN, "The node did not answer.")
+        if failure.code() is grpc.StatusCode.UNIMPLEMENTED:
+            return LmsError("UNIMPLEMENTED", UNKNOWN_FIELD, "A course server runs an older release.")
         return LmsError(failure.code().name, INTERNAL, "Something broke on the cluster's side.")
     info = error_details_pb2.ErrorInfo(reason=INTERNAL)
     bad_request = error_details_pb2.BadRequest()

@@ -10,11 +10,11 @@ from datetime import datetime
 
 import grpc
 
-from bot.client.connection import Calls, Unreachable, exhausted, item_of
+from bot.client.connection import Calls, Unreachable, exhausted, item_of, lms_error
 from bot.client.derived import Query
 from bot.client.types import Receipt, to_file, to_timestamp
 from bot.client.values import Extension, File
-from bot.core.errors import UNKNOWN_FIELD, LmsError
+from bot.core.errors import LmsError
 from protos import lms_pb2
 from protos.lms_pb2 import PostRequest
 
@@ -98,6 +98,6 @@ class PersonalMessageCalls(Calls):
         except Unreachable:
             pass
         except grpc.aio.AioRpcError as failure:
-            if failure.code() is grpc.StatusCode.UNIMPLEMENTED:
-                return LmsError("UNIMPLEMENTED", UNKNOWN_FIELD, "The node is of an earlier release.")
+            if (error := lms_error(failure)).needs_upgrade:
+                return error
         return exhausted(maybe_saved=False)
