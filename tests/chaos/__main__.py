@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import argparse
 import asyncio
+import faulthandler
 import os
 import shutil
 import sys
@@ -12,15 +13,13 @@ import tempfile
 import time
 from pathlib import Path
 
-from bot.client import LmsError
-from lms_cluster.dev_cluster.cluster import ClusterError
-from tests.chaos.run import ChaosRun, Outcome
+from tests.chaos.run import CLOSE_SECONDS_MAX, ChaosRun, Outcome
 
 LARGE_FILES = 8
 """160 MB, more than twice the tail of a compacted log."""
 
 
-def report(outcome: Outcome) -> None:
+def report(outcome: Outcome, folder: Path) -> None:
     record = outcome.record
     print("\noperations                acknowledged     unknown   no effect")
     for kind in sorted(record.acknowledged | record.unknown | record.unanswered):
@@ -34,6 +33,9 @@ def report(outcome: Outcome) -> None:
         print(outcome.chats)
     for violation in outcome.record.violations:
         print(f"VIOLATION {violation}")
+    if outcome.record.violations:
+        print(f"kept for a look: {folder}")
+    print(outcome, flush=True)
 
 
 def main() -> None:
@@ -49,18 +51,17 @@ def main() -> None:
     folder = Path(tempfile.mkdtemp(prefix="homeroom-chaos-"))
     print(f"seed {seed}, {arguments.nodes} nodes, {arguments.minutes:g} minutes, in {folder}", flush=True)
     run = ChaosRun(folder, seed, arguments.minutes * 60, arguments.nodes, LARGE_FILES, with_chats=True)
+    # No deadline of the run can end a blocked event loop or thread.
+    faulthandler.dump_traceback_later(run.seconds_max, exit=True)
     try:
-        outcome = asyncio.run(run.run(lambda line: print(line, flush=True)))
-    except (ClusterError, LmsError) as error:
-        raise SystemExit(f"The cluster did not come up; its logs are in {folder}/run. {error}") from None
+        with asyncio.Runner() as runner:
+            outcome = runner.run(run.run(lambda line: print(line, flush=True)))
+            report(outcome, folder)  # before the runner waits for the remaining tasks and threads
+            faulthandler.dump_traceback_later(CLOSE_SECONDS_MAX, exit=True)
     except KeyboardInterrupt:
         raise SystemExit(130) from None
-    report(outcome)
-    if outcome.record.violations:
-        print(f"kept for a look: {folder}")
-    else:
+    if not outcome.record.violations:
         shutil.rmtree(folder)
-    print(outcome)
     sys.exit(1 if outcome.record.violations else 0)
 
 

@@ -12,10 +12,11 @@ import aiohttp
 
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.server import BotApiServer
-from tests.bot.web.client import Page, Refused, text_of
+from tests.bot.web.client import Page, Refused, buttons_of, text_of
 
 LOOK_SECONDS = 0.1
 RETRY_SECONDS = 0.5
+DELETE_DRAFT = "Delete the draft"
 
 
 class ChatUser(ABC):
@@ -30,6 +31,23 @@ class ChatUser(ABC):
 
     @abstractmethod
     async def say(self, text: str) -> None: ...
+
+    @abstractmethod
+    async def press(self, label: str) -> None:
+        """Presses the newest button whose label begins so, if there is one."""
+
+    async def cancel(self, seconds: float) -> bool:
+        """Returns whether the bot has said in time that it has no draft, to which a text would be added."""
+        with suppress(TimeoutError):
+            async with asyncio.timeout(seconds):
+                known = len(self.shown)
+                while not any("nothing to cancel" in each for each in self.shown[known:]):
+                    if any("No command is open" in each for each in self.shown[known:]):
+                        await self.press(DELETE_DRAFT)
+                    known = len(self.shown)
+                    await self.ask("/cancel", "nothing to cancel", seconds / 3)
+                return True
+        return False
 
     async def ask(self, text: str, words: str, seconds: float) -> bool:
         """Returns whether a new message with the words has come in time."""
@@ -54,6 +72,12 @@ class TelegramUser(ChatUser):
 
     async def say(self, text: str) -> None:
         self._person.say(text)
+
+    async def press(self, label: str) -> None:
+        for message in reversed(self._person.messages()):
+            if found := [text for row in message.rows for text, _data in row if text.startswith(label)]:
+                self._person.tap(message, found[0])
+                return
 
 
 class BalancedPage(Page):
@@ -99,3 +123,10 @@ class BrowserUser(ChatUser):
     async def say(self, text: str) -> None:
         with suppress(Refused):
             await self._page.post(text=text)
+
+    async def press(self, label: str) -> None:
+        for message in reversed(self._page.messages.values()):
+            if found := [each["data"] for each in buttons_of(message) if each["label"].startswith(label)]:
+                with suppress(Refused):
+                    await self._page.post(press=found[0], pressedOn=message["id"])
+                return

@@ -100,8 +100,10 @@ class Chats:
     async def close(self) -> None:
         for task in self._following:
             task.cancel()
-        await asyncio.gather(*self._following, return_exceptions=True)
         await asyncio.gather(*map(self._processes.kill, self._processes.all))
+        for ended in await asyncio.gather(*self._following, return_exceptions=True):
+            if isinstance(ended, Exception):
+                self._record.accuse(f"a page has stopped reading: {ended!r}")
         await self._open.aclose()
         await self._client.close()
 
@@ -176,12 +178,9 @@ class Chats:
         for number in itertools.count():
             text = f"text {user.name}-{number}"
             self._record.unknown_texts.add(text)
-            await user.say("/cancel")  # or the text would be added to a draft
-            if await user.ask(f"/submit {self._classroom.texts_assignment} {text}", text, REPLY_SECONDS):
-                # A process that missed the /cancel still has its draft, and the card shows both texts.
-                card = next((each for each in reversed(user.shown) if text in each), "")
-                if card.count(f"text {user.name}-") == 1:
-                    await user.ask("Confirm", "Receipt", REPLY_SECONDS)
+            line = f"/submit {self._classroom.texts_assignment} {text}"
+            if await user.cancel(REPLY_SECONDS) and await user.ask(line, text, REPLY_SECONDS):
+                await user.ask("Confirm", "Receipt", REPLY_SECONDS)
             await asyncio.sleep(random.uniform(*THINK_SECONDS))
 
     async def judge(self) -> None:

@@ -5,15 +5,17 @@ from __future__ import annotations
 import asyncio
 import math
 import time
+import traceback
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Coroutine
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import AsyncExitStack
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from pathlib import Path
+from typing import Any, TypeVar
 
-from bot.client import LmsClient, LmsError
-from lms_cluster.dev_cluster.cluster import ClusterError
+from bot.client import LmsClient
 from tests.chaos.chats import Chats, Figures
 from tests.chaos.classroom import STUDENTS, Classroom, furnish
 from tests.chaos.cluster import ChaosCluster
@@ -24,6 +26,11 @@ from tests.chaos.schedule import Fault, schedule
 from tests.chaos.verdict import judge
 from tests.chaos.workload import HOT_GRADES, HOT_SECONDS, Workload
 
+T = TypeVar("T")
+
+PHASE_SECONDS_MAX = 600.0
+"""For the start, for the end of the last faults, and for the checks."""
+CLOSE_SECONDS_MAX = 90.0
 CONVERGE_SECONDS = 120.0
 HEALING_SECONDS = 30.0
 """How long the clients may continue after the last fault."""
@@ -74,42 +81,63 @@ class ChaosRun:
             if with_chats
             else None
         )
+        self._open = AsyncExitStack()
         self._log = folder / "chaos.log"
         self._verdict = folder / "verdict.txt"
         self._command = f"./cluster.sh chaos --minutes {seconds / 60:g} --seed {seed} --nodes {node_count}"
         self._began = time.monotonic()
+        self.seconds_max = seconds + 3 * PHASE_SECONDS_MAX + 2 * CLOSE_SECONDS_MAX
 
     async def run(self, tell: Callable[[str], None]) -> Outcome:
-        """Calls `tell` with progress messages. Raises ClusterError or LmsError if the setup fails."""
+        """Calls `tell` with progress messages. A phase that fails or does not end is a violation."""
         asyncio.get_running_loop().set_default_executor(ThreadPoolExecutor(THREADS))
-        addresses = self.cluster.local.config.addresses
-        client = LmsClient(addresses)
-        result = "the run did not finish"
-        self._write_verdict(result)
+        client = LmsClient(self.cluster.local.config.addresses)
         try:
-            await self.cluster.start()
-            rounds = math.ceil((self._seconds + HEALING_SECONDS) / HOT_SECONDS) * HOT_GRADES // len(STUDENTS)
-            classroom = await furnish(self.cluster.local, client, rounds)
-            workload = Workload(addresses, classroom, self.outcome.record, self._seed)
-            await workload.fill(self._large_files)
-            if self._chats:
-                await self._chats.start(classroom)
-                self.outcome.chats = self._chats.figures
-            await self._disturb(workload, tell)
-            tell("everything has healed; waiting for equal states …")
-            try:
-                await self._judge(workload, client, classroom)
-            except (ClusterError, LmsError) as error:
-                self.outcome.record.accuse(f"still not well when all faults were over: {error}")
-            await workload.close()
-            result = str(self.outcome)
-            return self.outcome
+            if started := await self._phase("the start", self._start(client), PHASE_SECONDS_MAX):
+                workload, classroom = started
+                seconds = self._seconds + PHASE_SECONDS_MAX
+                await self._phase("the faults", self._disturb(workload, tell), seconds)
+                tell("the faults are over; waiting for equal states …")
+                await self._phase("the checks", self._judge(workload, client, classroom), PHASE_SECONDS_MAX)
         finally:
-            self._write_verdict(result)
-            if self._chats:
-                await self._chats.close()
-            await client.close()
-            await self.cluster.close()
+            await self._phase("the end", self._close(client), CLOSE_SECONDS_MAX)
+        self._write_verdict(str(self.outcome))
+        return self.outcome
+
+    async def _phase(self, name: str, work: Coroutine[Any, Any, T], seconds: float) -> T | None:
+        """None after a violation. Does not wait for cancelled work, which can hang too."""
+        self._write_verdict(f"the run did not get beyond {name}")
+        task = asyncio.create_task(work)
+        try:
+            await asyncio.wait({task}, timeout=seconds)
+            if not task.done():
+                self.outcome.record.accuse(f"{name} took over {seconds:.0f} s; chaos.log has what waited")
+                for each in asyncio.all_tasks():
+                    self._note("waits", _awaited_by(each.get_coro()))
+            elif error := task.exception():
+                self.outcome.record.accuse(f"{name} failed: {''.join(traceback.format_exception(error))}")
+            else:
+                return task.result()
+            return None
+        finally:
+            task.cancel()
+
+    async def _start(self, client: LmsClient) -> tuple[Workload, Classroom]:
+        await self.cluster.start()
+        rounds = math.ceil((self._seconds + HEALING_SECONDS) / HOT_SECONDS) * HOT_GRADES // len(STUDENTS)
+        classroom = await furnish(self.cluster.local, client, rounds)
+        workload = Workload(self.cluster.local.config.addresses, classroom, self.outcome.record, self._seed)
+        self._open.push_async_callback(workload.close)
+        await workload.fill(self._large_files)
+        if self._chats:
+            self._open.push_async_callback(self._chats.close)
+            await self._chats.start(classroom)
+            self.outcome.chats = self._chats.figures
+        return workload, classroom
+
+    async def _close(self, client: LmsClient) -> None:
+        """Side by side, so that a client that hangs leaves no node running."""
+        await asyncio.gather(self.cluster.close(), self._open.aclose(), client.close())
 
     async def _disturb(self, workload: Workload, tell: Callable[[str], None]) -> None:
         """Run the clients until all faults are over."""
@@ -122,16 +150,18 @@ class ChaosRun:
             asyncio.create_task(self._tell(progress, tell)),
         ]
         working = asyncio.create_task(workload.run())
-        async with asyncio.TaskGroup() as group:
-            if self._chats:
-                group.create_task(self._chats.disturb(self._seconds, self.outcome.faults, self._note))
-            for fault in schedule(self._seed, self._seconds, len(self.cluster.members)):
-                await asyncio.sleep(max(0.0, self._began + fault.at - time.monotonic()))
-                group.create_task(self._carry_out(fault))
-        for task in beside:
-            task.cancel()
+        try:
+            async with asyncio.TaskGroup() as group:
+                if self._chats:
+                    group.create_task(self._chats.disturb(self._seconds, self.outcome.faults, self._note))
+                for fault in schedule(self._seed, self._seconds, len(self.cluster.members)):
+                    await asyncio.sleep(max(0.0, self._began + fault.at - time.monotonic()))
+                    group.create_task(self._carry_out(fault))
+        finally:
+            workload.stop.set()
+            for task in beside:
+                task.cancel()
         await asyncio.gather(*beside, return_exceptions=True)
-        workload.stop.set()
         await working
         self.outcome.longest_standstill = progress.longest
         if progress.longest > STANDSTILL_SECONDS_MAX:
@@ -145,7 +175,7 @@ class ChaosRun:
         if self._chats:
             await self._chats.judge()
         record.violations += self.cluster.critical_lines()
-        record.violations += await judge(record, client, classroom)
+        record.violations.extend(await judge(record, client, classroom))
 
     async def _carry_out(self, fault: Fault) -> None:
         self._note("begins", fault)
@@ -170,3 +200,12 @@ class ChaosRun:
     def _note(self, what: str, fault: object) -> None:
         with self._log.open("a") as log:
             log.write(f"{datetime.now(UTC).isoformat()} {what}: {fault}\n")
+
+
+def _awaited_by(coroutine: Any) -> str:
+    """The functions and lines in which it waits, the outermost first."""
+    places = []
+    while frame := getattr(coroutine, "cr_frame", None):
+        places.append(f"{frame.f_code.co_qualname}:{frame.f_lineno}")
+        coroutine = coroutine.cr_await
+    return " > ".join(places)

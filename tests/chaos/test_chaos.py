@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 from pathlib import Path
 
 import pytest
@@ -21,6 +22,17 @@ async def test_a_cluster_under_faults_loses_repeats_and_contradicts_nothing(tmp_
     assert outcome.record.acknowledged.total() > 0
     assert outcome.faults.total() > 0
     assert told
+
+
+async def test_a_run_that_hangs_has_a_verdict_and_says_where(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    run = ChaosRun(tmp_path, seed=1, seconds=1.0, node_count=3)
+    monkeypatch.setattr("tests.chaos.run.PHASE_SECONDS_MAX", 0.0)
+    monkeypatch.setattr(run.cluster, "start", asyncio.Event().wait)
+    await run.run(lambda line: None)
+    assert "the start took over 0 s" in (tmp_path / "verdict.txt").read_text()
+    assert "> Event.wait" in (tmp_path / "chaos.log").read_text()
 
 
 @pytest.mark.long
