@@ -110,11 +110,16 @@ class DialogRunner:
             lambda offer: any(text in word for text in texts for word in offer.words.values())
         )
         state = self._conversation.state
+        retries = [each for each in state.repeatable if each.origin and each.origin == dialog.origin]
+        others = tuple(each for each in state.repeatable if each not in retries)
+        state = self._conversation.state = replace(state, repeatable=others)
         if state.dialog == dialog:
             self._conversation.state = replace(state, dialog=None)
         elif state.waiting == dialog:
             self._conversation.state = replace(state, waiting=None)
         cancelled = _("Cancelled {command}. Nothing was saved.", command=f"/{dialog.command}")
+        if any(each.confirmed for each in retries):
+            cancelled = _("Deleted the draft. /submissions shows whether it was handed in before.")
         await self._show(dialog, Reply(plain(cancelled)))
 
     async def advance(

@@ -15,14 +15,15 @@ from bot.core.richtext import plain
 NOTICE_SECONDS = 3600.0
 """A later message is not about anything that was open."""
 MOVED = N_(
-    "I have moved to another server. Nothing that was saved is lost. If you had not finished a command, or "
-    "not handed in a draft, please start it again."
+    "I have moved to another server. If you had not finished a command, or not handed in a draft, please "
+    "start it again."
 )
 
 
 def after_move(state: ChatState, now: float) -> ChatState:
-    """An open question of this state is not the one that the user has seen last. Its drafts stay."""
-    return replace(state, dialog=None, waiting=None, open_question=(), moved_at=now)
+    """An open question of this state is not the one that the user has seen last. Its drafts are outdated too:
+    the other bot has asked for that work again, and it may have been handed in or cancelled there."""
+    return replace(state, dialog=None, waiting=None, drafts=(), open_question=(), moved_at=now)
 
 
 async def holds(conversation: ChatConversation, now: float, *, may_be_answer: bool) -> bool:

@@ -128,8 +128,11 @@ class Browsers:
 
     def note_use(self, browser: Browser) -> None:
         if self._clock() - browser.used_at > USE_SECONDS:
-            self._update(browser.chat, "used_at = ?", self._clock())
-            self._store.on_change(browser.chat, None)
+            self.set_last_use(browser.chat, self._clock())
+
+    def set_last_use(self, chat: str, seconds: float) -> None:
+        self._update(chat, "used_at = max(used_at, ?)", seconds)
+        self._store.on_change(chat, None)
 
     def of(self, chat: str) -> Browser | None:
         return next(iter(self._select("adapter = ? AND chat = ?", ADAPTER, chat)), None)

@@ -83,8 +83,8 @@ class ChatRoutes:
         adapter, settings = self._adapter, self._adapter.settings
         if BROWSER in request:
             chat, cookie = request[BROWSER].chat, ""
+            await check_session_briefly(adapter, chat, with_record=True)
             adapter.browsers.note_use(request[BROWSER])
-            await check_session_briefly(adapter, chat, with_settings=True)
         else:
             _count(self._new_browsers, address_of(request))
             request[BROWSER], cookie = adapter.browsers.create()

@@ -28,6 +28,8 @@ from bot.store import BotStore, Notified
 from protos.lms_pb2 import ChatRecord
 
 SETTINGS_SECONDS = 3.0
+ROUNDING_SECONDS = 0.001
+"""A record has its times in milliseconds."""
 
 
 class Records:
@@ -120,7 +122,7 @@ class Records:
                 return None  # it was replaced here, and the nodes do not know that yet
             self._install(cookie, found, content)
             self._keep(chat, seal.key, found.sealed, content.issued_at)
-            await self._report_move(chat, page_cursor)
+            await self._report_move(chat, page_cursor, found.used_at)
         return self._browsers.of(chat)
 
     def _install(self, cookie: str, found: FoundChat, content: Content) -> None:
@@ -147,15 +149,36 @@ class Records:
             return self._came_from.get(chat, self._clock()) != page_cursor.partition("-")[0]
 
         if self._timelines.is_foreign(page_cursor) and is_new() and self._store.load(chat).access:
+            found = None
             with suppress(LmsError, TimeoutError):
                 async with asyncio.timeout(SETTINGS_SECONDS):
-                    await self.refresh_settings(chat)
+                    found = await self._refresh_settings(chat)
             async with self.engine.turn(chat):
                 if is_new():
-                    await self._report_move(chat, page_cursor)
+                    await self._report_move(chat, page_cursor, found.used_at if found else 0.0)
 
-    async def _report_move(self, chat: str, page_cursor: str) -> None:
-        """On a page that is just being opened, the user sees no question that they could answer."""
+    async def note_opening(self, chat: str) -> None:
+        """A new page has no cursor, so only the record shows that another process has served the chat. Call
+        it before this use of the browser is noted. Raises LmsError."""
+        found = await self._refresh_settings(chat)
+
+        def has_moved() -> bool:
+            browser = self._browsers.of(chat)
+            return (
+                found is not None
+                and browser is not None
+                and found.used_at > browser.used_at + ROUNDING_SECONDS
+            )
+
+        if found is not None and has_moved():
+            async with self.engine.turn(chat):
+                if has_moved():
+                    await self._report_move(chat, "", found.used_at)
+
+    async def _report_move(self, chat: str, page_cursor: str, used_at: float) -> None:
+        """On a page that is just being opened, the user sees no question that they could answer. `used_at`
+        is that of the record, by the other process's clock."""
+        self._browsers.set_last_use(chat, max(self._clock(), used_at))
         self._came_from.keep(chat, page_cursor.partition("-")[0], self._clock())
         state = self._store.load(chat)
         note_move(self._store, chat, state, self._clock() if page_cursor else 0.0)
@@ -164,19 +187,20 @@ class Records:
             await self.engine.send(chat, Reply(text))
         self._timelines.reset(chat)
 
-    async def refresh_settings(self, chat: str) -> None:
-        """They may have been changed with another process. Raises LmsError."""
+    async def _refresh_settings(self, chat: str) -> FoundChat | None:
+        """They may have been changed with another process. Returns the record. Raises LmsError."""
         stored = self._stored(chat, "issued_for, key")
         if stored is None or not self._store.load(chat).access:
-            return
+            return None
         found = await self._find(stored[1])
         if found is None or found.settings.changed_ms <= self._store.load(chat).settings.changed_ms:
-            return
+            return found
         async with self.engine.turn(chat):
             state = self._store.load(chat)
             if access_of(state) == stored[0] and found.settings.changed_ms > state.settings.changed_ms:
                 self._store.save(chat, replace(state, settings=found.settings))
                 self.engine.on_session(chat, state.session)
+        return found
 
     async def is_used_elsewhere(self, chat: str) -> bool:
         """For a chat that has expired here. Raises LmsError."""

@@ -110,14 +110,14 @@ async def check_session(adapter: WebAdapter, chat: str) -> User | None:
     return user
 
 
-async def check_session_briefly(adapter: WebAdapter, chat: str, *, with_settings: bool = False) -> None:
+async def check_session_briefly(adapter: WebAdapter, chat: str, *, with_record: bool = False) -> None:
     """If the nodes do not answer, the session counts as before: without a majority nobody can end it, and the
     chat must still tell what is wrong."""
     with suppress(TimeoutError, LmsError):
         async with asyncio.timeout(CHECK_SECONDS):
             await check_session(adapter, chat)
-            if with_settings:
-                await adapter.records.refresh_settings(chat)
+            if with_record:
+                await adapter.records.note_opening(chat)
 
 
 @dataclass(frozen=True, slots=True)

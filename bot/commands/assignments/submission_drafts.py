@@ -8,7 +8,7 @@ from zoneinfo import ZoneInfo
 
 from bot.client import Assignment, LmsError
 from bot.commands.assignments import sent_earlier
-from bot.commands.common.replies import button
+from bot.commands.common.replies import button, card
 from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.chat_state import Dialog
@@ -52,7 +52,6 @@ async def describe_drafts(chat: Chat) -> tuple[list[str], list[Button]]:
             shown.append(_("Not handed in, without an assignment: {content}", content=contents(draft)))
             buttons.append(button(_("Hand in"), COMMAND))
             continue
-        title = phrases.item_label(assignment_id)
         try:
             assignment = await chat.lms.assignment(assignment_id)
         except LmsError as error:
@@ -61,15 +60,31 @@ async def describe_drafts(chat: Chat) -> tuple[list[str], list[Button]]:
             refusal = str(error.message)
         else:
             refusal = sent_earlier.refusal(assignment, chat.calendar, first_sent(chat, assignment_id))
-        line = _("Draft for {assignment}: {content}", assignment=title, content=contents(draft))
+        line, title = _line(draft), phrases.item_label(assignment_id)
         if refusal:
             shown.append(f"{line}. {refusal}")
-            label = _("Delete the draft for {assignment}", assignment=title)
-            buttons.append(Button(label, f"cancel:{tag(draft)}"))
+            buttons.append(_delete_button(draft))
         else:
             shown.append(line)
             buttons.append(button(_("Continue {assignment}", assignment=title), COMMAND, assignment_id))
     return shown, buttons
+
+
+def offer_to_delete(drafts: Sequence[Dialog]) -> Reply | None:
+    """For /cancel without an open card, as after a hand-in has failed. New work would join these drafts."""
+    if not (kept := [each for each in drafts if assignment_of(each)]):
+        return None
+    return card(_("No command is open"), *map(_line, kept), buttons=[*map(_delete_button, kept)])
+
+
+def _line(draft: Dialog) -> str:
+    title = phrases.item_label(assignment_of(draft))
+    return _("Draft for {assignment}: {content}", assignment=title, content=contents(draft))
+
+
+def _delete_button(draft: Dialog) -> Button:
+    title = phrases.item_label(assignment_of(draft))
+    return Button(_("Delete the draft for {assignment}", assignment=title), f"cancel:{tag(draft)}")
 
 
 def contents(draft: Dialog) -> str:

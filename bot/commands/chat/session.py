@@ -9,6 +9,7 @@ from contextlib import suppress
 from dataclasses import replace
 
 from bot.client import FoundChat, LmsError, Session, User
+from bot.commands.assignments.submission_drafts import offer_to_delete
 from bot.commands.chat import provider, router
 from bot.commands.chat.mail_login import mail_buttons
 from bot.commands.chat.own_data import EXPORT, export
@@ -423,7 +424,9 @@ async def cancel(chat: Chat, values: Values) -> Reply:
             _("Stopped. Nothing that you have saved is lost."), buttons=[button(_("Continue"), command, item)]
         )
         return replace(left, next_message="")
-    return card(_("There is nothing to cancel."), buttons=[menu_button("help")])
+    return offer_to_delete(chat.drafts) or card(
+        _("There is nothing to cancel."), buttons=[menu_button("help")]
+    )
 
 
 def _password_error(error: LmsError) -> LmsError:

@@ -131,6 +131,24 @@ async def test_a_bot_without_its_disk_has_sessions_settings_and_positions_and_sa
     assert heard(stranger, "not approved") == 1
 
 
+async def test_a_draft_that_was_handed_in_with_another_bot_does_not_come_back(
+    bot: Bots, ada: Person, grace: Person
+) -> None:
+    async with bot("first"):
+        assignment = await set_assignment(grace)
+        await enter(ada, "ada")
+        ada.say(f"/submit {assignment} First text.")
+        await ada.hears("First text.")
+    async with bot("second"):
+        await ada.hears("have lost a draft")
+        ada.say(f"/submit {assignment} First text. Again.")
+        ada.tap(card := await ada.hears("Again."), "Hand in")
+        await ada.sees(card, "Receipt")
+    async with bot("first"):
+        ada.say(f"/submit {assignment} Second text.")
+        assert "First text." not in (await ada.hears("Second text.")).text
+
+
 async def test_a_reply_confirms_a_sign_in_or_a_setting_only_when_the_nodes_have_it(
     bot: Bots, client: LmsClient, ada: Person, monkeypatch: pytest.MonkeyPatch
 ) -> None:

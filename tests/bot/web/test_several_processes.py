@@ -14,12 +14,12 @@ import pytest_asyncio
 
 from bot.adapters.web import retention
 from bot.adapters.web.limits import DAY_SECONDS
-from bot.client import Admission
+from bot.client import Admission, LmsClient
 from bot.client.connection import exhausted
 from bot.standby import keeper
 from lms_cluster.classroom.chats.recipients import Recipient, recipients
 from tests.bot.web.client import PATIENCE_SECONDS, Page, Refused, text_of
-from tests.bot.web.room import Room, announce
+from tests.bot.web.room import Room, announce, set_assignment
 from tests.bot.web.serving import Served, serving
 from tests.solo.classroom import seated
 from tests.world import sign_in
@@ -99,6 +99,42 @@ async def test_a_browser_that_comes_back_keeps_newer_settings_and_answers_no_old
     await grace.press("Use it as a new message")
     assert count(grace, "I have not used it") == count(grace, MOVED) == 1
     assert "Asia/Tokyo" in text_of(await grace.say("/settings weekly=yes"))
+
+
+@pytest.mark.parametrize("is_page_open", [True, False])
+async def test_a_draft_that_was_handed_in_with_another_process_does_not_come_back(
+    room: Room, other: Served, is_page_open: bool
+) -> None:
+    room.ahead_seconds = -60.0  # the nodes store no time of the future
+    await set_assignment(await room.open("grace"))
+    ada = await room.open("ada")
+    await ada.say("/submit Essay First text.")
+    ada.url = other.url
+    await ada.load()
+    await ada.say("/submit Essay First text.")
+    assert "Receipt" in text_of(await ada.say("Confirm"))
+    await other.adapter.records.keeper.save_briefly()
+    ada.url, ada.chat = room.served.url, ada.chat if is_page_open else {}
+    await ada.load()
+    assert "First text." not in text_of(await ada.say("/submit Essay Second text."))
+    ada.chat = {}
+    await ada.load()
+    assert "Second text." in text_of(await ada.say("/submit Essay"))
+    assert count(ada, MOVED) == 1
+
+
+async def test_cancel_finds_the_draft_of_a_hand_in_that_has_failed(
+    room: Room, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    await set_assignment(await room.open("grace"))
+    ada = await room.open("ada")
+    await ada.say("/submit Essay First text.")
+    with monkeypatch.context() as outage:
+        outage.setattr(LmsClient, "submit", AsyncMock(side_effect=exhausted(maybe_saved=True)))
+        await ada.press("Hand in")
+    assert "Draft for Essay" in text_of(await ada.say("/cancel"))
+    assert "whether it was handed in" in text_of(await ada.press("Delete the draft"))
+    assert "First text." not in text_of(await ada.say("/submit Essay Second text."))
 
 
 async def test_a_sign_out_holds_for_every_process_and_the_next_sign_in_continues(
