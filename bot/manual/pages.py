@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import re
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Iterator
 from itertools import pairwise
 from pathlib import Path
@@ -15,7 +15,6 @@ from markdown_it.token import Token
 
 MARKDOWN = MarkdownIt().enable(["table", "strikethrough"])
 TYPED_COMMAND = re.compile(r"^[\w./-]+> (?::file \S+ )*/(\w+)", re.MULTILINE)
-_NAMED_COMMAND = re.compile(r"`/(\w+)[ `]")
 
 CommandPages = dict[str, dict[str, str]]
 """By command and guide, such as "students", the address of the section that explains the command."""
@@ -23,7 +22,7 @@ CommandPages = dict[str, dict[str, str]]
 
 def parse(text: str) -> list[Token]:
     """Each heading has its anchor on GitHub as `id`."""
-    tokens, anchors = MARKDOWN.parse(text), set()
+    tokens, anchors = MARKDOWN.parse(text), set[str]()
     for opening, inline in pairwise(tokens):
         if opening.type == "heading_open":
             words = "".join(child.content for child in inline.children or [])
@@ -69,25 +68,23 @@ def guides(docs: Path) -> dict[str, list[Path]]:
 
 
 def command_pages(docs: Path) -> CommandPages:
-    """In each role's guide, the page that uses a command most often, and there the section that does."""
+    """In each role's guide, the first example of a command, on the page that names the command most often."""
     found: CommandPages = defaultdict(dict)
+    most: dict[tuple[str, str], int] = defaultdict(int)
     for guide, pages in guides(docs).items():
         if guide == "more":
             continue
-        uses: dict[str, dict[Path, Counter[str]]] = defaultdict(lambda: defaultdict(Counter))
         for page in [*pages[1:], pages[0]]:  # in a tie, the page of a task wins over the first steps
-            for command, anchor in _uses(page):
-                uses[command][page][anchor] += 1
-        for command, by_page in uses.items():
-            page, sections = max(by_page.items(), key=lambda each: each[1].total())
-            address = page.relative_to(docs).with_suffix(".html").as_posix()
-            found[command][guide] = f"{address}#{sections.most_common()[0][0]}"
+            text, address = page.read_text("utf-8"), page.relative_to(docs).with_suffix(".html").as_posix()
+            for command, anchor in _examples(text):
+                if (count := len(re.findall(rf"[ `]/{command}\b", text))) > most[command, guide]:
+                    most[command, guide], found[command][guide] = count, f"{address}#{anchor}"
     return dict(found)
 
 
-def _uses(page: Path) -> Iterator[tuple[str, str]]:
+def _examples(text: str) -> Iterator[tuple[str, str]]:
+    """Each command that is typed in a conversation, with the anchor of its section."""
     anchor = ""
-    for token in parse(page.read_text("utf-8")):
+    for token in parse(text):
         anchor = str(token.attrs.get("id", anchor))
-        pattern = TYPED_COMMAND if token.type == "fence" else _NAMED_COMMAND
-        yield from ((command, anchor) for command in pattern.findall(token.content))
+        yield from ((command, anchor) for command in TYPED_COMMAND.findall(token.content))

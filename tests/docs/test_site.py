@@ -35,7 +35,7 @@ def docs(tmp_path: Path) -> Path:
     for name, text in {
         "index": "# Start",
         "students": "# Students\n[A](students/a.md) `/ask`\n\n<!-- pages -->\n[B](students/b.md)",
-        "students/a": "# A\n`/submit`",
+        "students/a": "# A\n```text\nada> /submit\n```",
         "students/b": "# B\n## Hand in\n`/submit`\n```text\nada> /submit A1\nSee /grades\n```",
         "privacy": "# Privacy",
     }.items():
@@ -66,10 +66,7 @@ def test_the_site_has_the_anchors_of_github_and_every_link_resolves(built: Path)
 def test_navigation_and_the_pages_of_commands_follow_from_the_markdown(docs: Path) -> None:
     names = {guide: [page.stem for page in pages] for guide, pages in guides(docs).items()}
     assert names == {"students": ["students", "b", "a"], "more": ["privacy"]}
-    assert command_pages(docs) == {
-        "submit": {"students": "students/b.html#hand-in"},
-        "ask": {"students": "students.html#students"},
-    }
+    assert command_pages(docs) == {"submit": {"students": "students/b.html#hand-in"}}
 
 
 def test_a_broken_anchor_fails_the_strict_build(docs: Path) -> None:
