@@ -1,4 +1,6 @@
-"""`python -m tests.pictures` makes docs/browser.png, and docs/chat.png and docs/live-view.png from
+"""`python -m tests.pictures [roles|tutor]` makes the pictures in docs/.
+
+`roles` are phone.png and grading.png. `tutor` are browser.png, and chat.png and live-view.png from
 `messages.txt`.
 
 It plays the messages with the demo course on three nodes, with the tutor and its models, and with the
@@ -8,6 +10,7 @@ Emoji if they are installed.
 
 from __future__ import annotations
 
+import argparse
 import asyncio
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -41,13 +44,26 @@ from tests.bot.web.browser.tabs import Tab
 from tests.bot.web.serving import serving
 from tests.docs.pages import DOCS
 from tests.pictures.chat import RecordingServer, chat_page
+from tests.pictures.roles import role_pictures
 
 MESSAGES = Path(__file__).with_name("messages.txt")
 SETTLE_SECONDS = 5.0
 """Until the bot has set its reactions, or the live view has shown the last write."""
 
 
-async def make_pictures(cluster: LocalCluster, folder: Path) -> None:
+async def make_role_pictures(cluster: LocalCluster, folder: Path) -> None:
+    client, accounts = connect(cluster), load_accounts(cluster.folder)
+    try:
+        await load_course(cluster, client, accounts)
+        passwords = {username: account.password for username, account in accounts.items()}
+        async with serving(client, folder / "web") as served:
+            async for name, screenshot in role_pictures(served.url, passwords):
+                save(screenshot, DOCS / name)
+    finally:
+        await client.close()
+
+
+async def make_tutor_pictures(cluster: LocalCluster, folder: Path) -> None:
     client = connect(cluster)
     try:
         await load_course(cluster, client, load_accounts(cluster.folder))
@@ -77,9 +93,7 @@ async def make_pictures(cluster: LocalCluster, folder: Path) -> None:
 async def use_web_chat(page: Page, url: str, password: str) -> None:
     tab = Tab(page, url)
     await page.goto(url)
-    await tab.send("/login amara")
-    await tab.password.fill(password)
-    await tab.password.press("Enter")
+    await tab.sign_in("amara", password)
     await tab.shows("Welcome, Amara")
     await tab.say("did my homework arrive", "arrived today")
     await tab.say("how does Raft make split votes rare", "split votes")
@@ -151,17 +165,22 @@ def save(screenshot: bytes, path: Path) -> None:
 
 
 def main() -> None:
+    makers = {"roles": make_role_pictures, "tutor": make_tutor_pictures}
+    parser = argparse.ArgumentParser(prog="python -m tests.pictures", description=__doc__)
+    parser.add_argument("only", nargs="?", choices=makers, help="by default, all pictures")
+    only = parser.parse_args().only
     if not BROWSER:
         raise SystemExit(MISSING)
-    with TemporaryDirectory(prefix="pictures-") as name:
-        cluster = open_or_create(Path(name) / "cluster")
-        try:
-            cluster.start(with_tutor=False)
-            asyncio.run(make_pictures(cluster, Path(name)))
-        except TranscriptFailed as failure:
-            raise SystemExit(str(failure)) from None
-        finally:
-            cluster.stop()
+    for kind in [only] if only else makers:
+        with TemporaryDirectory(prefix="pictures-") as name:
+            cluster = open_or_create(Path(name) / "cluster")
+            try:
+                cluster.start(with_tutor=False)
+                asyncio.run(makers[kind](cluster, Path(name)))
+            except TranscriptFailed as failure:
+                raise SystemExit(str(failure)) from None
+            finally:
+                cluster.stop()
 
 
 if __name__ == "__main__":
