@@ -208,6 +208,10 @@ class WebAdapter:
         old = self._find(chat, message)
         if old is None or old.own:
             return () if reply.finishes else await self.send(chat, reply)
+        if reply.saved and not reply.finishes and self._is_buried_card(chat, old):
+            sent = await self.send(chat, reply)
+            self.timelines.delete(chat, old.id)
+            return sent
         new = replace(await self._message(chat, reply), id=old.id)
         if reply.finishes:
             new = replace(old, spans=new.spans, buttons=new.buttons)
@@ -215,6 +219,11 @@ class WebAdapter:
             turn.edited.add(message)
         self.timelines.replace(chat, new)
         return (message,)
+
+    def _is_buried_card(self, chat: str, message: Message) -> bool:
+        """Whether it asks for a confirmation above newer messages. Users look for the receipt at the end."""
+        is_card = any(each["data"].startswith("confirm:") for row in message.buttons for each in row)
+        return is_card and any(each.id > message.id for each in self.timelines.before(chat)[0])
 
     async def stream(self, chat: str, reply: StreamedReply) -> tuple[str, ...]:
         shown_at = 0.0

@@ -234,5 +234,9 @@ async def test_work_is_not_handed_in_without_a_file_that_is_unsent_or_refused(si
     await expect(ada.button("Hand in")).to_have_attribute("aria-disabled", "false")
     await expect(ada.replies("Receipt")).to_have_count(0)
 
+    await announce(await site.other("grace"), "No lecture today.")
+    await ada.shows("No lecture today.")
     ada.page.once("dialog", lambda question: question.accept())
     await ada.press("Hand in", "Receipt")
+    await expect(ada.replies().last).to_contain_text("Receipt")
+    await expect(ada.button("Hand in")).to_have_count(0)
