@@ -892,6 +892,57 @@ RUN_FAILURE_RUNNER: RunFailure.ValueType  # 2
 """The runner or its sandbox has failed. The run is repeated by itself, with growing pauses."""
 Global___RunFailure: _TypeAlias = RunFailure  # noqa: Y015
 
+class _RunFindingKind:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _RunFindingKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_RunFindingKind.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    RUN_FINDING_KIND_UNSPECIFIED: _RunFindingKind.ValueType  # 0
+    RUN_FINDING_KIND_MISSING_FILE: _RunFindingKind.ValueType  # 1
+    """The tests need the file `name`. `text` lists the submitted ones."""
+    RUN_FINDING_KIND_RENAMED_FILE: _RunFindingKind.ValueType  # 2
+    """The tests need the file `name`, which was submitted as `text`."""
+    RUN_FINDING_KIND_REPLACED_FILES: _RunFindingKind.ValueType  # 3
+    """The tests have their own version of the submitted files in `text`."""
+    RUN_FINDING_KIND_ERROR_IN_LINE: _RunFindingKind.ValueType  # 4
+    """The file `name` does not compile. `text` is the number of the line."""
+    RUN_FINDING_KIND_CRASHED: _RunFindingKind.ValueType  # 5
+    """The program has ended the tests with the signal `text`."""
+    RUN_FINDING_KIND_EXITED: _RunFindingKind.ValueType  # 6
+    RUN_FINDING_KIND_NOT_RUN: _RunFindingKind.ValueType  # 7
+    """Tests count as failed because an error has kept them from running."""
+    RUN_FINDING_KIND_STOPPED: _RunFindingKind.ValueType  # 8
+    """A limit has stopped the run in the test `name`."""
+    RUN_FINDING_KIND_RUNS_ON_IMPORT: _RunFindingKind.ValueType  # 9
+    """A Python module reads input or exits when it is imported."""
+    RUN_FINDING_KIND_UNREADABLE_ARCHIVE: _RunFindingKind.ValueType  # 10
+    RUN_FINDING_KIND_LARGE_ARCHIVE: _RunFindingKind.ValueType  # 11
+
+class RunFindingKind(_RunFindingKind, metaclass=_RunFindingKindEnumTypeWrapper): ...
+
+RUN_FINDING_KIND_UNSPECIFIED: RunFindingKind.ValueType  # 0
+RUN_FINDING_KIND_MISSING_FILE: RunFindingKind.ValueType  # 1
+"""The tests need the file `name`. `text` lists the submitted ones."""
+RUN_FINDING_KIND_RENAMED_FILE: RunFindingKind.ValueType  # 2
+"""The tests need the file `name`, which was submitted as `text`."""
+RUN_FINDING_KIND_REPLACED_FILES: RunFindingKind.ValueType  # 3
+"""The tests have their own version of the submitted files in `text`."""
+RUN_FINDING_KIND_ERROR_IN_LINE: RunFindingKind.ValueType  # 4
+"""The file `name` does not compile. `text` is the number of the line."""
+RUN_FINDING_KIND_CRASHED: RunFindingKind.ValueType  # 5
+"""The program has ended the tests with the signal `text`."""
+RUN_FINDING_KIND_EXITED: RunFindingKind.ValueType  # 6
+RUN_FINDING_KIND_NOT_RUN: RunFindingKind.ValueType  # 7
+"""Tests count as failed because an error has kept them from running."""
+RUN_FINDING_KIND_STOPPED: RunFindingKind.ValueType  # 8
+"""A limit has stopped the run in the test `name`."""
+RUN_FINDING_KIND_RUNS_ON_IMPORT: RunFindingKind.ValueType  # 9
+"""A Python module reads input or exits when it is imported."""
+RUN_FINDING_KIND_UNREADABLE_ARCHIVE: RunFindingKind.ValueType  # 10
+RUN_FINDING_KIND_LARGE_ARCHIVE: RunFindingKind.ValueType  # 11
+Global___RunFindingKind: _TypeAlias = RunFindingKind  # noqa: Y015
+
 class _TestRunState:
     ValueType = _typing.NewType("ValueType", _builtins.int)
     V: _TypeAlias = ValueType  # noqa: Y015
@@ -10723,6 +10774,33 @@ class TestCase(_message.Message):
 Global___TestCase: _TypeAlias = TestCase  # noqa: Y015
 
 @_typing.final
+class RunFinding(_message.Message):
+    """What the runner has found out about a submission. Clients say it in the language of the reader."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    KIND_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    TEXT_FIELD_NUMBER: _builtins.int
+    kind: Global___RunFindingKind.ValueType
+    name: _builtins.str
+    text: _builtins.str
+    def __init__(
+        self,
+        *,
+        kind: Global___RunFindingKind.ValueType = ...,
+        name: _builtins.str = ...,
+        text: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["kind", b"kind", "name", b"name", "text", b"text"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___RunFinding: _TypeAlias = RunFinding  # noqa: Y015
+
+@_typing.final
 class TestReport(_message.Message):
     """Students get only the parts that they may see now, and nothing that depends on the others."""
 
@@ -10738,12 +10816,13 @@ class TestReport(_message.Message):
     FAILURE_FIELD_NUMBER: _builtins.int
     FAILURE_DETAIL_FIELD_NUMBER: _builtins.int
     DURATION_MS_FIELD_NUMBER: _builtins.int
+    FINDINGS_FIELD_NUMBER: _builtins.int
     score: _builtins.int
     """A score for the whole run, instead of the sum of the tests. Only for staff, because it can include hidden tests."""
     output: _builtins.str
     """A text about the whole run."""
     visibility: Global___TestVisibility.ValueType
-    """Of `output`, of `exceeded`, and of the tests that have none."""
+    """Of `output`, `findings` and `exceeded`, and of the tests that have none."""
     stdout: _builtins.str
     """What the command has printed, and who sees it. Unspecified: hidden."""
     stdout_visibility: Global___TestVisibility.ValueType
@@ -10757,6 +10836,8 @@ class TestReport(_message.Message):
     """Only for staff."""
     @_builtins.property
     def tests(self) -> _containers.RepeatedCompositeFieldContainer[Global___TestCase]: ...
+    @_builtins.property
+    def findings(self) -> _containers.RepeatedCompositeFieldContainer[Global___RunFinding]: ...
     def __init__(
         self,
         *,
@@ -10770,10 +10851,11 @@ class TestReport(_message.Message):
         failure: Global___RunFailure.ValueType = ...,
         failure_detail: _builtins.str = ...,
         duration_ms: _builtins.int = ...,
+        findings: _abc.Iterable[Global___RunFinding] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_score", b"_score", "score", b"score"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_score", b"_score", "duration_ms", b"duration_ms", "exceeded", b"exceeded", "failure", b"failure", "failure_detail", b"failure_detail", "output", b"output", "score", b"score", "stdout", b"stdout", "stdout_visibility", b"stdout_visibility", "tests", b"tests", "visibility", b"visibility"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_score", b"_score", "duration_ms", b"duration_ms", "exceeded", b"exceeded", "failure", b"failure", "failure_detail", b"failure_detail", "findings", b"findings", "output", b"output", "score", b"score", "stdout", b"stdout", "stdout_visibility", b"stdout_visibility", "tests", b"tests", "visibility", b"visibility"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__score: _TypeAlias = _typing.Literal["score"]  # noqa: Y015
     _WhichOneofArgType__score: _TypeAlias = _typing.Literal["_score", b"_score"]  # noqa: Y015

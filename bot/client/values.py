@@ -94,6 +94,8 @@ __all__ = [
     "RosterRow",
     "RubricLine",
     "RunFailure",
+    "RunFinding",
+    "RunFindingKind",
     "RunLimit",
     "RunLimits",
     "Scheduled",
@@ -936,6 +938,27 @@ class RunFailure(Enum):
     RUNNER = "runner"
 
 
+@dataclass(frozen=True, slots=True, kw_only=True)
+class RunFinding:
+    kind: RunFindingKind
+    name: str = ""
+    text: str = ""
+
+
+class RunFindingKind(Enum):
+    MISSING_FILE = "missing_file"
+    RENAMED_FILE = "renamed_file"
+    REPLACED_FILES = "replaced_files"
+    ERROR_IN_LINE = "error_in_line"
+    CRASHED = "crashed"
+    EXITED = "exited"
+    NOT_RUN = "not_run"
+    STOPPED = "stopped"
+    RUNS_ON_IMPORT = "runs_on_import"
+    UNREADABLE_ARCHIVE = "unreadable_archive"
+    LARGE_ARCHIVE = "large_archive"
+
+
 class RunLimit(Enum):
     TIME = "time"
     MEMORY = "memory"
@@ -1123,6 +1146,7 @@ class TestReport:
     failure: RunFailure | None = None
     failure_detail: str = ""
     duration_ms: int = 0
+    findings: tuple[RunFinding, ...] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

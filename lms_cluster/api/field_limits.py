@@ -92,6 +92,7 @@ LENGTHS: Mapping[str, int] = {
     "Origin.settings": limits.SYNC_SETTINGS_BYTES_MAX,
     "QuizQuestion.items": limits.QUIZ_CHOICE_CHARACTERS_MAX,
     "QuizQuestion.text": limits.QUIZ_QUESTION_CHARACTERS_MAX,
+    "RunFinding.text": NAME,
     "TestCase.message": limits.TEST_MESSAGE_CHARACTERS_MAX,
     "TestCase.name": limits.TEST_NAME_CHARACTERS_MAX,
 }
@@ -114,6 +115,7 @@ COUNTS: Mapping[str, int] = {
     "ahead": limits.CURSORS_AHEAD_MAX,
     "embedded": limits.EMBEDDED_FILES_MAX,
     "environments": limits.ENVIRONMENTS_MAX,
+    "findings": FEW,
     "graders": limits.GRADERS_MAX,
     "grades": limits.GRADES_MAX,
     "muted": FEW,

@@ -7,7 +7,7 @@ from pathlib import PurePosixPath
 from typing import Final
 
 from lms_cluster.runner.inputs import Files, Suite
-from lms_cluster.runner.reports import BrokenTests, case, cut, plain
+from lms_cluster.runner.reports import BrokenTests, failed_step, finding
 from protos import lms_pb2 as lms
 
 _NO_MODULE: Final = re.compile(r"No module named '(\w{1,100})'")
@@ -24,7 +24,6 @@ _NOT_COPIED: Final = re.compile(r"cannot stat '[^'\n]{0,100}submission/([^'/\n]{
 _FILE_NAME: Final = re.compile(r"(?<![\w.-])[\w-]{1,100}\.\w{1,10}")
 _RENAMING: Final = re.compile(r"(?: ?\(\d+\)| \d+|(?: -)? copy)(?=\.)|(?<=\.)(\w+)\.(?:txt|\1)$")
 """What browsers, file managers and editors add to a name."""
-_LIST_CHARACTERS_MAX: Final = 200
 _NATIVE: Final = (".c", ".cc", ".cpp", ".cxx", ".h", ".hpp", ".s")
 _CRASHES: Final = {6: "Aborted", 7: "Bus error", 8: "Floating point exception", 11: "Segmentation fault"}
 """By their signals on Linux. The words are those of the shell and of make."""
@@ -68,46 +67,51 @@ def compiler_errors(
     own = [error for error in errors if PurePosixPath(error[1]).name in names]
     if not own or own[0] is not errors[0] or _NO_LIBRARY.search(own[0][0]):
         return None
-    place = f"{PurePosixPath(own[0][1]).name} has an error in line {own[0][2]}."
-    text = "\n".join(error[0] for error in own) if may_quote else place
-    return lms.TestReport(tests=[case("Compilation", lms.TEST_STATUS_FAILED, text, text)])
+    place = finding(lms.RUN_FINDING_KIND_ERROR_IN_LINE, PurePosixPath(own[0][1]).name, own[0][2])
+    return failed_step("Compilation", place, "\n".join(error[0] for error in own) if may_quote else "")
 
 
-def missing_file(output: str, suite: Suite, submission: Files) -> str:
-    """A sentence if tests have failed for lack of a file that the student should have handed in. It names no
+def missing_file(output: str, suite: Suite, submission: Files) -> lms.RunFinding | None:
+    """A finding if tests have failed for lack of a file that the student should have handed in. It names no
     other file, because hidden tests also print to the output."""
-    if sentence := renamed_file(output, suite, submission):
-        return sentence
+    if renamed := renamed_file(output, suite, submission):
+        return renamed
     for name in sorted(suite.subjects.intersection(_NO_MODULE.findall(output))):
         if f"{name}.py" not in submission:
-            handed_in = cut(plain(", ".join(sorted(submission))), _LIST_CHARACTERS_MAX)
-            return f"The tests need {name}.py. Handed in: {handed_in}"
-    return ""
+            return finding(lms.RUN_FINDING_KIND_MISSING_FILE, f"{name}.py", ", ".join(sorted(submission)))
+    return None
 
 
-def renamed_file(output: str, suite: Suite, submission: Files) -> str:
-    """A sentence if the run has not found a file that was handed in under nearly that name."""
+def renamed_file(output: str, suite: Suite, submission: Files) -> lms.RunFinding | None:
+    """A finding if the run has not found a file that was handed in under nearly that name."""
     lines = (line for line in output.splitlines() if _NO_FILE.search(line))
     modules = {f"{name}.py" for name in suite.imports.intersection(_NO_MODULE.findall(output))}
     wanted = {name for line in lines for name in _FILE_NAME.findall(line)} | modules
     originals = {_RENAMING.sub(r"\1", name.lower()): name for name in sorted(_names(submission))}
     for name in sorted(wanted - _names(submission)):
         if (own := originals.get(name.lower())) and (name in modules or suite.mentions(name)):
-            return f"The tests need {name}, but the file is named {plain(own)}."
-    return ""
+            return finding(lms.RUN_FINDING_KIND_RENAMED_FILE, name, own)
+    return None
 
 
-def crash(output: str, exit_status: int, submission: Files) -> str:
-    """A sentence if the last thing that a run did was to crash, and the submission is in a language whose
-    programs do that. Otherwise empty."""
+def crash(output: str, exit_status: int, submission: Files) -> lms.RunFinding | None:
+    """A finding if the last thing that a run did was to crash, and the submission is in a language whose
+    programs do that."""
     if not any(path.lower().endswith(_NATIVE) for path in submission):
-        return ""
+        return None
     last_line = output.strip().rpartition("\n")[2]
     for signal, words in _CRASHES.items():
         by_make = re.match(rf"make\S*: \*\*\* \[.*\] (?:Error {128 + signal}$|{words})", last_line)
         if exit_status == 128 + signal or by_make:
-            return f"The program crashed, which ended the tests: {words}."
+            return finding(lms.RUN_FINDING_KIND_CRASHED, text=words)
     return ""
+
+
+def early_end(exit_status: int) -> lms.RunFinding:
+    """For a program that has ended the process of the tests."""
+    if (signal := exit_status - 128) <= 0:
+        return finding(lms.RUN_FINDING_KIND_EXITED)
+    return finding(lms.RUN_FINDING_KIND_CRASHED, text=_CRASHES.get(signal, f"Signal {signal}"))
 
 
 def _names(files: Files) -> set[str]:

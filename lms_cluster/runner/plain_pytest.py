@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final, Self
 
+from lms_cluster.runner.causes import early_end
 from lms_cluster.runner.inputs import Files, Suite
 from lms_cluster.runner.junit import RESULTS, WORK, working_folder
-from lms_cluster.runner.reports import BrokenTests, case, plain, require_few_enough
+from lms_cluster.runner.reports import BrokenTests, case, finding, require_few_enough
 from lms_cluster.runner.sandbox import Task
 from protos import lms_pb2 as lms
 
@@ -24,6 +26,7 @@ _SETTINGS: Final = frozenset(
 )
 _OPTIONS: Final = ("-q", "--tb=short", "--capture=tee-sys", "-p", "no:cacheprovider", f"--rootdir={WORK}")
 """Short tracebacks show one line of a test. With tee-sys, printed text counts for the limit on output."""
+_INPUT_OR_EXIT: Final = re.compile(r"^(?:EOFError: EOF when reading a line|SystemExit)", re.MULTILINE)
 _STATUSES: Final = {
     "passed": lms.TEST_STATUS_PASSED,
     "failed": lms.TEST_STATUS_FAILED,
@@ -75,23 +78,26 @@ class Progress:
             require_few_enough(max(len(progress.collected), len(progress.ended)))
         return progress
 
-    def where(self) -> str:
+    def where(self) -> list[lms.RunFinding]:
         """For a run that a limit has stopped."""
-        return f"Stopped in {plain(self.running)}." if self.running else ""
+        return [finding(lms.RUN_FINDING_KIND_STOPPED, self.running)] if self.running else []
 
     def report(self, exit_status: int) -> lms.TestReport:
         """Raises BrokenTests."""
         if self.fault:
             raise BrokenTests(self.fault)
-        ended = dict(self.ended)
+        ended, findings = dict(self.ended), []
+        if any("::" not in name and _INPUT_OR_EXIT.search(test.message) for name, test in ended.items()):
+            findings.append(finding(lms.RUN_FINDING_KIND_RUNS_ON_IMPORT))
         if self.running:
-            how = f"crashed with signal {exit_status - 128}" if exit_status > 128 else "exited"
-            message = f"The program {how}, which ended the tests."
-            ended[self.running] = case(self.running, lms.TEST_STATUS_FAILED, message)
+            findings.append(early_end(exit_status))
+            ended[self.running] = case(self.running, lms.TEST_STATUS_FAILED)
         missing = [name for name in self.collected if name not in ended]
         if missing and all(test.status != lms.TEST_STATUS_FAILED for test in ended.values()):
             raise BrokenTests("pytest ended before it had run all tests.")
-        not_run = (case(name, lms.TEST_STATUS_FAILED, "Not run, after an earlier error.") for name in missing)
+        if missing:
+            findings.append(finding(lms.RUN_FINDING_KIND_NOT_RUN))
+        not_run = (case(name, lms.TEST_STATUS_FAILED) for name in missing)
         tests = [*ended.values(), *not_run]
         require_few_enough(len(tests))
         if not any(test.max_score for test in tests):
@@ -100,7 +106,7 @@ class Progress:
             if len({test.name.partition("::")[0] for test in tests}) == 1:
                 for test in tests:
                     test.name = test.name.partition("::")[2] or test.name
-        return lms.TestReport(tests=tests)
+        return lms.TestReport(tests=tests, findings=findings)
 
 
 def _events(content: bytes) -> Iterator[list[str]]:

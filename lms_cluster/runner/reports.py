@@ -18,6 +18,7 @@ from protos.limits import (
 _MESSAGE_LINES_MAX: Final = 8
 _FAILURES_IN_FULL: Final = 3
 _NAME_CHARACTERS_MIN: Final = 20
+_FINDING_CHARACTERS_MAX: Final = 200
 _COLOUR: Final = re.compile(r"\x1b\[[0-9;?]{0,40}[A-Za-z]")
 _NOT_TEXT: Final = re.compile(
     "[\x00-\x08\x0b-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069\ud800-\udfff\ufffe\uffff]"
@@ -44,6 +45,16 @@ def case(name: str, status: lms.TestStatus.ValueType, message: str = "", output:
         message="\n".join(plain(message).strip().split("\n", _MESSAGE_LINES_MAX)[:_MESSAGE_LINES_MAX]),
         output=plain(output).strip("\n"),
     )
+
+
+def finding(kind: lms.RunFindingKind.ValueType, name: str = "", text: str = "") -> lms.RunFinding:
+    name, text = (cut(plain(each), _FINDING_CHARACTERS_MAX) for each in (name, text))
+    return lms.RunFinding(kind=kind, name=name, text=text)
+
+
+def failed_step(name: str, cause: lms.RunFinding, output: str = "") -> lms.TestReport:
+    """The result of a submission that has kept the tests from running."""
+    return lms.TestReport(tests=[case(name, lms.TEST_STATUS_FAILED, output, output)], findings=[cause])
 
 
 def require_few_enough(count: int) -> None:

@@ -10,7 +10,7 @@ from typing import Final
 from lms_cluster.runner import causes, gradescope, junit, plain_pytest
 from lms_cluster.runner.inputs import Files, Suite, unpack_submission, unpack_tests
 from lms_cluster.runner.limits import Limits
-from lms_cluster.runner.reports import BrokenTests, case, failure, plain, shorten
+from lms_cluster.runner.reports import BrokenTests, failed_step, failure, finding, plain, shorten
 from lms_cluster.runner.sandbox import Outcome, Sandbox, SandboxError, Task
 from protos import lms_pb2 as lms
 from protos.runner_pb2 import Run
@@ -61,15 +61,15 @@ def _report(run: Run, contents: Mapping[str, bytes], sandbox: Sandbox, cancelled
             junit.require_tested_work(report, outcome.used, suite, submission)
         if failed := [test for test in report.tests if test.status == lms.TEST_STATUS_FAILED]:
             errors = "\n".join([printed, *(f"{test.message}\n{test.output}" for test in failed)])
-            report.output = f"{causes.missing_file(errors, suite, submission)}\n{report.output}".strip()
+            if missing := causes.missing_file(errors, suite, submission):
+                report.findings.append(missing)
     except BrokenTests as error:
         last_lines = "\n".join(printed.strip().splitlines()[-_LAST_LINES:])
         report = _caused_by_submission(run, outcome, suite, submission) or failure(
             lms.RUN_FAILURE_TESTS, f"{error}\n{last_lines}".strip()
         )
     if run.settings.layout == lms.TEST_LAYOUT_JUNIT and (paths := junit.replaced(suite, submission)):
-        note = f"The tests have their own {plain(', '.join(paths))}, which was used instead."
-        report.output = f"{report.output}\n{note}".strip()
+        report.findings.append(finding(lms.RUN_FINDING_KIND_REPLACED_FILES, text=", ".join(paths)))
     report.stdout = printed
     return report
 
@@ -79,10 +79,10 @@ def _caused_by_submission(
 ) -> lms.TestReport | None:
     """A result for a run that has written none."""
     printed = plain(outcome.output)
-    if sentence := causes.renamed_file(printed, suite, submission):
-        return lms.TestReport(tests=[case("Files", lms.TEST_STATUS_FAILED, sentence)])
-    if sentence := causes.crash(printed, outcome.exit_status, submission):
-        return lms.TestReport(tests=[case("Run", lms.TEST_STATUS_FAILED, sentence)])
+    if cause := causes.renamed_file(printed, suite, submission):
+        return failed_step("Files", cause)
+    if cause := causes.crash(printed, outcome.exit_status, submission):
+        return failed_step("Run", cause)
     # Only in Gradescope's layout can some tests be hidden and others not, and all print to one output.
     may_quote = run.settings.layout != lms.TEST_LAYOUT_GRADESCOPE
     return causes.compiler_errors(printed, suite, submission, may_quote=may_quote)
@@ -91,10 +91,12 @@ def _caused_by_submission(
 def _not_unpacked(error: ArchiveError) -> lms.TestReport:
     """A valid archive that only the runner cannot unpack gets no score."""
     if error.fault in (Fault.TOO_LARGE, Fault.TOO_MANY_MEMBERS):
-        return lms.TestReport(exceeded=lms.RUN_LIMIT_DISK, output=_in_words(error))
+        return lms.TestReport(
+            exceeded=lms.RUN_LIMIT_DISK, findings=[finding(lms.RUN_FINDING_KIND_LARGE_ARCHIVE)]
+        )
     if error.fault is Fault.UNUSUAL_COMPRESSION:
         return failure(lms.RUN_FAILURE_TESTS, _in_words(error))
-    return lms.TestReport(tests=[case("Archive", lms.TEST_STATUS_FAILED, _in_words(error))])
+    return failed_step("Archive", finding(lms.RUN_FINDING_KIND_UNREADABLE_ARCHIVE))
 
 
 def _in_words(error: ArchiveError) -> str:
@@ -115,7 +117,7 @@ def _read(settings: lms.AutograderSettings, outcome: Outcome) -> lms.TestReport:
     progress = plain_pytest.Progress.read(outcome.results.get(plain_pytest.EVENTS, b""))
     if outcome.exceeded:  # the results so far are no score: the tests themselves may be too demanding
         limit = lms.RunLimit.Value(f"RUN_LIMIT_{outcome.exceeded.name}")
-        return lms.TestReport(exceeded=limit, output=progress.where())
+        return lms.TestReport(exceeded=limit, findings=progress.where())
     if is_pytest:
         return progress.report(outcome.exit_status)
     if gradescope.UNCONFINED in outcome.results:

@@ -72,7 +72,9 @@ def record_test_result(story: Story) -> None:
         for own in (0, *rules)
     ]
     texts = {"output": mark(default), "stdout": mark(hidden), "failure_detail": mark(hidden)}
-    _record(story, work.id, {"tests": tests, "visibility": default, "exceeded": lms.RUN_LIMIT_TIME, **texts})
+    findings = [{"kind": lms.RUN_FINDING_KIND_MISSING_FILE, "name": mark(default), "text": mark(default)}]
+    report = {"tests": tests, "findings": findings, "visibility": default, "exceeded": lms.RUN_LIMIT_TIME}
+    _record(story, work.id, {**report, **texts})
 
 
 @move()

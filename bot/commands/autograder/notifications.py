@@ -56,14 +56,15 @@ def rerun_finished(event: Event, tests: Autograder, calendar: Calendar) -> Notic
     rerun = tests.rerun
     if rerun is None or rerun.waiting:
         return None  # A later rerun has taken its place.
+    hidden = max(rerun.changed, len(rerun.changes)) - CHANGES_SHOWN
     details = [
         overview.changed_line(rerun),
-        *map(overview.change_line, rerun.changes[:CHANGES_SHOWN]),
-        *phrases.and_more(rerun.changed - CHANGES_SHOWN),
+        *overview.change_lines(rerun)[:CHANGES_SHOWN],
+        *phrases.and_more(hidden),
         *overview.blocked_lines(tests),
     ]
     more = [overview.action_button(_("All changes"), tests.id, overview.CHANGES)]
-    buttons = [*(more if rerun.changed > CHANGES_SHOWN else []), *overview.next_buttons(tests)]
+    buttons = [*(more if hidden > 0 else []), *overview.next_buttons(tests)]
     headline = _("All work for {assignment} was tested again", assignment=_title(tests))
     return Notice(headline, lines(*details), _rows([*buttons, *overview.blocked_buttons(tests)]))
 

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from bot.client import RunFailure, RunLimit, TestCase, TestReport, TestStatus, TestVisibility
+from bot.commands.autograder.findings import sentence
 from bot.commands.autograder.options import VISIBILITIES, format_score
 from bot.core import phrases
 from bot.core.i18n import N_, _, ngettext
@@ -56,7 +57,7 @@ def all_pass(report: TestReport) -> bool:
 
 
 def remarks(report: TestReport) -> list[str]:
-    """Why the report is incomplete."""
+    """Why the report is incomplete, and what the runner has found."""
     if report.failure:
         why = (
             _("The tests wrote no result that can be read.")
@@ -64,18 +65,19 @@ def remarks(report: TestReport) -> list[str]:
             else _("The runner has failed.")
         )
         return [why, *filter(None, [_as_text(report.failure_detail)])]
+    found = [sentence(each) for each in report.findings]
     if report.exceeded:
-        return [str(_LIMITS[report.exceeded])]
-    return [] if report.tests or report.output or report.stdout else [_("The results are hidden.")]
+        return [str(_LIMITS[report.exceeded]), *found]
+    return (
+        found if found or report.tests or report.output or report.stdout else [_("The results are hidden.")]
+    )
 
 
 def summary(report: TestReport) -> list[Text | str]:
     """Which tests pass, and what the first failure with a text expected."""
     failed = _failed(report)
-    listed = list(report.tests)
-    if len(listed) > TESTS_SHOWN:
-        # Without a failure, the headline says it all.
-        listed = sorted(listed, key=lambda each: each.status is not TestStatus.FAILED) if failed else []
+    # Of many tests, the headline counts those that pass.
+    listed = failed if len(report.tests) > TESTS_SHOWN else list(report.tests)
     explained = next((each for each in failed if _texts(each.message, each.output)), None)
     lines: list[Text | str] = [*remarks(report)]
     for test in listed[:TESTS_SHOWN]:

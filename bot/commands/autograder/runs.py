@@ -82,13 +82,19 @@ def _points(run: TestRun, assignment: Assignment) -> list[str]:
     if run.earned is None:
         return []
     most = {line.criterion: 100 * line.points for line in assignment.rules.rubric}
+    maximum = most.get(assignment.test_criterion, assignment.maximum)
+    is_unexplained = run.report is not None and reports.all_pass(run.report) and run.earned < maximum
+    hint = _(
+        "No test has failed, but points are missing. Check full_score, and whether the report lacks tests."
+    )
     points = _(
         "Points from the tests: {points} / {points_max}",
         points=phrases.format_points(run.earned),
-        points_max=phrases.format_points(most.get(assignment.test_criterion, assignment.maximum)),
+        points_max=phrases.format_points(maximum),
     )
     return [
         f"{points} ({assignment.test_criterion})" if assignment.test_criterion else points,
+        *([hint] if is_unexplained else []),
         *([_("This is the result of earlier tests.")] if run.outdated else []),
     ]
 

@@ -272,7 +272,9 @@ def _with_points(line: str, assignment: Assignment) -> GivenGrade | Doubt | None
         return None
     if not given.bonus and _names_a_bonus(given.feedback):
         return Doubt(_how_to_give_a_bonus(), (given,))
-    if _are_clearly_points(line, given) or not (has_words or _SIGNED.match(given.feedback)):
+    if _are_clearly_points(line, given, assignment.rules.rubric) or not (
+        has_words or _SIGNED.match(given.feedback)
+    ):
         return given
     most = phrases.format_points(assignment.maximum)
     question = _(
@@ -288,7 +290,7 @@ def _names_a_bonus(feedback: str) -> bool:
     return any(each and "+" in each[0] for each in found)
 
 
-def _are_clearly_points(line: str, given: GivenGrade) -> bool:
+def _are_clearly_points(line: str, given: GivenGrade, rubric: Sequence[RubricLine]) -> bool:
     """True for "17/20: fine" and "17 Well done", but not for "17/20 Tests pass", "1. Good start" or
     "18/20 -2 late"."""
     if not given.feedback or given.excused:
@@ -297,7 +299,7 @@ def _are_clearly_points(line: str, given: GivenGrade) -> bool:
     is_set_apart = points[-1] in ":;,.!"
     if _SIGNED.match(given.feedback) and not is_set_apart:
         return False
-    if len(given.scores) > 1:
+    if given.scores and len(rubric) > 1:
         return True
     word = re.split(r"\W", given.feedback)[0]
     is_opener = word.lower() in _OPENERS

@@ -38,6 +38,8 @@ def check_report(report: lms.TestReport) -> None:
     ):
         if not set(known.values()).issuperset(values):
             fields.wrong(name, "NOT_A_KNOWN_VALUE")
+    if not all(each.kind and each.kind in lms.RunFindingKind.values() for each in report.findings):
+        fields.wrong("findings", "NOT_A_KNOWN_VALUE")
     fields.done()
 
 

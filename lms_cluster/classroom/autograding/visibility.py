@@ -43,6 +43,7 @@ def shown_report(
     shown.tests.extend(test for test in report.tests if is_shown(test.visibility))
     if is_shown(report.visibility):
         shown.output, shown.exceeded = report.output, report.exceeded
+        shown.findings.extend(report.findings)
     if is_shown(report.stdout_visibility or lms.TEST_VISIBILITY_HIDDEN):
         shown.stdout = report.stdout
     return shown

@@ -11,6 +11,9 @@ from unittest.mock import Mock
 
 import pytest
 
+from bot.client import RunFinding
+from bot.client.types import from_message
+from bot.commands.autograder import findings
 from lms_cluster.classroom.autograding.reports import score_of
 from lms_cluster.classroom.autograding.visibility import shown_report
 from lms_cluster.runner.causes import missing_file
@@ -57,6 +60,10 @@ def report(tests: Mapping[str, str], submission: Mapping[str, str], **settings: 
     return report_of(run, contents, Sandbox(Environment.own()), Event())
 
 
+def told(*found: lms.RunFinding) -> str:
+    return " ".join(findings.sentence(from_message(RunFinding, each)) for each in found)
+
+
 def passed(result: lms.TestReport) -> dict[str, bool]:
     assert not result.failure, result.failure_detail
     return {test.name: test.status == lms.TEST_STATUS_PASSED for test in result.tests}
@@ -75,7 +82,7 @@ def test_only_the_instructors_pytest_files_count_and_only_the_submission_is_test
     assert passed(result) == {"test_zero": True, "test_three": False, "test_last": True}
     assert result.tests[1].message.startswith("assert 9 == 6")
     assert "got 3" in result.tests[1].output
-    assert result.output == "The tests have their own test_double.py, which was used instead."
+    assert told(*result.findings) == "The tests have their own test_double.py, which was used instead."
 
 
 @pytest.mark.parametrize(
@@ -92,15 +99,16 @@ def test_a_program_that_does_not_load_has_a_result(name: str, program: str, mess
     result = report({"test_double.py": TESTS}, {name: program})
     assert passed(result) == {"test_double.py": False}
     assert message in result.tests[0].message
+    assert ("__main__" in told(*result.findings)) == (message == "SystemExit")
 
 
 def test_a_student_is_told_that_a_file_has_the_wrong_name() -> None:
     result = report({"test_double.py": TESTS}, {"double (1).py": SOLUTION})
     assert passed(result) == {"test_double.py": False}
-    assert result.output == "The tests need double.py, but the file is named double (1).py."
+    assert told(*result.findings) == "The tests need double.py, but the file is named double (1).py."
     result = report({"run_autograder": "cp submission/add.c ."}, {"Add.c": ""})
     assert passed(result) == {"Files": False}
-    assert result.tests[0].message == "The tests need add.c, but the file is named Add.c."
+    assert told(*result.findings) == "The tests need add.c, but the file is named Add.c."
 
 
 @pytest.mark.parametrize(
@@ -120,7 +128,7 @@ def test_a_student_is_told_that_a_file_has_the_wrong_name() -> None:
 def test_only_a_file_that_the_student_owes_is_named(printed: str, path: str, sentence: str) -> None:
     suite = Suite({"test_double.py": TESTS.encode(), "Makefile": b"t: add.c zqxhidden.txt"})
     found = missing_file(printed, suite, {path: b""})
-    assert found.endswith(sentence) if sentence else not found
+    assert told(found).endswith(sentence) if sentence else not found
 
 
 @pytest.mark.parametrize(
@@ -136,7 +144,7 @@ def test_only_a_file_that_the_student_owes_is_named(printed: str, path: str, sen
 def test_a_crash_is_a_result_if_it_has_ended_the_run(command: str, name: str, is_result: bool) -> None:
     result = report({"test.c": ""}, {name: ""}, command=command)
     messages = ["The program crashed, which ended the tests: Segmentation fault."] if is_result else []
-    assert ([test.message for test in result.tests], not result.failure) == (messages, is_result)
+    assert (list(map(told, result.findings)), not result.failure) == (messages, is_result)
 
 
 def test_a_solution_among_the_tests_earns_no_points_for_work_that_lacks_its_file() -> None:
@@ -211,7 +219,7 @@ def test_a_limit_gives_no_score_and_names_the_test() -> None:
     program = "def double(n):\n    for _ in range(n and 200): print('x' * 100_000)\n    return 0"
     result = report({"test_double.py": TESTS}, {"double.py": program})
     assert (result.exceeded, list(result.tests)) == (lms.RUN_LIMIT_OUTPUT, [])
-    assert result.output == "Stopped in test_double.py::test_three."
+    assert told(*result.findings) == "Stopped in test_double.py::test_three."
 
 
 @pytest.mark.parametrize(
@@ -281,7 +289,7 @@ def test_a_compilers_error_in_a_submitted_file_is_a_result() -> None:
 def test_a_syntax_error_in_a_submitted_file_is_a_result_also_without_results() -> None:
     result = report({"run_autograder": "cd submission; python3 -S -c 'import a'"}, {"a.py": "def f("})
     assert passed(result) == {"Compilation": False}
-    assert result.tests[0].message == "a.py has an error in line 1."
+    assert told(*result.findings) == "a.py has an error in line 1."
 
 
 def test_an_error_in_the_tests_is_not_the_students_who_has_a_file_of_that_name() -> None:
@@ -300,7 +308,7 @@ def test_an_error_in_the_tests_is_not_the_students_who_has_a_file_of_that_name()
 )
 def test_what_hidden_tests_have_printed_is_not_shown_as_a_compilers_error(printed: str) -> None:
     result = report({"run_autograder": f"echo '{printed}'"}, {"a.py": ""})
-    assert result.tests[0].message == "a.py has an error in line 7."
+    assert told(*result.findings) == "a.py has an error in line 7."
     assert "zqx" not in str(shown_report(result, lms.AutograderSettings()))
 
 
@@ -311,8 +319,10 @@ def test_a_valid_zip_that_the_runner_cannot_unpack_has_no_score(
     monkeypatch.setattr("lms_cluster.runner.runs.unpack_submission", Mock(side_effect=ArchiveError(fault)))
     result = report({"test_a.py": ""}, {"a.zip": ""})
     assert score_of(result, lms.AutograderSettings()).reached is None
-    assert (result.output or result.failure_detail).startswith("The zip archive")
+    assert (told(*result.findings) or result.failure_detail).startswith("The zip archive")
 
 
 def test_a_damaged_submitted_zip_is_a_result() -> None:
-    assert report({"test_a.py": ""}, {"a.zip": "PK"}).tests[0].message == "The zip archive is damaged."
+    result = report({"test_a.py": ""}, {"a.zip": "PK"})
+    assert passed(result) == {"Archive": False}
+    assert "is damaged" in told(*result.findings)

@@ -175,6 +175,29 @@ async def test_a_grader_gives_only_the_criteria_that_the_tests_do_not_fill(lab: 
     assert ([each.earned for each in grade.rubric], grade.by_tests) == ([300, 150, 200], True)
 
 
+async def test_the_only_criterion_by_hand_is_saved_with_its_feedback(lab: Lab) -> None:
+    due, rules = lab.grace.calendar.now() + timedelta(7), AssignmentRules(rubric=RUBRIC[:2])
+    await lab.grace.lms.add_assignment(str(uuid4()), "Find", "Find.", 8, due, rules)
+    await add_tests(lab.grace.lms, "A2", criterion="code")
+    await lab.ada.run("submit", assignment="A2", text="pass")
+    await lab.report(case("easy", passes=True))
+    await lab.grace.run("gradenext", submission="S1", text="a:1 Long lines.")
+    grade = await lab.grace.lms.grade("S1")
+    assert ([each.earned for each in grade.rubric], grade.feedback) == ([600, 100], "Long lines.")
+
+
+async def test_a_long_report_lists_and_counts_only_its_failures(lab: Lab) -> None:
+    await lab.hand_in(*(case(f"t{number}", passes=number >= 12) for number in range(30)))
+    assert (await lab.told(lab.ada)).text.plain.endswith("and 2 more.")
+
+
+async def test_staff_are_told_if_points_are_missing_without_a_failure(lab: Lab) -> None:
+    await lab.grace.run("tests", assignment="A1", full_score=2_000_000)
+    await lab.hand_in(case("easy", passes=True))
+    report = await lab.grace.run("submissions", submission="S1", about="tests")
+    assert "5 / 10\nNo test has failed, but points are missing." in report.text.plain
+
+
 async def test_a_result_does_not_wait_for_the_end_of_quiet_hours_if_the_user_is_there(lab: Lab) -> None:
     await lab.hand_in(case("easy", passes=True))
     result, now = await lab.event(lab.ada, lms.EVENT_KIND_TEST_RUN_FINISHED), lab.ada.calendar.now()
