@@ -75,7 +75,8 @@ def check(config_file: Path) -> tuple[State, str]:
     up = sum(view is not None for view in views.values())
     data = f"nodes={up};;;0;{len(views)} problems={len(found.problems) + len(outside)};;;0"
     if not found.problems and not outside:
-        return State.OK, f"{up} of {len(views)} nodes and the tutor answer | {data}"
+        passed = "".join(f"; {name}: OK" for name in OUTSIDE_CHECKS if getattr(config, name))
+        return State.OK, f"{up} of {len(views)} nodes and the tutor answer{passed} | {data}"
     state = State.CRITICAL if any(each.critical for each in found.problems) else State.WARNING
     return state, f"{'; '.join([*reported, *outside])} | {data}"
 
