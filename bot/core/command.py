@@ -186,6 +186,11 @@ class Conversation(Protocol[Client_co]):
     def ways(self) -> SignInWays: ...
 
     @property
+    def follows_links(self) -> bool:
+        """Whether a tap on a link can send /start (Capabilities.follows_links)."""
+        ...
+
+    @property
     def has_history(self) -> bool:
         """Whether this is the web chat (Capabilities.has_history)."""
         ...

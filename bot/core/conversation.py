@@ -137,6 +137,10 @@ class ChatConversation:
         return self._services.ways
 
     @property
+    def follows_links(self) -> bool:
+        return self.adapter.capabilities.follows_links
+
+    @property
     def has_history(self) -> bool:
         return self.adapter.capabilities.has_history
 

@@ -325,6 +325,8 @@ class Capabilities:
     """Whether it can edit and delete the bot's messages. Otherwise `edit` sends a new one."""
     has_history: bool = False
     """Whether its messages are stored in the bot's own database."""
+    follows_links: bool = False
+    """Whether a tap on a link sends /start with its code, and the app does not ask first."""
 
 
 class Notifications(Protocol):

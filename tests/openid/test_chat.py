@@ -161,3 +161,19 @@ def test_a_problem_of_the_provider_is_a_warning_of_the_check(
     assert line.startswith(
         f"sign_in: http://127.0.0.1:{port}/.well-known/openid-configuration cannot be reached"
     )
+
+
+async def test_a_corrected_roster_names_the_accounts_that_the_wrong_person_may_have(room: Room) -> None:
+    root = await room.open("root")
+
+    async def preview(*rows: str) -> list[str]:
+        content = "\n".join(["username,name,email,student number", *rows]).encode()
+        shown = await root.say("/importusers", files=[await root.upload("class.csv", content)])
+        return [line for line in text_of(shown).splitlines() if line.startswith("/resetpassword")]
+
+    for username in ("ada", "linus", "edsger"):
+        await room.open(username)
+    assert not await preview("ada,Ada,a@x.org,1", "linus,Linus,,2", "edsger,Edsger,e@x.org,03", "new,New,,4")
+    await root.press("Confirm")
+    resets = await preview("ada,Ada,b@x.org,1", "linus,Linus,,5", "edsger,Edsger,E@x.org,3", "new,New,,6")
+    assert resets == ["/resetpassword ada", "/resetpassword linus"]

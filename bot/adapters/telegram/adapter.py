@@ -93,7 +93,9 @@ class TelegramAdapter:
         file_bytes_max: int = DOWNLOAD_BYTES_MAX,
     ) -> None:
         """Polls for updates by default. `file_bytes_max` is the server's limit for files from users."""
-        self.capabilities = Capabilities(deletes=True, download_bytes_max=file_bytes_max, edits=True)
+        self.capabilities = Capabilities(
+            deletes=True, download_bytes_max=file_bytes_max, edits=True, follows_links=True
+        )
         # The library logs URLs with the token, and updates, which may contain passwords.
         logging.getLogger("telegram").setLevel(logging.WARNING)
         self._inbox = inbox

@@ -41,8 +41,8 @@ async def mail_login(chat: Chat, values: Values) -> Reply:
             minutes=MAILED_LINK_MINUTES,
         ),
         _(
-            "I send at most {count} links an hour. If none arrives, look in your spam folder, or ask an "
-            "administrator.",
+            "I send at most one link a minute, and {count} an hour. If none arrives, look in your spam "
+            "folder, or ask an administrator.",
             count=MAILED_LINKS_MAX,
         ),
     )

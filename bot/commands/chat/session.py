@@ -22,6 +22,7 @@ from bot.core import phrases
 from bot.core.command import (
     ADMINISTRATORS,
     ASSISTANTS,
+    BASIS,
     EVERYONE,
     GROUP,
     INSTRUCTORS,
@@ -30,6 +31,7 @@ from bot.core.command import (
     STUDENTS,
     Arg,
     BadValue,
+    Card,
     Values,
 )
 from bot.core.errors import BadArgument
@@ -99,6 +101,32 @@ def _link_code(word: str) -> str:
     return code
 
 
+async def _ask_before_link(chat: Chat, values: Values) -> Card | None:
+    """Anybody can send a link to their own account, and read what is handed in there. The page of the web
+    chat asks by itself."""
+    if (
+        values["code"] is None
+        or not (chat.follows_links and chat.signed_in)
+        or await _session_has_ended(chat)
+    ):
+        return None
+    question = card(
+        _("You opened a personal link"),
+        _("It signs in the person for whom it was made. Use it only if it is yours."),
+        _("You are signed in as {user}. The link may sign you out.", user=chat.username),
+    )
+    return Card(question, "link")
+
+
+async def _session_has_ended(chat: Chat) -> bool:
+    """False if the nodes do not answer."""
+    try:
+        await asyncio.wait_for(chat.lms.account(), ACCOUNT_SECONDS)
+    except (LmsError, TimeoutError) as error:
+        return isinstance(error, LmsError) and error.code == "UNAUTHENTICATED"
+    return False
+
+
 @router.command(
     "start",
     N_("start here"),
@@ -113,12 +141,17 @@ def _link_code(word: str) -> str:
         secret=True,
         inline=True,
     ),
+    confirm=_ask_before_link,
+    confirms=N_("In Telegram, a sign-in link asks first if you are signed in."),
+    confirm_label=N_("Sign in with this link"),
 )
 async def start(chat: Chat, values: Values) -> Reply:
     if chat.incoming.provider_response:
         return await _sign_in_by_provider(chat, values["code"])
     if values["code"] is not None:
         return await _sign_in_by_link(chat, values["code"])
+    if values.get(BASIS):  # The code was only in the memory of the bot that asked.
+        raise BadValue(_("The link was not used. Please open it again."))
     roles, welcome = chat.roles, _("Welcome to {course}", course=chat.course_title)
     if roles == GROUP and not chat.signed_in:
         return card(welcome, _LINK_FIRST)
@@ -178,7 +211,6 @@ async def _sign_in_by_link(chat: Chat, code: str) -> Reply:
     welcome = await signed_in(chat, session)
     if not before or before in (user.username, *user.former_usernames):
         return welcome
-    # Anybody can send a link to their own account, and in Telegram one tap opens it.
     warning = _(
         "You are no longer signed in as {before}. If this link was not made for you, type /logout now: "
         "{username} can read what you send here.",

@@ -66,6 +66,19 @@ def changed_identities(roster: Roster, users: Sequence[User]) -> list[str]:
     return [f"{user.username}: {old} → {new}" for user, old, new in changes if old and new and old != new]
 
 
+def with_other_address_or_number(roster: Roster, users: Sequence[User]) -> list[str]:
+    """The user names of those whose e-mail address or student number the import replaces."""
+    rows = {row.username: row for row in roster.rows}
+    usernames = []
+    for user in users:
+        if row := rows.get(user.username):
+            addresses = user.email.lower(), row.email.lower()
+            numbers = user.sourced_id.lstrip("0"), row.sourced_id.lstrip("0")
+            if any(old and new and old != new for old, new in (addresses, numbers)):
+                usernames.append(user.username)
+    return usernames
+
+
 def loses_zeros(roster: Roster, users: Sequence[User]) -> bool:
     """Whether the import replaces a student number by the same one without its leading zeros."""
     numbers = {row.username: row.sourced_id for row in roster.rows if row.sourced_id}

@@ -12,7 +12,7 @@ from bot.commands.common.columns import parse_columns, unknown_column
 from bot.commands.common.csv_files import BadSheet, row_problems
 from bot.commands.common.links import newcomer_buttons
 from bot.commands.common.people import all_users, user_label
-from bot.commands.common.replies import card, menu_button, saved_card
+from bot.commands.common.replies import all_pages, card, menu_button, saved_card
 from bot.commands.common.sections import listed
 from bot.commands.common.student_rows import LOST_ZEROS
 from bot.commands.people import router
@@ -24,6 +24,7 @@ from bot.commands.people.roster_identities import (
     find_renames,
     loses_zeros,
     second_accounts,
+    with_other_address_or_number,
 )
 from bot.commands.routing import Chat
 from bot.core import phrases
@@ -105,13 +106,16 @@ async def preview_roster(chat: Chat, values: Values) -> Card:
         *_renames_listed(renames, roster),
         *_below(_("These may have an account already. If so, cancel and rename them first:"), namesakes),
         *_below(_("Check that these are the same people:"), changed_identities(roster, users)),
+        *await _doubtful_owners(chat, roster, users),
         *([LOST_ZEROS] if loses_zeros(roster, users) else []),
         *_below(_("These change their section:"), changed_sections(roster, users)),
         *_left_as_is(roster, users),
         *_remarks(counts, roster),
         _("Either all rows are imported or none."),
     ]
-    if counts.added:
+    if counts.added and chat.ways.provider:
+        details.append(_("New users can sign in with {provider}.", provider=chat.ways.provider))
+    elif counts.added:
         details.append(_("New users have no password: invite the class, or send sign-in links."))
     return Card(card(_import_question(counts.added, counts.changed), *details), json.dumps(names))
 
@@ -189,6 +193,22 @@ async def _import(chat: Chat, roster: Roster, renames: Renames) -> Receipt[Impor
 
 def _below(heading: str, lines: Sequence[str]) -> list[str]:
     return [heading, *lines[:CHANGES_SHOWN], *phrases.and_more(len(lines) - CHANGES_SHOWN)] if lines else []
+
+
+async def _doubtful_owners(chat: Chat, roster: Roster, users: Sequence[User]) -> list[str]:
+    """A wrong address or number may have let the wrong person in. Only the administrator knows whether it
+    was wrong or has changed, so the import signs nobody out."""
+    usernames = with_other_address_or_number(roster, users)
+    if not usernames:
+        return []
+    absent = {
+        each.username for each in await all_pages(lambda page: chat.lms.students_not_arrived(page=page))
+    }
+    heading = _(
+        "Whoever has signed in with the old address or number keeps the account. If that may be somebody "
+        "else, type this after the import:"
+    )
+    return _below(heading, [f"/resetpassword {each}" for each in usernames if each not in absent])
 
 
 def _new_staff(roster: Roster, users: Sequence[User], renames: Sequence[Rename]) -> list[str]:

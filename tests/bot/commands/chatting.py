@@ -38,7 +38,7 @@ class Chat:
         self._username = ""
         self.join_token = ""
         self.dry_run = False
-        self.has_history = False
+        self.has_history = self.follows_links = False
         self.began_plainly = False
         self.expected = ""
         self.opened_id = ""

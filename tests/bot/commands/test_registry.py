@@ -61,7 +61,7 @@ def test_what_never_asks_leaves_what_is_under_way_unless_it_changes_who_is_there
         if command.confirm is None and not any(arg.required for arg in command.args)
     }
     aside = {command.name for command in registry.commands.values() if command.aside}
-    assert at_a_word - aside == {"start", "cancel", "gradenext"}  # which can ask for a criterion
+    assert at_a_word - aside == {"cancel", "gradenext"}  # which can ask for a criterion
 
 
 # --- help, menus, completion and the reference agree ---

@@ -65,6 +65,25 @@ async def test_a_sign_in_link_opens_the_chat_and_is_taken_out_of_it(
     await ada.hears("This link was already used")
 
 
+async def test_a_link_replaces_a_session_only_after_a_confirmation(server: BotApiServer, ada: Person) -> None:
+    root = Person(server, 2001)
+    await enter(root, "root")
+    await enter(ada, "ada")
+    root.say("/linkcode linus")
+    (code,) = re.findall(r"start=([\w-]{43})", (await root.hears("A sign-in link for linus")).text)
+    for answer, username in (("Cancel", "ada"), ("Sign in with this link", "linus")):
+        ada.say(f"/start {code}")
+        ada.tap(await ada.hears("You are signed in as ada"), answer)
+        ada.say("/whoami")
+        await ada.hears(f"Signed in as {username}")
+
+    root.say("/resetpassword linus")
+    root.tap(await root.hears("Reset the password of Linus"), "Confirm")
+    (code,) = re.findall(r"start=([\w-]{43})", (await root.hears("It works once")).text)
+    ada.say(f"/start {code}")
+    await ada.hears("Welcome, Linus")
+
+
 async def test_the_pictures_of_a_page_stay_below_its_text(grace: Person, ada: Person) -> None:
     notes = f"# Trees\n![An oak](oak.png)\n\n{'Leaves. ' * 150}\n\n## Roots\nBelow."
     files = {"course.toml": "start = 2020-01-06", "week1/notes.md": notes, "week1/oak.png": png(60, 40)}
