@@ -38,6 +38,10 @@ class _SqlContext(Context):
             return self._column(obj.source, obj.field.column_name)
         return super().sql(obj)  # type: ignore[no-any-return, no-untyped-call]
 
+    def as_new(self) -> Context:
+        """Peewee translates the subquery of every IN a second time, in a new context."""
+        return _SqlContext(**self.state.settings)
+
     def _column(self, table: object, name: str) -> Context:
         is_alone = self.state.scope == SCOPE_VALUES  # in INSERT and UPDATE
         self.literal(f'"{name}"' if is_alone else f'"{self.alias_manager[table]}"."{name}"')

@@ -5,9 +5,10 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
+from functools import cache
 
 from google.protobuf.message import Message
-from peewee import Expression, ModelSelect
+from peewee import Expression, ModelSelect, fn
 
 from lms_cluster.classroom.context import ApplyContext, without_index
 from lms_cluster.classroom.names import shown_names
@@ -353,8 +354,14 @@ class Credentials:
     roles: Roles
 
 
+@cache
+def _user_count() -> CompiledSelect[User]:
+    return CompiledSelect(User.select(fn.COUNT(User.username)).where(is_person()))
+
+
 def count_users() -> int:
-    return int(User.select().where(is_person()).count())
+    ((count,),) = _user_count().tuples()
+    return int(count)
 
 
 def credentials_of(username: str) -> Credentials | None:

@@ -21,6 +21,7 @@ from protos import lms_pb2 as lms
 from protos import tutor_pb2 as tutor
 from protos.command_pb2 import RecordShortAnswers
 from protos.limits import TEXT_CHARACTERS_MAX
+from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.events import Audience
 from storage.state.models.questions import Answer, AnswerPart, Endorsement, Query, ShortAnswerSlot
 
@@ -44,17 +45,19 @@ def add_slots(query: Query, slots: Sequence[tutor.ShortAnswerSlot]) -> None:
             ShortAnswerSlot.create(query=query, place=place, slot=slot.SerializeToString(deterministic=True))
 
 
+_oldest_queries = ShortAnswerSlot.select(ShortAnswerSlot.query).distinct().order_by(ShortAnswerSlot.query)
+_oldest_slots = CompiledSelect(
+    ShortAnswerSlot.select(ShortAnswerSlot, Answer.answered_ms)
+    .join(Answer, on=(Answer.query == ShortAnswerSlot.query) & Answer.author.is_null())
+    .where(ShortAnswerSlot.query.in_(_oldest_queries.limit(PARAMETER)))
+    .order_by(ShortAnswerSlot.query, ShortAnswerSlot.place)
+    .objects()
+)
+
+
 def unwritten_short_answers(limit: int) -> list[Unwritten]:
     """Returns the missing short answers of at most `limit` questions, oldest first."""
-    oldest = ShortAnswerSlot.select(ShortAnswerSlot.query).distinct().order_by(ShortAnswerSlot.query)
-    by_tutor = (Answer.query == ShortAnswerSlot.query) & Answer.author.is_null()
-    rows = (
-        ShortAnswerSlot.select(ShortAnswerSlot, Answer.answered_ms)
-        .join(Answer, on=by_tutor)
-        .where(ShortAnswerSlot.query.in_(oldest.limit(limit)))
-        .order_by(ShortAnswerSlot.query, ShortAnswerSlot.place)
-        .objects()
-    )
+    rows = _oldest_slots.rows(limit)
     return [
         Unwritten(ids.QUERY.id(query), answered_ms, [_slot(row).basis for row in slots])
         for (query, answered_ms), slots in groupby(rows, key=attrgetter("query_id", "answered_ms"))

@@ -177,8 +177,14 @@ def handed_over() -> Expression:
     return with_them
 
 
+@cache
+def _pending_count() -> CompiledSelect[Query]:
+    return CompiledSelect(Query.select(fn.COUNT(Query.number)).where(_pending()))
+
+
 def count_pending_tutor_queries() -> int:
-    return int(Query.select().where(_pending()).count())
+    ((count,),) = _pending_count().tuples()
+    return int(count)
 
 
 def ahead_of(query: Query) -> int:
