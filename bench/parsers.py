@@ -27,8 +27,10 @@ def growth(parser: Parser, shape: Stretched, characters: int) -> tuple[float, fl
     short = long = float("inf")
     for _ in range(3):
         short = min(short, run(parser, small, CPU_SECONDS).cpu_seconds)
-        long = min(long, run(parser, large, CPU_SECONDS).cpu_seconds)
-        if long > 0.95 * CPU_SECONDS:
+        # Whatever the machine's speed, a linear parser has time for the large input.
+        cap = max(CPU_SECONDS, RATIO_MAX * short)
+        long = min(long, run(parser, large, cap).cpu_seconds)
+        if short > 0.95 * CPU_SECONDS or long > 0.95 * cap:
             return float("inf"), long
         ratio = long / max(short, SECONDS_MIN)
         if not 12 < ratio < 60:

@@ -23,6 +23,8 @@ from bot.core.richtext import FORMULA, Span, Style, Text, bold, code, join, tabl
 from protos.shared.latex_formulas import formula_as_text
 
 NESTING_MAX = 60
+_UNCLOSED = re.compile(r"[!\[](?=(?:[^\[\]]{0,200}+\[){20})")
+"""A bracket before many more that open is text. The parser would search for the end of each, recursively."""
 TABLE_COLUMNS_MAX = 60
 """The width in characters up to which a table is shown in columns."""
 
@@ -294,6 +296,7 @@ def _parser(*, as_typed: bool, for_page: bool = False) -> MarkdownIt:
 
         parser.inline.ruler.before("escape", pattern.pattern, rule)
 
+    add(_UNCLOSED, lambda state, found: _push_text(state, found[0]))
     add(FORMULA, _push_formula)
     add(_ROLE, _push_role)
     add(IMAGE_TAG, _push_image)
