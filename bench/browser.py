@@ -7,7 +7,14 @@ import shutil
 from pathlib import Path
 from typing import Any, Final
 
-NAMES: Final = ("chromium", "chromium-browser", "google-chrome", "google-chrome-stable")
+NAMES: Final = (
+    "chromium-headless-shell",
+    "chromium",
+    "chromium-browser",
+    "google-chrome",
+    "google-chrome-stable",
+)
+"""The first is Chromium without its windows and toolbars, which the others draw even when headless."""
 BROWSER: Final = os.environ.get("HOMEROOM_TEST_BROWSER") or next(filter(None, map(shutil.which, NAMES)), None)
 MISSING: Final = "There is no Chromium on PATH. Install it, or set HOMEROOM_TEST_BROWSER to its path."
 

@@ -33,8 +33,9 @@ def free_ports(count: int) -> list[int]:
     """Distinct free ports. Ports that were returned before come last, since they may be in use soon. Raises
     OSError."""
     found: list[int] = []
+    start = SystemRandom().randrange(len(RANGE))
     with ExitStack() as stack:
-        for port in sorted(SystemRandom().sample(RANGE, len(RANGE)), key=_given.__contains__):
+        for port in sorted((*RANGE[start:], *RANGE[:start]), key=_given.__contains__):
             probe = stack.enter_context(socket.socket())
             try:
                 probe.bind(("127.0.0.1", port))

@@ -10,6 +10,8 @@ from pathlib import Path
 
 import pytest
 
+from bot.__main__ import main
+from tests import programs
 from tests.unreachable import UNREACHABLE
 
 # What needs no cluster must work without one.
@@ -17,15 +19,7 @@ NODES = ("--nodes", UNREACHABLE)
 
 
 def bot(*words: str, said: str = "", **variables: str) -> subprocess.CompletedProcess[str]:
-    return subprocess.run(
-        [sys.executable, "-m", "bot", *words],
-        input=said,
-        capture_output=True,
-        text=True,
-        timeout=60,
-        check=False,
-        env={**os.environ, **variables},
-    )
+    return programs.run(main, *words, said=said, **variables)
 
 
 def test_replies_are_on_stdout_and_the_log_on_stderr(tmp_path: Path) -> None:
@@ -64,8 +58,14 @@ def test_replies_that_nobody_reads_any_more_end_it_without_a_traceback(tmp_path:
 
 
 def test_what_the_output_has_no_letter_for_does_not_take_the_reply_with_it(tmp_path: Path) -> None:
-    ended = bot(
-        "console", *NODES, "--state", str(tmp_path), said="/help ü\n/whoami\n", PYTHONIOENCODING="ascii"
+    ended = subprocess.run(
+        [sys.executable, "-m", "bot", "console", *NODES, "--state", str(tmp_path)],
+        input="/help ü\n/whoami\n",
+        capture_output=True,
+        text=True,
+        timeout=60,
+        check=False,
+        env={**os.environ, "PYTHONIOENCODING": "ascii"},
     )
     assert ended.returncode == 0
     assert "You have no command /?" in ended.stdout

@@ -4,9 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import json
-import os
 import re
-import sys
 from collections.abc import AsyncIterator
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
@@ -16,7 +14,11 @@ from typing import Any
 import pytest
 import pytest_asyncio
 
+from bot import charts
+from bot.__main__ import main
 from bot.client import AssignmentRules, QuizQuestion
+from bot.store import BotStore
+from tests import programs
 from tests.solo.classroom import SoloClassroom, seated
 from tests.transcripts.plays import FOLDER
 from tests.transcripts.quoting_tutor import quoting_tutor
@@ -34,7 +36,7 @@ class Pipe:
     def __init__(self, classroom: SoloClassroom, state: Path) -> None:
         self._nodes = ("--nodes", classroom.address)
         self.state = state
-        self.program = ("-m", "bot")
+        self.program = main
 
     async def console(self, said: str, *words: str, **variables: str) -> Ended:
         return await self._run(said, "console", *self._nodes, "--state", str(self.state), *words, **variables)
@@ -43,16 +45,8 @@ class Pipe:
         return await self._run("", "script", *self._nodes, str(path))
 
     async def _run(self, said: str, *words: str, **variables: str) -> Ended:
-        process = await asyncio.create_subprocess_exec(
-            *(sys.executable, *self.program, *words),
-            stdin=asyncio.subprocess.PIPE,
-            stdout=asyncio.subprocess.PIPE,
-            stderr=asyncio.subprocess.PIPE,
-            env={**os.environ, **variables},
-        )
-        async with asyncio.timeout(300):
-            replies, log = await process.communicate(said.encode())
-        return Ended(process.returncode or 0, replies.decode(), log.decode())
+        ended = await asyncio.to_thread(programs.run, self.program, *words, said=said, **variables)
+        return Ended(ended.returncode, ended.stdout, ended.stderr)
 
 
 @pytest_asyncio.fixture
@@ -91,10 +85,14 @@ async def test_whoever_is_named_is_signed_in_beforehand(pipe: Pipe) -> None:
     assert ended.replies.startswith("Ada\nSigned in as ada, student.")
 
 
+def with_time_for_charts() -> None:
+    """A chart that takes too long is left out, and a busy machine loads matplotlib slowly."""
+    charts.SECONDS_MAX = None
+    main()
+
+
 async def test_a_program_is_told_where_a_picture_is_and_what_it_shows(pipe: Pipe) -> None:
-    # A chart that takes too long is left out, and a busy machine loads matplotlib slowly.
-    without_time_limit = "import runpy, bot.charts; bot.charts.SECONDS_MAX = None"
-    pipe.program = ("-c", f"{without_time_limit}; runpy.run_module('bot', run_name='__main__')")
+    pipe.program = with_time_for_charts
     ended = await pipe.console(LOGIN + "/progress\n", "--json")
     documents: list[dict[str, Any]] = [json.loads(line) for line in ended.replies.splitlines()]
     assert [each["secret_next"] for each in documents] == [True, False, False]
@@ -115,20 +113,22 @@ async def test_a_transcript_is_played_by_the_script_command(pipe: Pipe) -> None:
     assert PEOPLE["ada"].password not in ended.replies
 
 
-async def test_a_full_disk_ends_the_console_with_what_to_do(pipe: Pipe) -> None:
+def with_a_full_disk() -> None:
     """The database may not grow, which SQLite reports as it reports a full disk."""
-    (folder := pipe.state.parent / "site").mkdir()
-    (folder / "sitecustomize.py").write_text(
-        "from bot.store import BotStore\n"
-        "prepare = BotStore._prepare\n"
-        "def without_space(store):\n"
-        "    prepare(store)\n"
-        "    store._database.execute('PRAGMA max_page_count=1')\n"
-        "BotStore._prepare = without_space\n"
-    )
+    prepare = BotStore._prepare
+
+    def without_space(store: BotStore) -> None:
+        prepare(store)
+        store._database.execute("PRAGMA max_page_count=1")
+
+    BotStore._prepare = without_space
+    main()
+
+
+async def test_a_full_disk_ends_the_console_with_what_to_do(pipe: Pipe) -> None:
+    pipe.program = with_a_full_disk
     login = f"/login grace\n{PEOPLE['grace'].password}\n"
-    python_path = os.pathsep.join((str(folder), str(Path.cwd())))
-    ended = await pipe.console(f"{login}/announce {'word ' * 1500}\n/whoami\n", PYTHONPATH=python_path)
+    ended = await pipe.console(f"{login}/announce {'word ' * 1500}\n/whoami\n")
     assert ended.status == 2
     assert ended.log.splitlines()[-1] == (
         f"homeroom: {pipe.state / 'bot.db'}: the disk is full. Free some space, then start the bot again."

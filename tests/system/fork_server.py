@@ -1,7 +1,7 @@
 """`python -m tests.system.fork_server NODE`: forks nodes off a process that has loaded their modules.
 
-Loading them takes a node longer than everything else that it does until it serves. The server does only that:
-a node forked off it has just begun, with memory, files and an end of its own.
+Loading them takes a node longer than everything else that it does until it serves. The server opens no data
+of a node: one that is forked off it has just begun, with memory, files and an end of its own.
 """
 
 from __future__ import annotations
@@ -12,11 +12,15 @@ import json
 import os
 import subprocess
 import sys
-from contextlib import suppress
+from contextlib import closing, suppress
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from threading import Lock
 
 from lms_cluster.__main__ import main
+from lms_cluster.classroom.state_machine import apply_command
+from storage.files import STATE_FILE
+from storage.state.classroom import Classroom
 from tests.classday.node import use_clock
 
 MODULE = "tests.system.fork_server"
@@ -45,6 +49,10 @@ class ForkServer:
 
 
 def serve() -> None:
+    with TemporaryDirectory() as folder:
+        for _ in range(2):  # opening an existing file computes the expected tables, once for each process
+            with closing(Classroom(Path(folder, STATE_FILE), apply_command)) as classroom:
+                list(classroom.verification())
     gc.freeze()  # a collection in a child would copy every page
     for line in sys.stdin:
         _forget_the_dead()

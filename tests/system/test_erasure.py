@@ -4,16 +4,16 @@ from __future__ import annotations
 
 import asyncio
 import itertools
-import sys
-from asyncio.subprocess import PIPE, STDOUT
 from datetime import UTC, datetime, timedelta
 
 import pytest
 
+from bot.__main__ import main
 from bot.client import LmsClient, LmsError
 from lms_cluster.config import CLUSTER_FILE
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from lms_cluster.node.purge import PURGED_FILE
+from tests import programs
 from tests.lms_cluster.cluster import eventually
 from tests.markers import markers_below
 from tests.world import sign_in
@@ -35,11 +35,9 @@ correct horse root
 async def console(cluster: LocalCluster, state: str, lines: str) -> str:
     """Returns the output of a bot whose state is in the cluster's folder."""
     options = ("--config", str(cluster.folder / CLUSTER_FILE), "--state", str(cluster.folder / state))
-    command = (sys.executable, "-m", "bot", "console", "--strict", *options)
-    bot = await asyncio.create_subprocess_exec(*command, stdin=PIPE, stdout=PIPE, stderr=STDOUT)
-    output, _ = await bot.communicate(lines.encode())
-    assert bot.returncode == 0, output.decode()
-    return output.decode()
+    ended = await asyncio.to_thread(programs.run, main, "console", "--strict", *options, said=lines)
+    assert ended.returncode == 0, ended.stdout + ended.stderr
+    return ended.stdout + ended.stderr
 
 
 async def write_until(stop: asyncio.Event, grace: LmsClient) -> int:

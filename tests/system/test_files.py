@@ -3,32 +3,26 @@
 from __future__ import annotations
 
 import asyncio
-import os
 import random
 import re
-import sys
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
+from bot.__main__ import main
 from bot.client import UPLOAD_BYTES_MAX, LmsClient
 from lms_cluster.dev_cluster.cluster import LocalCluster
+from tests import programs
 from tests.world import PEOPLE, sign_in
-
-CONSOLE_SECONDS = 100
 
 
 async def console(cluster: LocalCluster, state: Path, username: str, *lines: str) -> str:
     """What the console bot answers to these lines, as `username` would pipe them in."""
-    process = await asyncio.create_subprocess_exec(
-        *(sys.executable, "-m", "bot", "console", "--user", username, "--state", str(state)),
-        *("--config", str(cluster.folder / "cluster.toml")),
-        stdin=asyncio.subprocess.PIPE,
-        stdout=asyncio.subprocess.PIPE,
-        env={**os.environ, "HOMEROOM_PASSWORD": PEOPLE[username].password},
+    options = ("--user", username, "--state", str(state), "--config", str(cluster.folder / "cluster.toml"))
+    said, password = "\n".join(lines) + "\n", PEOPLE[username].password
+    ended = await asyncio.to_thread(
+        programs.run, main, "console", *options, said=said, HOMEROOM_PASSWORD=password
     )
-    async with asyncio.timeout(CONSOLE_SECONDS):
-        answered, _ = await process.communicate("\n".join(lines).encode() + b"\n")
-    return answered.decode()
+    return ended.stdout
 
 
 async def new_assignment(client: LmsClient) -> str:

@@ -7,13 +7,14 @@ import asyncio
 import os
 import shutil
 import subprocess
-import sys
 from pathlib import Path
 
 from bot.client import LmsClient, Recipient
 from demo.classroom import add_users
 from lms_cluster.dev_cluster.cluster import LocalCluster, wait_for_vote
+from lms_cluster.lmsctl import main
 from storage.files import LOG_FILE
+from tests import programs
 from tests.system.conftest import connect
 from tests.system.forked import ForkedCluster
 from tests.system.test_membership import damage
@@ -24,10 +25,7 @@ def lmsctl(
     cluster: LocalCluster, *words: str, said: str = "", succeeds: bool = True
 ) -> subprocess.CompletedProcess[str]:
     """`said`: what the person at the terminal types."""
-    command = [sys.executable, "-m", "lms_cluster.lmsctl", "--config", str(cluster.folder / "cluster.toml")]
-    done = subprocess.run(
-        [*command, *words], input=said, capture_output=True, text=True, timeout=120, check=False
-    )
+    done = programs.run(main, "--config", str(cluster.folder / "cluster.toml"), *words, said=said)
     assert (done.returncode == 0) is succeeds, done.stdout + done.stderr
     return done
 

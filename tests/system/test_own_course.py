@@ -5,14 +5,15 @@ from __future__ import annotations
 import json
 import os
 import subprocess
-import sys
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 
+from demo.__main__ import main
 from lms_cluster.dev_cluster.classrooms import current, exists
 from lms_cluster.dev_cluster.cluster import LocalCluster
+from tests import programs
 
 PYTHONPATH = os.pathsep.join((str(Path(__file__).parents[2]), os.environ["PYTHONPATH"]))
 
@@ -26,15 +27,16 @@ class Shell:
 
     def homeroom(self, *words: str, typed: str = "", **variables: str) -> str:
         """What the command printed. `typed` is its input. Raises CalledProcessError."""
-        done = subprocess.run(
-            [sys.executable, "-m", "demo", *words],
+        done = programs.run(
+            main,
+            *words,
+            said=typed,
             cwd=self._folder,
-            env={**os.environ, "PYTHONPATH": PYTHONPATH, "HOMEROOM_QUOTES_ONLY": "1", **variables},
-            input=typed,
-            capture_output=True,
-            text=True,
-            check=True,
+            PYTHONPATH=PYTHONPATH,
+            HOMEROOM_QUOTES_ONLY="1",
+            **variables,
         )
+        done.check_returncode()
         return done.stdout
 
 

@@ -19,15 +19,16 @@ class English:
     """The sentences of the code, as they would look in a reply, but for those that `language` says alike."""
 
     def __init__(self, language: str) -> None:
-        self._shapes = _shapes(language)
+        self._language = language
 
     def said_in(self, reply: Reply) -> list[str]:
         """The lines and labels of the reply that are English sentences of the code."""
-        return [
-            part
-            for part in _parts(reply)
-            if any(words in part and re.fullmatch(pattern, part) for words, pattern in self._shapes)
-        ]
+        return [part for part in _parts(reply) if _is_english(part, self._language)]
+
+
+@cache
+def _is_english(part: str, language: str) -> bool:
+    return any(re.fullmatch(pattern, part) for words, pattern in _shapes(language) if words in part)
 
 
 @cache

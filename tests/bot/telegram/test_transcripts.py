@@ -5,12 +5,10 @@ A few run in every test run, the others with `-m long`.
 
 from __future__ import annotations
 
-import asyncio
 from pathlib import Path
 
 import pytest
 
-from bot.adapters.telegram.receiver import WAY_SECONDS
 from bot.transcript_player import Transcript
 from lms_cluster.dev_cluster.process import free_ports
 from tests.bot.telegram.chatting import Chatting
@@ -46,14 +44,7 @@ async def test_transcript_holds_in_telegram(
     def set_tutor(there: bool) -> None:
         classroom.set_tutor(quoting_tutor if there else None)
 
-    acts = between.acts(without_nodes(between, set_tutor))
-
-    async def act(name: str) -> None:
-        await acts(name)
-        if name.startswith("let an assignment"):
-            # Messages are dated in whole seconds, and a press counts as WAY_SECONDS older.
-            await asyncio.sleep(WAY_SECONDS + 1)
-
+    act = between.acts(without_nodes(between, set_tutor))
     transcript = Transcript.read(path)
     chatting = Chatting(server, client, tmp_path / "bot.db")
     async with running(chatting.converse(), server):

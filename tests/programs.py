@@ -1,0 +1,56 @@
+"""Runs one of our programs in a process of its own, forked from one that has already imported its modules.
+
+Importing takes a second, and most programs of a test need a tenth of that. Use `subprocess` to test the start
+itself, signals, a terminal, or a variable that Python reads when it starts.
+"""
+
+from __future__ import annotations
+
+import multiprocessing
+import os
+import sys
+from collections.abc import Callable, Mapping, Sequence
+from pathlib import Path
+from subprocess import CompletedProcess, TimeoutExpired
+from tempfile import TemporaryDirectory
+
+SECONDS_MAX = 300
+
+_context = multiprocessing.get_context("forkserver")
+_context.set_forkserver_preload(["bot.__main__", "demo.__main__", "lms_cluster.lmsctl"])
+
+
+def run(
+    main: Callable[[], object], *words: str, said: str = "", cwd: Path = Path(), **variables: str
+) -> CompletedProcess[str]:
+    """Calls `main` as its installed command would. `said` is its standard input."""
+    with TemporaryDirectory() as folder:
+        stdin, stdout, stderr = streams = [Path(folder, name) for name in ("stdin", "stdout", "stderr")]
+        stdin.write_text(said, "utf-8")
+        process = _context.Process(target=_start, args=(main, words, streams, cwd, os.environ | variables))
+        process.start()
+        process.join(SECONDS_MAX)
+        if process.exitcode is None:
+            process.kill()
+            process.join()
+            raise TimeoutExpired(words, SECONDS_MAX)
+        return CompletedProcess(words, process.exitcode, stdout.read_text("utf-8"), stderr.read_text("utf-8"))
+
+
+def _start(
+    main: Callable[[], object],
+    words: Sequence[str],
+    streams: Sequence[Path],
+    cwd: Path,
+    environment: Mapping[str, str],
+) -> None:
+    sys.stdin.close()  # multiprocessing has replaced it
+    for descriptor, path in enumerate(streams):
+        os.dup2(os.open(path, os.O_RDWR | os.O_CREAT), descriptor)
+        os.set_inheritable(descriptor, True)
+    sys.stdin = os.fdopen(0, encoding="utf-8")
+    sys.argv[1:] = words
+    os.chdir(cwd)
+    os.environ.clear()
+    os.environ.update(environment)
+    sys.exit(main())
