@@ -10697,6 +10697,7 @@ class RerunChange(_message.Message):
     AFTER_FIELD_NUMBER: _builtins.int
     RELEASED_FIELD_NUMBER: _builtins.int
     OVERRIDDEN_FIELD_NUMBER: _builtins.int
+    ATTEMPT_FIELD_NUMBER: _builtins.int
     student: _builtins.str
     student_name: _builtins.str
     submission_id: _builtins.str
@@ -10707,6 +10708,8 @@ class RerunChange(_message.Message):
     """The student sees a released grade, which stays until the new draft is released."""
     overridden: _builtins.bool
     """A person has given the points, so the grade stays."""
+    attempt: _builtins.int
+    """Only if the best attempt counts, so that a student can have several changes."""
     def __init__(
         self,
         *,
@@ -10717,10 +10720,11 @@ class RerunChange(_message.Message):
         after: _builtins.int | None = ...,
         released: _builtins.bool = ...,
         overridden: _builtins.bool = ...,
+        attempt: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_after", b"_after", "_before", b"_before", "after", b"after", "before", b"before"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_after", b"_after", "_before", b"_before", "after", b"after", "before", b"before", "overridden", b"overridden", "released", b"released", "student", b"student", "student_name", b"student_name", "submission_id", b"submission_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_after", b"_after", "_before", b"_before", "after", b"after", "attempt", b"attempt", "before", b"before", "overridden", b"overridden", "released", b"released", "student", b"student", "student_name", b"student_name", "submission_id", b"submission_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__after: _TypeAlias = _typing.Literal["after"]  # noqa: Y015
     _WhichOneofArgType__after: _TypeAlias = _typing.Literal["_after", b"_after"]  # noqa: Y015

@@ -908,6 +908,7 @@ class RerunChange:
     after: int | None = None
     released: bool = False
     overridden: bool = False
+    attempt: int = 0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

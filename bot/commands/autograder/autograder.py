@@ -349,13 +349,12 @@ def _changes(tests: Autograder, page: int | None) -> Reply:
     rerun = tests.rerun
     if rerun is None:
         return card(_("The work was not tested again yet."), buttons=[rerun_button(tests.id)])
-    changes = overview.change_lines(rerun)
-    shown = paginate(changes, page, COMMAND, tests.id, CHANGES, size=CHANGES_ON_PAGE)
-    is_last = not changes or shown.items[-1] is changes[-1]
+    shown = paginate(rerun.changes, page, COMMAND, tests.id, CHANGES, size=CHANGES_ON_PAGE)
+    is_last = not rerun.changes or shown.items[-1] is rerun.changes[-1]
     waiting = ngettext("{count} run has not finished.", "{count} runs have not finished.", rerun.waiting)
     return card(
         f"{_title(tests)}: {overview.changed_line(rerun)}",
-        *shown.items,
+        *map(overview.change_line, shown.items),
         *(phrases.and_more(rerun.changed - len(rerun.changes)) if is_last else []),
         *shown.place,
         *([waiting] if rerun.waiting else []),

@@ -59,7 +59,7 @@ def rerun_finished(event: Event, tests: Autograder, calendar: Calendar) -> Notic
     hidden = max(rerun.changed, len(rerun.changes)) - CHANGES_SHOWN
     details = [
         overview.changed_line(rerun),
-        *overview.change_lines(rerun)[:CHANGES_SHOWN],
+        *map(overview.change_line, rerun.changes[:CHANGES_SHOWN]),
         *phrases.and_more(hidden),
         *overview.blocked_lines(tests),
     ]

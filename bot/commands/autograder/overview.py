@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from collections import Counter
-
 from bot.client import Autograder, Rerun, RerunChange
 from bot.commands.autograder.runs import report_button
 from bot.commands.common.replies import button
@@ -131,22 +129,14 @@ def changed_line(rerun: Rerun) -> str:
     )
 
 
-def change_lines(rerun: Rerun) -> list[str]:
-    """Names the attempts of a student who has several that can count."""
-    counts = Counter(each.student for each in rerun.changes)
-    return [
-        _change_line(
-            each, phrases.item_label(each.submission_id) if counts[each.student] > 1 else each.student_name
-        )
-        for each in rerun.changes
-    ]
-
-
-def _change_line(change: RerunChange, name: str) -> str:
+def change_line(change: RerunChange) -> str:
     before, after = (
         _("no points") if each is None else phrases.format_points(each)
         for each in (change.before, change.after)
     )
+    name = change.student_name
+    if change.attempt:
+        name = _("{work} (attempt {attempt})", work=name, attempt=change.attempt)
     line = f"{name}: {before} → {after}"
     if change.overridden:
         return _("{change}, but the grade that a person gave stays", change=line)

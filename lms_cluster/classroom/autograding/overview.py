@@ -95,7 +95,7 @@ def autograder_item(row: Autograder, assignment: Assignment) -> lms.Item:
 def _rerun(row: Autograder, assignment: Assignment) -> lms.Rerun:
     run = SubmissionRun
     differs = run.in_rerun & (fn.COALESCE(run.earned, -1) != fn.COALESCE(run.earned_before, -1))
-    rows = runs(Submission.student, run.submission, run.earned_before, run.earned)
+    rows = runs(Submission.student, run.submission, run.earned_before, run.earned, Submission.attempt)
     changes = sorted(tuples(rows.where(counting_work(assignment), differs)))
     shown = changes[:CHANGES_SHOWN]
     names = shown_names(student for student, *_ in shown)
@@ -107,11 +107,12 @@ def _rerun(row: Autograder, assignment: Assignment) -> lms.Rerun:
         waiting=rerun_waiting(assignment.number),
         changed=len({student for student, *_ in changes}),
     )
-    for student, number, before, after in shown:
+    for student, number, before, after, attempt in shown:
         rerun.changes.add(
             student=student,
             student_name=names[student],
             submission_id=ids.SUBMISSION.id(number),
+            attempt=attempt if assignment.best_attempt else 0,
             before=before,
             after=after,
             released=number in released,

@@ -186,6 +186,17 @@ async def test_the_only_criterion_by_hand_is_saved_with_its_feedback(lab: Lab) -
     assert ([each.earned for each in grade.rubric], grade.feedback) == ([600, 100], "Long lines.")
 
 
+async def test_a_rerun_names_the_attempt_if_the_best_one_counts(lab: Lab) -> None:
+    due, rules = lab.grace.calendar.now() + timedelta(7), AssignmentRules(best_attempt=True)
+    await lab.grace.lms.add_assignment(str(uuid4()), "Find", "Find.", 8, due, rules)
+    await add_tests(lab.grace.lms, "A2")
+    await lab.ada.run("submit", assignment="A2", text="pass")
+    await lab.report(case("easy", passes=True))
+    await lab.grace.run("tests", assignment="A2", action="rerun")
+    await lab.report(case("easy"))
+    assert "Ada (attempt 1): 8 → 0" in (await lab.told(lab.grace, lms.EVENT_KIND_RERUN_FINISHED)).text.plain
+
+
 async def test_a_long_report_lists_and_counts_only_its_failures(lab: Lab) -> None:
     await lab.hand_in(*(case(f"t{number}", passes=number >= 12) for number in range(30)))
     assert (await lab.told(lab.ada)).text.plain.endswith("and 2 more.")
