@@ -139,7 +139,7 @@ def open_own_course(arguments: argparse.Namespace) -> NoReturn:
     print(f"\n“{cluster.config.title}” is open, and you are its administrator.")
     print("Type /invite for one link for the class; if you have a roster, /importusers first.")
     print("To publish materials and grade yourself, type /teach.")
-    print(f"To prepare a whole term from a folder, type /teach, then run {COMMAND} sync FOLDER.")
+    print(f"Then /sync publishes a week or a whole term from a folder, as does {COMMAND} sync FOLDER.")
     print(f"Dates are in the time zone {cluster.config.time_zone}; {folder / CLUSTER_FILE} has the settings.")
     print(f"To offer the course in Telegram, run {COMMAND} telegram. To stop it, run {COMMAND} down.\n")
     _print_ways_in(web)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from bot.core import dialog as steps
@@ -12,7 +12,7 @@ from bot.core.command import BadValue, Command
 from bot.core.conversation import ChatConversation
 from bot.core.dialog_runner import DialogRunner, buttons_for
 from bot.core.drafts import item_of
-from bot.core.i18n import N_, _
+from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import PERMISSIONS, Button
 from bot.core.phrases import shorten
 from bot.core.starter import CommandStarter
@@ -112,6 +112,19 @@ class Guesses:
             buttons += [self.button(each) for each in meant if each.sense is Sense.COMMAND]
         lines = (left_out, _("Hand in, or get help?"))
         await self._runner.send("\n".join(filter(None, lines)), *buttons)
+
+    async def ask_what_files_are_for(self, commands: Sequence[Command]) -> None:
+        """A command that can take all files of the message gets them with its button. The others ask anew."""
+        conversation, buttons = self._conversation, []
+        for command in commands:
+            (plain,) = buttons_for(self._registry, [command.name], conversation.roles)
+            empty = self._starter.new_dialog(command, command.name, f"/{command.name}")
+            dialog, left_out = with_sent_files(conversation, command, empty)
+            buttons.append(plain if left_out else conversation.repeat_button(plain.label, dialog))
+        count = len(conversation.incoming.files)
+        await self._runner.send(
+            ngettext("What is this file for?", "What are these {count} files for?", count), *buttons
+        )
 
     async def offer_long_text(self, collector: Command, text: str, reading: Reading | None) -> None:
         """Begins a draft with the text, so that the next messages are added to it: a chat service may have

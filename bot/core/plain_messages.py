@@ -10,7 +10,7 @@ from bot.core.answers import UNREADABLE, AnswerHandler
 from bot.core.chat_state import Dialog
 from bot.core.command import Arg, Command, MayBeAnswer
 from bot.core.conversation import ChatConversation
-from bot.core.dialog_runner import DialogRunner, buttons_for
+from bot.core.dialog_runner import DialogRunner
 from bot.core.drafts import OUT_OF_SIGHT, Drafts
 from bot.core.guesses import Guesses
 from bot.core.i18n import N_, _
@@ -301,10 +301,11 @@ class PlainMessages:
             await self._starter.start(_call_with_caption(commands[0], caption), expired)
         elif expired:
             await self._runner.refuse(EXPIRED)
+        elif commands:
+            await self.guesses.ask_what_files_are_for(commands)
         else:
             hint = _("I do not know what this file is for. Please start with a command; /help lists them.")
-            buttons = buttons_for(self._registry, [each.name for each in commands], self._conversation.roles)
-            await self._runner.refuse(hint, *(buttons or self.guesses.first_steps()))
+            await self._runner.refuse(hint, *self.guesses.first_steps())
 
     def _may_want_help(self, collector: Command, caption: str, reading: Reading | None) -> bool:
         """A voice note is more often a question than work."""

@@ -16,7 +16,7 @@ from bot.core.richtext import Text, quote
 from bot.understanding.intents import Intent
 
 TEXT_CHARACTERS_MAX = 2_000
-_NAMED = {"points": N_("Points"), "mute": N_("Notifications")}
+_NAMED = {"points": N_("Points"), "mute": N_("Notifications"), "notify": N_("Notifications")}
 """The arguments whose values do not speak for themselves."""
 
 

@@ -86,11 +86,11 @@ _LINK_CODE = re.compile(r"[A-Za-z0-9_-]{20,64}")
 FIRST_STEPS: dict[frozenset[Role], Sequence[str]] = {
     NOT_SIGNED_IN: ("login", "help"),
     STUDENTS: ("assignments", "materials", "ask", "help"),
-    INSTRUCTORS: ("pending", "inbox", "upload", "help"),
+    INSTRUCTORS: ("pending", "inbox", "sync", "help"),
     ASSISTANTS: ("pending", "inbox", "sections", "help"),
     ADMINISTRATORS: ("users", "adduser", "status", "teach", "help"),
     GROUP: ("assignments", "materials", "help"),
-    INSTRUCTORS | ADMINISTRATORS: ("pending", "inbox", "upload", "users", "adduser", "help"),
+    INSTRUCTORS | ADMINISTRATORS: ("pending", "inbox", "sync", "users", "adduser", "help"),
 }
 
 

@@ -271,11 +271,13 @@ def solutions_by_links(pages: Iterable[FolderFile]) -> dict[PurePosixPath, str]:
     }
 
 
-def _by_quiz_answers(file: FolderFile) -> str:
+def has_quiz_answers(file: FolderFile) -> bool:
     suffix = file.path.suffix.lower() if file.size <= MARKUP_BYTES_MAX else ""
-    if suffix in _QUIZ_SUFFIXES and _QUIZ_ANSWER.search(file.read()):
-        return _("It looks like a quiz with its answers.")
-    return ""
+    return suffix in _QUIZ_SUFFIXES and _QUIZ_ANSWER.search(file.read()) is not None
+
+
+def _by_quiz_answers(file: FolderFile) -> str:
+    return _("It looks like a quiz with its answers.") if has_quiz_answers(file) else ""
 
 
 def _by_solved_exercise(file: FolderFile) -> str:

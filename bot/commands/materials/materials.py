@@ -379,7 +379,7 @@ def _nothing_found(role: Role, words: str) -> Reply:
     if words:
         headline = _("No material matches “{words}”.", words=phrases.shorten(words))
         return card(headline, buttons=[menu_button("materials")])
-    next_step = "upload" if role is Role.INSTRUCTOR else "assignments"
+    next_step = "sync" if role is Role.INSTRUCTOR else "assignments"
     return card(_("There are no materials yet."), buttons=[menu_button(next_step)])
 
 

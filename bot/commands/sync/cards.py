@@ -12,7 +12,7 @@ from itertools import groupby, pairwise
 from typing import NamedTuple
 
 from bot.commands.common.replies import card
-from bot.commands.folders.folder import Folder
+from bot.commands.folders.folder import COURSE_FILE, Folder
 from bot.commands.sync.answers import LIST, SHOW, SUMMARY, Target, Verb
 from bot.commands.sync.lines import Section
 from bot.commands.sync.questions import questions_of
@@ -22,7 +22,7 @@ from bot.commands.sync.student_view import student_view
 from bot.commands.sync.summary import summarize, to_schedule
 from bot.core.command import amendment_button
 from bot.core.i18n import _, ngettext
-from bot.core.messages import ATTACHED, Button, Document, Reply
+from bot.core.messages import ATTACHED, Button, Document, OutgoingFile, Reply
 from bot.core.references import plain_titles
 
 PAGE_LINES = 12
@@ -48,7 +48,13 @@ def summary_card(plan: Plan, targets: Sequence[Target]) -> Reply:
     if weekly := " ".join(str(numbers[line.key]) for line in to_schedule(plan, questions)):
         others.append(amendment_button(_("Open by week"), f"{Verb.WEEKLY} {weekly}"))
     hints = [_("Withdrawing items is a separate step.")] if plan.withdrawals else []
-    reply = card(_headline(plan), *summarize(plan, targets), *hints)
+    drafts = [OutgoingFile(COURSE_FILE, "application/toml", plan.draft.encode())] if plan.draft else []
+    about_draft = _(
+        "This creates no assignment or quiz, because the folder has no course.toml. I have attached a draft: "
+        "check its dates and points, put it beside the folders, and send the new zip with /sync."
+    )
+    lines = [*([about_draft] if drafts else []), *summarize(plan, targets), *hints]
+    reply = card(_headline(plan), *lines, files=drafts)
     return replace(reply, buttons=(*_in_rows(changes), tuple(others)))
 
 

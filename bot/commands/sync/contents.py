@@ -13,6 +13,7 @@ from bot.commands.folders.weeks import WEEKS_MAX, Weeks
 from bot.commands.sync.answers import Answer, Verb
 from bot.commands.sync.choices import Choices, about_files
 from bot.commands.sync.course_file import CourseFile, Problems, Table
+from bot.commands.sync.draft import Draft
 from bot.commands.sync.embedding import Embedder
 from bot.commands.sync.folder_assignments import AssignmentReader, FolderAssignment
 from bot.commands.sync.folder_materials import FolderMaterial, read_materials
@@ -47,6 +48,8 @@ class Contents:
     choices: Choices
     embedder: Embedder
     weeks: Weeks
+    draft: str
+    """A course.toml to suggest, if the folder needs one."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -95,6 +98,10 @@ def read_contents(
             weeks, start=choices.known_start() or (_next_monday(calendar) if may_suggest else None)
         )
     embedder = Embedder(whole, folder, weeks, screening, choices)
+    draft = Draft(whole)
+    for path in draft.tests:
+        if not choices.has_published(whole.files[path]):
+            screening.brought_along[path] = _("It may have the tests of an assignment.")
     syllabus = read_syllabus(file)
     reader = AssignmentReader(whole, folder, file, weeks, screening)
     assignments = reader.read([group.name for group in syllabus.groups])
@@ -107,7 +114,17 @@ def read_contents(
         found for table in file.entries("announcement") if (found := _announcement(table, weeks))
     ]
     problems.done()
-    return Contents(materials, assignments, announcements, syllabus, screening, choices, embedder, weeks)
+    return Contents(
+        materials,
+        assignments,
+        announcements,
+        syllabus,
+        screening,
+        choices,
+        embedder,
+        weeks,
+        draft.text(weeks.start),
+    )
 
 
 def _next_monday(calendar: Calendar) -> date:

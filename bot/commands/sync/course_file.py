@@ -7,7 +7,7 @@ import tomllib
 from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from difflib import get_close_matches
 from typing import Any, TypeVar
 
@@ -73,9 +73,18 @@ class Table:
     problems: Problems
     number: int = 0
     """Tells apart the entries of an inline list, whose lines are unknown. Otherwise 0."""
+    files: Mapping[str, str] = field(default_factory=dict)
+    """For joined entries: the `file` of the entry that has set each key."""
 
     def __or__(self, later: Table) -> Table:
-        return Table({**self.values, **later.values}, {**self.lines, **later.lines}, self.problems)
+        files = {key: table.file_for(key) for table in (self, later) for key in table.values}
+        return Table(
+            {**self.values, **later.values}, {**self.lines, **later.lines}, self.problems, files=files
+        )
+
+    def file_for(self, key: str) -> str:
+        """The `file` of the entry that has set this key."""
+        return self.files.get(key) or self.get("file", str) or ""
 
     def place(self, key: str = "") -> str:
         line = self.lines.get(key) or self.lines[""]

@@ -91,6 +91,12 @@ def not_understood(
     return _Coursework(work, shown_in).doubts(suspected)
 
 
+def is_named_as_graded(path: PurePosixPath) -> bool:
+    return bool(
+        _GRADED_FILE.search(words_of(path.stem)) or any(map(_GRADED_FOLDER.search, _names(path.parent)))
+    )
+
+
 def _is_named_as_work(path: PurePosixPath) -> bool:
     name = words_of(path.stem)
     return bool(_GRADED_FILE.search(name) or _PRACTICE_FILE.search(name))
@@ -116,9 +122,7 @@ class _File:
         self.kind = kind_of(self.path, ())
         self.name = words_of(self.path.stem)
         self.gaps = gaps_in(source)
-        self.is_graded = bool(
-            _GRADED_FILE.search(self.name) or any(map(_GRADED_FOLDER.search, _names(self.path.parent)))
-        )
+        self.is_graded = is_named_as_graded(self.path)
 
     @cached_property
     def names(self) -> set[str]:

@@ -66,6 +66,15 @@ def existing(folder: Folder, pattern: str, beside: FolderFile | None = None) -> 
     raise BadValue(_("There is no file {path}.", path=shorten(pattern, 100)))
 
 
+def is_for_another_week(file: FolderFile, pattern: str, source: FolderFile | None, entry: str) -> bool:
+    """Whether the `*` of an entry for all weeks has found a file that belongs to another week than `source`.
+    `entry` is the pattern that has found `source`."""
+    own, other = week_in(source.path) if source else None, week_in(file.path)
+    if own is None or other in {None, own} or "*" not in pattern:
+        return False
+    return week_in(PurePosixPath(entry)) != own and week_in(PurePosixPath(pattern)) != other
+
+
 def described(file: FolderFile) -> File:
     """The description that the file has after its upload."""
     media_type = _MEDIA_TYPES.types_map[True].get(file.path.suffix.lower(), "application/octet-stream")

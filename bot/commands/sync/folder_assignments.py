@@ -21,6 +21,7 @@ from bot.commands.sync.entries import (
     described,
     existing,
     id_of,
+    is_for_another_week,
     named_by,
     one_line,
     opening_of,
@@ -227,7 +228,9 @@ class AssignmentReader:
             beside = self._folder.matching(pattern, source.path.parent) if source else []
             may_lack = source is not None and "*" in pattern and "/" not in pattern
             for file in beside if beside or may_lack else existing(self._folder, pattern, source):
-                if file is not source:
+                if is_for_another_week(file, pattern, source, table.file_for("files")):
+                    self.used.add(file.path)
+                elif file is not source:
                     found[file] = found.get(file) or is_meant_by(pattern, file.path)
 
         table.all("files", add)

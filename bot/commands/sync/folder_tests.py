@@ -14,8 +14,9 @@ from bot.commands.autograder import options
 from bot.commands.autograder.options import OPTIONS
 from bot.commands.autograder.packing import ARCHIVE_NAME, is_clutter, packed
 from bot.commands.folders.folder import Folder, FolderFile
+from bot.commands.folders.weeks import week_in
 from bot.commands.sync.course_file import Table
-from bot.commands.sync.entries import described, existing
+from bot.commands.sync.entries import described, existing, is_for_another_week
 from bot.core.command import BadValue
 from bot.core.messages import file_too_large
 from protos.limits import FILE_BYTES_MAX
@@ -70,16 +71,23 @@ def tests_of(whole: Folder, source: FolderFile | None, table: Table) -> FolderTe
 
 
 def _files_of(whole: Folder, source: FolderFile | None, table: Table) -> list[FolderFile]:
-    """A `*` need not match in every week."""
+    """A `*` need not match in every week. If other weeks have tests, the shared helpers alone are none."""
     found: dict[FolderFile, None] = {}
+    of_other_weeks: set[FolderFile] = set()
 
     def add(pattern: str) -> None:
         files = _matching(whole, pattern, source)
         if not files and not _may_lack(pattern, source):
             existing(whole, pattern)
-        found.update(dict.fromkeys(files))
+        for file in files:
+            if is_for_another_week(file, pattern, source, table.file_for("tests")):
+                of_other_weeks.add(file)
+            else:
+                found[file] = None
 
     table.all("tests", add)
+    if of_other_weeks and all(week_in(file.path) is None for file in found):
+        return []
     return [file for file in found if file not in {source, whole.course_file} and not is_clutter(file.path)]
 
 

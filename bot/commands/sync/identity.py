@@ -1,7 +1,7 @@
 """Finds the item of the course that each entry of the folder stands for.
 
 An id or unchanged content is certain, and so is a correction in place. Everything else is a guess. A guess
-becomes a question if the item is protected, or did not come from a folder.
+becomes a question if the item is protected, did not come from a folder, or is from before its first week.
 """
 
 from __future__ import annotations
@@ -76,6 +76,7 @@ class Matching(Generic[New, Old]):
         self._answers = {(key, item_id): verb for verb, key, item_id in answers if verb in ABOUT_IDENTITY}
         self._displaced: set[Item[Old]] = set()
         self._tasks_per_word = Counter(word for item in items for word in item.words)
+        self._first_week = min((entry.week for entry in entries if entry.week is not None), default=0)
         self._pair_certain(now)
         self._pair_guessed()
         self.missing = [item for item in self._free_items if item not in self.in_doubt]
@@ -167,14 +168,20 @@ class Matching(Generic[New, Old]):
             if entry not in self._free_entries or item not in self._free_items:
                 continue
             others = [each for each in (*rivals[entry], *rivals[item]) if each is not guess]
-            is_harmless = not item.protected and (item.origin is not None or item.withdrawn)
             may_have_moved = was_renumbered or item in self._displaced
             is_corrected = _is_small_edit(guess, others) and self._keeps_own_words(guess)
             is_certain = self._is_confirmed(guess) or (is_corrected and not may_have_moved)
-            self._take(entry, item, self.pairs if is_harmless or is_certain else self.questions)
+            self._take(entry, item, self.pairs if self._is_harmless(guess) or is_certain else self.questions)
         for entry, item in self.questions.items():
             self.in_doubt |= {item, *(each.item for each in rivals[entry] if each.item in self._free_items)}
             self.waiting |= {each.entry: item for each in rivals[item] if each.entry in self._free_entries}
+
+    def _is_harmless(self, guess: _Guess[New, Old]) -> bool:
+        """Whether a wrong guess loses nothing. A week that is sent alone must not replace an earlier one."""
+        item, origin = guess.item, guess.item.origin
+        if item.protected or origin is None:
+            return item.withdrawn and not item.protected
+        return origin.week is None or origin.week >= self._first_week or _is_in_place(guess.entry, item)
 
     def _is_confirmed(self, guess: _Guess[New, Old]) -> bool:
         return self._answers.get((guess.entry.key, guess.item.id)) == Verb.SAME

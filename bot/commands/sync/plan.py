@@ -58,6 +58,7 @@ async def plan_for(
             contents.choices,
             contents.embedder,
             contents.weeks,
+            contents.draft,
         )
         plan.has_dates = bool(contents.assignments) or any(each.opens for each in contents.materials)
         await plan_materials(plan, contents.materials, materials, scheduled)

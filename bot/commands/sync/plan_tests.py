@@ -92,12 +92,17 @@ async def _set(
         if option.of(new) != (option.of(old) if old else option.default)
     ]
     if old is None or "environment" in names:
-        details += options.describe_environments(OPTIONS["environment"].of(new), environments)
+        environment = OPTIONS["environment"].of(new)
+        # The rest is about the option of /tests, which has another name here.
+        details += options.describe_environments(environment, environments)[:1]
+        if others := ", ".join(each.id for each in environments if each.id != environment):
+            details.append(_("test_environment can also be: {names}", names=others))
     details += overwritten(differences.from_both if old else [])
     if old is not None and (await lms.autograder(ids[task.place])).tested:
         command = f"/{overview.COMMAND} {ids[task.place]} {overview.RERUN}"
         details.append(_("results stay until {command}", command=command))
-    await plan.add(Step(Section.CHANGE, name, details, _key(task), run=run), preview)
+    creations = (each.section for each in plan.changes if each.key == task.place and not ids[task.place])
+    await plan.add(Step(next(creations, Section.CHANGE), name, details, _key(task), run=run), preview)
 
 
 def _digests(settings: AutograderSettings) -> Settings:

@@ -42,6 +42,8 @@ class Plan:
     choices: Choices
     embedder: Embedder
     weeks: Weeks
+    draft: str
+    """A course.toml to suggest, if the folder needs one."""
     has_dates: bool = False
     """Whether the folder has assignments, or materials that open on a certain day."""
     changes: list[Step] = field(default_factory=list)

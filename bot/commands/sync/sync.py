@@ -32,7 +32,10 @@ from bot.core.references import plain_titles
 LINES_SHOWN = 6
 """The most lines of one section in a reply. An attached file has all of them."""
 _EXPORT_WORDS = words_in_all_languages(N_("export"))
-_SEND = N_("Please send the course's folder as a zip archive, or type export to get one.")
+_SEND = N_(
+    "Please send the course's folder as a zip archive, with all weeks so far. For example, week01/ has "
+    "notes.md, slides.pdf, homework.md, test_homework.py and quiz.txt. Type export to get the current course."
+)
 
 
 def _export_word(word: str) -> bool:
@@ -101,7 +104,7 @@ def amend_sync(values: Values, line: str) -> str | None:
     confirm=preview_sync,
     amend=amend_sync,
     confirms=N_("Shows the changes first, and withdraws nothing without asking."),
-    label=N_("Course from a folder"),
+    label=N_("Publish a week"),
 )
 async def sync(chat: Chat, values: Values) -> Reply:
     """The basis tells whether the changes were confirmed, or the withdrawals."""

@@ -18,7 +18,7 @@ async def test_signing_in_changes_the_menu_and_offers_first_steps(registry: Regi
     chat = Chat(registry)
     reply = await chat.run("login", username="grace", password="correct horse grace")
     assert (chat.username, chat.role, reply.menu) == ("grace", Role.INSTRUCTOR, {Role.INSTRUCTOR})
-    assert labels(reply) == ["To grade", "Inbox", "Upload a material", "Help"]
+    assert labels(reply) == ["To grade", "Inbox", "Publish a week", "Help"]
 
 
 async def test_a_second_sign_in_ends_the_first_session(chat: Chats, client: LmsClient) -> None:

@@ -1,0 +1,93 @@
+"""Drafts a course.toml for a folder that has weekly tasks or quizzes, and no course file.
+
+The draft is a guess from names, so it has no effect until the instructor puts it into the folder.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections import Counter
+from collections.abc import Iterable
+from datetime import date
+from pathlib import PurePosixPath
+
+from bot.commands.folders.folder import Folder
+from bot.commands.folders.held_back import any_of, has_quiz_answers, is_private, words_of
+from bot.commands.folders.weeks import week_in
+from bot.commands.sync.coursework import is_named_as_graded
+from bot.commands.sync.kinds import Kind, kind_of
+from bot.core.i18n import _
+
+_TASK_KINDS = (Kind.DOCUMENT, Kind.PDF, Kind.NOTEBOOK)
+"""Of a task in several forms, the first is taken."""
+_PYTEST_FILES = ("test_*.py", "*_test.py")
+_FOR_TESTS = any_of("tests?|checks")
+_STARTER = any_of("(?:starter|skeleton|template|stub)s?")
+_TASK = any_of("tasks?|exercises?|labs?")
+_QUIZ = any_of("quiz(?:zes)?|questions")
+
+
+class Draft:
+    def __init__(self, folder: Folder) -> None:
+        paths = [] if folder.course_file else [each for each in folder.files if not folder.is_auxiliary(each)]
+        kinds = {path: kind_of(path, folder.files) for path in paths if week_in(path) is not None}
+        public = [path for path in kinds if not is_private(str(path))]
+        self._quizzes = [
+            path
+            for path in kinds
+            if _QUIZ.search(words_of(str(path))) and has_quiz_answers(folder.files[path])
+        ]
+        graded = [path for path in public if _is_named_as_task(path) and path not in self._quizzes]
+        self._tasks = [path for kind in _TASK_KINDS for path in graded if kinds[path] is kind]
+        weeks = set(map(week_in, self._tasks))
+        self.tests = [
+            path for path in kinds if week_in(path) in weeks and any(map(path.match, _PYTEST_FILES))
+        ]
+        """The pytest files of the weeks that have a task."""
+        code = [path for path in public if kinds[path] is Kind.CODE and path not in self.tests]
+        self._starters = [path for path in code if _STARTER.search(words_of(str(path)))]
+
+    def text(self, start: date | None) -> str:
+        """Empty if the folder has neither tasks nor quizzes."""
+        lines = []
+        if self._tasks:
+            lines += ["", "[[assignment]]", *_setting("file", map(_for_any_week, self._tasks))]
+            lines += _setting("files", map(_for_any_week, self._starters))
+            lines += _setting("tests", map(_with_other_tests, self.tests))
+            lines += ["points = 10", 'due = "sun 23:59"']
+        if self._quizzes:
+            lines += [
+                "",
+                "[[quiz]]",
+                *_setting("file", map(_for_any_week, self._quizzes)),
+                'due = "sun 23:59"',
+            ]
+        about = _(
+            "start is the first day of week 1, and * stands for each week. Students never get the tests."
+        )
+        return "\n".join([f"# {about}", f"start = {start}", *lines, ""]) if lines and start else ""
+
+
+def _is_named_as_task(path: PurePosixPath) -> bool:
+    return is_named_as_graded(path) or _TASK.search(words_of(f"{path.parent.name} {path.stem}")) is not None
+
+
+def _setting(key: str, patterns: Iterable[PurePosixPath]) -> list[str]:
+    """A line with the most frequent pattern, if there is any."""
+    found = Counter(map(str, patterns)).most_common(1)
+    return [f"{key} = {json.dumps(pattern, ensure_ascii=False)}" for pattern, _count in found]
+
+
+def _for_any_week(path: PurePosixPath) -> PurePosixPath:
+    """Turns "week03-loops/hw3.md" into "week*/hw*.md"."""
+    folders = (re.sub(r"\d.*", "*", name) for name in path.parent.parts)
+    return PurePosixPath(*folders, re.sub(r"\d+", "*", path.stem) + path.suffix)
+
+
+def _with_other_tests(test: PurePosixPath) -> PurePosixPath:
+    """A folder for tests also has their helpers and data."""
+    folder = _for_any_week(test).parent
+    return folder / (
+        "*" if _FOR_TESTS.search(words_of(str(folder))) else next(filter(test.match, _PYTEST_FILES))
+    )

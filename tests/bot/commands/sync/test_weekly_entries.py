@@ -1,0 +1,88 @@
+"""Entries that stand for every week, and the draft that suggests them."""
+
+from __future__ import annotations
+
+import pytest
+
+from bot.commands.sync.cards import summary_card
+from bot.commands.sync.lines import Section
+from bot.commands.sync.report import targets_of
+from protos.shared.archives import Archive
+from tests.bot.commands.sync.syncing import planned, synced
+from tests.bot.commands.sync.test_contents import START, read
+
+QUIZ = "Which is even?\n- 1\n* 2\n"
+BY_KIND = {
+    **{f"tasks/week0{week}.md": f"# Task {week}\n\nWrite a program." for week in (1, 2, 3)},
+    **{f"templates/week0{week}.py": f"# TODO {week}" for week in (1, 2, 3)},
+    **{f"tests/test_week0{week}.py": f"def test_{week}(): pass" for week in (1, 2)},
+    "tests/utils.py": "SEED = 1",
+}
+OWN_FILES = {
+    "Task 1": ["week01.py", "test_week01.py", "utils.py"],
+    "Task 2": ["week02.py", "test_week02.py", "utils.py"],
+    "Task 3": ["week03.py"],
+}
+BY_WEEK = {
+    "week01-input/notes.md": "# Notes",
+    "week01-input/hw1.md": "# Sort\n\nWrite sort.py.",
+    "week01-input/hw1_solution.md": "# Sorted",
+    "week01-input/test_sort.py": "def test_sort(): pass",
+    "week01-input/quiz.txt": QUIZ,
+}
+ENTRY = """[[assignment]]
+file = "tasks/week*.md"
+files = "templates/week*.py"
+tests = ["tests/test_week*", "tests/utils.py"]
+points = 10
+due = "sun"
+[[assignment]]
+file = "tasks/week03.md"
+"""
+
+
+def files_by_title(files, calendar) -> dict[str, list[str]]:
+    found = {}
+    for task in read(files, calendar).assignments:
+        tests = Archive(task.tests.archive.read(), 1_000).members if task.tests else []
+        found[task.content.title] = [each.path.name for each in task.attachments] + [
+            each.path for each in tests
+        ]
+    return found
+
+
+@pytest.mark.parametrize(
+    ("override", "third"),
+    [("points = 20", ["week03.py"]), ('files = "templates/*"', ["week01.py", "week02.py", "week03.py"])],
+)
+def test_an_entry_for_all_weeks_gives_each_only_its_own_files(calendar, override, third) -> None:
+    files = BY_KIND | {"course.toml": START + ENTRY + override}
+    assert files_by_title(files, calendar) == OWN_FILES | {"Task 3": third}
+
+
+@pytest.mark.parametrize(
+    ("files", "expected"), [(BY_KIND, OWN_FILES), (BY_WEEK, {"Sort": ["test_sort.py"], "Week 1: quiz": []})]
+)
+async def test_the_card_has_a_course_file_that_works_unchanged(chat, calendar, files, expected) -> None:
+    grace = await chat("grace")
+    plan = await planned(grace, files, asks=True)
+    assert not [step.key for step in plan.changes if "test_" in step.key]
+    (draft,) = summary_card(plan, targets_of(plan)).files
+    files = files | {draft.name: draft.content}
+    assert files_by_title(files, calendar) == expected
+    assert not (await planned(grace, files, asks=True)).draft
+
+
+async def test_a_later_week_that_is_sent_alone_replaces_no_earlier_one(chat) -> None:
+    def week(number: int) -> dict[str, str]:
+        return {
+            "course.toml": START + '[[assignment]]\nfile = "week*/task.md"\npoints = 5\ndue = "sun"',
+            f"week{number}/task.md": f"# Task {number}\n\nSolve the exercises of chapter {number}.",
+            f"week{number}/notes.md": f"# Notes\n\nChapter {number}",
+        }
+
+    grace = await chat("grace")
+    await synced(grace, week(1))
+    plan = await planned(grace, week(2))
+    assert not plan.changes
+    assert [line.key for line in plan.lines(Section.QUESTION)] == ["week2/notes.md", "week2/task.md"]
