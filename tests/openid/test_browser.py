@@ -98,8 +98,6 @@ async def test_a_student_signs_in_and_links_telegram_and_the_next_person_is_aske
         await tab.shows("Your request has the number J1")
         root = campus.client.as_user(await sign_in(campus.client, "root"))
         assert (await root.join_request("J1")).introduction == "barbara Example (barbara)"
-        await root.approve("an approval", [("J1", "")])
-        await tab.shows("Your user name is barbara.example")
 
 
 async def test_a_response_works_only_in_its_browser_and_leads_to_no_other_site(campus: Campus) -> None:

@@ -104,6 +104,21 @@ async def test_only_the_button_that_says_so_connects_the_signed_in_account(
     assert "“x1” → a new account" in text_of(await grace.say("/approve"))
 
 
+async def test_a_request_to_join_leaves_nothing_in_a_shared_browser(
+    room: Room, provider: ScriptedProvider, tmp_path: Path
+) -> None:
+    page, grace = await room.open(), await room.open("grace")
+    for stranger in ("first", "second"):
+        await come_back(page, await leave(page, provider, person(stranger)))
+    await grace.say("/approve")
+    assert "Approved 2 requests" in text_of(await grace.press("Confirm"))
+    for room.folder in (tmp_path / "bot", tmp_path / "another"):
+        await room.restart(ways=WAYS)
+        await page.load()
+        assert "Nobody is signed in" in text_of(await page.say("/whoami"))
+    assert "Signed in as first" in await come_back(page, await leave(page, provider, person("first")))
+
+
 async def test_another_web_process_finishes_the_sign_in(
     room: Room, provider: ScriptedProvider, tmp_path: Path
 ) -> None:

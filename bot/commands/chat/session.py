@@ -236,6 +236,8 @@ async def _sign_in_by_provider(chat: Chat, secret: str) -> Reply:
         )
         buttons = [] if chat.signed_in else provider.sign_in_buttons(chat)
         return replace(card(why, buttons=buttons), refused=True)
+    # Also while a request waits: somebody else may sit at this computer when it is approved.
+    chat.end_joining()
     if (session := done.status.session) is None:
         if chat.signed_in:
             await _end_session(chat)
@@ -243,10 +245,12 @@ async def _sign_in_by_provider(chat: Chat, secret: str) -> Reply:
         return card(
             _("You have asked to join {course}", course=chat.course_title),
             _("Your university account is not on the roster."),
-            waiting_for_approval(done.status.id),
+            _(
+                "Your request has the number {id}. Sign in again when an instructor has approved it.",
+                id=done.status.id,
+            ),
             buttons=provider.sign_in_buttons(chat),
         )
-    chat.end_joining()
     if done.connected:
         connected = _("From now on, you can sign in with {provider}.", provider=chat.ways.provider)
         return card(_("Connected"), connected, buttons=provider.account_buttons(chat, session.user))
