@@ -100,6 +100,7 @@ class ChatRoutes:
                 "texts": translations(current_language()),
                 "user": browser.username if browser else "",
                 "owner": _owner(chat, state),
+                "browser": digest(chat)[:16],
                 "messages": [*map(_shown, messages)],
                 "more": more,
                 "limits": {

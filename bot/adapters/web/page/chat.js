@@ -27,6 +27,7 @@ export const chat = new Store(
     language: "",
     user: "",
     owner: "",
+    browser: "",
     messages: [],
     more: false,
     cursor: "",

@@ -53,6 +53,7 @@ export interface Snapshot {
   texts: Record<string, string>;
   user: string;
   owner: string;
+  browser: string;
   messages: Message[];
   more: boolean;
   cursor: string;

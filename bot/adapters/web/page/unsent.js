@@ -1,4 +1,5 @@
 // Keeps the draft and the outbox over a reload, and deletes them when the chat gets another owner.
+// If a session ends without a sign-out, their text waits for the same user.
 
 import { chat } from "./chat.js";
 import { discardDraft, draft, EMPTY, isEmpty } from "./draft.js";
@@ -11,14 +12,19 @@ const KEY = `homeroom:${location.pathname}`;
 
 /** Whether the draft was begun before the user's last action, which can have been in another tab. */
 let draftIsOlder = false;
+/** @type {{user: string, text: string} | null} */
+let interrupted = null;
 
 export function keepUnsent() {
   chat.subscribe((before) => {
-    const { loaded, owner, secret } = chat.state;
+    const { loaded, user, owner, secret } = chat.state;
     if (loaded && !before.loaded) restore();
-    else if (owner !== before.owner) changeOwner(before.user);
-    else if (secret && !before.secret) hideEarlyPassword();
+    else if (owner !== before.owner || (before.user && !user)) {
+      keepInterrupted(before, [...outbox.state.items, draft.state]);
+      changeOwner(before.user);
+    } else if (secret && !before.secret) hideEarlyPassword();
     else return;
+    resumeInterrupted();
     save();
   });
   outbox.subscribe((before) => {
@@ -71,14 +77,40 @@ function changeOwner(previousUser) {
   replaceItems(kept.map((item) => ({ ...item, replyTo: null })));
 }
 
+/**
+ * A sign-out gives the same browser another owner. A lost cookie changes both, an ended session neither.
+ * @param {{user: string, owner: string, browser: string}} before
+ * @param {{text: string, hidden?: boolean}[]} unsent
+ */
+function keepInterrupted({ user, owner, browser }, unsent) {
+  if (!user || (browser === chat.state.browser && owner !== chat.state.owner)) return;
+  const kept = unsent.filter(({ text, hidden }) => text && !hidden && !mayHoldCredentials(text));
+  if (kept.length > 0) interrupted = { user, text: kept.map(({ text }) => text).join("\n") };
+}
+
+/** The text is not sent, because the question that it answered is no longer open. */
+function resumeInterrupted() {
+  if (!interrupted || !chat.state.user) return;
+  const { user, text } = interrupted;
+  interrupted = null;
+  if (user !== chat.state.user) return;
+  draft.set({ text: [text, draft.state.text].filter(Boolean).join("\n") });
+  draftIsOlder = true;
+}
+
 function save() {
-  const { loaded, user, owner } = chat.state;
+  const { loaded, user, owner, browser } = chat.state;
   if (!loaded) return;
   const { text, files, replyTo } = mayHoldCredentials(draft.state.text) ? EMPTY : draft.state;
   const items = outbox.state.items.filter((item) => !item.hidden && !item.account);
   try {
     if (user && (text || files.length > 0 || items.length > 0)) {
-      sessionStorage.setItem(KEY, JSON.stringify({ owner, draft: { text, files, replyTo }, items }));
+      sessionStorage.setItem(
+        KEY,
+        JSON.stringify({ user, owner, browser, draft: { text, files, replyTo }, items }),
+      );
+    } else if (interrupted) {
+      sessionStorage.setItem(KEY, JSON.stringify({ interrupted }));
     } else {
       sessionStorage.removeItem(KEY);
     }
@@ -94,7 +126,11 @@ function restore() {
   });
   try {
     const saved = JSON.parse(sessionStorage.getItem(KEY) ?? "null");
-    if (saved?.owner !== chat.state.owner) return;
+    interrupted = saved?.interrupted ?? null;
+    if (!saved?.draft) return;
+    if (saved.owner !== chat.state.owner || !chat.state.user) {
+      return keepInterrupted(saved, [...saved.items, saved.draft]);
+    }
     draft.set(withUploads(saved.draft));
     draftIsOlder = !isEmpty(draft.state);
     replaceItems(saved.items.map(withUploads));

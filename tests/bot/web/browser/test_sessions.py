@@ -64,6 +64,29 @@ async def test_what_is_typed_around_a_sign_in_goes_to_its_place_and_a_sign_out_l
         assert await tab.page.evaluate("sessionStorage.length") == 0
 
 
+async def test_unsent_text_waits_for_its_author_when_a_session_ends_without_a_sign_out(site) -> None:
+    tab, root = await site.open("ada"), await site.other("root")
+    tab.failures_allowed = "401|409"
+    titles = tab.page.locator(".titles")
+    await expect(tab.page.locator(".working")).to_have_count(0)
+    await tab.box.fill("A long answer")
+    await tab.page.context.clear_cookies()
+    await tab.box.press("Enter")
+    await expect(titles).to_contain_text("Not signed in")
+    await tab.page.reload()  # as a sign-in with a provider does
+    await tab.shows("Welcome")
+    await expect(tab.box).to_have_value("")
+    await tab.sign_in("ada")
+    await expect(tab.box).to_have_value("A long answer")
+
+    await root.say("/disable ada")
+    await root.press("Confirm")
+    await expect(titles).to_contain_text("Not signed in")
+    await expect(tab.box).to_have_value("")
+    await tab.sign_in("linus")
+    assert "long answer" not in await kept_by(tab)
+
+
 async def test_a_password_that_another_tab_asks_for_does_not_take_the_draft(site) -> None:
     ada = await site.open("ada")
     await expect(ada.page.locator(".working")).to_have_count(0)
