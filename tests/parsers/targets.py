@@ -171,6 +171,7 @@ PARSERS = (
     _typed("grading-line", partial(read_line, assignment=ESSAY), "src/a.py:12 “2 b”:3 -2 proof: Why?"),
     Parser("panel-md", partial(_for_panel, "a.md"), [samples.MARKDOWN, r"\[x^2\] <sub>\(y\)</sub> ~~z~~"]),
     Parser("panel-ipynb", partial(_for_panel, "a.ipynb"), [samples.NOTEBOOK]),
+    Parser("panel-docx", partial(_for_panel, "a.docx"), [samples.WORD], pack=_as_member("word/document.xml")),
     Parser("results-gradescope", gradescope.read_results, [samples.RESULTS_JSON]),
     Parser("results-junit", lambda content: junit.read_results([content]), [samples.JUNIT_XML]),
     Parser("results-pytest", lambda content: Progress.read(content).report(1), [samples.PYTEST_EVENTS]),

@@ -59,8 +59,9 @@ class Room:
         return await self.course.hand_in("ada", await self.course.assign(), files, text)
 
     async def shown(self, name: str, content: str | bytes, **place) -> Json:
-        """The view of a file that Ada has handed in."""
-        return (await read(self.grace, await self.handed_in({name: content}), **place))["view"]
+        """The view of a file that Linus has handed in. Ada alone would reach the limit of hand-ins."""
+        work = await self.course.hand_in("linus", await self.course.assign(), {name: content})
+        return (await read(self.grace, work, **place))["view"]
 
 
 @pytest_asyncio.fixture(scope="module", loop_scope="module")
