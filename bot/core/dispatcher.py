@@ -197,12 +197,18 @@ class Dispatcher:
             await self._reply(line, expired)
         elif not is_answer and self._replies_with_attachments():
             await self._starter.start(parser.parse_button(self._on_reply), expired)
+        elif dialog is not None and not line and self._sends_corrected_file(dialog):
+            await self._starter.start(parser.parse_button(dialog.command), expired)
         elif dialog is not None and (not is_command or self._starter.asks_secret()):
             await self._plain.during(dialog, line)
         elif is_command:
             await self._with_slash(line, has_password=has_password)
         else:
             await self._plain.handle(line, expired)
+
+    def _sends_corrected_file(self, dialog: Dialog) -> bool:
+        """A card's amendments are about its file, so another file starts the command again."""
+        return bool(self._incoming.files and dialog.files and self._commands[dialog.command].amend)
 
     def _would_answer(self) -> bool:
         """Whether a text would be taken as an answer. Work that a draft collects is confirmed on its card."""
