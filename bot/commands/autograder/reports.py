@@ -104,7 +104,8 @@ def entries(report: TestReport, *, for_staff: bool) -> list[Entry]:
     found = [Entry(_("Message of the tests"), _texts(report.output))] if report.output.strip() else []
     for test in report.tests:
         score = f"{format_score(test.score)} / {format_score(test.max_score)}"
-        notes = [score] if has_scores and test.max_score else []
+        is_adjustment = test.score and not test.max_score
+        notes = [score] if (has_scores and test.max_score) or is_adjustment else []
         visibility = test.visibility or report.visibility
         notes += [str(VISIBILITIES[visibility])] if for_staff and visibility in VISIBILITIES else []
         is_repeated = all(line.strip() in test.output for line in test.message.splitlines())

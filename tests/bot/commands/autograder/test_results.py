@@ -202,6 +202,13 @@ async def test_a_long_report_lists_and_counts_only_its_failures(lab: Lab) -> Non
     assert (await lab.told(lab.ada)).text.plain.endswith("and 2 more.")
 
 
+async def test_a_report_shows_a_deduction(lab: Lab) -> None:
+    style = lms.TestCase(name="style", status=lms.TEST_STATUS_FAILED, score=-2_000_000)
+    await lab.hand_in(case("easy", passes=True, points=10), style)
+    report = await lab.ada.run("submissions", submission="S1", about="tests")
+    assert "style (-2 / 0)" in report.text.plain
+
+
 async def test_staff_are_told_if_points_are_missing_without_a_failure(lab: Lab) -> None:
     await lab.grace.run("tests", assignment="A1", full_score=2_000_000)
     await lab.hand_in(case("easy", passes=True))
