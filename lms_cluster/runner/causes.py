@@ -104,7 +104,7 @@ def crash(output: str, exit_status: int, submission: Files) -> lms.RunFinding | 
         by_make = re.match(rf"make\S*: \*\*\* \[.*\] (?:Error {128 + signal}$|{words})", last_line)
         if exit_status == 128 + signal or by_make:
             return finding(lms.RUN_FINDING_KIND_CRASHED, text=words)
-    return ""
+    return None
 
 
 def early_end(exit_status: int) -> lms.RunFinding:

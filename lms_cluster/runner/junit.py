@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterable, Mapping
+from pathlib import PurePosixPath
 from typing import Final
 from xml.etree.ElementTree import Element, ParseError, fromstring
 
@@ -20,12 +21,25 @@ _TEST_CASE: Final = re.compile(rb"<testcase[\s>/]")
 """Marks a report. Configurations such as phpunit.xml also have a <testsuite>."""
 _NO_SOLUTION: Final = re.compile(r"(?:conf|py)?[Tt]est.*|.*(?:[_.-]t|T)ests?\.\w+|[^.]*|.*\.(?:toml|ini|cfg)")
 """The names of tests and of their configuration."""
+_DISCOVERED: Final = (
+    re.compile(r"(?:^|/)(?:test_\w*|\w*_test|conftest)\.py$"),
+    re.compile(r"(?:^|/)(?:Test\w*|\w*Tests?)\.(?:java|kt)$"),
+    re.compile(r"\.(?:test|spec)\.[cm]?[jt]sx?$"),
+    re.compile(r"_test\.go$"),
+)
+"""The files that the test frameworks of each language find by their names."""
+_SOURCES: Final = (".py", ".c", ".cc", ".cpp", ".cxx", ".java", ".kt", ".js", ".ts", ".go", ".rs")
+_MAIN: Final = re.compile(rb"\b(?:int|void|func?|fn)\s+main\b")
+_WORD: Final = re.compile(rb"(?:def )?[\w-]+(?:\.(?:test|spec)\b)?")
+"""It includes "def", because the definition of a function does not name a file."""
+_WHITESPACE: Final = b" \t\r\n"
 _OUTPUTS: Final = ("failure", "error", "system-out", "system-err")
 
 
 def task(command: str, suite: Suite, submission: Files) -> Task:
     patterns = [f"{RESULTS}/*.xml", *(f"{WORK}/{'*/' * depth}*.xml" for depth in range(_DEPTH_MAX))]
-    return Task(["bash", "-c", command], WORK, working_folder(suite, submission), [RESULTS], patterns)
+    files = working_folder(suite, _without_own_tests(submission, suite, command))
+    return Task(["bash", "-c", command], WORK, files, [RESULTS], patterns)
 
 
 def working_folder(suite: Suite, submission: Files) -> dict[str, bytes]:
@@ -43,21 +57,54 @@ def replaced(suite: Suite, submission: Files) -> list[str]:
 def require_tested_work(
     report: lms.TestReport, used: Collection[str], suite: Suite, submission: Files
 ) -> None:
-    """Raises BrokenTests if the result is that of a solution or stub among the tests: the run has `used` no
-    submitted file, but one that replaces it, or has passed without it."""
+    """Raises BrokenTests if the result may be that of a solution or stub among the tests. `used` has the
+    files that the run has read."""
+    if not report.tests:
+        return
     provided = _provided(suite)
     read = {path.removeprefix(f"{WORK}/") for path in used}
-    if not report.tests or any(submission[path] for path in (read & submission.keys()) - provided.keys()):
-        return
-    candidates = {path for path in read & provided.keys() if not _NO_SOLUTION.fullmatch(path.split("/")[-1])}
-    replacing = candidates & submission.keys()
-    has_passed = all(test.status != lms.TEST_STATUS_FAILED for test in report.tests)
-    if replacing or (candidates and has_passed):
-        names = ", ".join(sorted(replacing or candidates))
+    work = {path: submission[path] for path in read - provided.keys() if submission.get(path)}
+    suspects = {path for path in read & provided.keys() if not _NO_SOLUTION.fullmatch(path.split("/")[-1])}
+    replacing = suspects & submission.keys()
+    if work:
+        suspects = {path for path in replacing if _is_solution(path, provided[path], submission[path], work)}
+    elif replacing or any(test.status == lms.TEST_STATUS_FAILED for test in report.tests):
+        suspects = replacing
+    if suspects:
         raise BrokenTests(
-            f"The tests have read no submitted file, but their own {names}. "
-            "Remove the files that students write from the tests."
+            f"The tests have read their own {', '.join(sorted(suspects))} instead of submitted work. "
+            "Remove the files that students write from the tests, or rename yours."
         )
+
+
+def _is_solution(path: str, provided: bytes, submitted: bytes, work: Files) -> bool:
+    """For a file that both the tests and the submission have. The tests may replace data, a main program,
+    and a library that the rest of the `work` uses."""
+    if not path.endswith(_SOURCES) or _MAIN.search(provided):
+        return False
+    is_changed = provided.translate(None, _WHITESPACE) != submitted.translate(None, _WHITESPACE)
+    return is_changed and not _named_in([path], work.values())
+
+
+def _without_own_tests(submission: Files, suite: Suite, command: str) -> Files:
+    """Leaves out the student's tests, which a framework would find and count with the instructor's. A file
+    stays if the command, the instructor's files or the program name it."""
+    kinds = [kind for kind in _DISCOVERED if any(map(kind.search, suite.files))]
+    own = {path for path in submission if any(kind.search(path) for kind in kinds)}
+    if not own:
+        return submission
+    program = (submission[path] for path in submission.keys() - own if path.endswith(_SOURCES))
+    own -= _named_in(own, [command.encode(), *suite.files.values(), *program])
+    return {path: content for path, content in submission.items() if path not in own}
+
+
+def _named_in(paths: Collection[str], texts: Iterable[bytes]) -> set[str]:
+    """The paths whose file name is a word in one of the texts, with or without its extension."""
+    stems = {path: PurePosixPath(path).stem.encode() for path in paths}
+    missing = set(stems.values())
+    for text in texts:
+        missing.difference_update(word[0] for word in _WORD.finditer(text))
+    return {path for path, stem in stems.items() if stem not in missing}
 
 
 def _provided(suite: Suite) -> Files:
@@ -80,11 +127,17 @@ def _is_report(path: str, content: bytes) -> bool:
 def read_results(reports: Iterable[bytes]) -> lms.TestReport:
     """Raises BrokenTests."""
     elements: list[Element] = []
+    suite_names: dict[Element, str] = {}
     for content in reports:
-        elements += _parsed(content).iter("testcase")
+        root = _parsed(content)
+        elements += root.iter("testcase")
+        suite_names |= {child: each.get("name", "") for each in root.iter("testsuite") for child in each}
         require_few_enough(len(elements))
     has_classes = len({element.get("classname") for element in elements}) > 1
-    tests = [_test(element, has_classes) for element in elements]
+    groups = {element: element.get("classname", "") for element in elements} if has_classes else {}
+    if not has_classes and len({element.get("name") for element in elements}) < len(elements):
+        groups = suite_names
+    tests = [_test(element, groups.get(element, "")) for element in elements]
     if not any(test.max_score for test in tests):
         raise BrokenTests("The JUnit XML has no test that has run.")
     return lms.TestReport(tests=tests)
@@ -109,9 +162,9 @@ def _control_character(reference: re.Match[str]) -> str:
     return reference[0] if chr(number) in "\t\n\r" else "\ufffd"
 
 
-def _test(element: Element, with_class: bool) -> lms.TestCase:
+def _test(element: Element, group: str) -> lms.TestCase:
     name = element.get("name", "")
-    if with_class and (group := element.get("classname")):
+    if group:
         name = f"{group}.{name}"
     output = "\n".join(child.text for child in element if child.tag in _OUTPUTS and child.text)
     for child in element:

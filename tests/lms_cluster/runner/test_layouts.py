@@ -164,7 +164,22 @@ def test_a_result_counts_only_if_it_is_that_of_the_submission(left: str, name: s
     command = """sh given.sh; echo "<testcase>$(sh add.sh || echo '<failure/>')</testcase>" >a.xml"""
     tests = {"given.sh": ":", **({"add.sh": left} if left else {})}
     result = report(tests, {name: "true", "notes.txt": "Unread."}, command=command)
-    assert ("but their own add.sh" in result.failure_detail, bool(result.tests)) == (is_held, not is_held)
+    assert ("their own add.sh" in result.failure_detail, bool(result.tests)) == (is_held, not is_held)
+
+
+@pytest.mark.parametrize(
+    ("name", "left", "other", "is_held"),
+    [
+        ("add.py", "solved", "pass", True),
+        ("add.py", "mine\r\n", "pass", False),
+        ("add.py", "given", "import add", False),
+        ("add.c", "int main() {}", "pass", False),
+        ("add.csv", "given", "pass", False),
+    ],
+)
+def test_a_solution_of_one_part_earns_no_points(name: str, left: str, other: str, is_held: bool) -> None:
+    result = report({name: left}, {name: "mine", "b.py": other}, command="cat *; echo '<testcase/>' >a.xml")
+    assert (f"their own {name}" in result.failure_detail, bool(result.tests)) == (is_held, not is_held)
 
 
 def test_what_a_student_has_compiled_is_compiled_again() -> None:

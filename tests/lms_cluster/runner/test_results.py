@@ -136,3 +136,25 @@ def test_a_typed_program_becomes_the_module_that_the_tests_are_named_after() -> 
     suite = unpack_tests(zipped({"tests/test_leap.py": "import os, leap"}))
     assert unpack_submission([], "x = 1", suite) == {"leap.py": b"x = 1"}
     assert unpack_submission([("leap.py", b"")], "Hi", suite) == {"leap.py": b"", "submission.txt": b"Hi"}
+
+
+def test_tests_with_one_name_are_named_with_their_suites() -> None:
+    suites = "".join(f'<testsuite name="{name}"><testcase name="works"/></testsuite>' for name in "ab")
+    report = junit.read_results([f"<testsuites>{suites}</testsuites>".encode()])
+    assert [test.name for test in report.tests] == ["a.works", "b.works"]
+
+
+@pytest.mark.parametrize(
+    ("given", "own", "program", "stays"),
+    [
+        ("test_a.py", "tests/test_mine.py", "def test_mine(): pass", False),
+        ("test_a.py", "prime_test.py", "import prime_test", True),
+        ("test_a.py", "test_asked.py", "", True),
+        ("check.sh", "test_mine.py", "", True),
+        ("src/ATest.java", "src/MyTest.java", "", False),
+        ("a.test.js", "my.test.js", "", False),
+    ],
+)
+def test_a_command_does_not_find_a_students_tests(given: str, own: str, program: str, stays: bool) -> None:
+    task = junit.task("check test_asked.py", Suite({given: b""}), {own: b"", "a.py": program.encode()})
+    assert (f"{junit.WORK}/{own}" in task.files) == stays
