@@ -11,6 +11,7 @@ import pytest_asyncio
 from bot.client import LmsClient
 from lms_cluster.config import CLUSTER_FILE
 from lms_cluster.dev_cluster.cluster import LocalCluster
+from protos.lms_pb2 import GetClusterStatusResponse
 from tests.system.forked import ForkedCluster
 
 
@@ -37,6 +38,11 @@ async def client(cluster: LocalCluster) -> AsyncIterator[LmsClient]:
 def connect(cluster: LocalCluster, *node_ids: str) -> LmsClient:
     """A client of these nodes; of all when none is named."""
     return LmsClient({node_id: cluster.address(node_id) for node_id in node_ids or cluster.nodes})
+
+
+def status_of(cluster: LocalCluster, node_id: str) -> GetClusterStatusResponse:
+    """Asks until the node answers: on a busy machine, a single call can time out."""
+    return cluster.wait_for(lambda: cluster.status(node_id), f"{node_id} gave no status", 120)
 
 
 def ask_the_tutor_at(address: str, cluster: LocalCluster) -> None:

@@ -15,7 +15,7 @@ from lms_cluster.dev_cluster.process import Process
 from lms_cluster.lmsctl import main
 from protos.lms_pb2 import GetClusterStatusResponse
 from tests.lms_cluster.cluster import eventually
-from tests.system.conftest import connect
+from tests.system.conftest import connect, status_of
 from tests.system.fork_server import CLOCK, MODULE
 from tests.system.forked import ForkedCluster, ForkedNode
 from tests.world import sign_in
@@ -80,8 +80,7 @@ async def test_work_is_on_time_whichever_clock_is_wrong(
     assert not submission.late
     assert abs(submission.submitted_at - datetime.now(UTC)) < timedelta(minutes=1)
 
-    view = cluster.status(wrong)
-    assert view is not None
+    view = status_of(cluster, wrong)
     assert "s ahead of" in view.alarms[0] if ahead > timedelta() else "s behind" in view.alarms[0]
 
     async def another_leads() -> bool:

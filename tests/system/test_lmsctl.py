@@ -15,7 +15,7 @@ from lms_cluster.dev_cluster.cluster import LocalCluster, wait_for_vote
 from lms_cluster.lmsctl import main
 from storage.files import LOG_FILE
 from tests import programs
-from tests.system.conftest import connect
+from tests.system.conftest import connect, status_of
 from tests.system.forked import ForkedCluster
 from tests.system.test_membership import damage
 from tests.world import PEOPLE, sign_in
@@ -134,7 +134,6 @@ async def test_after_a_lost_majority_one_node_goes_on_alone_and_others_join_it(
         cluster.start_joining(node_id)
         await asyncio.to_thread(wait_for_vote, cluster, node_id)
     await asyncio.to_thread(cluster.wait_equal_state)
-    view = cluster.status("n1")
-    assert view is not None
+    view = status_of(cluster, "n1")
     assert list(view.membership.voters) == ["n1", "n2", "n3"]
     assert sorted(await questions(client)) == ["alone", "before"]

@@ -16,7 +16,7 @@ from bot.client import LmsClient
 from lms_cluster.dev_cluster.cluster import LocalCluster, add_node, remove_node
 from protos.lms_pb2 import ChangeMembershipRequest
 from storage.files import LOG_FILE, STATE_FILE
-from tests.system.conftest import connect
+from tests.system.conftest import connect, status_of
 from tests.system.handing_in import PAUSE_SECONDS, new_assignment, texts_of
 from tests.world import sign_in
 
@@ -63,8 +63,7 @@ async def eventually(look: Callable[[], bool]) -> None:
 
 
 def voters(cluster: LocalCluster) -> list[str]:
-    view = cluster.status(cluster.wait_for_leader())
-    assert view is not None
+    view = status_of(cluster, cluster.wait_for_leader())
     return list(view.membership.voters)
 
 

@@ -13,6 +13,7 @@ from lms_cluster.config import write_new_secret
 from lms_cluster.dev_cluster.cluster import ClusterError, LocalCluster
 from lms_cluster.node.data_dir import DataDir
 from storage.files import LOG_FILE, STATE_FILE
+from tests.system.conftest import status_of
 from tests.system.forked import ForkedCluster
 from tests.unreachable import UNREACHABLE
 
@@ -57,8 +58,7 @@ async def test_joining_does_no_harm_to_a_member(tmp_path: Path) -> None:
         for node_id in cluster.nodes:
             cluster.start_joining(node_id)
         leader = await asyncio.to_thread(cluster.wait_for_leader)
-        view = cluster.status(leader)
-        assert view is not None
+        view = status_of(cluster, leader)
         assert (list(view.membership.voters), list(view.membership.learners)) == (["n1", "n2", "n3"], [])
     finally:
         cluster.stop()
@@ -103,12 +103,12 @@ def test_a_node_without_data_waits_and_says_for_what(tmp_path: Path) -> None:
     (data / LOG_FILE).unlink()
     try:
         cluster.node("n1").start()
+        assert not status_of(cluster, "n1").synced
+        cluster.wait_for(
+            lambda: "lmsctl init --node n1" in cluster.node("n1").last_lines(20), "No advice", 120
+        )
         with pytest.raises(ClusterError, match="not ready"):
-            cluster.wait_ready([cluster.node("n1")], [cluster.address("n1")], seconds=5.0)
-        view = cluster.status("n1")
-        assert view is not None
-        assert not view.synced
-        assert "lmsctl init --node n1" in cluster.node("n1").last_lines(20)
+            cluster.wait_ready([cluster.node("n1")], [cluster.address("n1")], seconds=2.0)
     finally:
         cluster.stop()
     DataDir(data).release()
