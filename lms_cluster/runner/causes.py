@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Collection, Mapping
 from pathlib import PurePosixPath
 from typing import Final
 
@@ -48,6 +49,17 @@ def require_own_work(report: lms.TestReport, output: str, suite: Suite, submissi
     left = _names(suite.files).intersection(_NOT_COPIED.findall(output))
     if has_points and left and not any(_is_needed(path, suite) for path in submission):
         raise BrokenTests(f"The submission has no {min(left)}, so the tests have tested their own.")
+
+
+def require_one_version(repeated: Mapping[str, str], used: Collection[str]) -> None:
+    """Raises BrokenTests if a run with failures has read a file that was submitted in several versions,
+    because another version may pass. `used` has paths below /autograder/work or /autograder/submission."""
+    if paths := repeated.keys() & {path.split("/", 3)[-1] for path in used}:
+        path = min(paths)
+        raise BrokenTests(
+            f"The submission has several versions of {path}, and the last ({repeated[path]}) fails a test. "
+            "Ask the student to hand in only one, or grade it yourself."
+        )
 
 
 def _is_needed(path: str, suite: Suite) -> bool:

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from pathlib import PurePosixPath
-from typing import Final
+from typing import Final, NamedTuple
 
 from protos.shared.archives import MEMBERS_MAX, Archive, ArchiveError, Fault
 
@@ -50,27 +50,35 @@ class Suite:
         return any(name.encode() in content for content in self.files.values())
 
 
+class Unpacked(NamedTuple):
+    files: Files
+    repeated: Mapping[str, str]
+    """For each path that was submitted with different contents: the name of the upload that counts."""
+
+
 def unpack_tests(archive: bytes) -> Suite:
     """Raises ArchiveError."""
     return Suite(usable(_without_top_folder(_unpacked(archive, UNPACKED_BYTES_MAX)).items()))
 
 
-def unpack_submission(handed_in: Sequence[tuple[str, bytes]], text: str, suite: Suite) -> Files:
+def unpack_submission(handed_in: Sequence[tuple[str, bytes]], text: str, suite: Suite) -> Unpacked:
     """Of two files with one name, the later counts. Raises ArchiveError."""
     files: dict[str, bytes] = {}
+    repeated: dict[str, str] = {}
     for name, content in handed_in:
-        if not name.lower().endswith(".zip"):
-            files[name] = content
-            continue
-        inside = _unpacked(content, UNPACKED_BYTES_MAX - sum(map(len, files.values())))
-        is_structure = any(re.fullmatch(r"src/.*|[^/]+/__init__\.py", path) for path in inside)
-        files |= inside if is_structure else _without_top_folder(inside)
+        added: Files = {name: content}
+        if name.lower().endswith(".zip"):
+            inside = _unpacked(content, UNPACKED_BYTES_MAX - sum(map(len, files.values())))
+            is_structure = any(re.fullmatch(r"src/.*|[^/]+/__init__\.py", path) for path in inside)
+            added = inside if is_structure else _without_top_folder(inside)
+        repeated |= {path: name for path, new in added.items() if files.get(path, new) != new}
+        files |= added
     if len(files) > MEMBERS_MAX:
         raise ArchiveError(Fault.TOO_MANY_MEMBERS)
     if text:
         is_program = not files and len(suite.subjects) == 1
         files.setdefault(f"{min(suite.subjects)}.py" if is_program else "submission.txt", text.encode())
-    return usable(_without_compiled(files).items())
+    return Unpacked(usable(_without_compiled(files).items()), repeated)
 
 
 def _without_compiled(files: Files) -> Files:

@@ -46,7 +46,7 @@ def _report(run: Run, contents: Mapping[str, bytes], sandbox: Sandbox, cancelled
         raise BrokenTests(_in_words(error)) from None
     try:
         handed_in = [(file.name, contents[file.sha256]) for file in run.files]
-        submission = unpack_submission(handed_in, run.text, suite)
+        submission, repeated = unpack_submission(handed_in, run.text, suite)
     except ArchiveError as error:
         return _not_unpacked(error)
     given = run.settings.limits
@@ -60,6 +60,7 @@ def _report(run: Run, contents: Mapping[str, bytes], sandbox: Sandbox, cancelled
         if run.settings.layout == lms.TEST_LAYOUT_JUNIT:
             junit.require_tested_work(report, outcome.used, suite, submission)
         if failed := [test for test in report.tests if test.status == lms.TEST_STATUS_FAILED]:
+            causes.require_one_version(repeated, outcome.used)
             errors = "\n".join([printed, *(f"{test.message}\n{test.output}" for test in failed)])
             if missing := causes.missing_file(errors, suite, submission):
                 report.findings.append(missing)

@@ -37,7 +37,9 @@ SOLUTION = "def double(n): return 2 * n"
 PASSING_XML = '<testsuite><testcase name="forged"/></testsuite>'
 
 
-def report(tests: Mapping[str, str], submission: Mapping[str, str], **settings: object) -> lms.TestReport:
+def report(
+    tests: Mapping[str, str], submission: Mapping[str, str | bytes], **settings: object
+) -> lms.TestReport:
     require_sandbox()
     contents = {}
 
@@ -53,7 +55,10 @@ def report(tests: Mapping[str, str], submission: Mapping[str, str], **settings: 
             "limits": RUN_LIMITS_DEFAULT,
             **settings,
         },
-        files=[stored(name, text.encode()) for name, text in submission.items()],
+        files=[
+            stored(name, each.encode() if isinstance(each, str) else each)
+            for name, each in submission.items()
+        ],
         points=20,
         submitted_at={"seconds": 86_400},
     )
@@ -180,6 +185,13 @@ def test_a_result_counts_only_if_it_is_that_of_the_submission(left: str, name: s
 def test_a_solution_of_one_part_earns_no_points(name: str, left: str, other: str, is_held: bool) -> None:
     result = report({name: left}, {name: "mine", "b.py": other}, command="cat *; echo '<testcase/>' >a.xml")
     assert (f"their own {name}" in result.failure_detail, bool(result.tests)) == (is_held, not is_held)
+
+
+@pytest.mark.parametrize(("name", "is_held"), [("add.py", True), ("notes.txt", False)])
+def test_failing_work_with_two_versions_of_a_tested_file_has_no_score(name: str, is_held: bool) -> None:
+    submission = {"add.py": "new", "notes.txt": "new", "work.zip": zipped({name: "old"})}
+    result = report({"a": ""}, submission, command="cat add.py; echo '<testcase><error/></testcase>' >a.xml")
+    assert ("several versions" in result.failure_detail, bool(result.tests)) == (is_held, not is_held)
 
 
 def test_what_a_student_has_compiled_is_compiled_again() -> None:

@@ -129,19 +129,30 @@ def test_a_report_is_cut_to_the_limits_and_keeps_its_scores_and_first_failure(
     ],
 )
 def test_a_submitted_zip_is_unpacked_inside_its_folder(paths: list[str], expected: list[str]) -> None:
-    assert list(unpack_submission([("a.ZIP", zipped(dict.fromkeys(paths, "")))], "", Suite({}))) == expected
+    assert (
+        list(unpack_submission([("a.ZIP", zipped(dict.fromkeys(paths, "")))], "", Suite({})).files)
+        == expected
+    )
 
 
 def test_a_typed_program_becomes_the_module_that_the_tests_are_named_after() -> None:
     suite = unpack_tests(zipped({"tests/test_leap.py": "import os, leap"}))
-    assert unpack_submission([], "x = 1", suite) == {"leap.py": b"x = 1"}
-    assert unpack_submission([("leap.py", b"")], "Hi", suite) == {"leap.py": b"", "submission.txt": b"Hi"}
+    assert unpack_submission([], "x = 1", suite).files == {"leap.py": b"x = 1"}
+    assert unpack_submission([("leap.py", b"")], "Hi", suite).files == {
+        "leap.py": b"",
+        "submission.txt": b"Hi",
+    }
 
 
 def test_tests_with_one_name_are_named_with_their_suites() -> None:
     suites = "".join(f'<testsuite name="{name}"><testcase name="works"/></testsuite>' for name in "ab")
     report = junit.read_results([f"<testsuites>{suites}</testsuites>".encode()])
     assert [test.name for test in report.tests] == ["a.works", "b.works"]
+
+
+def test_a_file_is_repeated_if_its_contents_differ() -> None:
+    uploads = [("a.py", b"1"), ("b.py", b"1"), ("w.zip", zipped({"a.py": "2", "b.py": "1"}))]
+    assert unpack_submission(uploads, "", Suite({})).repeated == {"a.py": "w.zip"}
 
 
 @pytest.mark.parametrize(
