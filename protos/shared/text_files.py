@@ -7,7 +7,7 @@ import csv
 import io
 import re
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import date, datetime, time
@@ -112,12 +112,15 @@ class WorkbookRows:
         self._cells = 0
         self._characters = 0
 
-    def of(self, sheet: Any) -> Iterator[tuple[int, tuple[str, ...]]]:
+    def of(
+        self, sheet: Any, value_of: Callable[[Any], object] | None = None
+    ) -> Iterator[tuple[int, tuple[str, ...]]]:
         """The number and the cells of each row with content, as a spreadsheet would save them in a CSV file.
-        Raises ValueError beyond a limit."""
+        `value_of` reads a cell in place of its stored value. Raises ValueError beyond a limit."""
         # Otherwise openpyxl fills every row up to the last column that was ever used, even the 16,384th.
         sheet.reset_dimensions()
-        for number, values in enumerate(sheet.iter_rows(values_only=True), 1):
+        for number, row in enumerate(sheet.iter_rows(values_only=value_of is None), 1):
+            values = row if value_of is None else [*map(value_of, row)]
             self._cells += len(values) or 1
             if self._cells > CELLS_MAX:
                 raise ValueError(f"more than {CELLS_MAX} cells")

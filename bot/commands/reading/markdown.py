@@ -11,7 +11,7 @@ from itertools import takewhile
 from urllib.parse import unquote
 
 from markdown_it import MarkdownIt
-from markdown_it.rules_block import StateBlock
+from markdown_it.rules_block import StateBlock, reference
 from markdown_it.rules_inline import StateInline
 from markdown_it.token import Token
 
@@ -23,6 +23,7 @@ from bot.core.richtext import FORMULA, Span, Style, Text, bold, code, join, tabl
 from protos.shared.latex_formulas import formula_as_text
 
 NESTING_MAX = 60
+_FOOTNOTE = re.compile(r"\[\^[\w-]++\]:")
 _UNCLOSED = re.compile(r"[!\[](?=(?:[^\[\]]{0,200}+\[){20})")
 """A bracket before many more that open is text. The parser would search for the end of each, recursively."""
 TABLE_COLUMNS_MAX = 60
@@ -276,12 +277,19 @@ def _displayed_formula(
     return True
 
 
+def _link_definition(state: StateBlock, line: int, end: int, silent: bool) -> bool:
+    """A footnote stays as it is written. CommonMark would take one of a single word for an address."""
+    is_footnote = _FOOTNOTE.match(state.src, state.bMarks[line] + state.tShift[line])
+    return not is_footnote and reference(state, line, end, silent)
+
+
 @cache
 def _parser(*, as_typed: bool, for_page: bool = False) -> MarkdownIt:
     parser = MarkdownIt("commonmark", {"html": False, "maxNesting": NESTING_MAX}).enable("table")
     # The addresses stay as written. Only those that pass `is_web_address` become links.
     parser.validateLink = lambda url: True  # type: ignore[method-assign]
     parser.normalizeLink = lambda url: url  # type: ignore[method-assign]
+    parser.block.ruler.at("reference", _link_definition)
     parser.block.ruler.before(
         "fence", "formula", partial(_displayed_formula, _DISPLAYED), {"alt": ["paragraph"]}
     )

@@ -17,7 +17,6 @@ from uuid import uuid4
 import pytest
 import pytest_asyncio
 from openpyxl import Workbook
-from openpyxl.comments import Comment
 from PIL import Image
 
 from bot.adapters.console.output import render
@@ -287,14 +286,39 @@ async def test_a_word_file_keeps_formulas_and_exponents_and_names_what_is_missin
     assert "moved" not in words(view["root"])
 
 
-async def test_a_workbook_shows_a_formula_that_has_no_result_and_names_what_is_missing(room: Room) -> None:
+async def test_a_workbook_shows_percentages_and_a_formula_that_has_no_result(room: Room) -> None:
     book, saved = Workbook(), io.BytesIO()
-    book.active.append([1, "=A1+1"])
-    book.active["A1"].comment = Comment("Estimated.", "Ada")
+    book.active.append([1, "=A1+1", None, 0.07, 25])
+    book.active["D1"].number_format, book.active["E1"].number_format = "0%", '0"%"'
     book.save(saved)
     view = await room.shown("sums.xlsx", saved.getvalue())
-    assert texts(view, "cell") == ["1", "=A1+1"]
-    assert "pictures and comments" in view["notes"][0]
+    assert texts(view, "cell") == ["1", "=A1+1", "", "7%", "25"]
+    assert "simplified" in view["notes"][0]
+
+
+async def test_every_converted_view_of_work_says_that_it_is_simplified(room: Room) -> None:
+    files = {
+        "a.csv": "1,5;2,5\n",
+        "b.docx": word(("text", "One.")),
+        "c.ipynb": LAB,
+        "d.md": "End[^1].\n\n[^1]: Lamport",
+        "e.py": SORT,
+    }
+    work = await room.handed_in({"all.zip": zipped(files)})
+    views = [(await read(room.grace, work, member=at))["view"] for at in range(len(files))]
+    assert ["simplified" in "".join(each["notes"]) for each in views] == [True, True, True, True, False]
+    assert texts(views[0], "cell") == ["1,5", "2,5"]
+    assert texts(views[3], "paragraph") == ["End[^1].", "[^1]: Lamport"]
+    source = (await read(room.grace, work, member=0, source=True))["view"]
+    assert (texts(source, "line"), source["notes"]) == (["1,5;2,5"], [])
+
+
+@pytest.mark.parametrize(("kind", "has_note"), [("TIFF", True), ("MPO", False)])
+async def test_a_scan_says_that_it_has_more_pages(room: Room, kind: str, has_note: bool) -> None:
+    page, saved = Image.new("RGB", (9, 9)), io.BytesIO()
+    page.save(saved, kind, save_all=True, append_images=[page.copy()])
+    view = await room.shown("scan", saved.getvalue())
+    assert (view["root"]["kind"], "only the first" in "".join(view["notes"])) == ("picture", has_note)
 
 
 async def test_markdown_keeps_the_numbers_of_answers_and_every_cell(room: Room) -> None:
@@ -354,13 +378,13 @@ async def test_a_file_that_cannot_be_shown_says_why(room: Room, name: str, file,
 async def test_a_long_file_is_cut_and_says_so(room: Room, name, line, kind, count) -> None:
     view = await room.shown(name, line * (count + 1))
     assert len(every(view, kind)) == count
-    assert "only the beginning" in view["notes"][0]
+    assert "only the beginning" in view["notes"][-1]
 
 
 async def test_a_text_has_a_limited_number_of_elements(room: Room) -> None:
     view = await room.shown("a.md", ("`a` " * 100 + "\n\n") * (ELEMENTS_MAX // 100))
     assert len([*walk(view["root"])]) == ELEMENTS_MAX + 1
-    assert "only the beginning" in view["notes"][0]
+    assert "only the beginning" in view["notes"][-1]
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="other systems count only the memory that is in use")
@@ -432,7 +456,7 @@ async def test_a_quote_is_found_among_equal_passages_and_despite_small_differenc
     async def marked(quote: str, position: float = 0) -> list[bool]:
         view = (await read(room.grace, work, quotes=[quote], position=position))["view"]
         found = [any(each["kind"] == "mark" for each in walk(node)) for node in view["root"]["children"]]
-        assert bool(view["notes"]) != any(found)
+        assert ("cannot find" in view["notes"][-1]) != any(found)
         return found
 
     assert await marked("The same long sentence.", 0.8) == [False, False, True]

@@ -13,10 +13,10 @@ from pypdfium2 import PdfiumError
 from bot.adapters.web.viewer.elements import Element, element, trim
 from bot.adapters.web.viewer.highlighting import code_element, first_lines
 from bot.adapters.web.viewer.jobs import INSTRUCTIONS, TYPED, Job, Shown
-from bot.adapters.web.viewer.pictures import page_element, picture_data
+from bot.adapters.web.viewer.pictures import loses_frames, page_element, picture_data
 from bot.adapters.web.viewer.prose import Prose
 from bot.adapters.web.viewer.quotes import mark
-from bot.adapters.web.viewer.tables import csv_table, has_drawings, table_element, workbook_table
+from bot.adapters.web.viewer.tables import csv_table, table_element, workbook_table
 from bot.adapters.web.viewer.word import word_element
 from bot.commands.common.archives import ReceivedArchive
 from bot.commands.common.replies import doubtful_notes
@@ -25,7 +25,7 @@ from bot.commands.reading.dialects import language_of
 from bot.commands.reading.reading import decoded, instruction_parts, read_parts
 from bot.commands.submissions.previews import is_own_work, text_in
 from bot.core.command import BadFiles
-from bot.core.i18n import N_, _
+from bot.core.i18n import _
 from bot.core.richtext import without_control_characters
 from protos.limits import FILE_BYTES_MAX
 from protos.material_formats import Format, format_of
@@ -34,7 +34,8 @@ ADDRESSES_MAX = 300
 """Of each kind in one text: includes, pictures and links."""
 PATH_CHARACTERS_MAX = 300
 
-_ONLY_TEXT = N_("This is only the text of the file. Download it for its layout, pictures and comments.")
+_AS_IN_FILE = frozenset({"code", "page", "picture", "archive", "nothing"})
+"""Every other kind of view is a conversion, which can lose a part of an answer."""
 _PROSE = frozenset({"", ".txt", ".text", ".md", ".markdown", ".rmd", ".qmd", ".rst", ".tex", ".srt", ".vtt"})
 """Their lines can be paragraphs, so they are wrapped."""
 
@@ -53,6 +54,15 @@ def show(job: Job) -> Shown:
         raise
     except Exception:  # libraries fail in many ways on a broken file, and their messages quote it
         root = element("nothing", _("I cannot read this file: it may be damaged. Download it to open it."))
+    is_users_file = not (job.is_for_class or job.origin or job.rows)
+    if root.kind not in _AS_IN_FILE and (is_users_file or view.is_only_text):
+        view.notes.insert(
+            0,
+            _(
+                "This view is simplified: formatting, numbering and other parts may be missing. "
+                "Download the file to see everything."
+            ),
+        )
     if job.place.quotes and not (
         mark(root, job.place.quotes, job.place.position) or "quoteTop" in root.values
     ):
@@ -75,6 +85,7 @@ class _View:
         self.prose = Prose()
         self.notes: list[str] = []
         self.is_cut = False
+        self.is_only_text = False
         self.choices: dict[str, Any] = {}
         """What else the reader can ask for: `sheets`, and `hasSource`."""
 
@@ -98,15 +109,19 @@ class _View:
         if format_ is Format.PDF:
             return self._page()
         if data := picture_data(job.name, job.content):
+            if loses_frames(job.content, data):
+                self.notes.append(
+                    _("This is only the first of several pictures in the file. Download it for the rest.")
+                )
             return element("picture", label=job.name, data=data)
         if format_ is Format.WORKBOOK:
             table, self.is_cut, self.choices["sheets"] = workbook_table(job.content, job.place.sheet)
-            self.notes += [str(_ONLY_TEXT)] if has_drawings(job.content) else []
+            self.is_only_text = True
             return table
         if text_in(job.content) is not None:
             return self._text(decoded(job.content))
         if format_ is Format.WORD and not job.extracted and (root := word_element(job.content)).children:
-            self.notes.append(str(_ONLY_TEXT))
+            self.is_only_text = True
             return root
         if not job.extracted.strip():
             raise CannotShow(_("I cannot show this kind of file. Download it to open it."))
@@ -116,12 +131,13 @@ class _View:
         job, format_ = self._job, format_of(self._job.name)
         if not text.strip():
             raise CannotShow(_("This file is empty."))
-        if format_ is Format.CSV or job.name.lower().endswith(".tsv"):
+        is_table = format_ is Format.CSV or job.name.lower().endswith(".tsv")
+        if is_table or format_ is Format.MARKDOWN:
+            self.choices["hasSource"] = True
+        if is_table and not job.place.source:
             with suppress(csv.Error):
                 table, self.is_cut = csv_table(text)
                 return table
-        if format_ is Format.MARKDOWN:
-            self.choices["hasSource"] = True
         if format_ in {Format.MARKDOWN, Format.NOTEBOOK} and not job.place.source:
             if (root := self._read(text)).children:
                 return root
@@ -138,7 +154,7 @@ class _View:
         return root
 
     def _extracted(self, text: str = "") -> Element:
-        self.notes.append(str(_ONLY_TEXT))
+        self.is_only_text = True
         self.notes += doubtful_notes(self._job.extracted)
         return self._read(text)
 

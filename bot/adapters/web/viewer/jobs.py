@@ -21,7 +21,7 @@ class Place:
     quotes: tuple[str, ...] = ()
     position: float = 0.0
     source: bool = False
-    """Markdown as it was written, with line numbers."""
+    """Markdown or CSV as it was written, with line numbers."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -26,6 +26,7 @@ COMMENTS_MAX = 200
 YELLOW = (255, 240, 120)
 
 _FOR_BROWSERS = ("PNG", "JPEG", "GIF", "WEBP")
+_READABLE = (*_FOR_BROWSERS, "BMP", "TIFF")
 
 
 def picture_data(name: str, content: bytes) -> str:
@@ -33,7 +34,7 @@ def picture_data(name: str, content: bytes) -> str:
     if name.lower().endswith(".svg"):
         return _data("svg+xml", content) if len(content) <= DRAWING_BYTES_MAX else ""
     try:
-        picture = Image.open(io.BytesIO(content), formats=(*_FOR_BROWSERS, "BMP", "TIFF"))
+        picture = Image.open(io.BytesIO(content), formats=_READABLE)
     except UnidentifiedImageError:
         return ""
     is_small = len(content) <= UNCHANGED_BYTES_MAX and max(picture.size) <= 2 * SIDE_PIXELS
@@ -44,6 +45,15 @@ def picture_data(name: str, content: bytes) -> str:
     smaller.thumbnail((SIDE_PIXELS, SIDE_PIXELS), reducing_gap=1.5)
     upright = ImageOps.exif_transpose(smaller).convert("RGBA")
     return _as_jpeg(Image.alpha_composite(Image.new("RGBA", upright.size, "white"), upright))
+
+
+def loses_frames(content: bytes, data: str) -> bool:
+    """Whether `data`, from `picture_data`, lacks pages of a scan or frames of an animation."""
+    if not data.startswith("data:image/jpeg"):
+        return False
+    picture = Image.open(io.BytesIO(content), formats=_READABLE)
+    # A camera's MPO file has further versions of the same photo.
+    return picture.format != "MPO" and bool(getattr(picture, "is_animated", False))
 
 
 def page_element(content: bytes, number: int, quotes: Sequence[str]) -> Element:

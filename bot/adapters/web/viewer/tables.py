@@ -6,7 +6,9 @@ import csv
 import io
 import re
 from collections.abc import Iterable, Sequence
+from contextlib import suppress
 from itertools import islice
+from typing import Any
 
 from lxml import etree, html
 
@@ -21,6 +23,9 @@ CELLS_MAX = 50_000
 CELL_CHARACTERS_MAX = 2_000
 
 _WITHOUT_RESULT = re.compile(rb"</f>(?!<v>[^<])")
+_FORMAT_LITERAL = re.compile(r'"[^"]*"|[\\_*].')
+_DECIMAL_COMMAS = re.compile(r"(?:-?\d++(?:,\d++)?([;\t]))+-?\d++(?:,\d++)?\r?$", re.MULTILINE)
+"""A row such as 1,5;2,5. Without a header, the comma would seem to be the delimiter."""
 _NUMBER = re.compile(r"[-+−]?[\d.,]+(?:e[-+]?\d+)?\s?[%*]?|[-–]|NaN|")
 
 
@@ -53,6 +58,8 @@ def _cell(text: str) -> str:
 def csv_table(text: str) -> tuple[Element, bool]:
     """Raises csv.Error."""
     delimiter, text = text_files.delimiter(text)
+    if numbers := _DECIMAL_COMMAS.match(text):
+        delimiter = numbers[1]
     return table_element(csv.reader(io.StringIO(text, newline=""), delimiter=delimiter))
 
 
@@ -60,7 +67,7 @@ def workbook_table(content: bytes, sheet: int) -> tuple[Element, bool, list[str]
     """One sheet, whether it was cut, and the names of all visible sheets. Raises what openpyxl raises."""
     workbook = workbooks.opened(content).workbook(_with_uncalculated_formulas)
     sheets = [each for each in workbook.worksheets if each.sheet_state == "visible"]
-    rows = text_files.WorkbookRows().of(sheets[min(sheet, len(sheets) - 1)])
+    rows = text_files.WorkbookRows().of(sheets[min(sheet, len(sheets) - 1)], _with_percent)
     return *table_element(cells for _number, cells in rows), [each.title for each in sheets]
 
 
@@ -78,9 +85,12 @@ def _with_uncalculated_formulas(_path: str, part: bytes) -> bytes:
     return bytes(etree.tostring(root))
 
 
-def has_drawings(workbook: bytes) -> bool:
-    """Charts, pictures, text boxes and comments are drawings."""
-    return any(each.path.startswith("xl/drawings/") for each in workbooks.opened(workbook).members)
+def _with_percent(cell: Any) -> object:
+    """A workbook stores 25% as 0.25."""
+    with suppress(IndexError):  # some programs name a style that they do not save
+        if type(cell.value) in {int, float} and "%" in _FORMAT_LITERAL.sub("", cell.number_format or ""):
+            return f"{100 * cell.value:.12g}%"
+    return cell.value
 
 
 def output_table(markup: str) -> tuple[Element, bool] | None:
