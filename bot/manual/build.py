@@ -34,7 +34,7 @@ _NOT_SEARCHED = "---\nsearch:\n  exclude: true\n---\n"
 _STOP_WORDS = "a an and are can do does for how i is it my of the to what when where why with"
 _ANY_STOP_WORD = f"{_STOP_WORDS} {_STOP_WORDS.title()}".replace(" ", "|")
 _SEPARATOR = rf"""(?:[\s\-_,:!?=\[\]()"“”`/]|\.(?!\d)|\b(?:{_ANY_STOP_WORD})(?=\s))+"""
-"""A result has all words of the query. The search knows no stop words, so these count as spaces."""
+"""The search knows no stop words, so these count as spaces."""
 
 
 class BuildFailed(Exception):
@@ -74,6 +74,8 @@ def build(site: Path, root: Path = ROOT, *, strict: bool = False) -> None:
         ]
         _run_zensical(work, [{"Start": "index.md"}, *sections], strict)
         (work / "site" / COMMAND_PAGES).write_text(json.dumps(commands), "utf-8")
+        for worker in (work / "site").glob("assets/javascripts/workers/search.*.js"):
+            worker.write_bytes(worker.read_bytes() + b"\n" + (HERE / "search_fallback.js").read_bytes())
         # The classic theme is not used, and the links of the page for 404 ignore a path prefix.
         shutil.copytree(work / "site", site, ignore=shutil.ignore_patterns("classic", "404.html"))
 

@@ -75,16 +75,15 @@ def test_a_broken_anchor_fails_the_strict_build(docs: Path) -> None:
         build(docs.parent / "site", docs.parent, strict=True)
 
 
-def test_a_clone_keeps_its_site_until_a_change_and_shows_markdown_if_the_build_fails(
+def test_a_clone_is_not_written_to_and_shows_markdown_if_the_build_fails(
     docs: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     first = site.load(docs.parent)
     assert "privacy.html" in first
+    assert list(docs.parent.iterdir()) == [docs]
     monkeypatch.setattr("sys.executable", "false")
-    assert site.load(docs.parent) == first
-    (docs / "privacy.md").write_text("# Changed", "utf-8")
     plain = site.load(docs.parent)
-    assert plain["privacy.md"] == b"# Changed"
+    assert plain["privacy.md"] == b"# Privacy"
     assert json.loads(plain[COMMAND_PAGES]) == json.loads(first[COMMAND_PAGES])
 
 
@@ -116,7 +115,7 @@ async def test_a_phone_follows_help_to_the_manual_and_searches_it(
 
         await page.context.clear_cookies()
         await page.locator("label.md-header__button[for=__search]").click()
-        await page.get_by_role("combobox").fill("how do I restore a backup?")
+        await page.get_by_role("combobox").fill("how do I restore a xylophone backup?")  # an unknown word
         await page.locator("ol a[href*='/operators/'][href*='?h=']").first.click()
         await expect(page.locator("article mark", has_text="restore").first).to_be_visible()
         assert tab.problems == []
