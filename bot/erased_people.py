@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import asyncio
 import logging
-import math
 import re
 import sqlite3
 from collections.abc import Callable, Iterable, Mapping, Set
@@ -77,9 +76,9 @@ class ErasedPeople:
         existing, staff = await self._signed_in(store.load(chat) for store, chat in chats)
         students = {user.username for user in existing if user.role == Role.STUDENT.value}
         if staff is not None:
-            first_uses = _first_uses(chats)
+            last_uses = _last_uses(chats)
             found = await staff.users_among(known, all_terms=True)
-            existing += [user for user in found if not _is_new_owner(user, first_uses)]
+            existing += [user for user in found if not _is_new_owner(user, last_uses)]
         gone = known - {name for user in existing for name in (user.username, *user.former_usernames)}
         # Otherwise this may be a student's own machine, with the export that they have made.
         if staff is not None:
@@ -133,20 +132,16 @@ def _usernames(store: BotStore, chat: str) -> set[str]:
     return {*owners, *store.usernames_in(chat)} - {""}
 
 
-def _first_uses(chats: Iterable[tuple[BotStore, str]]) -> dict[str, float]:
-    """By user name, the earliest time at which it is known to have been in use."""
-    uses: list[tuple[float, str]] = []
-    for store, chat in chats:
-        state = store.load(chat)
-        uses += [(state.active_at, name) for name in _usernames(store, chat)]
-        uses += [(at, draft.username) for draft in state.drafts for at in draft.sent.values()]
-    return {name: at for at, name in sorted(uses, reverse=True) if at}
+def _last_uses(chats: Iterable[tuple[BotStore, str]]) -> dict[str, float]:
+    """By user name. An earlier use proves nothing: a request to join is older than its account."""
+    uses = [(store.load(chat).active_at, name) for store, chat in chats for name in _usernames(store, chat)]
+    return {name: at for at, name in sorted(uses)}
 
 
-def _is_new_owner(user: User, first_uses: Mapping[str, float]) -> bool:
+def _is_new_owner(user: User, last_uses: Mapping[str, float]) -> bool:
     """An erased person's user name can be given again while the bot is down."""
-    used_at = min(first_uses.get(name, math.inf) for name in (user.username, *user.former_usernames))
-    return user.created_at is not None and used_at < user.created_at.timestamp()
+    used_at = max(last_uses.get(name, 0.0) for name in (user.username, *user.former_usernames))
+    return user.created_at is not None and 0 < used_at < user.created_at.timestamp()
 
 
 def _forget_in(store: BotStore, chat: str, gone: Set[str]) -> None:

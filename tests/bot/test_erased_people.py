@@ -92,6 +92,7 @@ async def test_the_next_owner_of_a_user_name_gets_nothing_of_the_erased_one(
         "add-again", HER, "New", "student", "a new horse"
     )
     store.save("linus", replace(store.load("linus"), active_at=time.time()))
+    store.save("asked to join", ChatState(Session("ended", "linus", Role.STUDENT), active_at=1.0))
     await ErasedPeople(client, store, tmp_path / "history").check_briefly()
     assert markers_below(tmp_path) == {}
     assert store.load("linus").drafts
