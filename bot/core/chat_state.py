@@ -183,7 +183,7 @@ class ChatState:
     moved_at: float = 0.0
     """When this bot took the chat over from another, until the user's next message (bot.core.moves)."""
     has_lost_draft: bool = False
-    """The other bot had a draft, and the user has not been told yet."""
+    """A draft was lost in a move, and the user has not been told yet."""
     handled: tuple[str, ...] = ()
     """The latest request ids, the newest last: a message that is delivered again is ignored."""
 

@@ -122,7 +122,9 @@ class SealedChats:
         has_advanced = self._advance(chat, found)
         is_outdated = has_advanced or (state.access, state.settings) != (before.access, before.settings)
         if after_another or is_outdated:
-            has_lost_draft = content.has_draft and not found.has_ended
+            # The nodes may never have heard of a draft in this store, so that no bot has asked for it again.
+            has_own = any(each.username == state.username for each in state.drafts)
+            has_lost_draft = (content.has_draft or has_own or state.has_lost_draft) and not found.has_ended
             note_move(self._store, chat, replace(state, has_lost_draft=has_lost_draft), time.time())
 
     def _advance(self, chat: str, found: FoundChat) -> bool:
@@ -152,8 +154,8 @@ async def report_lost_drafts(store: BotStore, engine: Engine) -> None:
             async with engine.turn(chat):
                 with using_locale(store.load(chat)):
                     text = _(
-                        "I have moved to another server, and have lost a draft that you had not confirmed. "
-                        "If you still need it, please send it again."
+                        "I have moved to another server, and have lost a draft. If you have not confirmed it "
+                        "or sent it again, and still need it, please send it now."
                     )
                     await send_with_retry(partial(engine.send, chat, Reply(plain(text))))
                 store.save(chat, replace(store.load(chat), has_lost_draft=False))

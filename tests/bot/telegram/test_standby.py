@@ -9,6 +9,7 @@ import shutil
 import sqlite3
 from collections.abc import Callable
 from contextlib import AbstractAsyncContextManager, closing, suppress
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 from unittest.mock import AsyncMock
@@ -22,7 +23,7 @@ from bot.adapters.telegram.http_client import CONNECT_SECONDS, HttpClient
 from bot.client import Admission, FoundChat, LmsClient, LmsError
 from bot.client.connection import exhausted
 from bot.config import Config, TelegramSettings
-from bot.core.chat_state import ChatState, Session, Settings
+from bot.core.chat_state import ChatState, Dialog, Session, Settings
 from bot.core.messages import Role
 from bot.standby import keeper, lease
 from bot.standby.keeper import RecordKeeper
@@ -147,6 +148,20 @@ async def test_a_draft_that_was_handed_in_with_another_bot_does_not_come_back(
     async with bot("first"):
         ada.say(f"/submit {assignment} Second text.")
         assert "First text." not in (await ada.hears("Second text.")).text
+
+
+async def test_no_draft_is_dropped_without_a_word(bot: Bots, ada: Person, tmp_path: Path) -> None:
+    async with bot("first"):
+        await enter(ada, "ada")
+    # The bot has died before the nodes heard of these. Linus has signed out.
+    drafts = tuple(Dialog("submit", name, name, 0.0, origin=name) for name in ("ada", "linus"))
+    with closing(BotStore(tmp_path / "first" / app.STORE_FILE, "telegram")) as store:
+        store.save("1001", replace(store.load("1001"), drafts=drafts))
+        async with bot("second"):
+            pass
+        async with bot("first"):
+            await ada.hears("have lost a draft")
+        assert store.load("1001").drafts == drafts[1:]
 
 
 async def test_a_reply_confirms_a_sign_in_or_a_setting_only_when_the_nodes_have_it(
