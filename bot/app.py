@@ -37,6 +37,7 @@ from bot.core.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
 from bot.draft_reminders import DraftReminders
 from bot.erased_people import ErasedPeople
 from bot.notifier import Notifier
+from bot.restored_backups import across_restores
 from bot.standby.keeper import RecordKeeper, position
 from bot.standby.lease import WAIT_SECONDS, Grant, Lease
 from bot.standby.restoring import SealedChats, report_lost_drafts
@@ -272,10 +273,9 @@ async def run_telegram(config: Config, state: Path, settings: TelegramSettings) 
         async with open_classroom(config) as classroom:
             client, commands = classroom.client, menus(classroom.registry)
             chats = SealedChats(client, store, seal)
-            erased = await forget_erased(classroom, store, state)
             _collect_less_garbage()
 
-            async def act(lease: Lease, grant: Grant) -> None:
+            async def act(erased: ErasedPeople, lease: Lease, grant: Grant) -> None:
                 inbox = Inbox(state / INBOX_FILE, permit=lease)
                 if grant.after_another:
                     inbox.begin_anew(time.time() - 2 * WAIT_SECONDS)
@@ -302,9 +302,13 @@ async def run_telegram(config: Config, state: Path, settings: TelegramSettings) 
                     keeper=RecordKeeper(client, store, chats.describe),
                 )
 
-            while True:
-                lease = Lease(client, store, seal.key, place, is_standby=settings.is_standby)
-                await lease.run(partial(act, lease), meanwhile=erased.run)
+            async def serve() -> None:
+                erased = await forget_erased(classroom, store, state)
+                while True:
+                    lease = Lease(client, store, seal.key, place, is_standby=settings.is_standby)
+                    await lease.run(partial(act, erased, lease), meanwhile=erased.run)
+
+            await across_restores(client, store, serve)
 
 
 async def run_web(config: Config, state: Path, settings: WebSettings) -> None:
@@ -316,18 +320,22 @@ async def run_web(config: Config, state: Path, settings: WebSettings) -> None:
     name = WebAdapter.name
     with only_one(state, name, "web chat"), closing(BotStore(state / STORE_FILE, name)) as store:
         async with open_classroom(replace(config, web_url=settings.url)) as classroom:
-            erased = await forget_erased(classroom, store, state)
-            adapter = WebAdapter(store, classroom.registry, classroom.client, settings, serving)
-            _collect_less_garbage()
-            await run_adapter(
-                adapter,
-                classroom,
-                store,
-                erased=erased,
-                with_alerts=True,
-                with_engine=adapter.attach,
-                keeper=adapter.records.keeper,
-            )
+
+            async def serve() -> None:
+                erased = await forget_erased(classroom, store, state)
+                adapter = WebAdapter(store, classroom.registry, classroom.client, settings, serving)
+                _collect_less_garbage()
+                await run_adapter(
+                    adapter,
+                    classroom,
+                    store,
+                    erased=erased,
+                    with_alerts=True,
+                    with_engine=adapter.attach,
+                    keeper=adapter.records.keeper,
+                )
+
+            await across_restores(classroom.client, store, serve)
 
 
 def _collect_less_garbage() -> None:

@@ -9,12 +9,14 @@ from __future__ import annotations
 
 import copy
 import json
+import os
 import sqlite3
 from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import asdict, dataclass
 from pathlib import Path
-from shutil import disk_usage
+from shutil import copytree, disk_usage, rmtree
+from tempfile import mkdtemp
 from typing import Any
 
 from bot.core.chat_state import NEXT_MESSAGE, ChatState, Dialog, Session, Settings, TextPart
@@ -34,6 +36,8 @@ TOPICS_KEPT_MAX = 1_000
 FILES_KEPT_MAX = 2_000
 FILES_FOLDER = "files"
 """Beside the database."""
+ASIDE_PREFIX = "before-restore-"
+"""Of the folders beside the database with its earlier content."""
 FREE_BYTES_MIN = 1024 * 1024
 """With less free space, an error of the disk means that it is full: SQLite does not always say so."""
 _DISK_ERRORS = frozenset(
@@ -166,6 +170,7 @@ CREATE TABLE browser_record (
     PRIMARY KEY (adapter, chat)
 ) WITHOUT ROWID;
 CREATE TABLE lease (adapter TEXT PRIMARY KEY, holder BLOB NOT NULL, knows_another INTEGER NOT NULL);
+CREATE TABLE cluster_number (adapter TEXT NOT NULL, number TEXT NOT NULL);
 CREATE TABLE identity (name TEXT NOT NULL);
 INSERT INTO identity VALUES (lower(hex(randomblob(8))));
 """,
@@ -522,6 +527,39 @@ class BotStore:
     def save_lease(self, holder: bytes, knows_another: bool) -> None:
         self._put("lease", holder=holder, knows_another=knows_another)
 
+    # --- restored backups ---
+
+    def cluster_numbers(self) -> set[str]:
+        """Those of all clusters that the adapter has used."""
+        rows = self._database.execute("SELECT number FROM cluster_number WHERE adapter = ?", (self._adapter,))
+        return {number for (number,) in rows}
+
+    def keep_cluster_numbers(self, numbers: Iterable[str]) -> None:
+        for number in set(numbers) - self.cluster_numbers():
+            self._put("cluster_number", number=number)
+
+    def set_aside(self) -> Path:
+        """Moves the adapter's rows and files into a new folder, and returns that. Other adapters may be
+        using the file. Raises OSError."""
+        path = self._database.path
+        aside = Path(mkdtemp(prefix=ASIDE_PREFIX, dir=path.parent))
+        try:
+            make_private(aside / path.name)
+            self._database.execute("VACUUM INTO ?", (str(aside / path.name),))
+            if self._row("kept_file", "1") and (files := path.with_name(FILES_FOLDER)).exists():
+                copytree(files, aside / FILES_FOLDER, copy_function=os.link)
+        except OSError:
+            rmtree(aside)
+            raise
+        with self.transaction():
+            with_drafts = [chat for chat, _session in self.sessions() if self.load(chat).drafts]
+            for table in self._tables_with("adapter") - {"cluster_number"}:
+                self._delete(table)
+            for chat in with_drafts:
+                self.save(chat, ChatState(has_lost_draft=True))
+        self.files.remove_forgotten()
+        return aside
+
     # --- erasures ---
 
     def keep_download(self, chat: str, path: Path) -> None:
@@ -592,6 +630,8 @@ class BotStore:
     def finish_erasure(self, time_ms: int) -> None:
         """Leaves nothing of deleted rows in the files. Sent files go too: their keys have names."""
         self._database.execute("DELETE FROM sent_file")
+        for aside in self._database.path.parent.glob(f"{ASIDE_PREFIX}*"):
+            rmtree(aside)
         self.files.remove_forgotten()
         self._database.execute("VACUUM")
         is_busy, _, _ = self._database.execute("PRAGMA wal_checkpoint(TRUNCATE)").fetchone()

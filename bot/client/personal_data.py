@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Callable
 from contextlib import suppress
 from typing import Any
 
@@ -52,10 +53,21 @@ class PersonalDataCalls(CourseworkCalls):
 
     async def last_erasure_ms(self) -> int:
         """The time of the last erasure. 0 if there was none, or no node answers."""
+        return (await self._first_status(lambda status: True)).last_erasure_ms
+
+    async def origin(self) -> tuple[frozenset[str], bool]:
+        """The cluster's numbers, and whether it began with a backup. No numbers if no node can tell."""
+        status = await self._first_status(lambda status: bool(status.cluster_numbers))
+        return frozenset(status.cluster_numbers), status.restored
+
+    async def _first_status(
+        self, is_useful: Callable[[lms_pb2.GetClusterStatusResponse], bool]
+    ) -> lms_pb2.GetClusterStatusResponse:
         for node_id in dict.fromkeys([self._nodes.preferred, *self._nodes.addresses]):
             with suppress(Unreachable, grpc.aio.AioRpcError):
                 await self._nodes.connected(node_id)
                 request = lms_pb2.GetClusterStatusRequest()
                 status = await self._nodes.admin(node_id).GetClusterStatus(request, timeout=STATUS_SECONDS)
-                return status.last_erasure_ms
-        return 0
+                if is_useful(status):
+                    return status
+        return lms_pb2.GetClusterStatusResponse()

@@ -55,6 +55,7 @@ from protos.tutor_pb2 import (
     WRITER_STATE_UNREACHABLE,
 )
 from raft import (
+    ClusterId,
     Membership,
     MembershipChange,
     NotProposed,
@@ -498,6 +499,7 @@ class ClusterStatus:
         problems: NodeProblems,
         backups: BackupRecord,
         clock: Callable[[], float],
+        cluster_id: Callable[[], ClusterId],
     ) -> None:
         """`clock` returns Unix time in seconds."""
         self._raft_node = raft_node
@@ -508,6 +510,7 @@ class ClusterStatus:
         self._problems = problems
         self._backup_record = backups
         self._clock = clock
+        self._cluster_id = cluster_id
         self._hashing = asyncio.Lock()
         self._hash_admission = Admission(HASHES_MAX, "TOO_MANY_HASHES")
 
@@ -552,6 +555,10 @@ class ClusterStatus:
             backups=self._backup_record.times,
             last_erasure_ms=erasure.time_ms,
         )
+        cluster_id = self._cluster_id()
+        if status.applied_index > cluster_id.restored_index:
+            response.cluster_numbers.extend(number for _node, number in cluster_id.numbers)
+            response.restored = bool(cluster_id.restored_index)
         if with_state_hash:
             with self._hash_admission.admitted():
                 async with self._hashing:  # one at a time: it reads every row

@@ -78,7 +78,6 @@ def _restore(arguments: argparse.Namespace) -> None:
     except SnapshotDamaged as damaged:
         raise CommandFailed(f"{arguments.file} cannot be restored: {damaged}") from damaged
     print(f"{arguments.node} is restored to index {snapshot.index}. {_next_steps(config)}")
-    print("Before that, stop the web chat and the bots, and move their state folders away")
 
 
 def _recover(arguments: argparse.Namespace) -> None:

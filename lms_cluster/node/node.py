@@ -79,7 +79,7 @@ from lms_cluster.tutor_client.short_answers import ShortAnswerWriter
 from protos import lms_pb2_grpc, raft_pb2_grpc, runner_pb2_grpc
 from protos.shared.tls import Certificate, Listening, start_server
 from protos.shared.tls_roles import runner_fence
-from raft import Config, NodeId, Role
+from raft import ClusterId, Config, NodeId, Role
 from raft.runtime.grpc_transport import SERVER_OPTIONS, PeerTransport
 from raft.runtime.metrics import Metrics
 from raft.runtime.raft_node import RaftNode, TransferFailed
@@ -177,6 +177,7 @@ class Node:
             link_cuts=LinkCuts(config, node_id, transport.cut_links),
             rules=rules,
             mail=config.mail,
+            cluster_id=lambda: self._store.cluster_id,
         )
         self._registry.register(self._services.problems)
         self._history = HistoryChecker(
@@ -375,6 +376,7 @@ class Services:
         link_cuts: LinkCuts | None = None,
         rules: ClusterRules | None = None,
         mail: MailConfig | None = None,
+        cluster_id: Callable[[], ClusterId] = ClusterId,
     ) -> None:
         """`folder` is the node's data folder. `clock` returns Unix time in seconds. It is compared with the
         clocks of `peers`, which returns their addresses. `time_zone` is that of the course."""
@@ -423,7 +425,17 @@ class Services:
             self.reader,
             passwords,
             Backups(raft_node.status().node_id, folder, classroom, lambda: disk.free, backups),
-            ClusterStatus(raft_node, self.reader, tutor, disk, alarms, self.problems, backups, clock),
+            ClusterStatus(
+                raft_node,
+                self.reader,
+                tutor,
+                disk,
+                alarms,
+                self.problems,
+                backups,
+                clock,
+                cluster_id,
+            ),
             secret,
             link_cuts,
             folder,

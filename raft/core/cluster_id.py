@@ -6,7 +6,10 @@ import json
 from dataclasses import dataclass
 from typing import Final
 
-from raft.core.types import NodeId
+from raft.core.types import Index, NodeId
+
+RESTORED_AT: Final = "@"
+"""In the number of a founder that begins with a backup, before the index of that backup."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -26,6 +29,12 @@ class ClusterId:
     def __bool__(self) -> bool:
         """Whether anything is known."""
         return bool(self.numbers)
+
+    @property
+    def restored_index(self) -> Index:
+        """The last entry of the backup with which the cluster began; 0 if there is none."""
+        indexes = (number.partition(RESTORED_AT)[2] for _node, number in self.numbers)
+        return max((int(each) for each in indexes if each.isdecimal()), default=0)
 
     def contradicts(self, other: ClusterId) -> bool:
         known = dict(self.numbers)

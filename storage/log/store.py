@@ -16,6 +16,7 @@ from secrets import token_hex
 from typing import Final
 
 from raft import (
+    RESTORED_AT,
     ClusterId,
     Entry,
     Evidence,
@@ -124,7 +125,7 @@ class SqliteLogStore:
             with closing(cls(unfinished)) as store:
                 store._reset(HardState(base.term), base)
                 if node_id:
-                    store.claim(node_id, founders=base.membership.voters)
+                    store.claim(node_id, base.membership.voters, base.index)
             replace_durably(unfinished, path)
         except OSError as error:
             raise StorageFailed(f"{path} could not be created: {error}") from error
@@ -139,11 +140,11 @@ class SqliteLogStore:
     def cluster_id(self) -> ClusterId:
         return self._cluster_id
 
-    def claim(self, node_id: NodeId, founders: tuple[NodeId, ...] = ()) -> None:
+    def claim(self, node_id: NodeId, founders: tuple[NodeId, ...] = (), restored_index: Index = 0) -> None:
         """Record that this is the log of `node_id`. A new node learns the cluster's id from the leader; any
         other one contributes a number to it. Raises StorageFailed."""
         if self.hard_state().synced:
-            self.set_cluster_id(new_cluster_id(node_id, founders))
+            self.set_cluster_id(new_cluster_id(node_id, founders, restored_index))
         self._head = replace(self._head, node_id=node_id)
         self.append(self.hard_state(), ())
 
@@ -343,6 +344,7 @@ class SqliteLogStore:
         return list(self._writer.execute_sql(SELECT_SIZES, bounds).fetchall())
 
 
-def new_cluster_id(node_id: NodeId, founders: tuple[NodeId, ...]) -> ClusterId:
+def new_cluster_id(node_id: NodeId, founders: tuple[NodeId, ...], restored_index: Index = 0) -> ClusterId:
     """What a founder knows of the id before it has met the others."""
-    return ClusterId(founders, ((node_id, token_hex(8)),))
+    number = token_hex(8) + (f"{RESTORED_AT}{restored_index}" if restored_index else "")
+    return ClusterId(founders, ((node_id, number),))

@@ -123,6 +123,7 @@ def test_a_chat_of_the_first_release_is_read_whole(tmp_path: Path) -> None:
             "DROP TABLE topic; DROP TABLE saved; DROP TABLE overview; DROP TABLE alert; "
             "DROP INDEX chat_joining; DROP TABLE download; DROP TABLE erasure; DROP TABLE unfinished; "
             "DROP TABLE message; DROP TABLE kept_file; DROP TABLE browser; DROP TABLE browser_record; "
+            "DROP TABLE cluster_number; "
             "DROP TABLE lease; DROP TABLE identity; PRAGMA user_version=5"
         )
         row = ("console", "ada", "token", "ada", "student", state)

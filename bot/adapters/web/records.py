@@ -180,7 +180,7 @@ class Records:
         is that of the record, by the other process's clock."""
         self._browsers.set_last_use(chat, max(self._clock(), used_at))
         self._came_from.keep(chat, page_cursor.partition("-")[0], self._clock())
-        state = self._store.load(chat)
+        state = replace(self._store.load(chat), has_lost_draft=False)  # the notice below covers it
         note_move(self._store, chat, state, self._clock() if page_cursor else 0.0)
         with using_locale(state):
             text = lines(str(MOVED), _("Earlier messages of this chat may be missing."))
