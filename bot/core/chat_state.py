@@ -259,18 +259,19 @@ def fingerprint(token: str) -> str:
 
 
 def with_username(state: ChatState, username: str) -> ChatState:
-    """The state after the user was renamed. Open dialogs and buttons still belong to them."""
+    """The state after the user was renamed. Open dialogs and buttons still belong to them, and those of the
+    chat's earlier users do not. Without a session, all are theirs."""
 
-    def renamed(dialog: Dialog | None) -> Dialog | None:
-        return dialog and replace(dialog, username=username)
+    def renamed(dialog: Dialog) -> Dialog:
+        return replace(dialog, username=username) if state.username in {"", dialog.username} else dialog
 
     return replace(
         state,
         session=state.session and replace(state.session, username=username),
-        dialog=renamed(state.dialog),
-        waiting=renamed(state.waiting),
-        drafts=tuple(replace(each, username=username) for each in state.drafts),
-        repeatable=tuple(replace(each, username=username) for each in state.repeatable),
+        dialog=state.dialog and renamed(state.dialog),
+        waiting=state.waiting and renamed(state.waiting),
+        drafts=tuple(map(renamed, state.drafts)),
+        repeatable=tuple(map(renamed, state.repeatable)),
     )
 
 
