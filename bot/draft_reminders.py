@@ -10,12 +10,12 @@ from typing import NoReturn
 
 from bot.client import LmsClient, LmsError
 from bot.commands.assignments.submission_drafts import (
-    assignment_of,
     deadline,
     drafts_to_remind,
     remind_at,
     reminder,
 )
+from bot.commands.common.drafts import assignment_of
 from bot.core.chat_state import Dialog, Session, using_locale
 from bot.core.dates import Calendar
 from bot.core.drafts import LIFETIME_SECONDS

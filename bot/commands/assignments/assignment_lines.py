@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 
 from bot.client import Assignment, Grade, Submission
 from bot.commands.assignments import assignment_rules
-from bot.commands.assignments.submission_drafts import assignment_of
+from bot.commands.common.drafts import assignment_of
 from bot.commands.common.grade_lines import grade_points
 from bot.commands.common.replies import (
     all_pages,

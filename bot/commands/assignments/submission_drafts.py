@@ -8,29 +8,23 @@ from zoneinfo import ZoneInfo
 
 from bot.client import Assignment, LmsError
 from bot.commands.assignments import sent_earlier
-from bot.commands.common.replies import button, card
+from bot.commands.common.drafts import COMMAND, assignment_of, contents, delete_button, draft_line
+from bot.commands.common.replies import button
 from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.chat_state import Dialog
 from bot.core.dates import Calendar
-from bot.core.dialog import tag
-from bot.core.i18n import _, ngettext
+from bot.core.i18n import _
 from bot.core.messages import NOTIFICATION_MARK, Button, Reply
 from bot.core.richtext import bold, join, lines
 from protos.shared.deadlines import has_passed
 
-COMMAND = "submit"
 REMIND_AHEAD = timedelta(hours=3)
 SHORT_NOTICE = timedelta(minutes=30)
 """A reminder about a draft that has just changed comes at the latest this long before the due date."""
 EVENING_HOUR, MORNING_HOUR = 20, 8
 """If the reminder would come between 22:00 and 8:00, it comes the evening before."""
 NIGHT_HOUR = 22
-
-
-def assignment_of(draft: Dialog) -> str:
-    """Returns the id of the draft's assignment; empty if the student has not chosen one yet."""
-    return draft.words.get("assignment", "") if draft.command == COMMAND else ""
 
 
 def first_sent(chat: Chat, assignment_id: str) -> datetime | None:
@@ -60,42 +54,14 @@ async def describe_drafts(chat: Chat) -> tuple[list[str], list[Button]]:
             refusal = str(error.message)
         else:
             refusal = sent_earlier.refusal(assignment, chat.calendar, first_sent(chat, assignment_id))
-        line, title = _line(draft), phrases.item_label(assignment_id)
+        line, title = draft_line(draft), phrases.item_label(assignment_id)
         if refusal:
             shown.append(f"{line}. {refusal}")
-            buttons.append(_delete_button(draft))
+            buttons.append(delete_button(draft))
         else:
             shown.append(line)
             buttons.append(button(_("Continue {assignment}", assignment=title), COMMAND, assignment_id))
     return shown, buttons
-
-
-def offer_to_delete(drafts: Sequence[Dialog]) -> Reply | None:
-    """For /cancel without an open card, as after a hand-in has failed. New work would join these drafts."""
-    if not (kept := [each for each in drafts if assignment_of(each)]):
-        return None
-    return card(_("No command is open"), *map(_line, kept), buttons=[*map(_delete_button, kept)])
-
-
-def _line(draft: Dialog) -> str:
-    title = phrases.item_label(assignment_of(draft))
-    return _("Draft for {assignment}: {content}", assignment=title, content=contents(draft))
-
-
-def _delete_button(draft: Dialog) -> Button:
-    title = phrases.item_label(assignment_of(draft))
-    return Button(_("Delete the draft for {assignment}", assignment=title), f"cancel:{tag(draft)}")
-
-
-def contents(draft: Dialog) -> str:
-    photos = sum(file.photo for file in draft.files)
-    return ", ".join(
-        [
-            *(file.name for file in draft.files if not file.photo),
-            *([ngettext("{count} photo", "{count} photos", photos)] if photos else []),
-            *([_("text")] if draft.texts else []),
-        ]
-    )
 
 
 def deadline(assignment: Assignment, now: datetime) -> datetime | None:

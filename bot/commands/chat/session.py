@@ -9,11 +9,11 @@ from contextlib import suppress
 from dataclasses import replace
 
 from bot.client import FoundChat, LmsError, Session, User
-from bot.commands.assignments.submission_drafts import offer_to_delete
 from bot.commands.chat import provider, router
 from bot.commands.chat.mail_login import mail_buttons
 from bot.commands.chat.own_data import EXPORT, export
 from bot.commands.common import arguments
+from bot.commands.common.drafts import offer_to_delete
 from bot.commands.common.links import also_in_browser
 from bot.commands.common.replies import button, card, menu_button, saved_card
 from bot.commands.common.sections import describe_place

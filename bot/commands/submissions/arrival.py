@@ -11,9 +11,10 @@ from bot.commands.assignments import assignment_rules, sent_earlier
 from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignments import find_assignment
 from bot.commands.assignments.first_lines import due_line
-from bot.commands.assignments.submission_drafts import assignment_of, contents, describe_drafts
+from bot.commands.assignments.submission_drafts import describe_drafts
 from bot.commands.common.arguments import number_of
 from bot.commands.common.days import on_day
+from bot.commands.common.drafts import assignment_of, contents
 from bot.commands.common.replies import PAGE_ITEMS, all_pages, button, card, menu_button
 from bot.commands.common.titles import open_work_button
 from bot.commands.routing import Chat
