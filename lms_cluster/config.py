@@ -503,6 +503,11 @@ def read_secret(path: Path) -> ClusterSecret:
         raise ConfigError(f"{path}: {error}") from None
 
 
+def should_test_secret(config: ClusterConfig, file: Path | None) -> bool:
+    """Monitoring runs without secrets. For a user who has the cluster's, a missing file is a problem."""
+    return file is None or any(os.access(each, os.R_OK) for each in (file, config.secret_file))
+
+
 def write_new_secret(path: Path) -> None:
     """Raises FileExistsError; an existing secret is never replaced."""
     descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)

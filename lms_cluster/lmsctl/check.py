@@ -12,7 +12,7 @@ from enum import IntEnum
 from pathlib import Path
 from typing import Final
 
-from lms_cluster.config import CertificateExpired, ClusterConfig, ConfigError, load_config
+from lms_cluster.config import CertificateExpired, ClusterConfig, ConfigError, load_config, should_test_secret
 from lms_cluster.mail.check import check_mail
 from lms_cluster.operator_client import OperatorClient
 from protos.problems import NO_MAJORITY, Survey, Views, in_english
@@ -28,7 +28,8 @@ def _provider_problems(config: ClusterConfig) -> list[str]:
         return []
     from lms_cluster.openid.check import provider_problems  # noqa: PLC0415 -- slow to load
 
-    return asyncio.run(provider_problems(config.sign_in))
+    tests_secret = should_test_secret(config, config.sign_in.secret_file)
+    return asyncio.run(provider_problems(config.sign_in, tests_secret=tests_secret))
 
 
 OUTSIDE_CHECKS: Final[Mapping[str, Callable[[ClusterConfig], list[str]]]] = {
@@ -75,10 +76,21 @@ def check(config_file: Path) -> tuple[State, str]:
     up = sum(view is not None for view in views.values())
     data = f"nodes={up};;;0;{len(views)} problems={len(found.problems) + len(outside)};;;0"
     if not found.problems and not outside:
-        passed = "".join(f"; {name}: OK" for name in OUTSIDE_CHECKS if getattr(config, name))
-        return State.OK, f"{up} of {len(views)} nodes and the tutor answer{passed} | {data}"
+        return State.OK, f"{up} of {len(views)} nodes and the tutor answer{_passed(config)} | {data}"
     state = State.CRITICAL if any(each.critical for each in found.problems) else State.WARNING
     return state, f"{'; '.join([*reported, *outside])} | {data}"
+
+
+def _passed(config: ClusterConfig) -> str:
+    files: dict[str, Path | None] = {}
+    if config.sign_in:
+        files["sign_in"] = config.sign_in.secret_file
+    if config.mail:
+        files["mail"] = config.mail.password_file
+    return "".join(
+        f"; {name}: {'OK' if should_test_secret(config, file) else 'answers, secret not tested'}"
+        for name, file in files.items()
+    )
 
 
 def _survey(config: ClusterConfig) -> tuple[Views, Survey]:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import os
 import secrets
 from http import HTTPStatus
 
@@ -14,10 +13,9 @@ from lms_cluster.openid.provider import Provider, Refused
 CHECK_SECONDS = 5.0
 
 
-async def provider_problems(config: SignInConfig) -> list[str]:
-    """Checks the client secret only if this user can read it: a monitoring system needs no secret."""
+async def provider_problems(config: SignInConfig, *, tests_secret: bool = True) -> list[str]:
     try:
-        secret = config.read_secret() if os.access(config.secret_file, os.R_OK) else ""
+        secret = config.read_secret() if tests_secret else ""
     except ConfigError as error:
         return [str(error)]
     provider = Provider(config, secret)

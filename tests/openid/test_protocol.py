@@ -288,4 +288,4 @@ async def test_the_check_says_what_is_wrong_with_the_provider(
     config.secret_file.chmod(0o644)
     assert "chmod 600" in (await provider_problems(config))[0]
     config.secret_file.unlink()
-    assert await provider_problems(config) == []
+    assert await provider_problems(config, tests_secret=False) == []
