@@ -605,7 +605,8 @@ def permission_error(command: Command, state: ChatState, incoming: Incoming, now
             return ""
         return _("{command} only works in a private chat with me.", command=f"/{command.name}")
     roles = state.session.roles if state.session else NOT_SIGNED_IN
-    if not roles & command.roles:
+    withdraws_request = command.name == "logout" and bool(state.join_token)
+    if not (roles & command.roles or withdraws_request):
         if state.join_token and not state.session:
             return _("You can use {command} as soon as your request is approved.", command=f"/{command.name}")
         return wrong_role(command, roles) if state.session else sign_in_first(command)

@@ -566,6 +566,11 @@ class DialogRunner:
                 secret = next(arg for arg in command.args if arg.secret)
                 self._secrets.clear()
                 message = _("Wrong user name or password. For another user name, use /login.")
+                if self._registry.services and not conversation.ways.passwords:
+                    message += "\n" + _(
+                        "In this course, only administrators have passwords. Everybody else signs in with "
+                        "their university account or a link."
+                    )
                 await self.advance(dialog, message, secret)
         else:
             conversation.sign_out()

@@ -35,8 +35,8 @@ ERRORS = {
     ),
     "STAFF_NOT_CONNECTED": (
         Code.PERMISSION_DENIED,
-        "This staff account is in use. Sign in here with its password or a link from an administrator, and "
-        "then connect your university account in /whoami.",
+        "This staff account is in use. Sign in here with a link from an administrator, or with its password "
+        "if the course allows passwords. Then connect your university account in /whoami.",
     ),
     "NOT_ON_ROSTER": (
         Code.PERMISSION_DENIED,

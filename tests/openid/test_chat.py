@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import argparse
+import asyncio
+import re
 from dataclasses import replace
 from datetime import UTC, datetime
 from pathlib import Path
@@ -19,6 +21,7 @@ from bot.core.dates import Calendar
 from bot.core.shown_answers import ShownAnswers
 from bot.core.sign_in_ways import SignInWays
 from bot.sync_directory import add_arguments, run_sync
+from lms_cluster.config import load_config
 from lms_cluster.dev_cluster.process import free_ports
 from lms_cluster.lmsctl import check
 from protos.problems import Survey
@@ -28,6 +31,7 @@ from tests.bot.web.room import Room
 from tests.lms_cluster.test_config import SIGN_IN, written
 from tests.openid.scripted import WEB_URL, Json, ScriptedProvider, person, sign_in_config
 from tests.solo.classroom import seated
+from tests.world import PEOPLE
 
 WAYS = SignInWays("Example University")
 
@@ -192,3 +196,49 @@ async def test_a_corrected_roster_names_the_accounts_that_the_wrong_person_may_h
     await root.press("Confirm")
     resets = await preview("ada,Ada,b@x.org,1", "linus,Linus,,5", "edsger,Edsger,E@x.org,3", "new,New,,6")
     assert resets == ["/resetpassword ada", "/resetpassword linus"]
+
+
+async def test_the_check_does_not_call_a_missing_secret_ok(
+    provider: ScriptedProvider, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    file = written(tmp_path, re.sub(r'https://login.example.edu[^"]*', provider.issuer, SIGN_IN))
+    monkeypatch.setattr(check, "_survey", lambda config: ({}, Survey((), frozenset())))
+    state, line = await asyncio.to_thread(check.check, file)
+    assert (state, "sign_in: answers, secret not tested" in line) == (check.State.OK, True)
+    load_config(file).secret_file.touch()
+    state, line = await asyncio.to_thread(check.check, file)
+    assert (state, "the client secret cannot be read" in line) == (check.State.WARNING, True)
+
+
+@pytest.mark.parametrize(("claim", "ends"), [("ada", False), ("x1", True)])
+async def test_a_new_password_says_that_it_has_ended_a_connection(
+    room: Room, provider: ScriptedProvider, claim: str, ends: bool
+) -> None:
+    page = await room.open()
+    await page.sign_in("ada")
+    await come_back(page, await leave(page, provider, person(claim), connect=True))
+    await page.say("/password")
+    await page.say(PEOPLE["ada"].password)
+    changed = text_of(await page.say("a long new secret 42"))
+    assert ("Password changed" in changed, "is disconnected" in changed) == (True, ends)
+
+
+async def test_a_refused_password_says_that_the_course_has_none(room: Room) -> None:
+    await room.restart(ways=replace(WAYS, passwords=False))
+    page = await room.open()
+    assert "only administrators have passwords" in text_of(await page.sign_in("ada", "an old password"))
+
+
+@pytest.mark.parametrize("way_out", ["command", "button", "next user"])
+async def test_a_request_by_invitation_can_be_ended_in_a_shared_browser(
+    room: Room, provider: ScriptedProvider, way_out: str
+) -> None:
+    page, grace = await room.open(), await room.open("grace")
+    code = re.findall(r"join-(\w+)", text_of(await grace.say("/invite")))[0]
+    assert "shared computer" in text_of(await page.say(f"/join {code} Mei Chen"))
+    if way_out == "next user":
+        assert "Signed in as ada" in await come_back(page, await leave(page, provider, person("ada")))
+    await (page.press("Withdraw my request") if way_out == "button" else page.say("/logout"))
+    assert "Signed out" in text_of(page.last)
+    assert "Nobody waits" in text_of(await grace.say("/approve"))
+    assert "Please /login first" in text_of(await page.say("/grades"))

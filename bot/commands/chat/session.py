@@ -41,6 +41,7 @@ from protos.errors import ERRORS
 from protos.shared.mail_addresses import is_mailable
 
 _NO_PASSWORD_YET = N_("You have no password yet. Choose one with /password: a sign-in link works only once.")
+_DISCONNECTED = N_("Your university account is disconnected. To connect it again, type /whoami in a browser.")
 _LINK_FIRST = N_("An instructor can link this group to the course with /linkgroup.")
 _LEFT_CLASS = N_(
     "The term has ended, and you are not in the new class. You can still read your work, feedback and grades."
@@ -158,7 +159,7 @@ async def start(chat: Chat, values: Values) -> Reply:
     if roles == NOT_SIGNED_IN and chat.join_token:
         (status,) = await chat.client.join_statuses([chat.join_token])
         if status.id:
-            return card(welcome, waiting_for_approval(status.id))
+            return waiting_card(status.id, welcome)
     buttons = [*mail_buttons(chat), *first_steps(roles)] if roles == NOT_SIGNED_IN else first_steps(roles)
     if roles == NOT_SIGNED_IN and chat.ways.provider:
         others = [button(_("Sign in with a password"), "login")] if chat.ways.passwords else []
@@ -342,17 +343,27 @@ async def _no_password_yet(chat: Chat) -> str | None:
     label=N_("Choose a password"),
 )
 async def change_password(chat: Chat, values: Values) -> Reply:
+    was_connected = bool(chat.ways.provider) and (await chat.lms.account()).connected
     try:
         receipt = await chat.lms.set_password(chat.request_id, values["old_password"], values["new_password"])
     except LmsError as error:
         raise _password_error(error) from error
+    is_disconnected = was_connected and await _is_disconnected(chat)
     return saved_card(
         receipt,
         _("Password changed"),
         _("You have been signed out everywhere else."),
+        *([_DISCONNECTED] if is_disconnected else []),
         *also_in_browser(chat),
         buttons=first_steps(chat.roles),
     )
+
+
+async def _is_disconnected(chat: Chat) -> bool:
+    """False if the nodes do not answer, because that must not hide the change of the password."""
+    with suppress(LmsError):
+        return not (await chat.lms.account()).connected
+    return False
 
 
 def _has_other_way(chat: Chat, user: User) -> bool:
@@ -364,7 +375,7 @@ async def _warn_without_password(chat: Chat, values: Values) -> Reply | None:
     """In a browser, one tap in the header signs out, and people do that as a matter of course."""
     with suppress(LmsError, TimeoutError):
         async with asyncio.timeout(ACCOUNT_SECONDS):
-            user = await chat.lms.account() if chat.has_history else None
+            user = await chat.lms.account() if chat.has_history and chat.signed_in else None
             if user is not None and user.without_password and not _has_other_way(chat, user):
                 password = [menu_button("password")] if _needs_password(chat, user) else []
                 return card(
@@ -388,6 +399,8 @@ async def _warn_without_password(chat: Chat, values: Values) -> Reply | None:
 async def logout(chat: Chat, values: Values) -> Reply:
     """Also works while the nodes are down: the chat forgets the token, and the bot ends the session
     later."""
+    if not chat.signed_in:
+        return await _withdraw_request(chat)
     ended = _("Your session has ended on all course servers.")
     try:
         await chat.lms.logout()
@@ -406,6 +419,21 @@ async def logout(chat: Chat, values: Values) -> Reply:
         buttons=provider.sign_in_buttons(chat) or [menu_button("login")],
         menu=NOT_SIGNED_IN,
     )
+
+
+async def _withdraw_request(chat: Chat) -> Reply:
+    """The chat forgets the request even if the nodes are down: its approval would sign in the next person."""
+    token = chat.join_token
+    chat.end_joining()
+    outcome = _("Your request to join is withdrawn. To ask again, open the invitation.")
+    try:
+        await chat.client.withdraw_join_request(token, chat.incoming.chat)
+    except LmsError:
+        outcome = _(
+            "The course servers did not answer. Your request can no longer sign anybody in here. Ask your "
+            "instructor to reject it, and open the invitation again."
+        )
+    return card(_("Signed out."), outcome)
 
 
 def _export_or_link(word: str) -> str:
@@ -474,11 +502,15 @@ def _password_error(error: LmsError) -> LmsError:
     return error
 
 
-def waiting_for_approval(request_id: str) -> str:
-    return _(
+def waiting_card(request_id: str, headline: str, *details: str, buttons: Sequence[Button] = ()) -> Reply:
+    """The reply to somebody whose request to join waits for approval."""
+    waits = _(
         "Your request has the number {id}. I will write here as soon as an instructor has approved it.",
         id=request_id,
     )
+    shared = _("The approval signs you in here. Before you leave a shared computer, withdraw your request.")
+    withdraw = button(_("Withdraw my request"), "logout")
+    return card(headline, *details, waits, shared, buttons=[*buttons, withdraw])
 
 
 def first_steps(roles: frozenset[Role]) -> list[Button]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.client import LmsError, User
-from bot.commands.chat.session import first_steps, signed_in, waiting_for_approval
+from bot.commands.chat.session import first_steps, signed_in, waiting_card
 from bot.commands.common import arguments
 from bot.commands.common.replies import button, card, menu_button
 from bot.commands.invitations import router
@@ -65,10 +65,10 @@ async def join(chat: Chat, values: Values) -> Reply:
         return await signed_in(chat, status.session)
     if not status.id:
         return card(_("Your request was not approved"), REJECTED)
-    return card(
+    return waiting_card(
+        status.id,
         _("You have asked to join {course}", course=chat.course_title),
         _("You wrote: {introduction}", introduction=who),
-        waiting_for_approval(status.id),
         buttons=[button(_("Correct my name"), "join", code)],
     )
 

@@ -56,8 +56,8 @@ def _skipped_lines(mailed: MailedInvitations) -> list[str]:
         return []
     return [
         ngettext(
-            "{count} person has no e-mail address of their own in the roster. Use /linkcode for:",
-            "{count} people have no e-mail address of their own in the roster. Use /linkcode for:",
+            "{count} person has no usable e-mail address of their own in the roster. Use /linkcode for:",
+            "{count} people have no usable e-mail address of their own in the roster. Use /linkcode for:",
             mailed.skipped,
         ),
         *map(user_label, mailed.first_skipped),
