@@ -6,6 +6,7 @@ from pathlib import PurePosixPath
 
 from protos.command_pb2 import TestArchive
 from protos.shared.archives import Archive, ArchiveError
+from protos.shared.pytest_files import PYTEST_FILE
 from storage.state import blobs
 
 UNPACKED_BYTES_MAX = 200 * 1024 * 1024
@@ -26,10 +27,9 @@ def archive_of(content: bytes) -> TestArchive:
     paths = [parts for parts in paths if parts and parts[0] != "__MACOSX" and parts[-1] != ".DS_Store"]
     if len({parts[0] for parts in paths}) == 1 and all(len(parts) > 1 for parts in paths):
         paths = [parts[1:] for parts in paths]
-    programs = [parts[-1] for parts in paths if parts[-1].endswith(".py")]
     return TestArchive(
         is_readable=True,
         has_run_autograder=("run_autograder",) in paths,
         has_setup_script=("setup.sh",) in paths,
-        has_pytest_files=any(name.startswith("test_") or name.endswith("_test.py") for name in programs),
+        has_pytest_files=any(PYTEST_FILE.fullmatch(parts[-1]) for parts in paths),
     )

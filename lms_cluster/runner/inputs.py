@@ -10,6 +10,7 @@ from pathlib import PurePosixPath
 from typing import Final, NamedTuple
 
 from protos.shared.archives import MEMBERS_MAX, Archive, ArchiveError, Fault
+from protos.shared.pytest_files import PYTEST_FILE
 
 Files = Mapping[str, bytes]
 """By relative path."""
@@ -19,7 +20,6 @@ _PATH_BYTES_MAX: Final = 1000
 _NAME_BYTES_MAX: Final = 255
 _LITTER: Final = frozenset({"__MACOSX", ".DS_Store", "__pycache__", ".pytest_cache", ".git"})
 _COMPILED: Final = {".c": ".o", ".cc": ".o", ".cpp": ".o", ".cxx": ".o", ".java": ".class"}
-_TEST_FILE: Final = re.compile(r"test_(.*)\.py|(.*)_test\.py")
 _IMPORT: Final = re.compile(rb"^[ \t]*(?:from +\.*(\w+)|import +([\w., ]+))", re.MULTILINE)
 
 
@@ -31,7 +31,7 @@ class Suite:
 
     @cached_property
     def pytest_files(self) -> list[str]:
-        return sorted(path for path in self.files if _TEST_FILE.fullmatch(PurePosixPath(path).name))
+        return sorted(path for path in self.files if PYTEST_FILE.fullmatch(PurePosixPath(path).name))
 
     @cached_property
     def imports(self) -> set[str]:
@@ -43,7 +43,7 @@ class Suite:
     @cached_property
     def subjects(self) -> set[str]:
         """The modules that it is known to test: leap, if test_leap.py or leap_test.py imports it."""
-        matches = (_TEST_FILE.fullmatch(PurePosixPath(path).name) for path in self.pytest_files)
+        matches = (PYTEST_FILE.fullmatch(PurePosixPath(path).name) for path in self.pytest_files)
         return {match[1] or match[2] for match in matches if match} & self.imports
 
     def mentions(self, name: str) -> bool:

@@ -205,6 +205,11 @@ def test_run_autograder_may_have_the_line_ends_of_windows() -> None:
     assert report({"run_autograder": script}, {}).score == 1_000_000
 
 
+def test_files_with_tests_in_the_plural_run_too() -> None:
+    names = ("tests.py", "tests_public.py", "more_tests.py")
+    assert list(passed(report(dict.fromkeys(names, TESTS), {"double.py": SOLUTION})).values()) == [True] * 9
+
+
 def test_a_program_that_ends_pytest_fails_the_remaining_tests() -> None:
     result = report(
         {"test_double.py": TESTS}, {"double.py": "import os\ndef double(n): return n and os._exit(0)"}
