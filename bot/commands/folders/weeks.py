@@ -25,6 +25,11 @@ _NUMBERED = re.compile(
     rf"(?:^|lec(?:ture)?|ch(?:ap|apter)?|hw|set|lab|sheet|blatt|session|unit|slides?)[ _.-]*+{_NUMBER}",
     re.IGNORECASE,
 )
+_TASK_NUMBER = re.compile(
+    r"(?<![^\W\d_])(?:hw|homework|assignment|pset|ps|lab|sheet|blatt|task|exercise|project|quiz)"
+    rf"[ _.-]*+{_NUMBER}|(?:^|/){_NUMBER}[^/]*+/",
+    re.IGNORECASE,
+)
 _DATE = re.compile(
     r"(?:(?:week|woche) ?(?P<week>\d{1,2})\b[ ,]*)?(?P<day>.*?)"
     r" ?(?:\+ ?(?P<count>\d{1,3}) ?(?P<unit>[hdw])[a-z]*)?"
@@ -37,6 +42,19 @@ def week_in(path: PurePosixPath) -> int | None:
     """The week in a path such as "week03/slides.pdf", "Woche 3 - Schleifen/a.py" or "labs/week-3.md"."""
     found = next(filter(None, map(_IN_NAME.search, path.parts)), None)
     return None if found is None else int(found[2])
+
+
+def task_number(path: PurePosixPath) -> int | None:
+    """The week in a path, or else the number in one such as "homework3/README.md" or "03_loops/quiz.txt"."""
+    week, found = week_in(path), _TASK_NUMBER.search(str(path))
+    return int(found[1] or found[2]) if found and week is None else week
+
+
+def needs_week(words: str) -> bool:
+    """Whether a date such as "fri 18:00" means nothing without a week. Raises BadValue."""
+    parts = _parts(words)
+    day = parts["day"]
+    return bool(day) and not (parts["week"] or _YEAR.search(day) or any(map(str.isdigit, day.split()[0])))
 
 
 def numbered_week(path: PurePosixPath) -> int:
@@ -106,7 +124,7 @@ class Weeks:
         try:
             if _YEAR.search(day):
                 return self._in_utc(read_date(day, datetime.min, default_time) + span)
-            if week is None and day and not any(map(str.isdigit, day.split()[0])):
+            if week is None and needs_week(words):
                 raise BadValue(_("“{words}” needs a week, as in week 3 fri 18:00.", words=shorten(words)))
             week = 1 if week is None else week
             if parts["unit"] == "w":

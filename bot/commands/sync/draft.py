@@ -1,4 +1,4 @@
-"""Drafts a course.toml for a folder that has weekly tasks or quizzes, and no course file.
+"""Drafts a course.toml for a folder that has weekly or numbered tasks or quizzes, and no course file.
 
 The draft is a guess from names, so it has no effect until the instructor puts it into the folder.
 """
@@ -14,14 +14,15 @@ from pathlib import PurePosixPath
 
 from bot.commands.folders.folder import Folder
 from bot.commands.folders.held_back import any_of, has_quiz_answers, is_private, words_of
-from bot.commands.folders.weeks import week_in
+from bot.commands.folders.weeks import task_number
 from bot.commands.sync.coursework import is_named_as_graded
 from bot.commands.sync.kinds import Kind, kind_of
 from bot.core.i18n import _
+from protos.shared.pytest_files import PYTEST_FILE
 
 _TASK_KINDS = (Kind.DOCUMENT, Kind.PDF, Kind.NOTEBOOK)
 """Of a task in several forms, the first is taken."""
-_PYTEST_FILES = ("test_*.py", "*_test.py")
+_TEST_PATTERNS = ("test*.py", "*_test*.py")
 _FOR_TESTS = any_of("tests?|checks")
 _STARTER = any_of("(?:starter|skeleton|template|stub)s?")
 _TASK = any_of("tasks?|exercises?|labs?")
@@ -31,7 +32,7 @@ _QUIZ = any_of("quiz(?:zes)?|questions")
 class Draft:
     def __init__(self, folder: Folder) -> None:
         paths = [] if folder.course_file else [each for each in folder.files if not folder.is_auxiliary(each)]
-        kinds = {path: kind_of(path, folder.files) for path in paths if week_in(path) is not None}
+        kinds = {path: kind_of(path, folder.files) for path in paths if task_number(path) is not None}
         public = [path for path in kinds if not is_private(str(path))]
         self._quizzes = [
             path
@@ -40,9 +41,9 @@ class Draft:
         ]
         graded = [path for path in public if _is_named_as_task(path) and path not in self._quizzes]
         self._tasks = [path for kind in _TASK_KINDS for path in graded if kinds[path] is kind]
-        weeks = set(map(week_in, self._tasks))
+        weeks = set(map(task_number, self._tasks))
         self.tests = [
-            path for path in kinds if week_in(path) in weeks and any(map(path.match, _PYTEST_FILES))
+            path for path in kinds if task_number(path) in weeks and PYTEST_FILE.fullmatch(path.name)
         ]
         """The pytest files of the weeks that have a task."""
         code = [path for path in public if kinds[path] is Kind.CODE and path not in self.tests]
@@ -89,5 +90,5 @@ def _with_other_tests(test: PurePosixPath) -> PurePosixPath:
     """A folder for tests also has their helpers and data."""
     folder = _for_any_week(test).parent
     return folder / (
-        "*" if _FOR_TESTS.search(words_of(str(folder))) else next(filter(test.match, _PYTEST_FILES))
+        "*" if _FOR_TESTS.search(words_of(str(folder))) else next(filter(test.match, _TEST_PATTERNS))
     )

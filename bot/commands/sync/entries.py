@@ -7,12 +7,13 @@ import re
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from datetime import datetime
+from itertools import takewhile
 from pathlib import PurePosixPath
 
 from bot.client import File
 from bot.commands.common import arguments
 from bot.commands.folders.folder import Folder, FolderFile
-from bot.commands.folders.weeks import NOW, WEEKS_MAX, Weeks, readable, week_in
+from bot.commands.folders.weeks import NOW, WEEKS_MAX, Weeks, needs_week, readable, task_number, week_in
 from bot.commands.materials.replacement import title_of
 from bot.commands.sync.course_file import Table, text_of
 from bot.commands.sync.screening import names_exactly
@@ -69,10 +70,23 @@ def existing(folder: Folder, pattern: str, beside: FolderFile | None = None) -> 
 def is_for_another_week(file: FolderFile, pattern: str, source: FolderFile | None, entry: str) -> bool:
     """Whether the `*` of an entry for all weeks has found a file that belongs to another week than `source`.
     `entry` is the pattern that has found `source`."""
-    own, other = week_in(source.path) if source else None, week_in(file.path)
-    if own is None or other in {None, own} or "*" not in pattern:
+    if source is None or "*" not in pattern:
         return False
-    return week_in(PurePosixPath(entry)) != own and week_in(PurePosixPath(pattern)) != other
+    number = task_number if week_in(source.path) is None else week_in
+    own, other = number(source.path), number(file.path)
+    if own is None or other in {None, own}:
+        return False
+    return number(PurePosixPath(entry)) != own and number(PurePosixPath(pattern)) != other
+
+
+def weeks_by_number(folder: Folder, tables: Iterable[Table]) -> dict[PurePosixPath, int | None]:
+    """The weeks of numbered tasks: if "homework*.md" is due on "fri", homework3.md is in week 3."""
+    weeks = {}
+    for table, pattern, path in _matches(folder, tables):
+        if "*" in pattern and table.get("due", needs_week):
+            fixed = list(takewhile(lambda part: "*" not in part, PurePosixPath(pattern.lstrip("/")).parts))
+            weeks[path] = task_number(PurePosixPath(*path.parts[len(fixed) :]))
+    return weeks
 
 
 def described(file: FolderFile) -> File:

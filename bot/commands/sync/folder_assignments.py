@@ -27,6 +27,7 @@ from bot.commands.sync.entries import (
     opening_of,
     split_heading,
     week_of,
+    weeks_by_number,
 )
 from bot.commands.sync.folder_tests import TEST_KEYS, FolderTests, tests_of
 from bot.commands.sync.screening import Screening, is_meant_by
@@ -76,9 +77,18 @@ class FolderAssignment:
 
 class AssignmentReader:
     def __init__(
-        self, whole: Folder, folder: Folder, file: CourseFile, weeks: Weeks, screening: Screening
+        self,
+        whole: Folder,
+        folder: Folder,
+        file: CourseFile,
+        weeks: Weeks,
+        screening: Screening,
+        attached: Collection[tuple[str, str]],
     ) -> None:
-        """`whole` also has the tests, and the files that course.toml ignores."""
+        """`whole` also has the tests, and the files that course.toml ignores. `attached`: the path of a task
+        and the name of a file, for each attachment that the course has."""
+        self._attached = attached
+        self._numbered = weeks_by_number(folder, [each for kind in _KEYS for each in file.entries(kind)])
         self._whole = whole
         self.used: set[PurePosixPath] = set()
         """The files of assignments and quizzes, also those that are held back."""
@@ -194,6 +204,8 @@ class AssignmentReader:
         table.require("due")
         path = source.path if source else None
         week, place = week_of(table, path), str(path or table.place())
+        if week is None and path is not None:
+            week = self._numbered.get(path)
         title = table.get("title", one_line) or (default_title(source) if source else "")
         due = table.get("due", lambda words: self._weeks.due(words, week))
         attachments = (*attached, *self._attachments(source, table))
@@ -228,7 +240,9 @@ class AssignmentReader:
             beside = self._folder.matching(pattern, source.path.parent) if source else []
             may_lack = source is not None and "*" in pattern and "/" not in pattern
             for file in beside if beside or may_lack else existing(self._folder, pattern, source):
-                if is_for_another_week(file, pattern, source, table.file_for("files")):
+                # Release 0.4.0 attached the files of all weeks, and students may need them.
+                is_attached = source is not None and (str(source.path), file.path.name) in self._attached
+                if not is_attached and is_for_another_week(file, pattern, source, table.file_for("files")):
                     self.used.add(file.path)
                 elif file is not source:
                     found[file] = found.get(file) or is_meant_by(pattern, file.path)

@@ -14,7 +14,7 @@ from bot.commands.autograder import options
 from bot.commands.autograder.options import OPTIONS
 from bot.commands.autograder.packing import ARCHIVE_NAME, is_clutter, packed
 from bot.commands.folders.folder import Folder, FolderFile
-from bot.commands.folders.weeks import week_in
+from bot.commands.folders.weeks import task_number
 from bot.commands.sync.course_file import Table
 from bot.commands.sync.entries import described, existing, is_for_another_week
 from bot.core.command import BadValue
@@ -27,8 +27,7 @@ TEST_KEYS = {f"test_{name}": name for name in OPTIONS}
 
 @dataclass(frozen=True, slots=True)
 class FolderTests:
-    path: PurePosixPath
-    """The only file, or the folder that has all of them."""
+    paths: tuple[PurePosixPath, ...]
     archive: FolderFile
     settings: AutograderSettings
 
@@ -67,7 +66,7 @@ def tests_of(whole: Folder, source: FolderFile | None, table: Table) -> FolderTe
         content = packed({file.path.relative_to(root): file.read() for file in files})
         archive = FolderFile(root / ARCHIVE_NAME, len(content), lambda: content)
     settings = options.changed(options.with_tests(None, described(archive)), given)
-    return FolderTests(root if len(files) > 1 else files[0].path, archive, settings)
+    return FolderTests(tuple(file.path for file in files), archive, settings)
 
 
 def _files_of(whole: Folder, source: FolderFile | None, table: Table) -> list[FolderFile]:
@@ -86,7 +85,7 @@ def _files_of(whole: Folder, source: FolderFile | None, table: Table) -> list[Fo
                 found[file] = None
 
     table.all("tests", add)
-    if of_other_weeks and all(week_in(file.path) is None for file in found):
+    if of_other_weeks and all(task_number(file.path) is None for file in found):
         return []
     return [file for file in found if file not in {source, whole.course_file} and not is_clutter(file.path)]
 

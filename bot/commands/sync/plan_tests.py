@@ -15,6 +15,7 @@ from bot.commands.sync.folder_assignments import FolderAssignment
 from bot.commands.sync.folder_tests import FolderTests
 from bot.commands.sync.lines import Section, Step
 from bot.commands.sync.origins import Settings, compare, digest, encoded, remembered
+from bot.commands.sync.questions import few_names
 from bot.commands.sync.steps import Plan, overwritten
 from bot.core.i18n import _
 
@@ -85,7 +86,8 @@ async def _set(
         await lms.record_sync([own_origin()])
 
     environments = await all_pages(lambda page: lms.test_environments(page=page))
-    details = [_("{path}, which students never get", path=str(tests.path))] if has_new_files else []
+    files = few_names([str(tests.paths[0]), *(path.name for path in tests.paths[1:])])
+    details = [_("{path}, which students never get", path=files)] if has_new_files else []
     details += [
         f"{each} = {option.written(values[each]) or options.NONE}"
         for each, option in OPTIONS.items()

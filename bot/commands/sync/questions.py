@@ -131,14 +131,14 @@ def _line(plan: Plan, section: Section, key: str, groups: Sequence[Group]) -> Li
     counts = [counted(kind, kinds[kind]) for kind in Kind if kinds[kind]]
     if kinds[Kind.OTHER]:
         counts[-1] += (
-            f" ({_few(_short(each.ending.lstrip('/')) for each in groups if each.kind is Kind.OTHER)})"
+            f" ({few_names(_short(each.ending.lstrip('/')) for each in groups if each.kind is Kind.OTHER)})"
         )
     if doubtful := len(paths) - kinds.total():
         counts.append(
             _("{count} more held back", count=doubtful) if counts else _("{count} held back", count=doubtful)
         )
     details = [f"{', '.join(counts)} → {_in_words(choices, groups)}"]
-    name = _few(_places(choices, groups))
+    name = few_names(_places(choices, groups))
     return Line(section, name, details, key, ABOUT_FOLDERS, members=[group.key for group in groups])
 
 
@@ -174,7 +174,7 @@ def _short(name: object) -> str:
     return text if len(text) <= NAME_CHARACTERS_MAX else f"…{text[1 - NAME_CHARACTERS_MAX :]}"
 
 
-def _few(names: Iterable[str]) -> str:
+def few_names(names: Iterable[str]) -> str:
     every = list(dict.fromkeys(names))
     shown = ", ".join(every[:NAMES_SHOWN])
     more = len(every) - NAMES_SHOWN

@@ -30,6 +30,12 @@ BY_WEEK = {
     "week01-input/test_sort.py": "def test_sort(): pass",
     "week01-input/quiz.txt": QUIZ,
 }
+NUMBERED = {
+    **{f"homeworks/homework{n}/README.md": f"# Task {n}\n\nWrite a program." for n in (1, 2)},
+    "homeworks/homework1/tests_public.py": "def test_1(): pass",
+    "homeworks/homework2/test_task1.py": "def test_2(): pass",
+    "quizzes/quiz1.txt": QUIZ,
+}
 ENTRY = """[[assignment]]
 file = "tasks/week*.md"
 files = "templates/week*.py"
@@ -61,7 +67,12 @@ def test_an_entry_for_all_weeks_gives_each_only_its_own_files(calendar, override
 
 
 @pytest.mark.parametrize(
-    ("files", "expected"), [(BY_KIND, OWN_FILES), (BY_WEEK, {"Sort": ["test_sort.py"], "Week 1: quiz": []})]
+    ("files", "expected"),
+    [
+        (BY_KIND, OWN_FILES),
+        (BY_WEEK, {"Sort": ["test_sort.py"], "Week 1: quiz": []}),
+        (NUMBERED, {"Task 1": ["tests_public.py"], "Task 2": ["test_task1.py"], "quiz1": []}),
+    ],
 )
 async def test_the_card_has_a_course_file_that_works_unchanged(chat, calendar, files, expected) -> None:
     grace = await chat("grace")
@@ -86,3 +97,24 @@ async def test_a_later_week_that_is_sent_alone_replaces_no_earlier_one(chat) -> 
     plan = await planned(grace, week(2))
     assert not plan.changes
     assert [line.key for line in plan.lines(Section.QUESTION)] == ["week2/notes.md", "week2/task.md"]
+
+
+@pytest.mark.parametrize(("due", "weeks"), [("fri", [1, 2]), ("week 3 fri", [None, None])])
+def test_the_number_of_a_task_is_its_week_only_if_the_due_date_needs_one(calendar, due, weeks) -> None:
+    entries = f'[[assignment]]\nfile = "hw*.md"\ntests = "tests/test_hw*"\npoints = 5\ndue = "{due}"\n'
+    files = {"course.toml": START + entries + '[[assignment]]\nfile = "hw2.md"\ndue = "week 4"'}
+    for number in (1, 2):
+        files |= {f"hw{number}.md": f"# Task {number}", f"tests/test_hw{number}.py": f"N = {number}"}
+    assert [each.week for each in read(files, calendar).assignments] == weeks
+    assert files_by_title(files, calendar) == {"Task 1": ["test_hw1.py"], "Task 2": ["test_hw2.py"]}
+
+
+async def test_an_assignment_keeps_the_files_of_other_weeks_that_it_has(chat) -> None:
+    def course(attached: str) -> dict[str, str]:
+        entry = f'[[assignment]]\nfile = "week*/task.md"\npoints = 5\ndue = "sun"\nfiles = {attached}'
+        data = {"data/week1.csv": "a,1", "data/week2.csv": "b,2"}
+        return {"course.toml": START + entry, "week2/task.md": "# Plot\n\nPlot both weeks.", **data}
+
+    grace = await chat("grace")
+    await synced(grace, course('["data/week1.csv", "data/week2.csv"]'))
+    assert not (await planned(grace, course('"data/week*.csv"'))).changes
