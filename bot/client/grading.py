@@ -249,8 +249,9 @@ class GradingCalls(Calls):
         new = lms_pb2.NewRegradeReply(regrade_id=regrade_id, text=text, resolve=resolve)
         return await self._write(Regrade, PostRequest(request_id=request_id, regrade_reply=new))
 
-    async def regrades_part(self, part: Part, *, pending: bool) -> Window[Regrade]:
-        return await self._window(Regrade, lms_pb2.KIND_REGRADE, lms_pb2.Filter(pending=pending), part)
+    async def regrades_part(self, part: Part, *, pending: bool, student: str = "") -> Window[Regrade]:
+        wanted = lms_pb2.Filter(pending=pending, student=student)
+        return await self._window(Regrade, lms_pb2.KIND_REGRADE, wanted, part)
 
     async def regrade(self, regrade_id: str) -> Regrade:
         return await self._one(Regrade, lms_pb2.KIND_REGRADE, regrade_id)

@@ -440,9 +440,11 @@ def _assignment_line(assignment: Assignment) -> str:
     }
     if assignment.drafts:
         return _(
-            "{label}: {graded} graded (drafts: {drafts}), of {points_max}", drafts=assignment.drafts, **values
+            "{label}: {graded} graded (drafts: {drafts}), maximum {points_max}",
+            drafts=assignment.drafts,
+            **values,
         )
-    return _("{label}: {graded} graded, of {points_max}", **values)
+    return _("{label}: {graded} graded, maximum {points_max}", **values)
 
 
 def _score(grade: Grade | None) -> str:

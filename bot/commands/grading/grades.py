@@ -269,6 +269,15 @@ async def open_regrades(chat: Chat) -> list[Choice]:
     return [Choice(each.id, _regrade_label(chat, each)) for each in oldest.items]
 
 
+async def buttons_to_close_regrade(chat: Chat, grade: Grade) -> list[Button]:
+    """For the open request about a grade that was just released."""
+    with suppress(LmsError):  # the grade is released, so an error must not hide that
+        requests = await chat.lms.regrades_part(Part(0, PAGE_ITEMS), pending=True, student=grade.student)
+        about = (each for each in requests.items if each.assignment_id == grade.assignment_id)
+        return [button(_("Close the regrade request"), "resolve", each.id) for each in about]
+    return []
+
+
 def _thread(chat: Chat, regrade: Regrade) -> Reply:
     messages: list[Text] = []
     for each in regrade.messages:

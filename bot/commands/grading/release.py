@@ -11,6 +11,7 @@ from bot.commands.common.replies import all_pages, card, menu_button, previewed,
 from bot.commands.common.sections import SECTION, by_section
 from bot.commands.grading import router
 from bot.commands.grading.graded_work import next_ungraded
+from bot.commands.grading.grades import buttons_to_close_regrade
 from bot.commands.grading.grading import CONTINUE_ANYWAY_PROMPT, VersionArgument, after_grading, graded_label
 from bot.commands.grading.team_grades import recipients_in, team_grades
 from bot.commands.routing import Chat
@@ -155,5 +156,8 @@ async def _release_one(chat: Chat, values: Values) -> Reply:
         f"{graded.names}: {points}" if graded.others else _("Grade: {points}", points=points),
         *grade_details(grade),
         *graded.others,
-        buttons=await after_grading(chat, grade, graded.everybody),
+        buttons=[
+            *await buttons_to_close_regrade(chat, grade),
+            *await after_grading(chat, grade, graded.everybody),
+        ],
     )
