@@ -85,8 +85,8 @@ def read_contents(
     earlier = earlier or Earlier()
     screening = Screening(folder, about_files(earlier.decisions), answers)
     screening.in_course |= earlier.files
-    for path, reason in folder.omitted:
-        screening.leave_out(path, reason)
+    for omitted, reason in folder.omitted:
+        screening.leave_out(omitted, reason)
     ignored = {each.path for found in file.top.all("ignore", folder.matching) for each in found}
     tests = secret_tests(folder, file.entries("assignment"))
     screening.keep_secret(tests)
