@@ -16,12 +16,14 @@ from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.operations import collection
 from lms_cluster.classroom.permissions import STAFF
+from lms_cluster.classroom.standing.grade_versions import is_newest
 from lms_cluster.classroom.standing.stored_grades import stored_grades
 from lms_cluster.classroom.submissions.claims import PIECE
 from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
 from storage.state.models.assignments import Assignment
 from storage.state.models.autograding import Autograder, SubmissionRun
+from storage.state.models.grading import GradeVersion
 from storage.state.models.submissions import Submission
 from storage.state.sets import among, tuples
 
@@ -61,7 +63,10 @@ def autograder_item(row: Autograder, assignment: Assignment) -> lms.Item:
     if row.settings.full_score or row.tried_score:
         data.full_score = full_score_of(row.settings, data.points, row.tried_score)
     run = SubmissionRun
+    grade = GradeVersion.select().where(GradeVersion.submission == run.submission, is_newest())
+    by_person = fn.EXISTS(grade.where(~GradeVersion.by_tests))
     states = (
+        by_person,
         run.ticket,
         run.delayed,
         fn.LENGTH(run.failure),
@@ -71,16 +76,20 @@ def autograder_item(row: Autograder, assignment: Assignment) -> lms.Item:
         run.earned,
     )
     rows = runs(PIECE, run.submission, *states).where(counting_work(assignment))
-    pieces = {piece: rest for piece, *rest in tuples(rows.order_by(run.submission.desc()))}
+    # A team's row is that of its first member whom no person has graded, if there is one.
+    pieces = {piece: rest for piece, *rest in tuples(rows.order_by(by_person.desc(), run.submission.desc()))}
     failed, stopped = [], []
-    for number, ticket, delayed, has_failed, finished_ms, version, score, earned in sorted(pieces.values()):
+    for number, is_graded, *state in sorted(pieces.values()):
+        ticket, delayed, has_failed, finished_ms, version, score, earned = state
         data.tested += bool(finished_ms)
         data.outdated += bool(finished_ms) and version != row.version
         data.no_runner |= bool(delayed)
-        if has_failed:
-            failed.append(ids.SUBMISSION.id(number))
-        elif ticket:
+        if ticket and not has_failed:
             data.waiting += 1
+        elif is_graded:
+            continue
+        elif has_failed:
+            failed.append(ids.SUBMISSION.id(number))
         elif score is None:
             stopped.append(ids.SUBMISSION.id(number))
         elif version == row.version and earned is None:

@@ -128,6 +128,13 @@ async def test_work_without_a_score_waits_and_both_sides_are_told(lab: Lab, chat
     assert "A limit stopped 1 submission" in overview and "1 submission has scored 0" in overview
 
 
+async def test_a_failed_run_needs_no_attention_once_a_person_has_graded_the_work(lab: Lab) -> None:
+    await lab.hand_in(failure=lms.RUN_FAILURE_TESTS)
+    assert "grade it yourself" in (await lab.grace.run("tests", assignment="A1")).text.plain
+    await lab.grace.lms.put_grade(str(uuid4()), "S1", 5, "", 0)
+    assert "grade it yourself" not in (await lab.grace.run("tests", assignment="A1")).text.plain
+
+
 async def test_a_rerun_names_whose_points_change_and_the_statistics_the_hardest_test(lab: Lab, chat) -> None:
     for student in (lab.ada, await chat("linus"), await chat("edsger")):
         tests = case("easy", passes=True), case("hard"), case("middle", passes=student is lab.ada)
