@@ -20,6 +20,8 @@ _PATH_BYTES_MAX: Final = 1000
 _NAME_BYTES_MAX: Final = 255
 _LITTER: Final = frozenset({"__MACOSX", ".DS_Store", "__pycache__", ".pytest_cache", ".git"})
 _COMPILED: Final = {".c": ".o", ".cc": ".o", ".cpp": ".o", ".cxx": ".o", ".java": ".class"}
+_OF_A_TOOL: Final = re.compile(r"(?:^|/)(?:\.[^/]+|site-packages|node_modules)/")
+"""Folders with an editor's copies or with libraries, in which pytest does not look for tests either."""
 _IMPORT: Final = re.compile(rb"^[ \t]*(?:from +\.*(\w+)|import +([\w., ]+))", re.MULTILINE)
 
 
@@ -31,7 +33,8 @@ class Suite:
 
     @cached_property
     def pytest_files(self) -> list[str]:
-        return sorted(path for path in self.files if PYTEST_FILE.fullmatch(PurePosixPath(path).name))
+        paths = (path for path in self.files if not _OF_A_TOOL.search(path))
+        return sorted(path for path in paths if PYTEST_FILE.fullmatch(PurePosixPath(path).name))
 
     @cached_property
     def imports(self) -> set[str]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping, Set
 from pathlib import PurePosixPath
 from typing import Final
 from xml.etree.ElementTree import Element, ParseError, fromstring
@@ -16,6 +16,7 @@ from protos import lms_pb2 as lms
 WORK: Final = "/autograder/work"
 RESULTS: Final = "/autograder/results"
 _DEPTH_MAX: Final = 5
+_IMPORT_DEPTH_MAX: Final = 10
 _ELEMENTS_MAX: Final = 200_000
 _TEST_CASE: Final = re.compile(rb"<testcase[\s>/]")
 """Marks a report. Configurations such as phpunit.xml also have a <testsuite>."""
@@ -38,8 +39,7 @@ _OUTPUTS: Final = ("failure", "error", "system-out", "system-err")
 
 def task(command: str, suite: Suite, submission: Files) -> Task:
     patterns = [f"{RESULTS}/*.xml", *(f"{WORK}/{'*/' * depth}*.xml" for depth in range(_DEPTH_MAX))]
-    files = working_folder(suite, _without_own_tests(submission, suite, command))
-    return Task(["bash", "-c", command], WORK, files, [RESULTS], patterns)
+    return Task(["bash", "-c", command], WORK, working_folder(suite, submission), [RESULTS], patterns)
 
 
 def working_folder(suite: Suite, submission: Files) -> dict[str, bytes]:
@@ -86,16 +86,36 @@ def _is_solution(path: str, provided: bytes, submitted: bytes, work: Files) -> b
     return is_changed and not _named_in([path], work.values())
 
 
-def _without_own_tests(submission: Files, suite: Suite, command: str) -> Files:
-    """Leaves out the student's tests, which a framework would find and count with the instructor's. A file
-    stays if the command, the instructor's files or the program name it."""
+def own_tests(command: str, suite: Suite, submission: Files) -> set[str]:
+    """The submitted files that a framework would find and count with the instructor's tests, although
+    neither the command nor the instructor's files name them."""
     kinds = [kind for kind in _DISCOVERED if any(map(kind.search, suite.files))]
-    own = {path for path in submission if any(kind.search(path) for kind in kinds)}
-    if not own:
-        return submission
-    program = (submission[path] for path in submission.keys() - own if path.endswith(_SOURCES))
-    own -= _named_in(own, [command.encode(), *suite.files.values(), *program])
-    return {path: content for path, content in submission.items() if path not in own}
+    own = {path for path in submission.keys() - suite.files if any(kind.search(path) for kind in kinds)}
+    return own - _named_in(own, [command.encode(), *suite.files.values()])
+
+
+def without_unused(own: set[str], submission: Files) -> Files:
+    """Leaves out the student's `own` tests, because an error in them can stop all tests. A file stays if the
+    program names it, directly or through other files."""
+    unused, added = set(own), {path for path in submission.keys() - own if path.endswith(_SOURCES)}
+    for _ in range(_IMPORT_DEPTH_MAX):
+        added = _named_in(unused, (submission[path] for path in added))
+        unused -= added
+    return {path: content for path, content in submission.items() if path not in unused}
+
+
+def require_same_failures(report: lms.TestReport, with_all: lms.TestReport, left_out: Iterable[str]) -> None:
+    """Raises BrokenTests if a test has failed only because files were left out."""
+    has_run = any(test.status == lms.TEST_STATUS_PASSED for test in with_all.tests)
+    failed = {test.name for test in report.tests if test.status == lms.TEST_STATUS_FAILED}
+    for test in with_all.tests:
+        if test.status == lms.TEST_STATUS_FAILED:
+            failed -= {test.name, test.name.partition(".")[2]}  # further tests can add a group to its name
+    if has_run and failed:
+        raise BrokenTests(
+            f"A test fails only without {', '.join(sorted(left_out))}, left out as the student's own tests. "
+            "Name such files in the command or in your tests, or grade the work yourself."
+        )
 
 
 def _named_in(paths: Collection[str], texts: Iterable[bytes]) -> set[str]:
@@ -103,6 +123,8 @@ def _named_in(paths: Collection[str], texts: Iterable[bytes]) -> set[str]:
     stems = {path: PurePosixPath(path).stem.encode() for path in paths}
     missing = set(stems.values())
     for text in texts:
+        if not missing:
+            break
         missing.difference_update(word[0] for word in _WORD.finditer(text))
     return {path for path, stem in stems.items() if stem not in missing}
 
@@ -124,8 +146,14 @@ def _is_report(path: str, content: bytes) -> bool:
     return path.endswith(".xml") and _TEST_CASE.search(content) is not None
 
 
-def read_results(reports: Iterable[bytes]) -> lms.TestReport:
-    """Raises BrokenTests."""
+def class_names(own: Iterable[str], suite: Suite) -> set[str]:
+    """The names by which a report tells the student's `own` tests from the instructor's."""
+    taken = {PurePosixPath(part).stem for path in suite.files for part in path.split("/")}
+    return {PurePosixPath(path).stem for path in own} - taken
+
+
+def read_results(reports: Iterable[bytes], ignored: Set[str] = frozenset()) -> lms.TestReport:
+    """Leaves out the tests of the `ignored` modules and classes. Raises BrokenTests."""
     elements: list[Element] = []
     suite_names: dict[Element, str] = {}
     for content in reports:
@@ -133,6 +161,7 @@ def read_results(reports: Iterable[bytes]) -> lms.TestReport:
         elements += root.iter("testcase")
         suite_names |= {child: each.get("name", "") for each in root.iter("testsuite") for child in each}
         require_few_enough(len(elements))
+    elements = [each for each in elements if ignored.isdisjoint(each.get("classname", "").split("."))]
     has_classes = len({element.get("classname") for element in elements}) > 1
     groups = {element: element.get("classname", "") for element in elements} if has_classes else {}
     if not has_classes and len({element.get("name") for element in elements}) < len(elements):

@@ -51,16 +51,22 @@ def _report(run: Run, contents: Mapping[str, bytes], sandbox: Sandbox, cancelled
         return _not_unpacked(error)
     given = run.settings.limits
     limits = Limits(given.seconds, given.memory_megabytes, given.processes, given.disk_megabytes)
-    outcome = sandbox.run(_task(run, suite, submission), limits, cancelled)
+    has_command = run.settings.layout == lms.TEST_LAYOUT_JUNIT and run.settings.command
+    own_tests = junit.own_tests(run.settings.command, suite, submission) if has_command else set()
+    program, ignored = junit.without_unused(own_tests, submission), junit.class_names(own_tests, suite)
+    outcome = sandbox.run(_task(run, suite, program), limits, cancelled)
     printed = plain(outcome.output)
     try:
-        report = _read(run.settings, outcome)
+        report = _read(run.settings, outcome, ignored)
         causes.require_modules(report, suite, submission)
         causes.require_own_work(report, printed, suite, submission)
         if run.settings.layout == lms.TEST_LAYOUT_JUNIT:
             junit.require_tested_work(report, outcome.used, suite, submission)
         if failed := [test for test in report.tests if test.status == lms.TEST_STATUS_FAILED]:
             causes.require_one_version(repeated, outcome.used)
+            if left_out := submission.keys() - program.keys():
+                second = sandbox.run(_task(run, suite, submission), limits, cancelled)
+                junit.require_same_failures(report, _read_or_empty(run.settings, second, ignored), left_out)
             errors = "\n".join([printed, *(f"{test.message}\n{test.output}" for test in failed)])
             if missing := causes.missing_file(errors, suite, submission):
                 report.findings.append(missing)
@@ -112,7 +118,14 @@ def _task(run: Run, suite: Suite, submission: Files) -> Task:
     return plain_pytest.task(suite, submission, has_full_score=run.settings.full_score > 0)
 
 
-def _read(settings: lms.AutograderSettings, outcome: Outcome) -> lms.TestReport:
+def _read_or_empty(settings: lms.AutograderSettings, outcome: Outcome, ignored: set[str]) -> lms.TestReport:
+    try:
+        return _read(settings, outcome, ignored)
+    except BrokenTests:
+        return lms.TestReport()
+
+
+def _read(settings: lms.AutograderSettings, outcome: Outcome, ignored: set[str]) -> lms.TestReport:
     """Raises BrokenTests."""
     is_pytest = settings.layout == lms.TEST_LAYOUT_JUNIT and not settings.command
     progress = plain_pytest.Progress.read(outcome.results.get(plain_pytest.EVENTS, b""))
@@ -126,6 +139,6 @@ def _read(settings: lms.AutograderSettings, outcome: Outcome) -> lms.TestReport:
     if content := outcome.results.get(gradescope.RESULTS):
         return gradescope.read_results(content)
     if reports := junit.reports_among(outcome.results):
-        return junit.read_results(reports)
+        return junit.read_results(reports, ignored)
     wanted = "JUnit XML" if settings.command else "results.json"
     raise BrokenTests(f"The tests ended with status {outcome.exit_status} and wrote no {wanted}.")

@@ -194,6 +194,21 @@ def test_failing_work_with_two_versions_of_a_tested_file_has_no_score(name: str,
     assert ("several versions" in result.failure_detail, bool(result.tests)) == (is_held, not is_held)
 
 
+@pytest.mark.parametrize(
+    ("check", "is_held"), [("ls mine/*", True), ("false", False), ("ls mine/* && kill $$", False)]
+)
+def test_a_file_that_is_left_out_costs_no_points(check: str, is_held: bool) -> None:
+    command = f"""echo "<testcase>$({check} || echo '<failure/>')</testcase>" >a.xml"""
+    result = report({"test_a.py": ""}, {"mine/test_b.py": ""}, command=command)
+    assert ("without mine/test_b.py" in result.failure_detail, bool(result.tests)) == (is_held, not is_held)
+
+
+def test_a_students_tests_do_not_count_even_if_the_program_names_them() -> None:
+    command = """echo "<a>$(printf '<testcase classname="%s" name="t"/>' test_*)</a>" >a.xml"""
+    submission = {"a.py": "# See test_b.py", "test_b.py": "", "copy/test_a.py": ""}
+    assert passed(report({"test_a.py": ""}, submission, command=command)) == {"t": True}
+
+
 def test_what_a_student_has_compiled_is_compiled_again() -> None:
     submission = {"add.c": "int a;", "add.o": "\0", "given.o": "\0", "program": "\0"}
     result = report({"run_autograder": "cd submission; test program -ot add.c && echo *"}, submission)

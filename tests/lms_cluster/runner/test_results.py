@@ -160,6 +160,8 @@ def test_a_file_is_repeated_if_its_contents_differ() -> None:
     [
         ("test_a.py", "tests/test_mine.py", "def test_mine(): pass", False),
         ("test_a.py", "prime_test.py", "import prime_test", True),
+        ("test_a.py", "even_test.py", "import odd_test", True),
+        ("test_a.py", "even_test.py", "", False),
         ("test_a.py", "test_asked.py", "", True),
         ("check.sh", "test_mine.py", "", True),
         ("src/ATest.java", "src/MyTest.java", "", False),
@@ -167,5 +169,11 @@ def test_a_file_is_repeated_if_its_contents_differ() -> None:
     ],
 )
 def test_a_command_does_not_find_a_students_tests(given: str, own: str, program: str, stays: bool) -> None:
-    task = junit.task("check test_asked.py", Suite({given: b""}), {own: b"", "a.py": program.encode()})
-    assert (f"{junit.WORK}/{own}" in task.files) == stays
+    submission = {own: b"", "a.py": program.encode(), "odd_test.py": b"import even_test"}
+    tests = junit.own_tests("check test_asked.py", Suite({given: b""}), submission)
+    assert (own in junit.without_unused(tests, submission)) == stays
+
+
+@pytest.mark.parametrize("folder", ["tests/.ipynb_checkpoints", ".history", "venv/lib/site-packages/numpy"])
+def test_copies_and_libraries_among_the_tests_do_not_run(folder: str) -> None:
+    assert Suite({"tests/test_a.py": b"", f"{folder}/test_a.py": b""}).pytest_files == ["tests/test_a.py"]
