@@ -71,7 +71,7 @@ class FolderAssignment:
     questions: tuple[QuizQuestion, ...] = ()
     practice: bool = False
     remarks: tuple[str, ...] = ()
-    """How the questions were read from their file."""
+    """How the questions were read from their file, or that `tests` has found nothing."""
     tests: FolderTests | None = None
 
 
@@ -172,6 +172,8 @@ class AssignmentReader:
         tests = tests_of(self._whole, source, table)
         if tests and tests.settings.criterion not in {"", *(each.criterion for each in rubric)}:
             table.wrong("test_criterion", _("The rubric has no such criterion."))
+        if tests is None and "tests" in table.values:
+            task = replace(task, remarks=(_("There are no tests yet."),))
         return replace(task, content=content, tests=tests)
 
     def _quiz(self, source: FolderFile | None, table: Table) -> FolderAssignment | None:

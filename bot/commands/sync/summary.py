@@ -6,7 +6,9 @@ from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace
 
+from bot.commands.folders.weeks import task_number
 from bot.commands.sync.answers import Target, Verb
+from bot.commands.sync.choices import Choice, Group
 from bot.commands.sync.lines import Line, Section
 from bot.commands.sync.questions import questions_of
 from bot.commands.sync.report import describe_answers, example, heading, in_words, marks_of
@@ -73,11 +75,19 @@ def _share(sections: dict[Section, list[Line]], room: int) -> Counter[Section]:
 
 
 def to_schedule(plan: Plan, questions: Sequence[Line]) -> list[Line]:
-    """The questions whose files could open by week, if everything opens at once. One that is partly private
-    is left out, because `weekly` would publish all of it."""
-    if not _opens_at_once(plan):
-        return []
-    published = {group.key for group in plan.choices.open if plan.choices.choice(group).publishes}
+    """The questions whose files could open by week, because they are numbered or everything opens at
+    once. One that is partly private is left out, because `weekly` would publish all of it."""
+    choices, at_once = plan.choices, _opens_at_once(plan)
+
+    def is_numbered(group: Group) -> bool:
+        opens_now = choices.choice(group) is Choice.PUBLISH and not group.has_weeks
+        return opens_now and all(task_number(file.path) for file in choices.groups[group])
+
+    published = {
+        group.key
+        for group in choices.open
+        if choices.choice(group).publishes and (at_once or is_numbered(group))
+    }
     return [line for line in questions if line.members and published.issuperset(line.members)]
 
 

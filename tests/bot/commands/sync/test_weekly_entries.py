@@ -118,3 +118,17 @@ async def test_an_assignment_keeps_the_files_of_other_weeks_that_it_has(chat) ->
     grace = await chat("grace")
     await synced(grace, course('["data/week1.csv", "data/week2.csv"]'))
     assert not (await planned(grace, course('"data/week*.csv"'))).changes
+
+
+def test_a_week_whose_tests_are_not_found_has_a_remark(calendar) -> None:
+    tasks = read(BY_KIND | {"course.toml": START + ENTRY}, calendar).assignments
+    assert [each.remarks for each in tasks] == [(), (), ("There are no tests yet.",)]
+
+
+async def test_numbered_notes_can_open_by_week_beside_assignments(chat) -> None:
+    grace = await chat("grace")
+    files = BY_KIND | {"course.toml": START + ENTRY, "02 - Loops/notes.md": "# Loops"}
+    for answers, is_offered in (([], False), (["publish 1"], True), (["weekly 1"], False)):
+        plan = await planned(grace, files, *answers, asks=True)
+        labels = [each.label for row in summary_card(plan, targets_of(plan)).buttons for each in row]
+        assert ("Open by week" in labels) == is_offered
