@@ -72,12 +72,13 @@ class Preview:
             return False
         if suffix == ".ipynb":
             self._write(_cells_in(text), is_prose=False)
-            return False  # the outputs are only in the file
+            self.lines.append(_("Outputs and pictures are only in the file."))
+            return False
         return self._write(text, is_prose=suffix in _PROSE)
 
     def _unpack(self, file: OutgoingFile) -> None:
         try:
-            archive = ReceivedArchive(file.name, file.content, only=is_own_work)
+            archive, notes = own_work_in(file.name, file.content)
             # The smallest first, so that one file with data does not take the room of the code.
             for each in sorted(archive.files, key=lambda each: each.size)[:PACKED_FILES_SHOWN]:
                 path = phrases.shorten("/".join((*each.folders, each.name)), 100)
@@ -85,6 +86,7 @@ class Preview:
                 if each.size <= READ_BYTES_MAX:
                     self._show(OutgoingFile(each.name, "application/octet-stream", archive.read(each)))
             self.lines += phrases.and_more(len(archive.files) - PACKED_FILES_SHOWN)
+            self.lines += notes
         except BadFiles:
             self.lines.append(_("I cannot unpack this archive."))
 
@@ -121,7 +123,20 @@ def work_document(submission: Submission, *, grading: bool = False) -> Document 
     return Document(submission.id, grading=grading) if submission.text or submission.files else None
 
 
-def is_own_work(path: str) -> bool:
+def own_work_in(name: str, content: bytes) -> tuple[ReceivedArchive, list[str]]:
+    """The archive without hidden files and those of tools, and a note if it has any. Raises BadFiles."""
+    omitted: set[str] = set()
+
+    def is_listed(path: str) -> bool:
+        if not (is_own := _is_own_work(path)):
+            omitted.add(path)
+        return is_own
+
+    archive = ReceivedArchive(name, content, only=is_listed)
+    return archive, [_("Hidden files and those of tools, such as .git, are not listed.")] if omitted else []
+
+
+def _is_own_work(path: str) -> bool:
     return not any(_OF_TOOLS.fullmatch(part) for part in path.split("/") if part not in {".", ".."})
 
 

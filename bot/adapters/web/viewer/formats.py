@@ -18,12 +18,11 @@ from bot.adapters.web.viewer.prose import Prose
 from bot.adapters.web.viewer.quotes import mark
 from bot.adapters.web.viewer.tables import csv_table, table_element, workbook_table
 from bot.adapters.web.viewer.word import word_element
-from bot.commands.common.archives import ReceivedArchive
 from bot.commands.common.replies import doubtful_notes
 from bot.commands.reading.addresses import PICTURES, find_by_path, path_key
 from bot.commands.reading.dialects import language_of
 from bot.commands.reading.reading import decoded, instruction_parts, read_parts
-from bot.commands.submissions.previews import is_own_work, text_in
+from bot.commands.submissions.previews import own_work_in, text_in
 from bot.core.command import BadFiles
 from bot.core.i18n import _
 from bot.core.richtext import without_control_characters
@@ -179,14 +178,7 @@ class _View:
     def _archive(self) -> Element:
         """The list of its files, or one of them. Archives within it are not opened."""
         job = self._job
-        of_tools: set[str] = set()
-
-        def is_listed(path: str) -> bool:
-            if not (is_own := is_own_work(path)):
-                of_tools.add(path)
-            return is_own
-
-        archive = ReceivedArchive(job.name, job.content, only=is_listed)
+        archive, notes = own_work_in(job.name, job.content)
         by_path = {
             without_control_characters("/".join((*each.folders, each.name))): each for each in archive.files
         }
@@ -195,8 +187,7 @@ class _View:
             members = (
                 element("member", path[-PATH_CHARACTERS_MAX:], size=by_path[path].size) for path in paths
             )
-            if of_tools:
-                self.notes.append(_("Hidden files and those of tools, such as .git, are not listed."))
+            self.notes += notes
             return element("archive", *members)
         path = paths[job.place.member]
         if by_path[path].size > FILE_BYTES_MAX:

@@ -61,3 +61,18 @@ def test_the_files_of_tools_count_for_no_limit() -> None:
     for name in ("./main.js", *(f"./node_modules/{number}.js" for number in range(MEMBERS_MAX))):
         archive.add(name, b"let a", datetime(2026, 11, 3, tzinfo=UTC))
     assert shown("lab.zip", archive.finish()) == ("let a", [("lab.zip", False)])
+
+
+@pytest.mark.parametrize(
+    ("name", "notes"),
+    [
+        ("a.c", []),
+        (".htaccess", ["Hidden files and those of tools, such as .git, are not listed."]),
+        ("lab.ipynb", ["Outputs and pictures are only in the file."]),
+    ],
+)
+def test_a_preview_says_what_it_omits(name: str, notes: list[str]) -> None:
+    archive, preview = ArchiveWriter(), Preview()
+    archive.add(name, b'{"cells": []}', datetime(2026, 11, 3, tzinfo=UTC))
+    preview.add_file(OutgoingFile("lab.zip", "application/zip", archive.finish()))
+    assert [line for line in preview.lines if isinstance(line, str)] == notes
