@@ -5,9 +5,10 @@ import { Composer, DropZone } from "./composer.js";
 import { input, isTouch, keepFocus, typeIntoInput } from "./focus.js";
 import { History } from "./history.js";
 import { icon } from "./icons.js";
-import { press } from "./outbox.js";
+import { isSignOut, outbox, press } from "./outbox.js";
 import { followDocuments, openPanel, Side, side } from "./side.js";
 import { AccountsCard, AccountsDialog, begin, LinkCard } from "./sign_in.js";
+import { keepSignOut } from "./sign_out.js";
 import { useStore } from "./store.js";
 import { _ } from "./texts.js";
 import { html, render, useLayoutEffect, useState } from "./ui.js";
@@ -18,10 +19,13 @@ const ANNOUNCED_MAX = 5;
 function App() {
   const { loaded, owner, user, accounts, messages, secret } = useStore(chat);
   const { subject, opener, isWide } = useStore(side);
+  const [next] = useStore(outbox).items;
   useLayoutEffect(() => {
     if (loaded && !isTouch() && document.activeElement === document.body) input()?.focus();
   }, [loaded]);
   if (!loaded) return html`<main class="placeholder"><${Connection} /></main>`;
+  // Earlier messages that are still waiting stay visible: closing the tab would lose them.
+  if (user && next?.status === "waiting" && isSignOut(next)) return html`<${SigningOut} />`;
   const covered = subject !== null && !isWide;
   const offersAccounts = accounts.length > 0 && !user && !secret && !messages.some(({ own }) => own);
   return html`
@@ -39,6 +43,16 @@ function App() {
     ${subject && html`<${Side} subject=${subject} opener=${opener} modal=${covered} />`}
     <${DropZone} />
     <${Announcements} />`;
+}
+
+function SigningOut() {
+  return html`
+    <main class="placeholder">
+      <section class="card" role="alert">
+        <h1>${_("Signing out…")}</h1>
+        <p>${_("This needs a connection. If you cannot wait, delete this browser's cookies and close it.")}</p>
+      </section>
+    </main>`;
 }
 
 function Header() {
@@ -76,12 +90,13 @@ function Announcements() {
   useLayoutEffect(
     () =>
       chat.subscribe((before) => {
-        const { news, owner } = chat.state;
+        const { news, generation } = chat.state;
         if (news === before.news) return;
         const added = news.map(({ spans, files }) => ({
           text: [plainText(spans), ...files.map(({ name }) => name)].join(" "),
         }));
-        setLines((old) => [...(owner === before.owner ? old : []), ...added].slice(-ANNOUNCED_MAX));
+        const keepsOld = generation === before.generation;
+        setLines((old) => [...(keepsOld ? old : []), ...added].slice(-ANNOUNCED_MAX));
       }),
     [],
   );
@@ -102,6 +117,7 @@ function stayAboveKeyboard() {
 }
 
 keepUnsent();
+keepSignOut();
 followDocuments();
 begin();
 keepFocus();

@@ -16,6 +16,8 @@ const PAGES_READ_AGAIN_MAX = 10;
  * @property {boolean} loaded
  * @property {RequestError | null} failure why the chat is not up to date
  * @property {Message[]} news the bot's messages that the last change has added or rewritten
+ * @property {number} generation increases when the user changes or history is gone, as after an erasure.
+ *   Every part of the page must then drop its copies of messages and documents.
  */
 
 export const chat = new Store(
@@ -23,6 +25,7 @@ export const chat = new Store(
     loaded: false,
     failure: null,
     news: [],
+    generation: 0,
     course: "",
     language: "",
     user: "",
@@ -140,9 +143,20 @@ async function readSnapshot() {
   setLanguage(snapshot.language, texts);
   needsSnapshot = false;
   shown.cursor = snapshot.cursor;
-  chat.set({ ...snapshot, news, loaded: true, failure: null });
+  const generation = known.generation + (continues(snapshot, known) ? 0 : 1);
+  chat.set({ ...snapshot, news, generation, loaded: true, failure: null });
   for (const resolve of waitingForSnapshot.splice(0, waiting)) resolve();
   if (known.failure) wake();
+}
+
+/**
+ * Whether the snapshot is for the same session, and has all known messages.
+ * @param {Omit<Snapshot, "texts">} snapshot
+ * @param {Omit<Snapshot, "texts">} known
+ */
+function continues({ owner, user, messages }, known) {
+  const ids = new Set(messages.map(({ id }) => id));
+  return owner === known.owner && user === known.user && known.messages.every(({ id }) => ids.has(id));
 }
 
 /**

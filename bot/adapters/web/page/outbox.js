@@ -94,6 +94,15 @@ export function press(data, pressedOn) {
   if (!isUnderWay) add({ press: data, pressedOn, signsIn: !chat.state.user });
 }
 
+/** @param {Item} item */
+export function isSignOut({ press, text, status }) {
+  return status !== "refused" && (press === "logout" || text.trim().toLowerCase() === "/logout");
+}
+
+export function resumeSignOut() {
+  if (!outbox.state.items.some(isSignOut)) add({ press: "logout", status: "waiting" });
+}
+
 /** Whether the user has written or attached something that is not on its way to the bot. */
 export function hasUnsent() {
   return !isEmpty(draft.state) || outbox.state.items.some((item) => item.status === "refused");

@@ -38,8 +38,8 @@ export function followDocuments() {
   wide.addEventListener("change", () => side.set({ isWide: wide.matches }));
   if (history.state?.panel) history.replaceState(null, ""); // reloaded with the panel open
   chat.subscribe((before) => {
-    const { owner, news } = chat.state;
-    if (owner !== before.owner) {
+    const { generation, news } = chat.state;
+    if (generation !== before.generation) {
       shown = "";
       return closePanel();
     }

@@ -3,7 +3,7 @@
 
 import { chat } from "./chat.js";
 import { discardDraft, draft, EMPTY, isEmpty } from "./draft.js";
-import { mayHoldCredentials, outbox, replaceItems } from "./outbox.js";
+import { isSignOut, mayHoldCredentials, outbox, replaceItems } from "./outbox.js";
 import { Upload } from "./uploads.js";
 
 /** @import { Content } from "./draft.js" */
@@ -41,7 +41,8 @@ export function keepUnsent() {
   addEventListener("pagehide", save); // with the ids of the uploads that have ended meanwhile
   addEventListener("beforeunload", (event) => {
     const files = [draft.state, ...outbox.state.items].flatMap((content) => content.files);
-    if (files.some(({ state }) => !state.id && !state.error)) event.preventDefault();
+    const isWaiting = outbox.state.items.some((item) => item.status === "waiting" && !isSignOut(item));
+    if (isWaiting || files.some(({ state }) => !state.id && !state.error)) event.preventDefault();
   });
 }
 

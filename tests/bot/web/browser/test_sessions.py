@@ -7,7 +7,8 @@ import re
 import pytest
 from playwright.async_api import Route, expect
 
-from tests.bot.web.browser.tabs import Tab
+from bot.erased_people import ErasedPeople
+from tests.bot.web.browser.tabs import PHONE, Tab
 from tests.bot.web.client import text_of
 from tests.world import PEOPLE
 
@@ -62,6 +63,60 @@ async def test_what_is_typed_around_a_sign_in_goes_to_its_place_and_a_sign_out_l
         await expect(tab.panel).to_have_count(0)
         assert re.findall(r"private|horse|Download my data|Signed in as", await kept_by(tab)) == []
         assert await tab.page.evaluate("sessionStorage.length") == 0
+
+
+async def test_the_next_tab_completes_a_sign_out_that_had_no_connection(site) -> None:
+    ada = await site.open("ada", **PHONE)
+    ada.failures_allowed, context = "ERR_", ada.page.context
+    await ada.say("/whoami", "Download my data")
+    await expect(ada.page.locator(".working")).to_have_count(0)
+    await context.set_offline(True)
+    await ada.page.locator(".header").get_by_role("button", name="Sign out").click()
+    await expect(ada.page.get_by_role("heading")).to_have_text(["Signing out…"])
+    await ada.screenshot("signing-out")
+    await ada.page.close()
+    await context.set_offline(False)
+
+    tab = Tab(await context.new_page(), ada.url)
+    held = await tab.hold("api/messages")
+    await tab.page.goto(ada.url)
+    await expect(tab.page.get_by_role("heading")).to_have_text(["Signing out…"])
+    assert "Download my data" not in await tab.page.content()
+    await (await held.get()).continue_()
+    await expect(tab.page.locator(".titles")).to_contain_text("Not signed in")
+    assert await tab.page.evaluate("localStorage.length") == 0
+
+
+async def test_closing_a_tab_with_a_waiting_message_asks_first(site) -> None:
+    ada = await site.open("ada")
+    ada.failures_allowed = "ERR_"
+    await ada.page.context.set_offline(True)
+    await expect(ada.page.locator(".banner")).to_be_visible()
+    await ada.send("My answer")
+    async with ada.page.expect_event("dialog") as question:
+        await ada.page.close(run_before_unload=True)
+    await (await question.value).dismiss()
+    await expect(ada.own("My answer")).to_be_visible()
+
+
+@pytest.mark.parametrize(("command", "button"), [("/disable grace", "Confirm"), ("/erase ada", "Erase")])
+async def test_the_panel_and_the_screen_readers_log_go_with_the_history(
+    site, tmp_path, monkeypatch, command, button
+) -> None:
+    monkeypatch.setattr("bot.erased_people.CHECK_SECONDS_MAX", None)
+    grace, root = await site.open("grace"), await site.other("root")
+    grace.failures_allowed = "401"
+    await grace.say("/whoami", "Download my data")
+    await grace.attach("private.txt", b"private words")
+    await grace.send("")
+    await grace.own().get_by_role("button", name="Open private.txt").click()
+    await expect(grace.panel).to_contain_text("private words")
+    await expect(grace.page.get_by_role("log")).to_contain_text("Signed in as grace")
+    await root.say(command)
+    await root.press(button)
+    await ErasedPeople(site.client, site.served.adapter.store, tmp_path / "history").check_briefly()
+    await expect(grace.panel).to_have_count(0)
+    await expect(grace.page.get_by_role("log")).not_to_contain_text("Signed in as grace")
 
 
 async def test_unsent_text_waits_for_its_author_when_a_session_ends_without_a_sign_out(site) -> None:
