@@ -43,9 +43,11 @@ _DISPLAYED = re.compile(r"\$\$[^$`]{1,2000}\$\$")
 _ENVIRONMENTS = "equation|align|alignat|gather|multline|eqnarray|[pbvB]?matrix|cases|array"
 _IN_LATEX = re.compile(
     rf"\\begin\{{((?:{_ENVIRONMENTS})\*?)\}}[^`]{{1,4000}}?\\end\{{\1\}}"
-    r"|\\\[(?=[^\]`]{0,200}?(?:[=^_]|\\[a-zA-Z]))([^`]{1,2000}?)\\\]|\\\(([^`\n]{1,500}?)\\\)"
+    r"|\\\[(?=[^\]`]{0,200}?(?:[=^_]|\\[a-zA-Z]))((?:(?!(?<!\\)\\\[)[^`]){1,2000}?)\\\]"
+    r"|\\\(((?:(?!(?<!\\)\\\()[^`\n]){1,500}?)\\\)"
 )
-"""Formulas without dollars. Brackets around plain words are only escaped."""
+"""Formulas without dollars. Brackets around plain words are only escaped, and so is one that is
+not closed before the next opens."""
 _STYLE_TAG = re.compile(r"<(/?)(b|strong|i|em|sub|sup|code|tt|h[1-6])(?: [\w-]++=[^<>]*+)?>")
 _POWER = re.compile(r"(?<=[a-zA-Z0-9])\*\*(?=[0-9(]|[a-z]\b)")
 """The stars of 2**10 do not start bold type."""
