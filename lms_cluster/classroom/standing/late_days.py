@@ -13,7 +13,7 @@ from contextvars import ContextVar
 from functools import partial
 from math import inf
 
-from peewee import JOIN, Expression, Function, fn
+from peewee import JOIN, Expression, Tuple
 
 from lms_cluster.classroom.context import without_index
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions, late_policy
@@ -28,11 +28,15 @@ from storage.state.models.syllabus import ExtraLateDays
 from storage.state.sets import among, tuples
 
 
-def has_late_attempt() -> Function:
-    """A condition on Submission joined with Assignment: the student has an attempt after everybody's date."""
-    own = Submission.alias()
-    same = (own.assignment == Submission.assignment) & (own.student == Submission.student)
-    return fn.EXISTS(own.select(own.number).where(same, without_index(own.submitted_ms) > Assignment.due_ms))
+def has_late_attempt(*work: Expression) -> Expression:
+    """A condition on Submission: the student has an attempt after everybody's date. SQLite finds the late
+    attempts once, among `work`: conditions that hold for all or none of a student's attempts."""
+    late = Submission.select(Submission.assignment, Submission.student).join(Assignment)
+    late = late.where(*work, without_index(Submission.submitted_ms) > without_index(Assignment.due_ms))
+    condition: Expression = Tuple(
+        without_index(Submission.assignment), without_index(Submission.student)
+    ).in_(late)
+    return condition
 
 
 class LateDays:
@@ -110,7 +114,7 @@ class LateDays:
         query = Submission.select(*work, *grade).join(Assignment)
         query = query.join(GradeVersion, JOIN.LEFT_OUTER, on=is_released)
         attempts = sorted(
-            tuples(query.where(wanted, without_index(Submission.attempt) >= 0, has_late_attempt()))
+            tuples(query.where(wanted, without_index(Submission.attempt) >= 0, has_late_attempt(wanted)))
         )
         if not attempts:
             return

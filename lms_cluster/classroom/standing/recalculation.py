@@ -33,11 +33,12 @@ from storage.state.models.submissions import Submission
 from storage.state.sets import among, delete_rows, tuples
 from storage.state.touched import Touched
 
+_of_students = Submission.student.in_(LIST_PARAMETER)
 _graded_work = CompiledSelect(
     Submission.select(Submission.number)
     .join(Assignment)
-    .where(Submission.student.in_(LIST_PARAMETER), without_index(Assignment.past_term) == PARAMETER)
-    .where(without_index(Submission.assignment).in_(LIST_PARAMETER) | has_late_attempt())
+    .where(_of_students, without_index(Assignment.past_term) == PARAMETER)
+    .where(without_index(Submission.assignment).in_(LIST_PARAMETER) | has_late_attempt(_of_students))
     .where(fn.EXISTS(GradeVersion.select().where(GradeVersion.submission == Submission.number)))
 )
 KEPT_COLUMNS = (
@@ -163,7 +164,9 @@ def _recalculate_penalties(
     numbers = [
         number
         for term, students in touched.students.items()
-        for (number,) in _graded_work.tuples(sorted(students), term, sorted(touched.assignments))
+        for (number,) in _graded_work.tuples(
+            sorted(students), term, sorted(touched.assignments), sorted(students)
+        )
     ]
     if not numbers:
         return [], []

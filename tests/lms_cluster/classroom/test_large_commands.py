@@ -8,6 +8,7 @@ import pytest
 from bench.apply.__main__ import commands_without_case, costs_in
 from bench.apply.course import Cost
 from bench.apply.history import Size
+from tests.lms_cluster.course import Course
 
 SMALL, TIMES = 25, 8
 SLACK = 3_000
@@ -44,3 +45,20 @@ def test_the_work_of_sqlite_grows_no_faster_than_the_class(costs: dict[str, tupl
         name for name, (small, large) in costs.items() if large.steps > 1.2 * TIMES * (small.steps + SLACK)
     }
     assert growing == set()
+
+
+def test_the_work_for_a_hand_in_grows_no_faster_than_the_students_attempts(course: Course) -> None:
+    assignment = course.assignment()
+    connection = course.classroom._writer.connection()
+
+    def steps_after(more_attempts: int) -> int:
+        for _ in range(more_attempts):
+            course.submission("ann", assignment)
+        steps = []
+        connection.set_progress_handler(lambda: steps.append(1), 1)
+        course.submission("ann", assignment)
+        connection.set_progress_handler(None, 0)
+        return len(steps)
+
+    few = steps_after(SMALL)
+    assert 0 < steps_after((TIMES - 1) * SMALL) < TIMES * few
