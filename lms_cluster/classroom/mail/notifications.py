@@ -36,6 +36,7 @@ _PASSING: Final = frozenset(
     {lms.EVENT_KIND_TUTOR_DELAYED, lms.EVENT_KIND_TUTOR_OFF, lms.EVENT_KIND_TEST_RUN_DELAYED}
 )
 """They matter only to somebody who is waiting in the chat."""
+_WITHDRAWALS: Final = frozenset({lms.EVENT_KIND_ASSIGNMENT_WITHDRAWN, lms.EVENT_KIND_MATERIAL_WITHDRAWN})
 _unsubscribed = CompiledStatement(
     Mailbox.select(Mailbox.user).where(Mailbox.user == PARAMETER, Mailbox.is_unsubscribed)
 )
@@ -98,6 +99,8 @@ def _title(item: lms.Item) -> str:
 
 
 def _is_outdated(event: Event, item: lms.Item, now_ms: int) -> bool:
+    if item.assignment.withdrawn or item.material.withdrawn:
+        return event.kind not in _WITHDRAWALS
     if event.kind != lms.EVENT_KIND_DUE_SOON:
         return False
     return bool(item.assignment.submissions) or has_passed_ms(instant_ms(item.assignment.due) or 0, now_ms)

@@ -190,6 +190,13 @@ def test_nobody_is_notified_who_is_disabled_has_never_signed_in_or_has_no_usable
     assert list(office.send()) == ["ann"]
 
 
+def test_a_mail_does_not_call_a_withdrawn_assignment_new(office: Office) -> None:
+    course = office.course
+    assignment = course.assignment(due_ms=course.now_ms + 48 * HOUR_MS)
+    course.accepted("grace", withdraw_assignment={"assignment_id": assignment})
+    assert lines(office.send(10)["ann"]) == ["An assignment was withdrawn: “Elections”"]
+
+
 def test_a_reminder_is_not_mailed_after_the_work_was_handed_in(office: Office) -> None:
     course = office.course
     office.addresses(bob="bob@example.org")
