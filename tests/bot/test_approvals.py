@@ -100,3 +100,11 @@ async def test_nobody_waits_for_a_request_that_the_nodes_no_longer_have(tmp_path
         await staff.withdraw_join_request(bot.store.load("chat").join_token, "chat")
         await bot.approvals.check("chat")
         assert bot.store.join_tokens() == []
+
+
+async def test_outside_a_browser_no_button_of_a_request_signs_out_after_the_approval(tmp_path: Path) -> None:
+    async with invited(tmp_path, Admission.APPROVAL) as (bot, staff, code):
+        await bot.say(f"/join {code} Cleo Park")
+        assert [each.label for row in bot.place.said[-1][1].buttons for each in row] == ["Correct my name"]
+        assert "withdrawn" in await bot.say("/logout")
+        assert (await staff.join_requests()).items == ()

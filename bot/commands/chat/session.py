@@ -159,7 +159,7 @@ async def start(chat: Chat, values: Values) -> Reply:
     if roles == NOT_SIGNED_IN and chat.join_token:
         (status,) = await chat.client.join_statuses([chat.join_token])
         if status.id:
-            return waiting_card(status.id, welcome)
+            return waiting_card(chat, status.id, welcome)
     buttons = [*mail_buttons(chat), *first_steps(roles)] if roles == NOT_SIGNED_IN else first_steps(roles)
     if roles == NOT_SIGNED_IN and chat.ways.provider:
         others = [button(_("Sign in with a password"), "login")] if chat.ways.passwords else []
@@ -502,12 +502,17 @@ def _password_error(error: LmsError) -> LmsError:
     return error
 
 
-def waiting_card(request_id: str, headline: str, *details: str, buttons: Sequence[Button] = ()) -> Reply:
+def waiting_card(
+    chat: Chat, request_id: str, headline: str, *details: str, buttons: Sequence[Button] = ()
+) -> Reply:
     """The reply to somebody whose request to join waits for approval."""
     waits = _(
         "Your request has the number {id}. I will write here as soon as an instructor has approved it.",
         id=request_id,
     )
+    if not chat.has_history:
+        # After the approval the button signs out, and only a browser asks first.
+        return card(headline, *details, waits, buttons=buttons)
     shared = _("The approval signs you in here. Before you leave a shared computer, withdraw your request.")
     withdraw = button(_("Withdraw my request"), "logout")
     return card(headline, *details, waits, shared, buttons=[*buttons, withdraw])

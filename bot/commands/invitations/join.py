@@ -66,6 +66,7 @@ async def join(chat: Chat, values: Values) -> Reply:
     if not status.id:
         return card(_("Your request was not approved"), REJECTED)
     return waiting_card(
+        chat,
         status.id,
         _("You have asked to join {course}", course=chat.course_title),
         _("You wrote: {introduction}", introduction=who),
