@@ -297,7 +297,8 @@ async def _mail_setting(chat: Chat) -> tuple[list[str], list[Button]]:
     if user.unsubscribed:
         return [_("No notifications by e-mail.")], [button(_("Notify me by e-mail"), "settings", "mail=on")]
     line = _("Notifications that you have not seen are mailed to {address}.", address=user.email)
-    return [line], [button(_("No e-mail"), "settings", "mail=off")]
+    follows = _("E-mail follows only the chat whose settings you changed last.")
+    return [line, follows], [button(_("No e-mail"), "settings", "mail=off")]
 
 
 def _lines(chat: Chat, settings: Settings) -> list[AnyText]:

@@ -23,7 +23,7 @@ _ON, _OFF, _NEW, _MISSING = N_("on"), N_("off"), N_("new"), N_("missing")
 _ADMISSIONS = {
     Admission.ROSTER: N_("Students say who they are. You compare that with the roster in /approve."),
     Admission.APPROVAL: N_(
-        "There is no roster. Students give their name, and you let them in with /approve."
+        "There is no roster of new students. They give their name, and you let them in with /approve."
     ),
     Admission.OPEN: N_("Everybody who has the link gets in at once, without approval."),
 }

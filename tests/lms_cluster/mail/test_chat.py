@@ -80,6 +80,7 @@ async def test_a_student_is_invited_notified_and_unsubscribes(server: MailServer
             await ann.say(link_in(await server.next_mail()))
             assert "Keine Benachrichtigungen per E-Mail" in text_of(await ann.say("/settings language=de"))
             assert "gehen an ann@example.org" in text_of(await ann.press("Per E-Mail benachrichtigen"))
+            assert "Einstellungen du zuletzt geändert hast" in text_of(ann.last)
     assert len(server.mails) == 3
 
 
