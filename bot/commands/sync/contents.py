@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from datetime import date, datetime, timedelta
 
-from bot.client import FileDecision, Origin
+from bot.client import File, FileDecision, Origin
 from bot.commands.common import arguments
 from bot.commands.folders.folder import Folder
-from bot.commands.folders.weeks import WEEKS_MAX, Weeks, week_in
+from bot.commands.folders.weeks import WEEKS_MAX, Weeks
 from bot.commands.sync.answers import Answer, Verb
 from bot.commands.sync.choices import Choices, about_files
 from bot.commands.sync.course_file import CourseFile, Problems, Table
@@ -60,8 +60,8 @@ class Earlier:
     origins: Sequence[Origin] = ()
     files: frozenset[str] = frozenset()
     """The SHA-256 of its materials and attached files."""
-    attached: frozenset[tuple[str, str]] = frozenset()
-    """For each attached file, the path of its task and its own name."""
+    attached: Mapping[str, Sequence[File]] = field(default_factory=dict)
+    """By the path of their task."""
 
 
 def read_contents(
@@ -103,9 +103,7 @@ def read_contents(
     draft = Draft(whole)
     synced = {each.path for each in earlier.origins}
     for path in draft.tests:
-        if week_in(path) is not None and not (
-            str(path) in synced or choices.has_published(whole.files[path])
-        ):
+        if not (str(path) in synced or choices.has_published(whole.files[path])):
             screening.brought_along[path] = _("It may have the tests of an assignment.")
     syllabus = read_syllabus(file)
     reader = AssignmentReader(whole, folder, file, weeks, screening, earlier.attached)

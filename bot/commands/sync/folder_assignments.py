@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections import Counter
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
 from pathlib import PurePosixPath
 
-from bot.client import AssignmentContent, AssignmentRules, QuizQuestion
+from bot.client import AssignmentContent, AssignmentRules, File, QuizQuestion
 from bot.commands.assignments import assignment_rules
 from bot.commands.common import arguments
 from bot.commands.folders.folder import Folder, FolderFile
@@ -83,10 +84,10 @@ class AssignmentReader:
         file: CourseFile,
         weeks: Weeks,
         screening: Screening,
-        attached: Collection[tuple[str, str]],
+        attached: Mapping[str, Sequence[File]],
     ) -> None:
-        """`whole` also has the tests, and the files that course.toml ignores. `attached`: the path of a task
-        and the name of a file, for each attachment that the course has."""
+        """`whole` also has the tests, and the files that course.toml ignores. `attached`: the files that the
+        course's assignments have, by the path of their task."""
         self._attached = attached
         self._numbered = weeks_by_number(folder, [each for kind in _KEYS for each in file.entries(kind)])
         self._whole = whole
@@ -237,13 +238,16 @@ class AssignmentReader:
         """The files that `files` finds, and whether a pattern means that very file. Paths count from the
         assignment's own folder, or else from the course's. A `*` need not match in every week."""
         found: dict[FolderFile, bool] = {}
+        attached = self._attached.get(str(source.path), ()) if source else ()
 
         def add(pattern: str) -> None:
             beside = self._folder.matching(pattern, source.path.parent) if source else []
             may_lack = source is not None and "*" in pattern and "/" not in pattern
-            for file in beside if beside or may_lack else existing(self._folder, pattern, source):
+            matches = beside if beside or may_lack else existing(self._folder, pattern, source)
+            names = Counter(file.path.name for file in matches)
+            for file in matches:
                 # Release 0.4.0 attached the files of all weeks, and students may need them.
-                is_attached = source is not None and (str(source.path), file.path.name) in self._attached
+                is_attached = _is_among(file, attached, names[file.path.name])
                 if not is_attached and is_for_another_week(file, pattern, source, table.file_for("files")):
                     self.used.add(file.path)
                 elif file is not source:
@@ -270,6 +274,12 @@ class AssignmentReader:
         is_unusual = file is self._folder.course_file or self._folder.is_auxiliary(file.path)
         unusual = _("Files of this kind are not published by default.") if is_unusual and not is_meant else ""
         return self._screening.admits(file, is_meant=is_meant, unusual=unusual)
+
+
+def _is_among(file: FolderFile, attached: Sequence[File], namesakes: int) -> bool:
+    """`namesakes` files of the folder have its name. If each week has a data.csv, the name proves nothing."""
+    digests = [each.sha256 for each in attached if each.name == file.path.name]
+    return len(digests) >= namesakes or (len(digests) > 1 and described(file).sha256 in digests)
 
 
 def _rules(table: Table, week: int | None, due: datetime, weeks: Weeks) -> AssignmentRules:

@@ -81,12 +81,7 @@ async def _read_earlier(lms: LmsClient) -> Earlier:
     files = [each.file for each in materials if each.file and not each.withdrawn]
     files += [each.material.file for each in scheduled if each.material]
     files += [file for each in assignments if not each.withdrawn for file in each.rules.files]
-    attached = frozenset(
-        (origins[each.id].path, file.name)
-        for each in assignments
-        if each.id in origins
-        for file in each.rules.files
-    )
+    attached = {origins[each.id].path: each.rules.files for each in assignments if each.id in origins}
     return Earlier(decisions, list(origins.values()), frozenset(file.sha256 for file in files), attached)
 
 

@@ -109,15 +109,16 @@ def test_the_number_of_a_task_is_its_week_only_if_the_due_date_needs_one(calenda
     assert files_by_title(files, calendar) == {"Task 1": ["test_hw1.py"], "Task 2": ["test_hw2.py"]}
 
 
-async def test_an_assignment_keeps_the_files_of_other_weeks_that_it_has(chat) -> None:
-    def course(attached: str) -> dict[str, str]:
+@pytest.mark.parametrize("path", ["data/week{}.csv", "data/week{}/birds.csv"])
+async def test_an_assignment_keeps_the_files_of_other_weeks_that_it_has(chat, path) -> None:
+    def course(attached: list[str], *weeks: int) -> dict[str, str]:
         entry = f'[[assignment]]\nfile = "week*/task.md"\npoints = 5\ndue = "sun"\nfiles = {attached}'
-        data = {"data/week1.csv": "a,1", "data/week2.csv": "b,2"}
+        data = {path.format(week): f"a,{week}" for week in weeks}
         return {"course.toml": START + entry, "week2/task.md": "# Plot\n\nPlot both weeks.", **data}
 
     grace = await chat("grace")
-    await synced(grace, course('["data/week1.csv", "data/week2.csv"]'))
-    assert not (await planned(grace, course('"data/week*.csv"'))).changes
+    await synced(grace, course([path.format(1), path.format(2)], 1, 2))
+    assert not (await planned(grace, course([path.format("*")], 1, 2, 3))).changes
 
 
 def test_a_week_whose_tests_are_not_found_has_a_remark(calendar) -> None:
@@ -132,3 +133,19 @@ async def test_numbered_notes_can_open_by_week_beside_assignments(chat) -> None:
         plan = await planned(grace, files, *answers, asks=True)
         labels = [each.label for row in summary_card(plan, targets_of(plan)).buttons for each in row]
         assert ("Open by week" in labels) == is_offered
+
+
+async def test_a_second_sync_attaches_no_file_of_another_week_with_the_same_name(chat) -> None:
+    entry = '[[assignment]]\nfile = "week*/task.md"\nfiles = "week*/data.csv"\npoints = 5\ndue = "sun"'
+    files = {"course.toml": START + entry}
+    for week in (1, 2):
+        files |= {f"week{week}/task.md": f"# Plot {week}\n\nPlot it.", f"week{week}/data.csv": f"a,{week}"}
+    grace = await chat("grace")
+    await synced(grace, files)
+    assert not (await planned(grace, files)).changes
+
+
+async def test_the_tests_that_a_draft_names_are_held_back_in_a_numbered_folder(chat) -> None:
+    files = {"01_loops/task.md": "# Loop\n\nWrite one.", "01_loops/test_loop.py": "def test_a(): assert f()"}
+    plan = await planned(await chat("grace"), files, asks=True)
+    assert "test_loop.py: It may have the tests" in summary_card(plan, targets_of(plan)).text.plain
