@@ -69,7 +69,9 @@ class RunClaims:
             return None
         run = describe(free[owner])
         run.claim, run.lease_seconds = secrets.token_hex(16), LEASE_SECONDS
-        ends_at = now + run.settings.limits.seconds + EXTRA_SECONDS
+        # A runner may repeat a command with the files that it has left out.
+        passes = 2 if run.settings.command else 1
+        ends_at = now + passes * (run.settings.limits.seconds + EXTRA_SECONDS)
         self._claims[run.claim] = Claim(free[owner], runner, run, now + LEASE_SECONDS, ends_at)
         self._turns[owner] = self._turns.pop(owner)
         return run

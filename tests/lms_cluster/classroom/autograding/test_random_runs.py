@@ -195,6 +195,13 @@ def test_a_claim_lapses_without_renewal_and_has_a_last_deadline() -> None:
     assert (leader.claims.given_up(waiting), leader.claim(waiting)) == (waiting, None)
 
 
+def test_the_claim_for_a_command_lasts_for_two_passes() -> None:
+    claims, run = RunClaims(lambda: 0.0), Run()
+    run.settings.command, run.settings.limits.seconds = "make test", 300
+    claims.claim([Waiting("S1", 1, "ann", "default", delayed=False)], b"runner", ["default"], lambda _: run)
+    assert claims.renew(run.claim, b"runner").ends_at == 2 * (300 + EXTRA_SECONDS)
+
+
 def test_a_rerun_uses_all_slots_and_an_environment_is_missed_after_a_silence() -> None:
     leader = Leader()
     waiting = [Waiting(f"S{number}", 1, "A1", "java", delayed=False, in_rerun=True) for number in range(3)]
