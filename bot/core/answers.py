@@ -185,6 +185,18 @@ class AnswerHandler:
             return dialog, ""
         return dialog, error
 
+    async def add_paragraph(self, dialog: Dialog, text: Arg, line: str, error: str = "") -> None:
+        command = self._commands[dialog.command]
+        line = steps.with_indentation(command, text, line, self._incoming)
+        try:
+            longer = steps.append_paragraph(dialog, text, line, self._incoming.message)
+        except BadValue as bad:
+            not_added = _("I did not add that to your text.")
+            error = f"{error}\n{not_added} {bad}".strip()
+            await self._runner.advance(dialog, error, steps.files_arg(command))
+        else:
+            await self._runner.advance(longer, error, given=(text,))
+
     async def _answer_files(self, command: Command, dialog: Dialog, line: str, error: str) -> None:
         """While the bot collects files, lines are added to the text that comes with them."""
         text = steps.text_arg(command) or steps.message_arg(command)
@@ -194,15 +206,7 @@ class AnswerHandler:
         elif command.collects and cancels(line) and not self._incoming.files:
             await self._runner.cancel(dialog)
         elif line and not done and text is not None:
-            line = steps.with_indentation(command, text, line, self._incoming)
-            try:
-                longer = steps.append_paragraph(dialog, text, line, self._incoming.message)
-            except BadValue as bad:
-                not_added = _("I did not add that to your text.")
-                error = f"{error}\n{not_added} {bad}".strip()
-                await self._runner.advance(dialog, error, steps.files_arg(command))
-            else:
-                await self._runner.advance(longer, error, given=(text,))
+            await self.add_paragraph(dialog, text, line, error)
         elif cancels(line) and not self._incoming.files:
             await self._runner.cancel(dialog)
         elif line and not self._incoming.files:

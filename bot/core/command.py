@@ -384,6 +384,8 @@ class Arg:
     required: bool = True
     rest: bool = False
     """Takes the rest of the line."""
+    grows_on_card: bool = False
+    """A text for a person. A sentence that is typed below the card is added to it."""
     goes_on: Callable[[str, str], bool] | None = None
     """Whether the second text continues the first, as in the dates `fri 18:00` and `fri at 6 pm`."""
     quoted_before_text: bool = False

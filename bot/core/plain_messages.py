@@ -157,6 +157,11 @@ class PlainMessages:
             await self._runner.show_again(dialog, question)
         elif best is None:
             await self._answers.handle(dialog, line)
+        elif asked is None and (text := self._continued_text(command, best, line)):
+            if is_short(line) and confirms(line.partition(" ")[0].rstrip(","), command):  # "yes, send it"
+                await self._answers.handle(dialog, line)
+            else:
+                await self._answers.add_paragraph(steps.without_basis(dialog), text, line)
         else:
             await self._follow_during(dialog, line, best)
 
@@ -213,6 +218,14 @@ class PlainMessages:
             await self.guesses.follow(best)
         else:
             await self._answers.handle(dialog, line)
+
+    def _continued_text(self, command: Command, reading: Reading, line: str) -> Arg | None:
+        """The text on the card that the line adds to. Only a question mark sends it to the tutor instead."""
+        is_same = reading.sense is Sense.COMMAND and reading.command == command.name
+        is_other = not is_same and reading.sense not in {Sense.QUESTION, Sense.UNCLEAR}
+        if is_other or self._incoming.ends_with_question_mark or len(line.split()) <= 2:
+            return None
+        return next((arg for arg in command.args if arg.grows_on_card), None)
 
     async def _answer_as_read(self, dialog: Dialog, asked: Arg, line: str, reading: Reading) -> None:
         others = {name: word for name, word in reading.words.items() if name != asked.name}

@@ -23,6 +23,17 @@ async def test_a_message_for_the_instructors_needs_a_tap(course: Course) -> None
     assert course.saved == ["ask"]
 
 
+async def test_a_sentence_below_the_card_of_a_regrade_is_added_to_its_reason(course: Course) -> None:
+    amara, sentence = await course.sign_in("amara"), "My function returns the right value for empty lists."
+    await amara.say("please regrade hw1: part 2 is right")
+    course.saved.clear()
+    assert (await amara.say(sentence)).startswith("Request a regrade?")
+    assert (await amara.say("yes please send it")).startswith("Please confirm or cancel first.")
+    assert course.saved == []
+    await amara.press("Confirm")
+    assert f"part 2 is right {sentence}" in await amara.press("Open the request")
+
+
 async def test_what_is_missing_is_asked_for_and_the_card_can_be_corrected(course: Course) -> None:
     okonkwo = await course.sign_in("okonkwo")
     assert "Which assignment?" in await okonkwo.say("Carmen needs an extension")

@@ -212,6 +212,7 @@ async def _graded_assignments(chat: Chat, values: Values) -> list[Choice]:
         N_("Why should it be regraded?"),
         parse=arguments.bounded(REGRADE_REASON_CHARACTERS_MAX),
         rest=True,
+        grows_on_card=True,
     ),
     lists=("grades",),
 )

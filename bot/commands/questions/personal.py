@@ -26,6 +26,7 @@ TEXT = Arg(
     N_("What do you want to tell the instructors? It goes under your name."),
     parse=arguments.bounded(QUESTION_CHARACTERS_MAX),
     rest=True,
+    grows_on_card=True,
 )
 
 
