@@ -31,3 +31,10 @@ def test_no_typed_line_hangs_on_blanks_between_its_words() -> None:
         for count in range(1, len(words) + 1):
             with suppress(*REFUSALS):
                 parser.read(" ".join(words[:count]).ljust(parser.characters_max - 1) + "!")
+
+
+@pytest.mark.timeout(120)  # backtracking would take several times as long
+def test_no_choice_of_gift_hangs_on_blanks() -> None:
+    (parser,) = parsers_named(["quiz-gift"])
+    blanks = " " * 490_000
+    assert parser.read(parser.pack(f"Who votes?{{\n~{blanks}leaders\n=followers\n}}"))

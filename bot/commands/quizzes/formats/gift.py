@@ -46,7 +46,7 @@ _STRAY = re.compile(r"\s*(?:[=~][^{]*|\})$")
 _FEEDBACK_BELOW = re.compile(r"\s*(?:#|(?:general )?(?:feedback|explanation|answer):)", re.IGNORECASE)
 _FORMAT = re.compile(r"\s*\[(html|moodle|plain|markdown)\]")
 _PERCENT = r"%\ ?([-−+]?[\d.,]+)\ ?%"
-_SHARE = re.compile(rf"(\s*(?:\[(?:html|moodle|plain|markdown)\])?)\s*{_PERCENT}")
+_SHARE = re.compile(rf"(\s*+(?:\[(?:html|moodle|plain|markdown)\])?)\s*{_PERCENT}")
 """Also with a decimal comma, or after the format: as text, it would tell the wrong choices from the right."""
 _AS_NUMBER = str.maketrans("−,", "-.")
 
