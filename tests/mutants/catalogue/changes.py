@@ -120,7 +120,7 @@ CHANGES = (
     Mutant(
         "raft/core/follower.py",
         "if snapshot.index > core.commit_index:",
-        "if True:",
+        "if snapshot.index <= core.commit_index:\n            core.restore(snapshot)\n        else:",
         "an old snapshot reverts committed entries",
         "tests/raft/core/test_snapshots.py",
     ),

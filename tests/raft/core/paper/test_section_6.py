@@ -248,8 +248,10 @@ def test_a_removed_node_does_not_disturb_those_who_hear_their_leader() -> None:
 
 def test_one_change_at_a_time_and_none_before_this_terms_first_commit() -> None:
     # Thesis §4.1 and §4.3: overlapping changes could lead to disjoint majorities.
-    founded = Lone()
+    founded = Lone(log=log_of_terms(1), term=1)
     founded.lead()
+    for peer in "bc":  # they are up, but lack the leader's own entry
+        founded.acknowledge(peer, 1)
     assert change(founded, add=("d",)).refusal == "change_pending"
     fresh = leader_of(OLD, committed=False)
     assert change(fresh, add=("d",)).refusal == "change_pending"
