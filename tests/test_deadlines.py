@@ -26,7 +26,7 @@ EXACT = {
     "bot/notifier.py": "`due` is the time of a notification",
 }
 PRESELECTIONS = {
-    "without_index(own.submitted_ms) > Assignment.due_ms",
+    "without_index(Submission.submitted_ms) > without_index(Assignment.due_ms)",
     "Submission.submitted_ms > Assignment.due_ms",
 }
 """These SQL conditions find all work that can be late. The rule then decides."""
