@@ -6,6 +6,7 @@ import argparse
 import asyncio
 from pathlib import Path
 
+from bot.understanding.current_model import load_model
 from tests.docs.conversations import with_conversations
 from tests.docs.pages import PAGES, with_contents
 
@@ -15,6 +16,7 @@ def main() -> None:
     parser.add_argument("pages", nargs="*", type=Path, default=PAGES, help="by default, all pages")
     parser.add_argument("--check", action="store_true", help="change nothing; fail if a page is outdated")
     arguments = parser.parse_args()
+    load_model()  # learning new examples can take longer than a conversation waits for a reply
     for page in map(Path.resolve, arguments.pages):
         current = page.read_text("utf-8")
         updated = with_contents(page, asyncio.run(with_conversations(page, current)))
