@@ -121,11 +121,15 @@ class Steps:
         new = {"title": f"Task {len(self.tasks) + 1}", "points": 20, "due": at(due_ms), "late": late}
         quiz = {"questions": [{"text": "So?", "points": 10, "choices": ["Yes", "No"], "right": [0]}] * 2}
         kinds = {}, {"best_attempt": True}, {"quiz": quiz, "cutoff": at(due_ms + 48 * HOUR_MS)}
+        new |= self.own_limit()
         kinds += {"late": {**late, "minimum_percent": 60}}, {"cutoff": at(due_ms + 24 * HOUR_MS)}
         for kind in (kinds[len(self.tasks) % len(kinds)], {}):
             with suppress(ValueError):
                 self.tasks[self.post(create_assignment=new | kind).accepted.item.id] = new | kind
                 return
+
+    def own_limit(self):
+        return {}
 
     def change(self):
         task = self.task()
@@ -195,10 +199,25 @@ class Steps:
         self.post(set_section_due={"assignment_id": task, "sections": ["X"], "due": self.later(task)})
 
 
+class StepsWithLimits(Steps):
+    """The course always has late days, but not all of them can be spent on one assignment."""
+
+    def play(self):
+        self.late_days()
+        super().play()
+
+    def own_limit(self):
+        return self.random.choice(({}, {}, {"late_days_max": 0}, {"late_days_max": 2}))
+
+    def late_days(self):
+        budget = {"days": self.random.choice((3, 5)), "per_assignment": self.random.choice((1, 1, 2))}
+        self.post(set_course_rules={"late_days": budget})
+
+
 def main() -> None:
     with tempfile.TemporaryDirectory() as folder:
         course = RecordedCourse(Path(folder) / "classroom.db")
-        Steps(course).play()
+        (StepsWithLimits if sys.argv[1:] == ["limits"] else Steps)(course).play()
         head = f"rules {course.command('').version}, state {course.classroom.state_hash()}"
         parts = [head], course.lines, grade_lines(course.path)
         course.classroom.close()
