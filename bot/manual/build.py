@@ -28,7 +28,6 @@ COMMAND_PAGES = "commands.json"
 SECONDS_MAX = 300
 
 _COLOUR = re.compile(r"\x1b\[[\d;]*m")
-_CONTENTS = re.compile(r"<!-- contents -->\n(?:.+\n)*")
 _TYPED_LINE = re.compile(r"^[\w./-]+&gt; .*", re.MULTILINE)
 _NOT_SEARCHED = "---\nsearch:\n  exclude: true\n---\n"
 _STOP_WORDS = "a an and are can do does for how i is it my of the to what when where why with"
@@ -99,7 +98,7 @@ def _page(source: Path, root: Path, places: Mapping[Path, Path], commands: Comma
         return f"{_NOT_SEARCHED}# `{source.relative_to(root)}`\n\n<pre><code>{escape(text)}</code></pre>\n"
     if source == root / "docs" / "commands.md":
         text = "".join(_with_guides(section, commands) for section in re.split(r"(?m)^(?=## )", text))
-    tokens = parse(_CONTENTS.sub("", text))  # the theme lists the sections
+    tokens = parse(text)
     for block in tokens:
         _adjust_links(block.children or [], source, places)
         if block.type == "fence" and block.info == "text":

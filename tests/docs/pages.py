@@ -1,8 +1,7 @@
 """The pages in docs/, and their generated lists of contents.
 
-`<!-- contents -->` is followed by links to the page's sections. In `NAME.md`, `<!-- pages -->` is followed by
-a table of the pages in the folder `NAME/`, each with its title and its first paragraph. Rows keep their
-order, and a new page comes last.
+In `NAME.md`, `<!-- pages -->` is followed by a table of the pages in the folder `NAME/`, each with its title
+and its first paragraph. Rows keep their order, and a new page comes last.
 """
 
 from __future__ import annotations
@@ -18,7 +17,6 @@ ROOT = Path(__file__).parents[2]
 DOCS = ROOT / "docs"
 PAGES = sorted(DOCS.rglob("*.md"))
 
-_CONTENTS = re.compile(r"(?<=<!-- contents -->\n)(?:.+\n)*")
 _PAGES = re.compile(r"(?<=<!-- pages -->\n)(?:.+\n)*")
 
 
@@ -33,8 +31,6 @@ def headings(text: str) -> dict[str, tuple[int, str]]:
 
 
 def with_contents(page: Path, text: str) -> str:
-    links = [f"[{title}](#{anchor})" for anchor, (level, title) in headings(text).items() if level == 2]
-    text = _CONTENTS.sub(lambda _: "**On this page:** " + " ·\n".join(links) + "\n", text)
     return _PAGES.sub(lambda table: _table(page.with_suffix(""), table[0]), text)
 
 
