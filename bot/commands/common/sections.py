@@ -28,6 +28,7 @@ ALL = "all"
 NAMES_SHOWN = 12
 _ALL_WORDS = frozenset({ALL, "alle"})
 _NAME_BYTES_IN_BUTTON = 12
+_commands_by_section: set[str] = set()
 
 SECTION = Arg(
     "section",
@@ -124,6 +125,7 @@ def only_sections(names: Sequence[str]) -> ContextValue[tuple[str, ...]]:
 def by_section(command: str, unless: Sequence[str] = ()) -> Callable[[Step[Result]], Step[Result]]:
     """Decorates the `run` and the `confirm` of a command with the argument SECTION. It limits the lists that
     they read, and says so in the reply. `unless`: arguments that name one student or item, in any section."""
+    _commands_by_section.add(command)
 
     def decorate(step: Step[Result]) -> Step[Result]:
         @wraps(step)
@@ -141,9 +143,9 @@ def by_section(command: str, unless: Sequence[str] = ()) -> Callable[[Step[Resul
                     error.args = (f"{error}\n{_note(sections, words)}",)
                 raise
             if isinstance(result, Card):
-                return cast(Result, replace(result, reply=_marked(result.reply, command, sections, words)))
+                return cast(Result, replace(result, reply=_marked(result.reply, sections, words)))
             if isinstance(result, Reply):
-                return cast(Result, _marked(result, command, sections, words))
+                return cast(Result, _marked(result, sections, words))
             return result
 
         return limited
@@ -151,11 +153,11 @@ def by_section(command: str, unless: Sequence[str] = ()) -> Callable[[Step[Resul
     return decorate
 
 
-def _marked(reply: Reply, command: str, sections: Sequence[str], words: str | None) -> Reply:
-    """Names the sections, and keeps them in the buttons that continue the command."""
+def _marked(reply: Reply, sections: Sequence[str], words: str | None) -> Reply:
+    """Names the sections, and keeps them in the buttons."""
     if words is not None:
         option = ",".join(map(handle, sections)) or ALL
-        rows = ([_with_option(each, command, option) for each in row] for row in reply.buttons)
+        rows = ([_with_option(each, option) for each in row] for row in reply.buttons)
         reply = replace(reply, buttons=tuple(kept for row in rows if (kept := tuple(filter(None, row)))))
     return replace(reply, text=lines(reply.text, _note(sections, words))) if sections else reply
 
@@ -165,11 +167,11 @@ def _note(sections: Sequence[str], words: str | None) -> str:
     return named if words else _("{sections}. For the whole class, add section=all.", sections=named)
 
 
-def _with_option(button: Button, command: str, option: str) -> Button | None:
-    """Adds `section=` to a button of the command. Returns None if that does not fit, because the button would
-    lead to the whole class."""
+def _with_option(button: Button, option: str) -> Button | None:
+    """Adds `section=` to a button whose command has it. Returns None if that does not fit, because the button
+    would lead to the whole class."""
     name, *words = button.data.split(":")
-    if name != command:
+    if name not in _commands_by_section:
         return button
     data = ":".join([name, f"{SECTION.name}={option}", *words])
     return replace(button, data=data) if len(data.encode()) <= BUTTON_BYTES_MAX else None

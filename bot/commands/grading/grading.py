@@ -6,7 +6,7 @@ import logging
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from bot.client import File, Grade, LmsError, Part, Receipt, Submission
+from bot.client import Assignment, File, Grade, LmsError, Part, Receipt, Submission
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.common import arguments
@@ -53,7 +53,7 @@ from bot.commands.submissions.submissions import (
     submission_line,
 )
 from bot.core import phrases
-from bot.core.command import BASIS, STAFF, Arg, BadFiles, BadValue, Choice, Values
+from bot.core.command import BASIS, SECTIONS, STAFF, Arg, BadFiles, BadValue, Choice, Values
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyText, _, ngettext
 from bot.core.messages import Button, Reply
@@ -85,7 +85,16 @@ async def _count_drafts(chat: Chat, assignment_id: str = "") -> dict[str, int]:
     else:
         listed = await all_pages(lambda page: chat.lms.assignments(page=page))
         assignments = [each for each in listed if not each.withdrawn]
-    return {each.id: each.drafts for each in assignments if each.drafts}
+    return {each.id: count for each in assignments if (count := await drafts_of(chat, each))}
+
+
+async def drafts_of(chat: Chat, assignment: Assignment) -> int:
+    """The number of draft grades in the sections that the command is limited to."""
+    if not (assignment.drafts and SECTIONS.get()):
+        return assignment.drafts
+    grades = await all_pages(lambda page: chat.lms.grades(assignment.id, page=page))
+    # Sorted by submission: a later attempt overwrites an earlier one.
+    return sum(not each.released for each in {grade.student: grade for grade in grades}.values())
 
 
 async def after_grading(chat: Chat, grade: Grade, everybody: str) -> list[Button]:
@@ -114,7 +123,7 @@ async def after_grading(chat: Chat, grade: Grade, everybody: str) -> list[Button
 async def release_buttons(chat: Chat, assignment_ids: Sequence[str]) -> list[Button]:
     """A button for each of the assignments that has drafts."""
     assignments = [await chat.lms.assignment(each) for each in assignment_ids]
-    return [_release_button(each.id, each.drafts) for each in assignments if each.drafts]
+    return [_release_button(each.id, count) for each in assignments if (count := await drafts_of(chat, each))]
 
 
 def _release_button(assignment_id: str, count: int) -> Button:

@@ -12,12 +12,18 @@ from bot.commands.common.sections import SECTION, by_section
 from bot.commands.grading import router
 from bot.commands.grading.graded_work import next_ungraded
 from bot.commands.grading.grades import buttons_to_close_regrade
-from bot.commands.grading.grading import CONTINUE_ANYWAY_PROMPT, VersionArgument, after_grading, graded_label
+from bot.commands.grading.grading import (
+    CONTINUE_ANYWAY_PROMPT,
+    VersionArgument,
+    after_grading,
+    drafts_of,
+    graded_label,
+)
 from bot.commands.grading.team_grades import recipients_in, team_grades
 from bot.commands.routing import Chat
 from bot.commands.submissions.submissions import grade_of
 from bot.core import phrases
-from bot.core.command import MAY_RELEASE, SECTIONS, Arg, BadValue, Choice, Values
+from bot.core.command import MAY_RELEASE, Arg, BadValue, Choice, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
 
@@ -40,7 +46,8 @@ async def preview_release(chat: Chat, values: Values) -> Reply | None:
         return None
     assignment = await find_assignment(chat, item)
     preview = await previewed(chat.lms.previewing.release(chat.request_id, assignment.id))
-    count = await _count_drafts(chat, item) if preview is None else preview.item
+    # Nodes of earlier releases have no previews.
+    count = await drafts_of(chat, assignment) if preview is None else preview.item
     warnings = await _test_warnings(chat, assignment)
     if not count or (count == values["count"] and not warnings):
         return None
@@ -63,15 +70,6 @@ async def preview_release(chat: Chat, values: Values) -> Reply | None:
 
 async def _test_warnings(chat: Chat, assignment: Assignment) -> list[str]:
     return release_warnings(await chat.lms.autograder(assignment.id)) if assignment.autograded else []
-
-
-async def _count_drafts(chat: Chat, assignment_id: str) -> int:
-    """Counts the drafts in the bot, for nodes of earlier releases, which have no previews."""
-    if not SECTIONS.get():
-        return (await chat.lms.assignment(assignment_id)).drafts
-    grades = await all_pages(lambda page: chat.lms.grades(assignment_id, page=page))
-    # Sorted by submission: a later attempt overwrites an earlier one.
-    return sum(not each.released for each in {grade.student: grade for grade in grades}.values())
 
 
 async def _assignment_choices(chat: Chat, values: Values) -> list[Choice]:

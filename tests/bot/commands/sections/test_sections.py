@@ -90,3 +90,15 @@ async def test_removing_somebody_who_is_no_member_reports_no_change(chat: Chats)
     await grace.run("sections", section="B", add=["linus"])
     reply = await grace.run("sections", section="B", remove=["ada"])
     assert reply.text.plain == "Nothing was changed.\nAda: no section"
+
+
+async def test_a_list_of_one_section_counts_and_releases_only_its_drafts(chat: Chats, clock: Clock) -> None:
+    grace = await chat("grace")
+    await grace.run("newassignment", title="Lab", points=10, due=clock() + timedelta(days=1))
+    await grace.run("sections", section="B", add=["linus"])
+    for name in ("ada", "linus"):
+        work = await (await chat(name)).lms.submit(f"the-work-of-{name}", "A1", "Done.", ())
+        await grace.lms.put_grade(f"the-grade-of-{name}", work.item.id, 8, "", 0)
+    reply = await grace.run("pending", section="B")
+    assert "1 draft grade for" in reply.text.plain
+    assert reply.buttons[-1][-1].data == "release:section=B:A1:count=1"
