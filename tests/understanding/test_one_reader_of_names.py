@@ -24,6 +24,12 @@ Work = tuple[str, int, str]
 """The title, the days until it is due, and any of "quiz", "paper", "unopened" and "withdrawn"."""
 
 
+@pytest.fixture(autouse=True)
+def no_wait_for_the_tutor(monkeypatch: pytest.MonkeyPatch) -> None:
+    """This course has no tutor."""
+    monkeypatch.setattr("bot.commands.questions.ask.ANSWER_SECONDS", 0.0)
+
+
 @asynccontextmanager
 async def student_in(works: Sequence[Work], folder: Path) -> AsyncIterator[Person]:
     clock = Clock(NOW - timedelta(days=30))

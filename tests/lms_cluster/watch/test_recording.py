@@ -7,7 +7,9 @@ import json
 import time
 from dataclasses import replace
 from datetime import UTC, datetime
+from itertools import count
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
@@ -90,7 +92,11 @@ def test_the_text_has_one_line_for_each_change() -> None:
     ]
 
 
-def test_the_records_of_nodes_that_do_not_answer_are_read_from_their_folders(tmp_path: Path) -> None:
+def test_the_records_of_nodes_that_do_not_answer_are_read_from_their_folders(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    each_millisecond = count(time.time_ns() - 10**9, 10**6)
+    monkeypatch.setattr("lms_cluster.node.incidents.time", SimpleNamespace(time_ns=each_millisecond.__next__))
     ports = free_ports(3)
     addresses = {f"n{number}": f"127.0.0.1:{port}" for number, port in enumerate(ports, start=1)}
     folders = {"n1": tmp_path / "n1", "n2": tmp_path / "n2"}
@@ -100,7 +106,6 @@ def test_the_records_of_nodes_that_do_not_answer_are_read_from_their_folders(tmp
         incidents.add("started")
         if name == "n2":
             incidents.add("leader_lost", 4, "n1")
-            time.sleep(0.002)  # the record has milliseconds
             incidents.add("alarm", 4, detail="the disk is almost full")
             incidents.add("leader", 5)
         incidents.close()
