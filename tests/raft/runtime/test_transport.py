@@ -48,6 +48,7 @@ from tests.unreachable import UNREACHABLE
 
 
 async def refuse(parts: AsyncIterator[SnapshotPart]) -> AsyncGenerator[SnapshotAnswer, None]:
+    await anext(parts)  # as a node does: gRPC loses a status that arrives while the client writes
     raise StreamRefused("no snapshots here")
     yield
 
