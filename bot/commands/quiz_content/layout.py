@@ -12,7 +12,14 @@ from itertools import takewhile
 from textwrap import dedent
 
 from bot.commands.common.csv_files import Problem
-from bot.commands.quiz_content.markdown import Block, Kind, blocks, looks_like_code, starts_with_emphasis
+from bot.commands.quiz_content.markdown import (
+    Block,
+    Kind,
+    blocks,
+    is_wrapped,
+    looks_like_code,
+    starts_with_emphasis,
+)
 from bot.core import phrases
 from bot.core.command import BadValue
 from bot.core.i18n import N_, _, words_in_all_languages
@@ -164,12 +171,7 @@ class Layout:
         elif last is not None and not draft.explanation and self._continues(at, draft):
             _continue(last, block)
         elif last is not None and not draft.explanation and self._may_be_code_of_choice(at, draft):
-            raise BadValue(
-                _(
-                    "Does this code belong to the choice above it? Then indent all its lines. If it belongs "
-                    "to a question, write the question above it, after a blank line."
-                )
-            )
+            raise BadValue(whose_code())
         elif not block.gap and self._may_continue(at, draft):
             raise BadValue(
                 _(
@@ -381,6 +383,13 @@ def _check_same_list(last: DraftChoice, choice: DraftChoice) -> None:
         raise _choice_or_text(other.block)
 
 
+def whose_code() -> str:
+    return _(
+        "Does this code belong to the choice above it? Then indent all its lines. If it belongs "
+        "to a question, write the question above it, after a blank line."
+    )
+
+
 def _choice_or_text(block: Block) -> BadValue:
     return BadValue(
         _(
@@ -394,8 +403,7 @@ def _choice_or_text(block: Block) -> BadValue:
 def _continue(choice: DraftChoice, block: Block) -> None:
     """Appends the block to the choice. A wrapped sentence becomes one line, as in Markdown; code keeps its
     lines."""
-    is_code = block.kind is Kind.CODE or looks_like_code(block.first) or looks_like_code(choice.text)
-    if not (is_code or block.gap or "\n" in choice.text or block.lines[1:]):
+    if not block.gap and is_wrapped(choice.text, "\n".join(block.lines)):
         choice.text = f"{choice.text} {block.first}"
         return
     margin = len(choice.block.lines[0]) - len(choice.text.partition("\n")[0])

@@ -8,7 +8,7 @@ below a choice would continue that choice.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from enum import Enum
 from itertools import groupby
@@ -33,6 +33,7 @@ _CODE = re.compile(
     re.VERBOSE,
 )
 _BOLD = re.compile(r"(?<!\S)\*\*([^\s*](?:[^*]*[^\s*])?)\*\*(?![\w(*])")
+_WRAPPED_CHARACTERS_MIN = 30
 
 
 class Kind(Enum):
@@ -123,18 +124,24 @@ def _no_markup(state: StateBlock, start: int, _end: int, _silent: bool) -> bool:
     return _emit(state, Kind.LINE, start, start + 1)
 
 
-_BLOCKS = MarkdownIt("zero").enable(["hr", "heading"])
-_BLOCKS.block.ruler.before("hr", "item", _item)
-_BLOCKS.block.ruler.before("hr", "closed_fence", _closed_fence)
-_BLOCKS.block.ruler.before("hr", "no_markup", _no_markup)
+def _block_parser(*rules: Callable[[StateBlock, int, int, bool], bool]) -> MarkdownIt:
+    parser = MarkdownIt("zero").enable(["hr", "heading"])
+    for rule in rules:
+        parser.block.ruler.before("hr", rule.__name__, rule)
+    return parser
+
+
+_BLOCKS = _block_parser(_item, _closed_fence, _no_markup)
+_BLOCKS_WITHOUT_ITEMS = _block_parser(_closed_fence, _no_markup)
 _CODE_SPANS = MarkdownIt("zero").enable("backticks")
 _EMPHASIS = MarkdownIt("zero").enable(["backticks", "emphasis"])
 
 
-def blocks(text: str) -> list[Block]:
+def blocks(text: str, *, with_items: bool = True) -> list[Block]:
     typed = [line.rstrip() for line in text.splitlines()]
     # Markdown needs an ordinary space after the marks of a heading.
-    tokens = _BLOCKS.parse("".join(re.sub(r"^(#+)\xa0", r"\1 ", line) + "\n" for line in typed))
+    parser = _BLOCKS if with_items else _BLOCKS_WITHOUT_ITEMS
+    tokens = parser.parse("".join(re.sub(r"^(#+)\xa0", r"\1 ", line) + "\n" for line in typed))
     found, done = [], 0
     for at, token in enumerate(tokens):
         if token.map is not None and token.type != "inline":
@@ -147,6 +154,15 @@ def blocks(text: str) -> list[Block]:
 
 def looks_like_code(line: str) -> bool:
     return _CODE.search(line.strip()[:200]) is not None
+
+
+def is_wrapped(above: str, below: str) -> bool:
+    """Whether the line break between them only wraps a sentence. In code, and in short lines such as the
+    output of a program, it has a meaning."""
+    if "\n" in above + below or looks_like_code(above) or looks_like_code(below):
+        return False
+    is_sentence = len(above.strip()) >= _WRAPPED_CHARACTERS_MIN or above.endswith(",")
+    return is_sentence and not re.match(r"\s*(?:[-*|]\s|```|~~~)", below)
 
 
 @text_cache(64)  # The layout looks ahead, and so asks about each line many times.

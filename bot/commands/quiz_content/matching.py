@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from string import ascii_lowercase
 
 from bot.client import QuizQuestion
+from bot.commands.quiz_content.markdown import looks_like_code
 from bot.core import phrases
 from bot.core.command import BadValue
 from bot.core.i18n import _
@@ -28,7 +29,7 @@ def split_pair(text: str) -> tuple[str, str]:
 def matching_key(pairs: Sequence[tuple[str, str]]) -> QuizQuestion:
     """Returns the answer key for pairs of an item and its choice. A choice without an item fits none. Raises
     BadValue."""
-    if any("```" in text for pair in pairs for text in pair):
+    if any(_has_lines_of_code(text) for pair in pairs for text in pair):
         raise BadValue(_("The pairs of a matching question cannot have blocks of code."))
     # An item has no arrow, so that our own format can write it.
     pairs = [(_ARROW.sub(" → ", _one_line(item)).strip(), _one_line(choice)) for item, choice in pairs]
@@ -44,6 +45,11 @@ def matching_key(pairs: Sequence[tuple[str, str]]) -> QuizQuestion:
         raise BadValue(phrases.too_long(longest, QUIZ_CHOICE_CHARACTERS_MAX))
     right = tuple(choices.index(choice) for item, choice in pairs if item)
     return QuizQuestion(text="", points=0, choices=tuple(choices), right=right, items=tuple(items))
+
+
+def _has_lines_of_code(text: str) -> bool:
+    lines = text.strip().splitlines()
+    return "```" in text or (len(lines) > 1 and any(map(looks_like_code, lines)))
 
 
 def _one_line(text: str) -> str:

@@ -43,8 +43,7 @@ How long? {#149.5..150.5}
 AIKEN = "Who leads?\r\nA. a client\r\nB) a server\r\nANSWER: B\r\nDiscuss.\r\nA. x\r\nB. y\r\nANSWER: C\r\n"
 RESPONDUS = """1) Who leads?
 a. a client
-b. a
-server
+b. a server
 Type: MR
 2) Who votes?
 *a. followers
