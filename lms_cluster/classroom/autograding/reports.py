@@ -8,6 +8,9 @@ from lms_cluster.classroom.validation import Fields
 from protos import limits
 from protos import lms_pb2 as lms
 
+_ROUNDING_ERROR = limits.SCORE_UNIT // 200
+"""Seven tests with the weight 12 / 7 add up to a little more than 12."""
+
 
 class Score(NamedTuple):
     """In millionths."""
@@ -75,7 +78,7 @@ def maximum_if_passed(report: lms.TestReport) -> int:
 def full_score_of(settings: lms.AutograderSettings, points: int, maximum: int) -> int:
     """The score that earns all `points`. Gradescope's scores are points, unless their maximum is higher."""
     least = points * limits.SCORE_UNIT if settings.layout == lms.TEST_LAYOUT_GRADESCOPE else 0
-    return settings.full_score or max(maximum, least)
+    return settings.full_score or (maximum if maximum > least + _ROUNDING_ERROR else least)
 
 
 def points_for(score: Score, settings: lms.AutograderSettings, points: int, tried_score: int) -> int | None:

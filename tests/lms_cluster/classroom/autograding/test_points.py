@@ -26,6 +26,11 @@ THIRD = {"score": 333_333, "max_score": 333_333}
         (passing(10, of=20), {"layout": GRADESCOPE}, None),
         (passing(10, of=20), {"layout": GRADESCOPE, "full_score": 20 * SCORE_UNIT}, 500),
         (lms.TestReport(tests=[THIRD] * 30), {"layout": GRADESCOPE}, 1000),
+        (
+            lms.TestReport(tests=[{"score": 1_666_667, "max_score": 1_666_667}] * 6),
+            {"layout": GRADESCOPE},
+            1000,
+        ),
         (passing(3, score=7 * SCORE_UNIT), {"layout": GRADESCOPE}, 700),
         (passing(3, score=99 * SCORE_UNIT), {"layout": GRADESCOPE}, 1000),
         (passing(3, score=-SCORE_UNIT), {"layout": GRADESCOPE}, 0),
