@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import re
+import sys
 from collections.abc import Collection, Mapping
 from pathlib import PurePosixPath
 from typing import Final
 
-from lms_cluster.runner.inputs import Files, Suite
+from lms_cluster.runner.inputs import SOURCES, Files, Suite
 from lms_cluster.runner.reports import BrokenTests, failed_step, finding
 from protos import lms_pb2 as lms
 
@@ -21,10 +22,12 @@ _SYNTAX_ERROR: Final = re.compile(
 )
 _NO_LIBRARY: Final = re.compile(r"No such file|file not found|does not exist")
 _NO_FILE: Final = re.compile(r"No such file|No rule to make target|file not found")
+_NOT_OPENED: Final = re.compile(r"No such file or directory: '([^'\n]{1,1000})'")
 _NOT_COPIED: Final = re.compile(r"cannot stat '[^'\n]{0,100}submission/([^'/\n]{1,255})'")
 _FILE_NAME: Final = re.compile(r"(?<![\w.-])[\w-]{1,100}\.\w{1,10}")
 _RENAMING: Final = re.compile(r"(?: ?\(\d+\)| \d+|(?: -)? copy)(?=\.)|(?<=\.)(\w+)\.(?:txt|\1)$")
 """What browsers, file managers and editors add to a name."""
+_PATHS_MAX: Final = 20
 _NATIVE: Final = (".c", ".cc", ".cpp", ".cxx", ".h", ".hpp", ".s")
 _CRASHES: Final = {6: "Aborted", 7: "Bus error", 8: "Floating point exception", 11: "Segmentation fault"}
 """By their signals on Linux. The words are those of the shell and of make."""
@@ -53,13 +56,34 @@ def require_own_work(report: lms.TestReport, output: str, suite: Suite, submissi
 
 def require_one_version(repeated: Mapping[str, str], used: Collection[str]) -> None:
     """Raises BrokenTests if a run with failures has read a file that was submitted in several versions,
-    because another version may pass. `used` has paths below /autograder/work or /autograder/submission."""
-    if paths := repeated.keys() & {path.split("/", 3)[-1] for path in used}:
+    because another version may pass. `used` has the submitted paths that it has read."""
+    if paths := repeated.keys() & used:
         path = min(paths)
         raise BrokenTests(
             f"The submission has several versions of {path}, and the last ({repeated[path]}) fails a test. "
             "Ask the student to hand in only one, or grade it yourself."
         )
+
+
+def require_standard_modules(used: Collection[str], suite: Suite) -> None:
+    """Raises BrokenTests if a run with failures has read a submitted file that hides a module of Python,
+    and that the tests do not ask for. `used` has the submitted paths that it has read."""
+    for name in sorted(sys.stdlib_module_names - suite.subjects):
+        if f"{name}.py" in used and not suite.mentions(f"{name}.py"):
+            raise BrokenTests(
+                f"A test has failed, and the submitted {name}.py hides Python's module {name}. "
+                f"Grade the work yourself. If students are to write {name}.py, name it in your tests."
+            )
+
+
+def require_test_data(errors: str, suite: Suite, submission: Files) -> None:
+    """Raises BrokenTests if a test has not found a file that the tests have, unless the path is the
+    student's."""
+    for wanted in sorted(set(_NOT_OPENED.findall(errors)))[:_PATHS_MAX]:
+        has = [path for path in suite.files if f"/{wanted}".endswith(f"/{path}")]
+        is_students = any(wanted.encode() in content for content in submission.values())
+        if has and not is_students and not wanted.endswith(SOURCES):
+            raise BrokenTests(f"A test has not found {wanted}. Among the tests, that file is {min(has)}.")
 
 
 def _is_needed(path: str, suite: Suite) -> bool:

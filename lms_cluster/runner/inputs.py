@@ -16,6 +16,7 @@ Files = Mapping[str, bytes]
 """By relative path."""
 
 UNPACKED_BYTES_MAX: Final = 256 * 1024 * 1024
+SOURCES: Final = (".py", ".c", ".cc", ".cpp", ".cxx", ".java", ".kt", ".js", ".ts", ".go", ".rs")
 _PATH_BYTES_MAX: Final = 1000
 _NAME_BYTES_MAX: Final = 255
 _LITTER: Final = frozenset({"__MACOSX", ".DS_Store", "__pycache__", ".pytest_cache", ".git"})

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable, Mapping, Set
+from collections.abc import Collection, Iterable, Iterator, Mapping, Set
 from pathlib import PurePosixPath
 from typing import Final
 from xml.etree.ElementTree import Element, ParseError, fromstring
 
-from lms_cluster.runner.inputs import Files, Suite, usable
+from lms_cluster.runner.inputs import SOURCES, Files, Suite, usable
 from lms_cluster.runner.reports import BrokenTests, case, plain, require_few_enough
 from lms_cluster.runner.sandbox import Task
 from protos import lms_pb2 as lms
@@ -29,7 +29,6 @@ _DISCOVERED: Final = (
     re.compile(r"_test\.go$"),
 )
 """The files that the test frameworks of each language find by their names."""
-_SOURCES: Final = (".py", ".c", ".cc", ".cpp", ".cxx", ".java", ".kt", ".js", ".ts", ".go", ".rs")
 _MAIN: Final = re.compile(rb"\b(?:int|void|func?|fn)\s+main\b")
 _WORD: Final = re.compile(rb"(?:def )?[\w-]+(?:\.(?:test|spec)\b)?")
 """It includes "def", because the definition of a function does not name a file."""
@@ -80,7 +79,7 @@ def require_tested_work(
 def _is_solution(path: str, provided: bytes, submitted: bytes, work: Files) -> bool:
     """For a file that both the tests and the submission have. The tests may replace data, a main program,
     and a library that the rest of the `work` uses."""
-    if not path.endswith(_SOURCES) or _MAIN.search(provided):
+    if not path.endswith(SOURCES) or _MAIN.search(provided):
         return False
     is_changed = provided.translate(None, _WHITESPACE) != submitted.translate(None, _WHITESPACE)
     return is_changed and not _named_in([path], work.values())
@@ -97,7 +96,7 @@ def own_tests(command: str, suite: Suite, submission: Files) -> set[str]:
 def without_unused(own: set[str], submission: Files) -> Files:
     """Leaves out the student's `own` tests, because an error in them can stop all tests. A file stays if the
     program names it, directly or through other files."""
-    unused, added = set(own), {path for path in submission.keys() - own if path.endswith(_SOURCES)}
+    unused, added = set(own), {path for path in submission.keys() - own if path.endswith(SOURCES)}
     for _ in range(_IMPORT_DEPTH_MAX):
         added = _named_in(unused, (submission[path] for path in added))
         unused -= added
@@ -158,7 +157,7 @@ def read_results(reports: Iterable[bytes], ignored: Set[str] = frozenset()) -> l
     suite_names: dict[Element, str] = {}
     for content in reports:
         root = _parsed(content)
-        elements += root.iter("testcase")
+        elements += _without_teardowns(root.iter("testcase"))
         suite_names |= {child: each.get("name", "") for each in root.iter("testsuite") for child in each}
         require_few_enough(len(elements))
     elements = [each for each in elements if ignored.isdisjoint(each.get("classname", "").split("."))]
@@ -170,6 +169,17 @@ def read_results(reports: Iterable[bytes], ignored: Set[str] = frozenset()) -> l
     if not any(test.max_score for test in tests):
         raise BrokenTests("The JUnit XML has no test that has run.")
     return lms.TestReport(tests=tests)
+
+
+def _without_teardowns(elements: Iterable[Element]) -> Iterator[Element]:
+    """pytest reports a failed test a second time if its teardown fails too."""
+    previous = None
+    for element in elements:
+        errors = (error.get("message", "") for error in element.findall("error"))
+        key = element.get("classname"), element.get("name")
+        if key != previous or not any(error.startswith("failed on teardown") for error in errors):
+            yield element
+        previous = key
 
 
 def _parsed(content: bytes) -> Element:

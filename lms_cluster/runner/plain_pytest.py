@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final, Self
@@ -41,12 +41,27 @@ def task(suite: Suite, submission: Files, has_full_score: bool) -> Task:
     program = {path: content for path, content in submission.items() if Path(path).name not in _SETTINGS}
     files = working_folder(suite, program)
     provided = working_folder(suite, {})
-    files[_SUBMITTED] = json.dumps([path for path in files if path not in provided]).encode()
+    submitted = [Path(path) for path in files if path not in provided]
+    modules = [path for path in submitted if path.suffix == ".py"]
+    work = {
+        "files": list(map(str, submitted)),
+        "folders": _source_folder(modules, suite),
+        "modules": [path.stem for path in modules if path.stem in suite.imports and str(path.parent) == WORK],
+    }
+    files[_SUBMITTED] = json.dumps(work).encode()
     files[_MAIN] = Path(__file__).with_name("pytest_main.py").read_bytes()
     command = ["python3", "-I", "-B", _MAIN, EVENTS, _SUBMITTED, *_OPTIONS]
+    command.append("--maxfail=0")  # with -x in the configuration, one failure would cost all later tests
     if has_full_score:  # otherwise the tests of a file that does not load would be missing from the maximum
         command.append("--continue-on-collection-errors")
     return Task([*command, *(f"./{path}" for path in suite.pytest_files)], WORK, files, [RESULTS], [EVENTS])
+
+
+def _source_folder(modules: Sequence[Path], suite: Suite) -> list[str]:
+    """For work without a module at its top: the folder, such as src, if only one has the tested modules."""
+    folders = {str(path.parent) for path in modules if path.stem in suite.subjects}
+    is_nested = all(str(path.parent) != WORK for path in modules)
+    return list(folders) if is_nested and len(folders) == 1 else []
 
 
 @dataclass

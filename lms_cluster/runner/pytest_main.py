@@ -8,10 +8,14 @@ from __future__ import annotations
 import gc
 import json
 import os
+import pdb  # noqa: F401 (pytest imports it later, and would get a submitted code.py or cmd.py)
+import signal
 import sys
 import traceback
+from collections.abc import Generator
 from contextlib import suppress
 from pathlib import Path
+from types import FunctionType
 from typing import Any
 
 import pytest
@@ -36,6 +40,12 @@ class Recorder:
         if isinstance(collector, pytest.Module):
             self._file = collector.nodeid
             self._record("started", self._file)
+
+    @pytest.hookimpl(tryfirst=True)
+    def pytest_pycollect_makeitem(self, obj: object) -> list[pytest.Item] | None:
+        """With `from leap import *`, pytest would also find the program's own tests."""
+        module = sys.modules.get(obj.__module__) if isinstance(obj, (type, FunctionType)) else None
+        return [] if getattr(module, "__file__", None) in self._submitted else None
 
     def pytest_collectreport(self, report: pytest.CollectReport) -> None:
         """A file can skip itself, as with importorskip. The nodes must learn that its tests are missing."""
@@ -91,6 +101,25 @@ class Recorder:
         )
 
 
+class Timeouts:
+    """The mark of pytest-timeout, for environments without that plugin."""
+
+    def pytest_configure(self, config: pytest.Config) -> None:
+        config.addinivalue_line("markers", "timeout(seconds): the test fails if it takes longer")
+
+    @pytest.hookimpl(hookwrapper=True)
+    def pytest_runtest_call(self, item: pytest.Item) -> Generator[None, object, None]:
+        mark = item.get_closest_marker("timeout")
+        seconds = mark and (mark.args[0] if mark.args else mark.kwargs.get("timeout"))
+        if not seconds or item.config.pluginmanager.has_plugin("timeout"):
+            yield
+            return
+        signal.signal(signal.SIGALRM, lambda *_: pytest.fail(f"Timeout after {seconds} s", pytrace=False))
+        signal.setitimer(signal.ITIMER_REAL, float(seconds))
+        yield
+        signal.setitimer(signal.ITIMER_REAL, 0)
+
+
 def _assertion(report: pytest.TestReport) -> str:
     """The line of a failed assertion of unittest, whose message lacks the call: "True is not False"."""
     entries = getattr(getattr(report.longrepr, "reprtraceback", None), "reprentries", None)
@@ -104,10 +133,15 @@ def _has_null(path: str) -> bool:
 
 if __name__ == "__main__":
     events, submitted, *arguments = sys.argv[1:]
-    recorder = Recorder(events, json.loads(Path(submitted).read_bytes()))
+    del sys.argv[1:]  # the program may read them
+    work = json.loads(Path(submitted).read_bytes())
+    recorder = Recorder(events, work["files"])
     sys.path.insert(0, str(Path.cwd()))  # only now, so that no submitted file replaces pytest
+    sys.path[1:1] = work["folders"]
+    for name in work["modules"]:  # pytest may have imported Python's module of that name, such as calendar
+        sys.modules.pop(name, None)
     gc.freeze()  # pytest ends with several collections, which need not visit its own modules
-    status = pytest.main(arguments, plugins=[recorder])
+    status = pytest.main(arguments, plugins=[recorder, Timeouts()])
     with suppress(ValueError):  # the program has closed it
         sys.stdout.flush()
     os._exit(status)  # without waiting for threads that the program has left

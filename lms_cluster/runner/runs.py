@@ -63,13 +63,17 @@ def _report(run: Run, contents: Mapping[str, bytes], sandbox: Sandbox, cancelled
         if run.settings.layout == lms.TEST_LAYOUT_JUNIT:
             junit.require_tested_work(report, outcome.used, suite, submission)
         if failed := [test for test in report.tests if test.status == lms.TEST_STATUS_FAILED]:
-            causes.require_one_version(repeated, outcome.used)
+            used = submission.keys() & {path.split("/", 3)[-1] for path in outcome.used}
+            causes.require_one_version(repeated, used)
+            causes.require_standard_modules(used, suite)
             if left_out := submission.keys() - program.keys():
                 second = sandbox.run(_task(run, suite, submission), limits, cancelled)
                 junit.require_same_failures(report, _read_or_empty(run.settings, second, ignored), left_out)
-            errors = "\n".join([printed, *(f"{test.message}\n{test.output}" for test in failed)])
-            if missing := causes.missing_file(errors, suite, submission):
+            errors = "\n".join(f"{test.message}\n{test.output}" for test in failed)
+            if missing := causes.missing_file(f"{printed}\n{errors}", suite, submission):
                 report.findings.append(missing)
+            else:
+                causes.require_test_data(errors, suite, submission)
     except BrokenTests as error:
         last_lines = "\n".join(printed.strip().splitlines()[-_LAST_LINES:])
         report = _caused_by_submission(run, outcome, suite, submission) or failure(

@@ -256,6 +256,39 @@ class T(unittest.TestCase):
     assert result.tests[0].message == "self.assertTrue(n)\nAssertionError: 0 is not true"
 
 
+def test_each_of_the_instructors_tests_counts_once_whatever_happens_in_the_others() -> None:
+    tests = {
+        "test_double.py": "import pytest\npytestmark = pytest.mark.timeout(1)\n"
+        + TESTS.replace("import double", "import *").replace("(0) == 0", "(-1)"),
+        "pytest.ini": "[pytest]\naddopts = -x --strict-markers",
+    }
+    program = "def double(n):\n    while n < 0: pass\n    return 2 * n\ndef test_mine(n): pass"
+    result = report(tests, {"w.zip": zipped({"src/double.py": program, "README": ""})})
+    assert passed(result) == {"test_zero": False, "test_three": True, "test_last": True}
+
+
+def test_a_file_with_the_name_of_a_standard_module_is_tested_only_if_the_tests_ask_for_it() -> None:
+    tests = {"test_calendar.py": TESTS.replace("from double", "from calendar")}
+    assert all(passed(report(tests, {"calendar.py": SOLUTION, "code.py": "input()"})).values())
+    tests = {"test_double.py": f"from statistics import mean\n{TESTS}"}
+    assert "hides Python's" in report(tests, {"double.py": SOLUTION, "statistics.py": ""}).failure_detail
+
+
+@pytest.mark.parametrize(("program", "is_held"), [("", True), ("open('tests/in.txt')", False)])
+def test_data_that_the_tests_do_not_find_costs_no_points(program: str, is_held: bool) -> None:
+    command = (
+        """echo "<testcase><error>No such file or directory: 'tests/in.txt'</error></testcase>" >a.xml"""
+    )
+    result = report({"in.txt": ""}, {"a.py": program}, command=command)
+    assert ("that file is in.txt" in result.failure_detail, bool(result.tests)) == (is_held, not is_held)
+
+
+def test_a_failed_teardown_is_no_further_test() -> None:
+    xml = """<a><testcase name="t"><failure/></testcase>
+<testcase name="t"><error message="failed on teardown with"/></testcase></a>"""
+    assert len(report({"a": xml}, {"b": ""}, command="cat b a >a.xml").tests) == 1
+
+
 def test_a_file_that_skips_itself_is_in_the_report() -> None:
     tests = {"test_double.py": TESTS, "test_half.py": "import pytest; pytest.importorskip('half')"}
     result = report(tests, {"double.py": SOLUTION})
