@@ -88,10 +88,11 @@ def blocked_lines(tests: Autograder) -> list[str]:
     if tests.without_full_score:
         lines.append(
             ngettext(
-                "{count} submission has no points, because its report may lack tests. Try the tests on a "
-                "solution that passes them all, or set full_score.",
-                "{count} submissions have no points, because their reports may lack tests. Try the tests on "
-                "a solution that passes them all, or set full_score.",
+                "{count} submission has no points, because its report may have too few or too many tests. "
+                "Try the tests on a solution that passes them all, set full_score, or grade it yourself.",
+                "{count} submissions have no points, because their reports may have too few or too many "
+                "tests. Try the tests on a solution that passes them all, set full_score, or grade them "
+                "yourself.",
                 tests.without_full_score,
             )
         )

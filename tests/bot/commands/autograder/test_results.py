@@ -162,8 +162,8 @@ async def test_a_release_asks_while_a_rerun_waits_even_with_the_expected_count(l
     assert "1 submission still waits for its tests." in (await preview_release(lab.grace, values)).text.plain
     await lab.report(case("easy", passes=True), lms.TestCase(name="b.py", status=lms.TEST_STATUS_SKIPPED))
     blocked = await lab.told(lab.grace, lms.EVENT_KIND_TESTS_BLOCKED)
-    assert "its report may lack tests" in blocked.text.plain and "Try them on a solution" in labels(blocked)
-    assert "its report may lack tests" in (await lab.grace.run("release", item="A1")).text.plain
+    assert "too few or too many tests" in blocked.text.plain and "Try them on a solution" in labels(blocked)
+    assert "too few or too many tests" in (await lab.grace.run("release", item="A1")).text.plain
 
 
 async def test_a_grader_gives_only_the_criteria_that_the_tests_do_not_fill(lab: Lab) -> None:

@@ -39,13 +39,21 @@ THIRD = {"score": 333_333, "max_score": 333_333}
         (lms.TestReport(exceeded=lms.RUN_LIMIT_MEMORY), {"layout": GRADESCOPE}, None),
         (passing(3, failure=lms.RUN_FAILURE_TESTS), {"layout": GRADESCOPE}, None),
     ],
-    ids=range(13),
+    ids=range(14),
 )
 def test_a_report_earns_its_share_of_ten_points(
     report: lms.TestReport, settings: dict[str, Any], earned: int | None
 ) -> None:
     message = lms.AutograderSettings(**settings)
     assert points_for(score_of(report, message), message, 10, tried_score=0) == earned
+
+
+@pytest.mark.parametrize(("count", "earned"), [(3, 667), (4, None)])
+def test_a_command_that_reports_more_tests_than_for_the_solution_gives_no_points(
+    count: int, earned: int | None
+) -> None:
+    settings = lms.AutograderSettings(layout=JUNIT, command="make test")
+    assert points_for(score_of(passing(2, of=count), settings), settings, 10, 3 * SCORE_UNIT) == earned
 
 
 @pytest.mark.parametrize(
