@@ -28,6 +28,9 @@ _FILE_NAME: Final = re.compile(r"(?<![\w.-])[\w-]{1,100}\.\w{1,10}")
 _RENAMING: Final = re.compile(r"(?: ?\(\d+\)| \d+|(?: -)? copy)(?=\.)|(?<=\.)(\w+)\.(?:txt|\1)$")
 """What browsers, file managers and editors add to a name."""
 _PATHS_MAX: Final = 20
+_OTHER_ARCHIVE: Final = re.compile(r"\.(?:tar|tgz|7z|rar)(?=\.\w+$|$)", re.IGNORECASE)
+_FRAME: Final = re.compile(r'^ *File "([^"\n]{1,1100})", line \d+.*(?:\n {4}(.*))?', re.MULTILINE)
+_LOADS: Final = re.compile(r"(?:from|import|raise) |.*(?:import_module|exec_module)\(")
 _NATIVE: Final = (".c", ".cc", ".cpp", ".cxx", ".h", ".hpp", ".s")
 _CRASHES: Final = {6: "Aborted", 7: "Bus error", 8: "Floating point exception", 11: "Segmentation fault"}
 """By their signals on Linux. The words are those of the shell and of make."""
@@ -84,6 +87,30 @@ def require_test_data(errors: str, suite: Suite, submission: Files) -> None:
         is_students = any(wanted.encode() in content for content in submission.values())
         if has and not is_students and not wanted.endswith(SOURCES):
             raise BrokenTests(f"A test has not found {wanted}. Among the tests, that file is {min(has)}.")
+
+
+def require_unpacked(suite: Suite, submission: Files) -> None:
+    """Raises BrokenTests if the work is in an archive that neither the runner nor the tests unpack. Call it
+    for a run with failures."""
+    if any(path.endswith(SOURCES) for path in submission):
+        return
+    for path in sorted(submission):
+        if (kind := _OTHER_ARCHIVE.search(path)) and not suite.mentions(kind[0]):
+            raise BrokenTests(f"Only zip archives are unpacked, not {path}. Ask the student for a zip.")
+
+
+def require_loaded_tests(report: lms.TestReport, suite: Suite, submission: Files) -> None:
+    """Raises BrokenTests if a file of unittest has failed to load in a line of its own, other than an import.
+    unittest reports that as a test, which has no visibility and quotes the line."""
+    own = _names(suite.files) - _names(submission) | _names(dict.fromkeys(suite.pytest_files, b""))
+    for test in report.tests:
+        frames = _FRAME.findall(test.output) if "unittest.loader._FailedTest" in test.name else []
+        is_syntax = _SYNTAX_ERROR.search(test.output) is not None
+        for number, (path, line) in enumerate(frames, start=1):
+            name = PurePosixPath(path).name
+            is_import = _LOADS.match(line) and not (is_syntax and number == len(frames))
+            if path.startswith("/autograder/") and name in own and not is_import:
+                raise BrokenTests(f"The tests in {name} do not load: {line}\n{test.message}")
 
 
 def _is_needed(path: str, suite: Suite) -> bool:

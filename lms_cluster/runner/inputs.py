@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import unicodedata
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
@@ -70,7 +71,7 @@ def unpack_submission(handed_in: Sequence[tuple[str, bytes]], text: str, suite: 
     files: dict[str, bytes] = {}
     repeated: dict[str, str] = {}
     for name, content in handed_in:
-        added: Files = {name: content}
+        added: Files = {_composed(name): content}
         if name.lower().endswith(".zip"):
             inside = _unpacked(content, UNPACKED_BYTES_MAX - sum(map(len, files.values())))
             is_structure = any(re.fullmatch(r"src/.*|[^/]+/__init__\.py", path) for path in inside)
@@ -114,7 +115,12 @@ def _is_name(part: str) -> bool:
 def _unpacked(content: bytes, bytes_max: int) -> dict[str, bytes]:
     archive = Archive(content, bytes_max, only=lambda path: _LITTER.isdisjoint(path.split("/")))
     members = (member for member in archive.members if not member.is_folder and not member.is_link)
-    return usable((member.path.removeprefix("./"), archive.read(member)) for member in members)
+    return usable((_composed(member.path.removeprefix("./")), archive.read(member)) for member in members)
+
+
+def _composed(path: str) -> str:
+    """macOS stores "ü" in a name as two characters, and finds the file by either spelling."""
+    return unicodedata.normalize("NFC", path)
 
 
 def _without_top_folder(files: Files) -> Files:

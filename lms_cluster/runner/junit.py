@@ -15,6 +15,10 @@ from protos import lms_pb2 as lms
 
 WORK: Final = "/autograder/work"
 RESULTS: Final = "/autograder/results"
+PYTEST_SETTINGS: Final = frozenset(
+    {"pytest.ini", ".pytest.ini", "pytest.toml", ".pytest.toml", "pyproject.toml", "tox.ini", "setup.cfg"}
+)
+_PYTEST_SECTION: Final = re.compile(rb"\[(?:tool[.:])?pytest")
 _DEPTH_MAX: Final = 5
 _IMPORT_DEPTH_MAX: Final = 10
 _ELEMENTS_MAX: Final = 200_000
@@ -38,7 +42,16 @@ _OUTPUTS: Final = ("failure", "error", "system-out", "system-err")
 
 def task(command: str, suite: Suite, submission: Files) -> Task:
     patterns = [f"{RESULTS}/*.xml", *(f"{WORK}/{'*/' * depth}*.xml" for depth in range(_DEPTH_MAX))]
-    return Task(["bash", "-c", command], WORK, working_folder(suite, submission), [RESULTS], patterns)
+    program = {path: each for path, each in submission.items() if not _configures_pytest(path, each, suite)}
+    return Task(["bash", "-c", command], WORK, working_folder(suite, program), [RESULTS], patterns)
+
+
+def _configures_pytest(path: str, content: bytes, suite: Suite) -> bool:
+    """Such a file could select the tests, unless they ask for it."""
+    name = PurePosixPath(path).name
+    if name not in PYTEST_SETTINGS or not suite.pytest_files or suite.mentions(name):
+        return False
+    return _PYTEST_SECTION.search(content) is not None
 
 
 def working_folder(suite: Suite, submission: Files) -> dict[str, bytes]:

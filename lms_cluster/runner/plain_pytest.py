@@ -11,7 +11,7 @@ from typing import Final, Self
 
 from lms_cluster.runner.causes import early_end
 from lms_cluster.runner.inputs import Files, Suite
-from lms_cluster.runner.junit import RESULTS, WORK, working_folder
+from lms_cluster.runner.junit import PYTEST_SETTINGS, RESULTS, WORK, working_folder
 from lms_cluster.runner.reports import BrokenTests, case, finding, require_few_enough
 from lms_cluster.runner.sandbox import Task
 from protos import lms_pb2 as lms
@@ -20,10 +20,7 @@ EVENTS: Final = f"{RESULTS}/events"
 
 _MAIN: Final = "/autograder/pytest_main.py"
 _SUBMITTED: Final = "/autograder/submitted.json"
-_SETTINGS: Final = frozenset(
-    {"conftest.py", "pytest.ini", ".pytest.ini", "pytest.toml", ".pytest.toml"}
-    | {"pyproject.toml", "tox.ini", "setup.cfg"}
-)
+_SETTINGS: Final = PYTEST_SETTINGS | {"conftest.py"}
 _OPTIONS: Final = ("-q", "--tb=short", "--capture=tee-sys", "-p", "no:cacheprovider", f"--rootdir={WORK}")
 """Short tracebacks show one line of a test. With tee-sys, printed text counts for the limit on output."""
 _INPUT_OR_EXIT: Final = re.compile(r"^(?:EOFError: EOF when reading a line|SystemExit)", re.MULTILINE)

@@ -59,6 +59,7 @@ def _report(run: Run, contents: Mapping[str, bytes], sandbox: Sandbox, cancelled
     try:
         report = _read(run.settings, outcome, ignored)
         causes.require_modules(report, suite, submission)
+        causes.require_loaded_tests(report, suite, submission)
         causes.require_own_work(report, printed, suite, submission)
         if run.settings.layout == lms.TEST_LAYOUT_JUNIT:
             junit.require_tested_work(report, outcome.used, suite, submission)
@@ -66,6 +67,7 @@ def _report(run: Run, contents: Mapping[str, bytes], sandbox: Sandbox, cancelled
             used = submission.keys() & {path.split("/", 3)[-1] for path in outcome.used}
             causes.require_one_version(repeated, used)
             causes.require_standard_modules(used, suite)
+            causes.require_unpacked(suite, submission)
             if left_out := submission.keys() - program.keys():
                 second = sandbox.run(_task(run, suite, submission), limits, cancelled)
                 junit.require_same_failures(report, _read_or_empty(run.settings, second, ignored), left_out)

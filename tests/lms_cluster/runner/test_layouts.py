@@ -283,6 +283,25 @@ def test_data_that_the_tests_do_not_find_costs_no_points(program: str, is_held: 
     assert ("that file is in.txt" in result.failure_detail, bool(result.tests)) == (is_held, not is_held)
 
 
+def test_work_in_another_kind_of_archive_has_no_score() -> None:
+    result = report({"a": ""}, {"w.tar.gz": ""}, command="echo '<testcase><error/></testcase>' >a.xml")
+    assert "not w.tar.gz" in result.failure_detail
+
+
+def test_a_command_gets_composed_names_and_no_settings_for_pytest_from_the_student() -> None:
+    submission = {"u\u0308.py": "", "pytest.ini": "[pytest]", "setup.cfg": "[metadata]"}
+    assert report({"test_a.py": ""}, submission, command="echo *").stdout == "setup.cfg test_a.py \u00fc.py\n"
+
+
+@pytest.mark.parametrize(("line", "is_held"), [("CASES = [a.f('zqx')]", True), ("from a import f", False)])
+def test_a_file_of_hidden_tests_that_does_not_load_is_not_quoted(line: str, is_held: bool) -> None:
+    output = f'Traceback:\n  File "/autograder/source/test_a.py", line 5, in <module>\n    {line}\nError'
+    test = {"name": "test_a (unittest.loader._FailedTest.test_a)", "score": 0, "output": output}
+    tests = {"run_autograder": "cp source/r results/results.json", "r": json.dumps({"tests": [test]})}
+    result = report({**tests, "test_a.py": line}, {"a.py": ""})
+    assert ("do not load" in result.failure_detail, bool(result.tests)) == (is_held, not is_held)
+
+
 def test_a_failed_teardown_is_no_further_test() -> None:
     xml = """<a><testcase name="t"><failure/></testcase>
 <testcase name="t"><error message="failed on teardown with"/></testcase></a>"""
