@@ -23,6 +23,7 @@ _SYNTAX_ERROR: Final = re.compile(
 _NO_LIBRARY: Final = re.compile(r"No such file|file not found|does not exist")
 _NO_FILE: Final = re.compile(r"No such file|No rule to make target|file not found")
 _NOT_OPENED: Final = re.compile(r"No such file or directory: '([^'\n]{1,1000})'")
+_NO_COMMAND: Final = re.compile(r"(?:: line \d+|sh: \d+|sh): ([\w+-]{1,100}): (?:command )?not found")
 _NOT_COPIED: Final = re.compile(r"cannot stat '[^'\n]{0,100}submission/([^'/\n]{1,255})'")
 _FILE_NAME: Final = re.compile(r"(?<![\w.-])[\w-]{1,100}\.\w{1,10}")
 _RENAMING: Final = re.compile(r"(?: ?\(\d+\)| \d+|(?: -)? copy)(?=\.)|(?<=\.)(\w+)\.(?:txt|\1)$")
@@ -86,7 +87,18 @@ def require_test_data(errors: str, suite: Suite, submission: Files) -> None:
         has = [path for path in suite.files if f"/{wanted}".endswith(f"/{path}")]
         is_students = any(wanted.encode() in content for content in submission.values())
         if has and not is_students and not wanted.endswith(SOURCES):
-            raise BrokenTests(f"A test has not found {wanted}. Among the tests, that file is {min(has)}.")
+            raise BrokenTests(
+                f"A test has not found {wanted}, although the tests have {min(has)} in the folder where the "
+                "run starts. Correct the path, unless the program changes the working directory."
+            )
+
+
+def require_programs(errors: str, suite: Suite, submission: Files) -> None:
+    """Raises BrokenTests if a test has not found a program of the system that only the tests start."""
+    names = set(_NO_COMMAND.findall(errors)) | suite.programs.intersection(_NOT_OPENED.findall(errors))
+    for name in sorted(names)[:_PATHS_MAX]:
+        if suite.mentions(name) and not any(name.encode() in content for content in submission.values()):
+            raise BrokenTests(f"The tests start {name}, which the environment does not have.")
 
 
 def require_unpacked(suite: Suite, submission: Files) -> None:
@@ -105,10 +117,9 @@ def require_loaded_tests(report: lms.TestReport, suite: Suite, submission: Files
     own = _names(suite.files) - _names(submission) | _names(dict.fromkeys(suite.pytest_files, b""))
     for test in report.tests:
         frames = _FRAME.findall(test.output) if "unittest.loader._FailedTest" in test.name else []
-        is_syntax = _SYNTAX_ERROR.search(test.output) is not None
         for number, (path, line) in enumerate(frames, start=1):
             name = PurePosixPath(path).name
-            is_import = _LOADS.match(line) and not (is_syntax and number == len(frames))
+            is_import = _LOADS.match(line) and not (number == len(frames) and "SyntaxError" in test.message)
             if path.startswith("/autograder/") and name in own and not is_import:
                 raise BrokenTests(f"The tests in {name} do not load: {line}\n{test.message}")
 

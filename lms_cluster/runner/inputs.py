@@ -25,6 +25,7 @@ _COMPILED: Final = {".c": ".o", ".cc": ".o", ".cpp": ".o", ".cxx": ".o", ".java"
 _OF_A_TOOL: Final = re.compile(r"(?:^|/)(?:\.[^/]+|site-packages|node_modules)/")
 """Folders with an editor's copies or with libraries, in which pytest does not look for tests either."""
 _IMPORT: Final = re.compile(rb"^[ \t]*(?:from +\.*(\w+)|import +([\w., ]+))", re.MULTILINE)
+_STARTED: Final = re.compile(rb"""(?:run|Popen|call|check_output)\(\s{0,200}\[?\s{0,200}["']([\w+-]+)["' ]""")
 
 
 @dataclass(frozen=True)
@@ -50,6 +51,11 @@ class Suite:
         """The modules that it is known to test: leap, if test_leap.py or leap_test.py imports it."""
         matches = (PYTEST_FILE.fullmatch(PurePosixPath(path).name) for path in self.pytest_files)
         return {match[1] or match[2] for match in matches if match} & self.imports
+
+    @cached_property
+    def programs(self) -> set[str]:
+        """The programs on the PATH that its Python files start."""
+        return {name.decode() for content in self.files.values() for name in _STARTED.findall(content)}
 
     def mentions(self, name: str) -> bool:
         return any(name.encode() in content for content in self.files.values())

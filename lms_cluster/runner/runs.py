@@ -76,6 +76,7 @@ def _report(run: Run, contents: Mapping[str, bytes], sandbox: Sandbox, cancelled
                 report.findings.append(missing)
             else:
                 causes.require_test_data(errors, suite, submission)
+                causes.require_programs(errors, suite, submission)
     except BrokenTests as error:
         last_lines = "\n".join(printed.strip().splitlines()[-_LAST_LINES:])
         report = _caused_by_submission(run, outcome, suite, submission) or failure(

@@ -280,7 +280,27 @@ def test_data_that_the_tests_do_not_find_costs_no_points(program: str, is_held: 
         """echo "<testcase><error>No such file or directory: 'tests/in.txt'</error></testcase>" >a.xml"""
     )
     result = report({"in.txt": ""}, {"a.py": program}, command=command)
-    assert ("that file is in.txt" in result.failure_detail, bool(result.tests)) == (is_held, not is_held)
+    assert ("the tests have in.txt" in result.failure_detail, bool(result.tests)) == (is_held, not is_held)
+
+
+@pytest.mark.parametrize(
+    ("error", "is_held"),
+    [
+        ("No such file or directory: 'lint'", True),
+        ("/bin/sh: 1: lint: not found", True),
+        ("No such file or directory: 'output'", False),
+        ("own.sh: line 2: ehco: command not found", False),
+    ],
+)
+def test_a_program_that_the_environment_lacks_costs_no_points(error: str, is_held: bool) -> None:
+    command = f"""cat own.sh; echo "<testcase><error>{error}</error></testcase>" >a.xml"""
+    result = report({"test_a.py": "run(['lint']); open('output')"}, {"own.sh": "ehco"}, command=command)
+    assert ("start lint" in result.failure_detail, bool(result.tests)) == (is_held, not is_held)
+
+
+def test_an_import_error_in_the_words_of_the_tests_is_a_result() -> None:
+    tests = "try: from a import f\nexcept ImportError: raise ImportError('Define f.') from None"
+    assert report({"test_a.py": tests}, {"a.py": "g = 1"}).tests[0].message == "ImportError: Define f."
 
 
 def test_work_in_another_kind_of_archive_has_no_score() -> None:
