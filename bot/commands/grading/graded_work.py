@@ -10,7 +10,7 @@ from bot.commands.common import arguments
 from bot.commands.common.people import all_users, find_student, person_name, student_names
 from bot.commands.common.replies import all_pages
 from bot.commands.routing import Chat
-from bot.commands.submissions.submissions import SUBMISSION_ID, grade_of
+from bot.commands.submissions.submissions import SUBMISSION_ID, grade_of, newest_attempts
 from bot.core.command import Arg, BadValue, Choice, Choices, Part, Values
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
@@ -77,6 +77,14 @@ async def grade_of_work(chat: Chat, work: str | None) -> Grade | None:
         return await grade_of(chat, work)
     grades = await chat.lms.grades_of(assignment_id, [student])
     return grades[-1] if grades else None
+
+
+async def submission_of_work(chat: Chat, work: str) -> Submission | None:
+    """For "A3 ben" it is the newest attempt; None if there is none."""
+    item_id, _space, student = (await resolve_work(chat, work)).partition(" ")
+    if not student:
+        return await chat.lms.submission(item_id)
+    return (await newest_attempts(chat.lms, item_id, [student])).get(student)
 
 
 async def next_ungraded(chat: Chat, assignment_id: str = "") -> tuple[Submission | None, int]:

@@ -8,7 +8,9 @@ from dataclasses import dataclass, field
 
 from bot.client import Assignment, File, GivenGrade, Grade, LmsError, Receipt, RubricLine, RubricScore
 from bot.commands.common import arguments
+from bot.commands.grading.graded_work import submission_of_work
 from bot.commands.routing import Chat
+from bot.commands.submissions.submissions import essays_wait
 from bot.core import phrases
 from bot.core.command import Arg, BadValue, Part, Values
 from bot.core.errors import BadArgument
@@ -407,6 +409,8 @@ async def put_grade(
         if "points" not in error.violations:
             raise
         maximum = (await _assignment(chat, work)).maximum
+        if given.earned <= maximum or given.bonus:
+            raise  # the nodes have another reason, and name it
         why = _(
             "The maximum is {points_max}, you sent {points}. For a bonus, type {example}.",
             points_max=phrases.format_points(maximum),
@@ -423,18 +427,22 @@ async def _next_question(chat: Chat, values: Values) -> Part | None:
     assignment = await _assignment(chat, values["submission"])
     rubric = assignment.rules.rubric
     if given is None and not rubric:
-        return Part(
-            _("How many points, 0 to {points_max}?", points_max=phrases.format_points(assignment.maximum)),
-            parse_points,
-            whole=True,
-            text_follows=True,
-        )
+        prompt = await _how_many_points(chat, values["submission"], assignment)
+        return Part(prompt, parse_points, whole=True, text_follows=True)
     if question := one_number_or_two(given, rubric):
         return question
     is_by_name = given is None or (given.scores and given.scores[0][0])
     if assignment.test_criterion and len(rubric) > 1 and is_by_name:
         return _next_beside_tests(given, assignment)
     return next_criterion(None if given is None else split_by_rubric(rubric, given), rubric)
+
+
+async def _how_many_points(chat: Chat, work: str, assignment: Assignment) -> str:
+    """For an attempt at a quiz, the question says what has been earned already."""
+    attempt = await submission_of_work(chat, work) if assignment.questions else None
+    if attempt is not None and (essays := essays_wait(attempt, for_staff=True)):
+        return " ".join(reversed(essays))
+    return _("How many points, 0 to {points_max}?", points_max=phrases.format_points(assignment.maximum))
 
 
 async def _assignment(chat: Chat, work: str) -> Assignment:
