@@ -9,7 +9,13 @@ from functools import partial
 
 from bot.client import Grade, LmsError, Part, Regrade, Submission
 from bot.commands.common import arguments
-from bot.commands.common.grade_lines import FEEDBACK_LABEL, grade_details, grade_points, is_from_tests
+from bot.commands.common.grade_lines import (
+    FEEDBACK_LABEL,
+    grade_details,
+    grade_points,
+    is_from_tests,
+    release_one_button,
+)
 from bot.commands.common.late_day_lines import late_days_spent
 from bot.commands.common.replies import (
     PAGE,
@@ -30,6 +36,7 @@ from bot.commands.common.titles import work_label
 from bot.commands.gradebook.course_total import standing_lines
 from bot.commands.grading import router
 from bot.commands.routing import Chat
+from bot.commands.submissions.submissions import grade_of
 from bot.core import phrases
 from bot.core.command import STAFF, STUDENTS, Arg, BadValue, Choice, Values
 from bot.core.errors import BadArgument
@@ -290,6 +297,34 @@ def _thread(chat: Chat, regrade: Regrade) -> Reply:
     return shown
 
 
+async def ask_before_closing(chat: Chat, values: Values) -> Reply | None:
+    """A card if the student would hear that the request is closed, and still see the old grade."""
+    if not values["item"].startswith("R") or chat.role is not Role.INSTRUCTOR or values["close"] is False:
+        return None
+    regrade = await chat.lms.regrade(values["item"])
+    draft = None if regrade.resolved else await _draft(chat, regrade)
+    if draft is None:
+        return None
+    return card(
+        _("Close the request about {work} without the new grade?", work=_work(regrade)),
+        *([quote(values["text"])] if values["text"] else []),
+        _not_released(draft),
+        buttons=[release_one_button(draft, regrade.student_name)],
+    )
+
+
+async def _draft(chat: Chat, regrade: Regrade) -> Grade | None:
+    grade = await grade_of(chat, regrade.submission_id)
+    return None if grade is None or grade.released else grade
+
+
+def _not_released(draft: Grade) -> str:
+    return _(
+        "The new grade, {points}, is not released yet, so the student still sees the old one.",
+        points=grade_points(draft),
+    )
+
+
 async def reply_to_regrade(chat: Chat, values: Values) -> Reply:
     """Reply with values["text"], close the request, or both. Raises LmsError."""
     close = values["close"] is not False
@@ -297,18 +332,21 @@ async def reply_to_regrade(chat: Chat, values: Values) -> Reply:
         raise BadArgument("text", _("Write a reply, or close the request."))
     receipt = await chat.lms.reply_regrade(chat.request_id, values["item"], values["text"] or "", close)
     regrade = receipt.item
-    work, draft_lines = _work(regrade), []
+    work, draft = _work(regrade), None
     with suppress(LmsError):  # the reply is saved, so an error must not hide that
-        if not (await chat.lms.grade(regrade.submission_id)).released:
-            draft_lines = [_("The new grade is not released yet, so the student still sees the old one.")]
+        draft = await _draft(chat, regrade)
     return saved_card(
         receipt,
         _("Closed the request about {work}", work=work)
         if regrade.resolved
         else _("Answered the request about {work}", work=work),
         *([quote(values["text"])] if values["text"] else []),
-        *draft_lines,
-        buttons=[button(_("Open the request"), "regrades", regrade.id), menu_button("regrades")],
+        *([_not_released(draft)] if draft else []),
+        buttons=[
+            *([release_one_button(draft, regrade.student_name)] if draft else []),
+            button(_("Open the request"), "regrades", regrade.id),
+            menu_button("regrades"),
+        ],
     )
 
 

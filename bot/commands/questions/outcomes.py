@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.client import LmsError, Rating
 from bot.commands.common import arguments
 from bot.commands.common.replies import all_pages, button, menu_button, saved_card
-from bot.commands.grading.grades import open_regrades, reply_to_regrade
+from bot.commands.grading.grades import ask_before_closing, open_regrades, reply_to_regrade
 from bot.commands.questions import personal_threads, router
 from bot.commands.questions.ask import WITH_EARLIER, handover_button
 from bot.commands.questions.questions import (
@@ -113,6 +113,8 @@ async def rate(chat: Chat, values: Values) -> Reply:
         required=False,
         rest=True,
     ),
+    confirm=ask_before_closing,
+    confirms=N_("Asks first if the new grade of a regrade request is not released."),
     lists=("questions", "regrades"),
 )
 async def resolve(chat: Chat, values: Values) -> Reply:
