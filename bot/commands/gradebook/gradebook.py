@@ -214,7 +214,9 @@ def grade_cells(grade: Grade) -> list[str]:
 
 
 def _form(word: str) -> str:
-    form = word.strip().lower()
+    form = word.strip().lower().removeprefix(".")
+    if form in {"excel", "xls", "spreadsheet"}:
+        return XLSX
     if form not in {CSV, LONG, XLSX, CANVAS, MOODLE, MOODLE_WHOLE}:
         raise BadValue(
             _(
