@@ -306,6 +306,8 @@ class PlainMessages:
         commands, reading = self._commands_with_files(), await self.read(caption)
         if reading and any(each.name == reading.command for each in commands):
             await self._starter.start_reading(reading, expired)
+        elif len(commands) == 1 and await self._only_names_item(commands[0], caption):
+            await self._starter.start(Call(commands[0].name, caption), expired)
         elif (
             len(commands) == 1 and commands[0].collects and self._may_want_help(commands[0], caption, reading)
         ):
@@ -319,6 +321,16 @@ class PlainMessages:
         else:
             hint = _("I do not know what this file is for. Please start with a command; /help lists them.")
             await self._runner.refuse(hint, *self.guesses.first_steps())
+
+    async def _only_names_item(self, command: Command, caption: str) -> bool:
+        """Whether the caption says what the work is for, and nothing else: "hw2"."""
+        if not (command.collects and caption):
+            return False
+        try:
+            given = await self._conversation.arguments(command, caption)
+        except parser.BadLine:
+            return False
+        return not given.surplus and given.words.keys() <= {command.args[0].name}
 
     def _may_want_help(self, collector: Command, caption: str, reading: Reading | None) -> bool:
         """A voice note is more often a question than work."""

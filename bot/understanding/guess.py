@@ -5,10 +5,12 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
+from bot.core.i18n import _
 from bot.understanding.address import end_of_address
-from bot.understanding.intents import NONE, QUESTION, family
+from bot.understanding.intents import NONE, QUESTION, family, intents
 from bot.understanding.model import Model
 from bot.understanding.sentence import Sentence
+from protos.shared.words import split
 
 FLOOR = 0.77
 """A less likely command is only offered. `python -m tests.understanding.floor` calibrates it."""
@@ -43,8 +45,19 @@ class Guess:
 
 
 def guess(model: Model, sentence: Sentence, allowed: Collection[str]) -> Guess:
+    ranked = model.ranked(sentence, allowed)
+    if _is_label(sentence, ranked[0][0]):
+        return Guess(sentence, [(ranked[0][0], 1.0)])
     families: dict[str, tuple[str, float]] = {}
-    for name, probability in model.ranked(sentence, allowed):
+    for name, probability in ranked:
         best, share = families.get(family(name), (name, 0.0))
         families[family(name)] = best, share + probability
     return Guess(sentence, sorted(families.values(), key=lambda each: -each[1]))
+
+
+def _is_label(sentence: Sentence, intent: str) -> bool:
+    """Whether the message repeats the intent's button, such as "What is due". Who writes the bot's own words
+    means what the bot means by them, even if questions on a subject begin alike."""
+    typed = [word.text for word in sentence.words if word.text.isalnum()]
+    label = intents()[intent].label
+    return len(typed) > 1 and bool(label) and typed == [word.text for word in split(_(label))]

@@ -17,7 +17,7 @@ class Kind(Enum):
     TOPIC = "<topic>"
     """Words of a material's title."""
     EITHER = "<either>"
-    """A word that is in the titles of both an assignment and a material."""
+    """Words that are in the titles of both an assignment and a material."""
     PERSON = "<person>"
     QUESTION = "<question>"
     SUBMISSION = "<submission>"

@@ -242,15 +242,20 @@ class _Message:
 
     def _words_for(self, intent: str, part: Guess, whole: Guess) -> Guess:
         """Instructors get the whole message of a student: the other parts may be the reason for this one."""
-        is_for_staff = self._has_tutor and intent not in {QUESTION, "submit"} and _sends_text(part, intent)
-        return whole if is_for_staff else part
+        return whole if self._is_for_staff(intent, part) else part
+
+    def _is_for_staff(self, intent: str, part: Guess) -> bool:
+        return self._has_tutor and intent not in {QUESTION, "submit"} and _sends_text(part, intent)
 
     async def _unsure(self, whole: Guess, parts: Sequence[Guess]) -> Reading | None:
         """The tutor answers, and the likely commands are buttons."""
-        offers = await self._offers(whole, [each for each in parts if each.is_request])
+        opening = [] if parts else self._opening_for_staff(whole)
+        offers = await self._offers(whole, opening or [each for each in parts if each.is_request])
         question = await self._question(whole)
         choices = (*offers, *([question] if question else []))
-        if self._chat.role is Role.STUDENT and whole.probability_of(FOR_INSTRUCTORS) >= PERSONAL_MIN:
+        is_letter = bool(opening) and family(whole.intent) != QUESTION
+        may_be_personal = is_letter or whole.probability_of(FOR_INSTRUCTORS) >= PERSONAL_MIN
+        if self._chat.role is Role.STUDENT and may_be_personal:
             likelihood = whole.probability_of(FOR_INSTRUCTORS) + whole.probability_of(QUESTION)
             return Reading(Sense.UNCLEAR, likelihood, label=_("Who is this for?"), others=choices)
         may_have_password = max(map(whole.probability_of, WITH_PASSWORDS)) >= PERSONAL_MIN
@@ -258,6 +263,15 @@ class _Message:
         if offers and (may_have_password or not is_question):
             return Reading(Sense.UNCLEAR, whole.probability, label=_("What do you mean?"), others=choices)
         return question and replace(question, others=offers, is_code=has_code(whole.sentence.text))
+
+    def _opening_for_staff(self, whole: Guess) -> list[Guess]:
+        """The first clause of a student's message, if it surely begins a text for the instructors: "my grade
+        is wrong, …". The reason after it can have any words, which make the whole message unclear."""
+        first, *reason = _BETWEEN_REQUESTS.split(whole.sentence.text, maxsplit=1)
+        if not (self._has_tutor and first and reason):
+            return []
+        guessed = self._guess(first.rstrip(",; "))
+        return [guessed] if guessed.is_request and self._is_for_staff(guessed.intent, guessed) else []
 
     async def _offers(self, whole: Guess, parts: Sequence[Guess] = (), besides: str = "") -> list[Reading]:
         """The likely commands, each once."""

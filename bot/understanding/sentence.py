@@ -50,7 +50,9 @@ def read_sentence(text: str, names: Names, vocabulary: Vocabulary) -> Sentence:
         at = at + 1 if mention is None else mention.end
         if mention is not None:
             kinds = {each.kind for each in mentions if (each.start, each.end) == (mention.start, at)}
-            token = (Kind.EITHER if kinds >= {Kind.TITLE, Kind.TOPIC} else mention.kind).value
+            # A material with a like title must not hide an assignment.
+            hides_work = mention.kind is Kind.TOPIC and not kinds.isdisjoint({Kind.ASSIGNMENT, Kind.QUIZ})
+            token = (Kind.EITHER if hides_work or kinds >= {Kind.TITLE, Kind.TOPIC} else mention.kind).value
         else:
             token = Kind.NUMBER.value if word.text[0].isdigit() else vocabulary.corrected(word.text)
         tokens.append(Word(token, word.start, words[at - 1].end if at < len(words) else len(text)))

@@ -15,6 +15,9 @@ from bot.core import parser, phrases, references
 from bot.core.command import Arg, Command
 from bot.core.i18n import _
 from bot.core.messages import Button, Reply, Role
+from protos.limits import TITLE_CHARACTERS_MAX
+from protos.shared.names import Item, Spelling, name_assignments
+from protos.shared.words import split, words_of
 
 log = logging.getLogger(__name__)
 
@@ -22,6 +25,8 @@ SECONDS_MAX = 5.0
 READS_MAX = 20
 """The most items that are read one by one for the titles of a reply."""
 _QUOTED = re.compile(r'["“„”]([^"“„”]+)["“”]')
+_AS_TYPED = Spelling(is_common=lambda word: False, resembles=lambda typed, word: False)
+_BESIDE_NAMES = words_of("the my for der die das mein meine fuer")
 
 
 def work_label(submission_id: str, students: str, assignment: str) -> str:
@@ -135,6 +140,8 @@ class CourseTitles:
             item_id, rest = await _title_at_start(chat, first, body)
             if item_id:
                 given = parser.parse_arguments(f"{item_id} {rest}", command.args)
+            elif command.collects and _letter(first) == "A":
+                given = await _as_name(chat, first, body.strip()) or given
         words = dict(given.words)
         for arg in args:
             if arg.name in words:
@@ -167,6 +174,21 @@ async def _title_at_start(chat: Chat, arg: Arg, text: str) -> tuple[str, str]:
             if tuple(title.casefold().split()) in titles:
                 return id_of(title, items), "".join(words[count:])
     return "", text
+
+
+async def _as_name(chat: Chat, arg: Arg, text: str) -> parser.Arguments | None:
+    """The arguments if the whole text is a short name of an assignment: "/submit mini", "/submit hw2".
+    It is then no work. If several assignments fit, it is shown as unused, and the command asks."""
+    if len(text) > TITLE_CHARACTERS_MAX or not any(map(str.isalpha, text)):
+        return None
+    words, assignments = split(text), await _items(chat, "A")
+    items = [Item(each.id, each.title) for each in assignments if not each.withdrawn]
+    names = name_assignments(text, words, items, _AS_TYPED)
+    ids = {id_ for name in names for id_ in name.ids} & {each.id for each in items}
+    named = {at for name in names for at in name.places}
+    if not ids or any(at not in named and word.text not in _BESIDE_NAMES for at, word in enumerate(words)):
+        return None
+    return parser.Arguments({arg.name: min(ids)}) if len(ids) == 1 else parser.Arguments({}, unused=(text,))
 
 
 async def _items(chat: Chat, letter: str) -> Sequence[Assignment | Material]:
