@@ -42,6 +42,8 @@ class Line:
     item_id: str = ""
     members: Sequence[str] = ()
     """The keys of the files or groups that an answer is for, if the line stands for several."""
+    decides_points: bool = False
+    """Whether it is about an assignment, a quiz, tests or grading. Such lines come first."""
 
 
 @dataclass(frozen=True)

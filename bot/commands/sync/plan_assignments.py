@@ -131,12 +131,19 @@ async def plan_assignments(plan: Plan, wanted: Sequence[FolderAssignment]) -> di
             if await _change(plan, entry, item):
                 ids[entry.key] = item.id
         elif content.due <= plan.calendar.now() and not content.rules.on_paper:
-            plan.screening.leave_out(entry.key, _("Its due date has passed."))
+            plan.screening.leave_out(entry.key, _("Its due date has passed."), decides_points=True)
         elif await _create(plan, entry, ids):
             ids[entry.key] = ""
     for item in missing:
         withdraw = partial(plan.lms.withdraw_assignment, assignment_id=item.id)
-        step = Step(Section.WITHDRAW, item.name, [item.work] if item.work else [], item.id, run=withdraw)
+        step = Step(
+            Section.WITHDRAW,
+            item.name,
+            [item.work] if item.work else [],
+            item.id,
+            run=withdraw,
+            decides_points=True,
+        )
         await plan.add(step, partial(_scores_after_withdrawal, plan, item.id))
     return ids
 
@@ -226,7 +233,7 @@ async def _create(plan: Plan, entry: Entry[FolderAssignment], ids: dict[str, str
     )
     details = [*when, due, *(file.name for file in content.rules.files), *embedded.details(), *new.remarks]
     section = Section.SCHEDULE if when else Section.PUBLISH
-    return await plan.add(Step(section, name, details, entry.key, run=run), preview)
+    return await plan.add(Step(section, name, details, entry.key, run=run, decides_points=True), preview)
 
 
 async def _change(plan: Plan, entry: Entry[FolderAssignment], item: Item[Existing]) -> bool:
@@ -268,7 +275,8 @@ async def _change(plan: Plan, entry: Entry[FolderAssignment], item: Item[Existin
     now = plan.calendar.now()
     hides = (old.rules.opens or now) <= now < (after.content.rules.opens or now)
     section = Section.HIDE if hides else Section.CHANGE
-    return await plan.add(Step(section, item.name, details, entry.key, [Verb.NEW], item.id, run=run), preview)
+    step = Step(section, item.name, details, entry.key, [Verb.NEW], item.id, run=run, decides_points=True)
+    return await plan.add(step, preview)
 
 
 async def _embedded(plan: Plan, entry: Entry[FolderAssignment], content: AssignmentContent) -> Embedded:

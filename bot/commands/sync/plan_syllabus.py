@@ -55,7 +55,7 @@ async def _set_rule(plan: Plan, line: Line, new: Any, old: object) -> None:
         await lms.record_sync([origin])
 
     details = [*line.details, *overwritten([line.name] if differences.from_both else [])]
-    await plan.add(Step(line.section, line.name, details, rule, run=run), preview)
+    await plan.add(Step(line.section, line.name, details, rule, run=run, decides_points=True), preview)
 
 
 class _Weights:
@@ -120,7 +120,7 @@ async def plan_weights(plan: Plan, contents: Contents, ids: Mapping[str, str]) -
     ]
     details += overwritten([_("Weights")] if weights.differences.from_both else [])
     section = Section.CHANGE if old else Section.PUBLISH
-    await plan.add(Step(section, _("Weights"), details, _WEIGHTS, run=run), preview)
+    await plan.add(Step(section, _("Weights"), details, _WEIGHTS, run=run, decides_points=True), preview)
 
 
 def _comparable(groups: Sequence[GradeGroup]) -> list[GradeGroup]:

@@ -36,7 +36,7 @@ async def plan_tests(plan: Plan, wanted: Sequence[FolderAssignment], ids: Mappin
             details = [_("Their reports are deleted. Grades stay.")]
             name = _("Remove the tests of “{title}”", title=task.content.title)
             run = partial(_remove, plan, assignment_id)
-            await plan.add(Step(Section.CHANGE, name, details, _key(task), run=run))
+            await plan.add(Step(Section.CHANGE, name, details, _key(task), run=run, decides_points=True))
         elif origin:
             plan.remember(Origin(item_id=origin.item_id))
 
@@ -104,7 +104,8 @@ async def _set(
         command = f"/{overview.COMMAND} {ids[task.place]} {overview.RERUN}"
         details.append(_("results stay until {command}", command=command))
     creations = (each.section for each in plan.changes if each.key == task.place and not ids[task.place])
-    await plan.add(Step(next(creations, Section.CHANGE), name, details, _key(task), run=run), preview)
+    section = next(creations, Section.CHANGE)
+    await plan.add(Step(section, name, details, _key(task), run=run, decides_points=True), preview)
 
 
 def _digests(settings: AutograderSettings) -> Settings:

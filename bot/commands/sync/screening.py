@@ -147,9 +147,11 @@ class Screening:
         line = self.lines[path]
         self.lines[path] = replace(line, details=[" ".join([*line.details, sentence])])
 
-    def leave_out(self, name: object, reason: str) -> None:
+    def leave_out(self, name: object, reason: str, *, decides_points: bool = False) -> None:
         """Lists a file or an entry as left out, for a reason that no answer can change."""
-        self.lines[f"{name}: {reason}"] = Line(Section.LEFT_OUT, str(name), [reason])
+        self.lines[f"{name}: {reason}"] = Line(
+            Section.LEFT_OUT, str(name), [reason], decides_points=decides_points
+        )
 
     def records(self) -> list[FileDecision]:
         """The changes of the stored decisions. One without content removes a decision."""

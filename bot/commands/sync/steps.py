@@ -57,6 +57,7 @@ class Plan:
     def lines(self, *sections: Section) -> list[Line]:
         """The lines of these sections, or of all if none is given."""
         found = [*self.changes, *self.withdrawals, *self.screening.lines.values(), *self.remarks]
+        found.sort(key=lambda line: not line.decides_points)
         return [line for section in sections or Section for line in found if line.section is section]
 
     def records(self) -> list[FileDecision]:
@@ -79,7 +80,17 @@ class Plan:
         return True
 
     def _drop(self, step: Step, section: Section, reason: str) -> None:
-        self.remarks.append(Line(section, step.name, [reason], step.key, step.verbs, step.item_id))
+        self.remarks.append(
+            Line(
+                section,
+                step.name,
+                [reason],
+                step.key,
+                step.verbs,
+                step.item_id,
+                decides_points=step.decides_points,
+            )
+        )
 
     def refusal(self, error: LmsError) -> str:
         """Why the nodes refuse one step. Raises the error if it would stop the other steps too."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from pathlib import PurePosixPath
 
 from bot.commands.folders.held_back import TASKS, any_of, is_private, words_of
@@ -27,6 +27,7 @@ _ABOUT_THE_COURSE = any_of(r"\w*syllabus\w*|index|schedule|calendar|overview|wel
 _NEUTRAL = frozenset({"src", "source", "site", "www", "public", "static", "assets", "files", "course"})
 """Folders that say nothing about the folders in them."""
 _LESSONS = frozenset({Kind.PDF, Kind.DOCUMENT, Kind.NOTEBOOK})
+_SOURCES_OF_PAGES = frozenset({".md", ".qmd", ".rmd", ".rst", ".ipynb"})
 _FOR_STAFF = any_of(
     r"admin\w*|staff|tas?|instructors?|teachers?|teaching|grad(?:ing|ers?)|marking|students|people|groups|teams"
     r"|personal|mine|old|archived?|previous|backups?|unused|tmp|temp|scratch|todo|planning|prep|build|ref|reference|completed?",
@@ -40,6 +41,18 @@ def is_for_staff(folder: PurePosixPath) -> bool:
     return is_private(f"{folder}/a.pdf") or any(map(_FOR_STAFF.search, names))
 
 
+def generated_sites(paths: Collection[PurePosixPath]) -> set[PurePosixPath]:
+    """The top folders with a website that was built from Markdown files or notebooks outside of them."""
+    tops = {path.parent for path in paths if path.name == "index.html" and len(path.parts) == 2}
+    pages = [path for path in paths if path.suffix == ".html" and PurePosixPath(path.parts[0]) in tops]
+    sources = {
+        path.stem
+        for path in paths
+        if path.suffix.lower() in _SOURCES_OF_PAGES and PurePosixPath(path.parts[0]) not in tops
+    } - {"index", "README"}
+    return {PurePosixPath(path.parts[0]) for path in pages if path.stem in sources}
+
+
 def suggested_kinds(
     folders: Mapping[PurePosixPath, Mapping[PurePosixPath, Kind]],
 ) -> dict[PurePosixPath, set[Kind]]:
@@ -51,7 +64,13 @@ def suggested_kinds(
         if _FOR_STUDENTS.search(words_of(part))
     }
     courses = {top for top, count in Counter(top for top, _part in with_lessons).items() if count > 1}
-    return {folder: _kinds(folder, files, courses) - SIDE_KINDS for folder, files in folders.items()}
+    sites = generated_sites([path for files in folders.values() for path in files])
+    return {
+        folder: set()
+        if PurePosixPath(*folder.parts[:1]) in sites
+        else _kinds(folder, files, courses) - SIDE_KINDS
+        for folder, files in folders.items()
+    }
 
 
 def _kinds(

@@ -43,7 +43,7 @@ def summarize(plan: Plan, targets: Sequence[Target], *, as_options: bool = False
     sections = {each: found for each in Section if each not in _ASKING and (found := plan.lines(each))}
     if left_out := sections.get(Section.LEFT_OUT):
         # What no answer can change is news; the rest follows from the choices.
-        left_out.sort(key=lambda line: bool(line.key))
+        left_out.sort(key=lambda line: (not line.decides_points, bool(line.key)))
     shown = _share(sections, LINES_MAX - len(asked) - len(hints) - len(sections))
     listed = []
     for section, lines in sections.items():
@@ -65,13 +65,17 @@ def _examples(plan: Plan, line: Line) -> list[str]:
 
 
 def _share(sections: dict[Section, list[Line]], room: int) -> Counter[Section]:
-    """How many lines each section shows."""
+    """How many lines each section shows. After its first line, those that decide points get the room."""
     if sum(map(len, sections.values())) <= room:
         return Counter({section: len(lines) for section, lines in sections.items()})
     turns = [
-        each for turn in range(SECTION_LINES_MAX) for each, lines in sections.items() if turn < len(lines)
+        (bool(turn) and not line.decides_points, turn, section)
+        for section, lines in sections.items()
+        for turn, line in enumerate(lines)
+        if line.decides_points or turn < SECTION_LINES_MAX
     ]
-    return Counter(turns[: max(room, 0)])
+    turns.sort(key=lambda each: each[:2])
+    return Counter(section for _is_minor, _turn, section in turns[: max(room, 0)])
 
 
 def to_schedule(plan: Plan, questions: Sequence[Line]) -> list[Line]:

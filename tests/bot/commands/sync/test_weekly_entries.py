@@ -36,6 +36,13 @@ NUMBERED = {
     "homeworks/homework2/test_task1.py": "def test_2(): pass",
     "quizzes/quiz1.txt": QUIZ,
 }
+WITH_SITE = {
+    "Week_01/04_ASSIGNMENTS/assignment_01.md": "# Sort\n\nWrite sort.py.",
+    **{f"Week_01/04_ASSIGNMENTS/daily/day{day}.md": f"# Day {day}" for day in (1, 2)},
+    "Week_01/07_RESOURCES/assignment_1.txt": "Hints",
+    "docs/index.html": "<p>Home</p>",
+    **{f"docs/Week_0{week}/assignment_0{week}.html": f"<p>Task {week}</p>" for week in (1, 2)},
+}
 ENTRY = """[[assignment]]
 file = "tasks/week*.md"
 files = "templates/week*.py"
@@ -72,6 +79,7 @@ def test_an_entry_for_all_weeks_gives_each_only_its_own_files(calendar, override
         (BY_KIND, OWN_FILES),
         (BY_WEEK, {"Sort": ["test_sort.py"], "Week 1: quiz": []}),
         (NUMBERED, {"Task 1": ["tests_public.py"], "Task 2": ["test_task1.py"], "quiz1": []}),
+        (WITH_SITE, {"Sort": []}),
     ],
 )
 async def test_the_card_has_a_course_file_that_works_unchanged(chat, calendar, files, expected) -> None:
@@ -82,6 +90,24 @@ async def test_the_card_has_a_course_file_that_works_unchanged(chat, calendar, f
     files = files | {draft.name: draft.content}
     assert files_by_title(files, calendar) == expected
     assert not (await planned(grace, files, asks=True)).draft
+
+
+async def test_a_generated_site_is_not_suggested_for_students(chat) -> None:
+    plan = await planned(await chat("grace"), WITH_SITE, asks=True)
+    assert {step.key.partition("/")[0] for step in plan.changes} == {"Week_01"}
+
+
+async def test_the_summary_names_first_all_that_decides_points(chat) -> None:
+    entries = (
+        '[[assignment]]\nfile = "week1/task*.md"\ntests = "test_*.py"\npoints = 5\ndue = "sun +4w"\n'
+        '[[quiz]]\nfile = "week1/quiz.txt"\ndue = "sun +4w"'
+    )
+    files = {"course.toml": START + entries, "week1/quiz.txt": QUIZ, "week1/test_a.py": "def test_a(): pass"}
+    files |= {f"week1/task{each}.md": f"# Task {each}\n\nSolve {each}." for each in "abc"}
+    files |= {f"week1/notes{number}.md": f"# Notes {number}" for number in range(30)}
+    plan = await planned(await chat("grace"), files, asks=True)
+    before_notes = summary_card(plan, targets_of(plan)).text.plain.partition("week1/notes")[0]
+    assert [before_notes.count(each) for each in ("Assignment “", "Quiz “", "Tests of “")] == [3, 1, 3]
 
 
 async def test_a_later_week_that_is_sent_alone_replaces_no_earlier_one(chat) -> None:
