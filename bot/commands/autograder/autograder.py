@@ -25,7 +25,7 @@ from bot.commands.autograder.overview import (
     action_button,
     rerun_button,
 )
-from bot.commands.autograder.packing import ARCHIVE_NAME, ZIP, packed
+from bot.commands.autograder.packing import ARCHIVE_NAME, CHECKED_BYTES_MAX, ZIP, packed, remarks_on_tests
 from bot.commands.common import arguments
 from bot.commands.common.replies import (
     PAGE,
@@ -230,11 +230,20 @@ async def _settings_question(chat: Chat, values: Values) -> Reply | None:
     return card(
         question,
         *await _described(chat, tests),
+        *await _remarks_on_files(chat, tests.settings, values["files"] or ()),
         *_criterion_hint(await find_assignment(chat, tests.id), settings),
         _("Students never get the files of the tests."),
         *overview.outdated_lines(tests),
         buttons=[] if values["trial"] else [_try_first(chat, values, settings, _("Try them first"))],
     )
+
+
+async def _remarks_on_files(chat: Chat, settings: AutograderSettings, files: Sequence[FileRef]) -> list[str]:
+    if not files or (size := sum(file.size for file in files)) > CHECKED_BYTES_MAX:
+        return []
+    async with chat.lms.room_for(size):
+        contents = {file.name: await chat.fetch(file) for file in files}
+        return await asyncio.to_thread(remarks_on_tests, settings, contents)
 
 
 def _criterion_hint(assignment: Assignment, settings: AutograderSettings) -> list[str]:

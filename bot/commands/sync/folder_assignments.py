@@ -192,7 +192,7 @@ class AssignmentReader:
                 raise BadValue(file_too_large(source.path.name, XML_BYTES_MAX))
             quiz = read_quiz_file(source.path.name, source.read(), title=content.title)
             for line in quiz.left_out:
-                self._screening.leave_out(_("Part of {path}", path=source.path), line, decides_points=True)
+                self._screening.leave_out(_("Lines of {path}", path=source.path), line, decides_points=True)
             points, hundredths = divmod(sum(question.maximum for question in quiz.questions), 100)
             content = replace(content, points=points, hundredths=hundredths, rules=rules)
             return replace(

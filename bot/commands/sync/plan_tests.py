@@ -3,6 +3,7 @@ request of their own."""
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import partial
@@ -10,6 +11,7 @@ from functools import partial
 from bot.client import AutograderSettings, Origin
 from bot.commands.autograder import options, overview
 from bot.commands.autograder.options import OPTIONS
+from bot.commands.autograder.packing import remarks_on_tests
 from bot.commands.common.replies import all_pages
 from bot.commands.sync.folder_assignments import FolderAssignment
 from bot.commands.sync.folder_tests import FolderTests
@@ -77,7 +79,8 @@ async def _set(
             return []
         file = await plan.upload(tests.archive)
         trial = (await lms.previewing.start_trial(request_id, "", replace(new, criterion=""), [file])).item
-        return options.describe_layout(trial.settings, has_setup_script=trial.has_setup_script)
+        remarks = await asyncio.to_thread(remarks_on_tests, trial.settings, {file.name: tests.archive.read()})
+        return [*options.describe_layout(trial.settings, has_setup_script=trial.has_setup_script), *remarks]
 
     async def run(request_id: str) -> None:
         if not ids[task.place]:

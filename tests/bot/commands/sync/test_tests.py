@@ -97,3 +97,9 @@ async def test_the_folder_and_the_chat_each_keep_their_changes(chat) -> None:
     assert not (await grace.lms.assignment("A1")).autograded
     await grace.run("tests", assignment="A1", files=(grace.attach("test_own.py", b"pass"),))
     assert "tests of" not in (await synced(grace, course(""))).lower()
+
+
+@pytest.mark.parametrize("source", [CHECK, "print('PASS')"])
+async def test_a_pytest_file_without_tests_has_a_remark(chat, source: str) -> None:
+    files = course('tests = "checks"', **{"week1/checks/test_sort.py": source})
+    assert ("I see no function" in await synced(await chat("grace"), files)) == (source != CHECK)
