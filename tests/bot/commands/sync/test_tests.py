@@ -103,3 +103,11 @@ async def test_the_folder_and_the_chat_each_keep_their_changes(chat) -> None:
 async def test_a_pytest_file_without_tests_has_a_remark(chat, source: str) -> None:
     files = course('tests = "checks"', **{"week1/checks/test_sort.py": source})
     assert ("I see no function" in await synced(await chat("grace"), files)) == (source != CHECK)
+
+
+async def test_the_card_of_the_tests_command_has_that_remark_too(chat) -> None:
+    grace = await chat("grace")
+    await synced(grace, course(""))
+    file = grace.attach("test_sort.py", b"print('PASS')")
+    card = await grace.card("tests", assignment="A1", action="set", files=(file,))
+    assert "I see no function" in card.text.plain
