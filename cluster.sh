@@ -175,8 +175,8 @@ case "$command" in
             # In the first run, all workers would compile the same modules at the same time. They report any errors.
             [ -d tests/system/__pycache__ ] || .venv/bin/python -m pytest --collect-only >/dev/null || true
             learn_new_examples
-            # One worker more than CPUs, because tests also wait. Still more would slow down those that use real time.
-            workers=$(.venv/bin/python -c 'import os; print(min(6, 1 + (len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count())))')
+            # Two workers more than CPUs, because tests wait for a third of their time. Still more would slow down those that use real time.
+            workers=$(.venv/bin/python -c 'import os; print(min(6, 2 + (len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count())))')
             set -- --numprocesses "$workers" --dist loadfile --no-loadscope-reorder
         fi
         exec .venv/bin/python -m pytest "$@"
