@@ -77,6 +77,8 @@ SHORT_REFUSALS_VERSION: Final = 10
 STANDING_VERSION: Final = 10
 """The state machine recalculates grades after every command."""
 
+LINE_BREAKS_VERSION: Final = 11
+"""An answer follows its choice if only spaces and line breaks change, however alike the choices are."""
 MAIL_VERSION: Final = 11
 """A change of an e-mail address ends the links that were mailed to the old one."""
 MISSING_WORK_VERSION: Final = 11

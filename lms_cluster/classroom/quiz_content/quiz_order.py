@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
@@ -16,7 +17,7 @@ from lms_cluster.classroom.quiz_content.quiz_questions import (
     is_graded_by_staff,
     stored_choices,
 )
-from lms_cluster.classroom.rules_versions import NAMED_QUESTION_VERSION
+from lms_cluster.classroom.rules_versions import LINE_BREAKS_VERSION, NAMED_QUESTION_VERSION
 from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms
 from storage.state.models.assignments import Assignment
@@ -59,7 +60,7 @@ def move_answers(
     if not QuizAnswer.select().where(of_quiz).exists():
         return before
     _require_same_forms(before.questions, after.questions, version)
-    moves = _moves(before.questions, after.questions)
+    moves = _moves(before.questions, after.questions, version)
     shuffled = [old for old, move in enumerate(moves) if move.is_shuffled]
     if shuffled:
         new_answer = cache(lambda old, answer: stored_choices(moves[old].of_answer(chosen(answer))))
@@ -102,7 +103,9 @@ def _require_same_forms(
         raise invalid_field("quiz", "QUIZ_QUESTION_ANSWERED", number=place + 1)
 
 
-def _moves(before: Sequence[lms.QuizQuestion], after: Sequence[lms.QuizQuestion]) -> list[_Move]:
+def _moves(
+    before: Sequence[lms.QuizQuestion], after: Sequence[lms.QuizQuestion], version: int
+) -> list[_Move]:
     old_texts, new_texts = ([_whole_text(each) for each in questions] for questions in (before, after))
 
     def similarity(old: int, new: int) -> float:
@@ -117,18 +120,25 @@ def _moves(before: Sequence[lms.QuizQuestion], after: Sequence[lms.QuizQuestion]
         if is_graded_by_staff(after[new]) and not is_graded_by_staff(before[old]):
             # The grades that students have would count this essay as 0.
             raise invalid_field("quiz", "QUIZ_QUESTION_ANSWERED", number=new + 1)
-        choices = _new_choices(before[old].choices, after[new].choices, is_sorted=bool(after[new].items))
-        moves.append(_Move(new, choices, _new_choices(before[old].items, after[new].items)))
+        is_sorted = bool(after[new].items)
+        choices = _new_choices(before[old].choices, after[new].choices, version, is_sorted=is_sorted)
+        moves.append(_Move(new, choices, _new_choices(before[old].items, after[new].items, version)))
     return moves
 
 
-def _new_choices(before: Sequence[str], after: Sequence[str], *, is_sorted: bool = False) -> list[int]:
+def _new_choices(
+    before: Sequence[str], after: Sequence[str], version: int, *, is_sorted: bool = False
+) -> list[int]:
     """In a sorted list, a reworded text moves although nobody has changed the order."""
     if is_sorted and len(added := set(after) - set(before)) == 1:
         return [list(after).index(text if text in after else min(added)) for text in before]
-    return _new_places(
-        before, after, lambda old, new: _similarity(before[old], after[new]), is_sorted=is_sorted
-    )
+    old_words, new_words = ([re.sub(r"[ \t\n]+", " ", text) for text in texts] for texts in (before, after))
+
+    def similarity(old: int, new: int) -> float:
+        has_same_words = version >= LINE_BREAKS_VERSION and old_words[old] == new_words[new]
+        return has_same_words + _similarity(before[old], after[new])
+
+    return _new_places(before, after, similarity, is_sorted=is_sorted)
 
 
 def _whole_text(question: lms.QuizQuestion) -> str:

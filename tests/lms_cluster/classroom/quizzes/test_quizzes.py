@@ -418,6 +418,15 @@ def test_an_answer_follows_its_choice_also_if_that_is_reworded(
     assert course.one("ann", KIND_GRADE, "S1").grade.points == points
 
 
+@pytest.mark.parametrize(("version", "choice"), [(11, "1\n2\n3"), (10, "3\n2\n1")])
+def test_an_answer_follows_a_choice_that_gets_line_breaks(course: Course, version: int, choice: str) -> None:
+    publish(course, quiz=capitals("1 2 3", "3 2 1", right=0))
+    course.accepted("ann", answer_quiz=answer(0, 0))
+    after = capitals("3\n2\n1", "1\n2\n3", right=1)
+    course.accepted("grace", change_assignment=change(course, quiz=after), version=version)
+    assert answered(course) == {"Capital?": {choice}}
+
+
 def test_a_change_is_refused_if_it_is_unclear_what_became_of_a_choice(course: Course) -> None:
     publish(course, quiz=capitals("2", "3", "4", right=0))
     course.accepted("ann", answer_quiz=answer(0, 0))
