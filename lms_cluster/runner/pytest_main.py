@@ -42,10 +42,12 @@ class Recorder:
             self._record("started", self._file)
 
     @pytest.hookimpl(tryfirst=True)
-    def pytest_pycollect_makeitem(self, obj: object) -> list[pytest.Item] | None:
-        """With `from leap import *`, pytest would also find the program's own tests."""
+    def pytest_pycollect_makeitem(self, name: str, obj: object) -> list[pytest.Item] | None:
+        """With `from leap import *`, pytest would also find the program's own tests. A test that one of
+        its decorators has wrapped is not among them."""
         module = sys.modules.get(obj.__module__) if isinstance(obj, (type, FunctionType)) else None
-        return [] if getattr(module, "__file__", None) in self._submitted else None
+        is_submitted = getattr(module, "__file__", None) in self._submitted
+        return [] if is_submitted and getattr(module, name, None) is obj else None
 
     def pytest_collectreport(self, report: pytest.CollectReport) -> None:
         """A file can skip itself, as with importorskip. The nodes must learn that its tests are missing."""

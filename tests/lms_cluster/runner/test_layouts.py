@@ -259,10 +259,13 @@ class T(unittest.TestCase):
 def test_each_of_the_instructors_tests_counts_once_whatever_happens_in_the_others() -> None:
     tests = {
         "test_double.py": "import pytest\npytestmark = pytest.mark.timeout(1)\n"
-        + TESTS.replace("import double", "import *").replace("(0) == 0", "(-1)"),
+        + TESTS.replace("import double", "import *")
+        .replace("(0) == 0", "(-1)")
+        .replace("def test_l", "@logged\ndef test_l"),
         "pytest.ini": "[pytest]\naddopts = -x --strict-markers",
     }
     program = "def double(n):\n    while n < 0: pass\n    return 2 * n\ndef test_mine(n): pass"
+    program += "\ndef logged(function): return lambda: function()"
     result = report(tests, {"w.zip": zipped({"src/double.py": program, "README": ""})})
     assert passed(result) == {"test_zero": False, "test_three": True, "test_last": True}
 
