@@ -35,7 +35,7 @@ def checked(read: Imported) -> Imported:
         return read
     shown = "\n".join(_CODE.sub("", text) for text in (question.text, *question.choices, *question.items))
     of_pairs = _FEEDBACK_ON_PAIR.findall("\n".join(question.choices)) if question.items else []
-    if comments := [*_COMMENT.findall(shown), *of_pairs]:
+    if comments := [*_COMMENT.findall(shown), *of_pairs, *_remarks_on_right_choices(question)]:
         lines = [line for line in read.lines if any(each in line.text for each in comments)]
         why = _("Students see what looks like a comment or feedback. Remove it if it gives an answer away.")
         notes.append(Aside(lines or read.lines, why))
@@ -44,6 +44,14 @@ def checked(read: Imported) -> Imported:
         why = _("The items were in the order of their sorted choices, so I have mixed them.")
         notes.append(Aside(read.lines, why))
     return replace(read, question=question, losses=[*read.losses, *notes])
+
+
+def _remarks_on_right_choices(question: QuizQuestion) -> list[str]:
+    """The last line of each choice with several paragraphs of text, if no wrong choice is like that."""
+    places = [at for at, choice in enumerate(question.choices) if "\n\n" in choice and "```" not in choice]
+    if not set(places) <= set(question.right):
+        return []
+    return [question.choices[at].rpartition("\n")[2].strip() for at in places]
 
 
 def _is_in_order(question: QuizQuestion) -> bool:

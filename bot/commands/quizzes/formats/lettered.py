@@ -117,6 +117,8 @@ class _Draft:
     is_closed: bool = False
     feedback: Line | None = None
     """The last line of the feedback that was read last."""
+    word: str | None = None
+    """The word before its number, such as Q."""
     doubt: str = ""
     """Why it is not clear where one of its lines belongs."""
 
@@ -345,6 +347,7 @@ def _drafts(lines: Sequence[Line], dividers: Mapping[int, Block]) -> list[_Draft
             numbered = _numbered(words)
             number, first = numbered.group("number", "text") if numbered else ("", words)
             current = _Draft(values, number, [first], [*(each for _value, each in settings.values()), line])
+            current.word = numbered["word"] if numbered else None
             drafts.append(current)
             settings = {}
     return drafts
@@ -435,12 +438,7 @@ def _continues(draft: _Draft, typed: Line, ahead: Sequence[Line], *, gap: bool, 
         return False
     elif choice and draft.add_choice(choice, typed, gap=gap):
         return True
-    elif has_settings or (
-        numbered
-        and (
-            draft.choices or (int(numbered["number"]) == int(draft.number or 0) + 1 and (gap or draft.number))
-        )
-    ):
+    elif has_settings or (numbered and (draft.choices or _has_next_number(draft, numbered, gap=gap))):
         return False
     elif not draft.choices:
         draft.text += ["", typed.text.rstrip()] if gap else [typed.text.rstrip()]
@@ -455,6 +453,13 @@ def _continues(draft: _Draft, typed: Line, ahead: Sequence[Line], *, gap: bool, 
     else:
         return False
     return True
+
+
+def _has_next_number(draft: _Draft, line: re.Match[str], *, gap: bool) -> bool:
+    """Directly below a text, the number must also have the same style: `Q2: 7` below `1.` is data."""
+    if int(line["number"]) != int(draft.number or 0) + 1:
+        return False
+    return gap or (bool(draft.number) and line["word"] in {None, draft.word})
 
 
 def _continues_choice(draft: _Draft, line: Line, ahead: Sequence[Line]) -> bool:

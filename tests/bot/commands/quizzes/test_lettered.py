@@ -66,3 +66,14 @@ def test_headings_and_rules_are_part_of_no_question(first, choices, between):
     quiz = read_questions(f"# Quiz\n## Loops\n\n> Take your time.\n\n---\n\n{between.join(questions)}\n\n---")
     assert [(each.text, each.choices) for each in quiz.questions] == [("Which?", ("x", "y"))] * 2
     assert all(line.startswith("Not part of a question") for line in quiz.left_out)
+
+
+def test_a_number_in_another_style_is_part_of_the_text() -> None:
+    quiz = read_questions(f"1. Which?\nQ1: 5\nQ2: 7\nA. x\n*B. y{NEXT}")
+    assert [each.text for each in quiz.questions] == ["Which?\nQ1: 5\nQ2: 7", "Next?"]
+
+
+@pytest.mark.parametrize(("wrong", "is_named"), [("x", True), ("x\n\n   And z.", False)])
+def test_a_paragraph_that_only_the_right_choice_has_is_named(wrong: str, is_named: bool) -> None:
+    quiz = read_questions(f"1. Which?\nA. {wrong}\n*B. y\n\n   Right, well done.{NEXT}")
+    assert any("looks like a comment" in each for each in quiz.remarks) == is_named
