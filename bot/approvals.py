@@ -101,7 +101,7 @@ class Approvals:
                 await self._send(chat, as_message(Notice(_("Your request was not approved"), str(REJECTED))))
             if (granted := status.session) is not None:
                 user = granted.user
-                session = Session.of(user, token, granted.cursor)
+                session = Session.of(user, token, granted.first_cursor)
                 # An open dialog can only be one to sign in or to join.
                 state = replace(state, session=session, dialog=None, past_term=0, past_term_name="")
                 welcome = as_message(approved(user, self._ways))

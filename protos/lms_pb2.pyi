@@ -1020,11 +1020,16 @@ class LoginResponse(_message.Message):
     USER_FIELD_NUMBER: _builtins.int
     CURSOR_FIELD_NUMBER: _builtins.int
     TIME_ZONE_FIELD_NUMBER: _builtins.int
+    UNSEEN_CURSOR_FIELD_NUMBER: _builtins.int
     token: _builtins.str
     cursor: _builtins.str
     """For Watch: events since the start of this session."""
     time_zone: _builtins.str
     """The course's time zone, such as "Europe/Berlin"."""
+    unseen_cursor: _builtins.str
+    """For Watch: events that no saved chat of the user has shown. Empty if there is no such chat. A chat that is saved must not begin later,
+    because the events before its cursor count as seen.
+    """
     @_builtins.property
     def user(self) -> Global___User: ...
     def __init__(
@@ -1034,10 +1039,11 @@ class LoginResponse(_message.Message):
         user: Global___User | None = ...,
         cursor: _builtins.str = ...,
         time_zone: _builtins.str = ...,
+        unseen_cursor: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["user", b"user"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["cursor", b"cursor", "time_zone", b"time_zone", "token", b"token", "user", b"user"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["cursor", b"cursor", "time_zone", b"time_zone", "token", b"token", "unseen_cursor", b"unseen_cursor", "user", b"user"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

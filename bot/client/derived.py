@@ -223,6 +223,12 @@ class Session:
     """For `watch`: the events since this login."""
     time_zone: str = ""
     """The course's time zone. Empty from nodes of 0.2.0."""
+    unseen_cursor: str = ""
+
+    @property
+    def first_cursor(self) -> str:
+        """Where a new chat begins. What it skipped would count as seen, and would not be mailed."""
+        return self.unseen_cursor or self.cursor
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

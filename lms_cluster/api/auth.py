@@ -18,7 +18,7 @@ from argon2.exceptions import InvalidHashError, VerificationError
 
 from lms_cluster.api.limits import WRONG_PER_ADDRESS_MAX, Admission, Deadline, LoginLimiter
 from lms_cluster.classroom.operations import COMMANDS
-from lms_cluster.classroom.people.accounts import Credentials, credentials_of
+from lms_cluster.classroom.people.accounts import Credentials, credentials_of, unseen_cursor
 from lms_cluster.classroom.people.sign_in_links import may_sign_in_by_link
 from lms_cluster.classroom.permissions import ADMINISTRATOR, Principal, Roles
 from lms_cluster.errors import LmsError, invalid_field, lms_error
@@ -222,9 +222,14 @@ class Sessions:
         session.token_sha256 = digest(token)
         accepted = await self._proposer.propose_new(Command(create_session=session), b"", deadline)
         _log.info("logged in", index=accepted.index)
-        cursor = str(Cursor(accepted.index + 1, 0))
-        zone = self._reader.time_zone.key
-        return lms.LoginResponse(token=token, user=accepted.item.user, cursor=cursor, time_zone=zone)
+        user = accepted.item.user
+        return lms.LoginResponse(
+            token=token,
+            user=user,
+            cursor=str(Cursor(accepted.index + 1, 0)),
+            unseen_cursor=self._reader.read_now(lambda: unseen_cursor(user.username)),
+            time_zone=self._reader.time_zone.key,
+        )
 
     async def logout(self, token_sha256: bytes, deadline: Deadline) -> lms.LogoutResponse:
         """Afterwards every node refuses the token. Raises LmsError SESSION_ENDED."""

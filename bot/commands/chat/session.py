@@ -274,7 +274,7 @@ def _needs_password(chat: Chat, user: User) -> bool:
 async def signed_in(chat: Chat, session: Session) -> Reply:
     if chat.role is not Role.ANYONE:
         await _end_session(chat)
-    user, cursor = session.user, session.cursor
+    user, cursor = session.user, session.first_cursor
     if chat.has_history and (chat.role is Role.ANYONE or chat.username != user.username):
         cursor = await _continue_last_chat(chat, session)
     chat.sign_in(
@@ -308,10 +308,10 @@ async def _continue_last_chat(chat: Chat, session: Session) -> str:
         ended = await chat.client.as_user(session.token).ended_chats(chat.incoming.adapter)
     if not ended:
         chat.change_settings(replace(chat.settings, changed_ms=0))
-        return session.cursor
+        return session.first_cursor
     settings = max((each.settings for each in reversed(ended)), key=lambda each: each.changed_ms)
     chat.change_settings(replace(settings, language=settings.language or chat.settings.language))
-    return max(reversed(ended), key=lambda each: each.used_at).cursor or session.cursor
+    return max(reversed(ended), key=lambda each: each.used_at).cursor or session.first_cursor
 
 
 async def _no_password_yet(chat: Chat) -> str | None:

@@ -9,7 +9,13 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.ids import IdKind
 from lms_cluster.classroom.invitations.invitation import ID, admission_of, count_waiting, valid_invitation
 from lms_cluster.classroom.operations import command
-from lms_cluster.classroom.people.accounts import RESERVED_USERNAMES, class_list, open_session, user_item
+from lms_cluster.classroom.people.accounts import (
+    RESERVED_USERNAMES,
+    class_list,
+    open_session,
+    unseen_cursor,
+    user_item,
+)
 from lms_cluster.classroom.people.arrivals import is_former_student
 from lms_cluster.classroom.permissions import CLUSTER, STAFF
 from lms_cluster.classroom.rules_versions import RIGHTS_VERSION, SELF_NAMED_VERSION
@@ -149,7 +155,8 @@ def join_statuses(tokens_sha256: Sequence[bytes]) -> list[lms.JoinStatus]:
         statuses[bytes(row.token_sha256)] = rejected if row.rejected else waiting
     cursor = str(Cursor(applied_index() + 1, 0))
     for session in Session.select(Session, User).join(User).where(Session.token_sha256.in_(tokens_sha256)):
-        signed_in = lms.LoginResponse(user=user_item(session.user).user, cursor=cursor)
+        user, unseen = user_item(session.user).user, unseen_cursor(session.user.username)
+        signed_in = lms.LoginResponse(user=user, cursor=cursor, unseen_cursor=unseen)
         statuses[bytes(session.token_sha256)] = lms.JoinStatus(
             state=lms.JOIN_STATE_APPROVED, session=signed_in
         )

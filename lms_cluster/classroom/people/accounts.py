@@ -35,7 +35,9 @@ from protos.command_pb2 import AddFirstAdministrator, AddUser, CreateSession, En
 from protos.limits import DISPLAY_NAME_CHARACTERS_MAX
 from protos.shared.deadlines import last_ms
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
+from storage.state.events import Cursor
 from storage.state.models.assignments import Assignment
+from storage.state.models.chats import Chat
 from storage.state.models.course import TermStudent
 from storage.state.models.people import (
     CourseGroup,
@@ -132,6 +134,12 @@ def create_session(data: CreateSession, context: ApplyContext) -> lms.PostRespon
     if context.version >= ARRIVALS_VERSION and not user.arrived:
         User.update(arrived=True).where(User.username == user.username).execute()
     return context.accepted(user_item(user))
+
+
+def unseen_cursor(username: str) -> str:
+    """Where the events begin that no chat has shown the user; empty if no chat has a position."""
+    seen = Chat.select(Chat.seen_index, Chat.seen_place).where(Chat.user == username, Chat.seen_index > 0)
+    return str(Cursor(*max(positions))) if (positions := list(tuples(seen))) else ""
 
 
 def open_session(token_sha256: bytes, username: str, now_ms: int) -> None:

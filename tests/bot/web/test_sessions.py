@@ -94,6 +94,15 @@ async def test_history_settings_and_missed_notifications_follow_to_the_next_brow
     assert [text.split()[-1] for text in home.texts if text.startswith("🔔")] == ["First", "Second"]
 
 
+async def test_a_new_browser_shows_what_the_others_have_not(room: Room) -> None:
+    grace, _closed_laptop = await room.open("grace"), await room.open("ada")
+    await announce(grace, "Missed")
+    phone = await room.open("ada")
+    await announce(grace, "Later")
+    await phone.shows("Later")
+    assert any("Missed" in text for text in phone.texts)
+
+
 async def test_two_browsers_of_one_user_both_get_notifications(room: Room) -> None:
     grace, phone, laptop = await room.open("grace"), await room.open("ada"), await room.open("ada")
     await announce(grace, "No lecture")
