@@ -16,6 +16,7 @@ from protos.shared.context_values import ContextValue
 
 HOUR_MS = 3_600_000
 DAY_MS = 24 * HOUR_MS
+REMIND_AHEAD_MS = DAY_MS
 _DAY_S = 24 * 3_600
 _YEARS_S = 3 * 366 * _DAY_S
 _YEAR_9999_ENDS_S = 253_402_300_799

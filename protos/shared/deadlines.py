@@ -49,6 +49,10 @@ def has_passed_ms(deadline_ms: int, time_ms: int) -> bool:
     return deadline_ms < first_ms(time_ms)
 
 
+def is_due_within_ms(deadline_ms: int, time_ms: int, period_ms: int) -> bool:
+    return not has_passed_ms(deadline_ms, time_ms) and first_ms(deadline_ms) <= time_ms + period_ms
+
+
 def overdue(deadline: datetime, time: datetime) -> timedelta:
     """How long after the deadline the time is, in whole minutes."""
     return time.replace(second=0, microsecond=0) - deadline.replace(second=0, microsecond=0)

@@ -16,7 +16,7 @@ from lms_cluster.classroom.people.groups import linked_groups
 from lms_cluster.classroom.permissions import CLUSTER
 from lms_cluster.classroom.rules_versions import STANDING_VERSION
 from lms_cluster.classroom.standing.missing_work import Duties
-from lms_cluster.classroom.times import DAY_MS
+from lms_cluster.classroom.times import REMIND_AHEAD_MS
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import AnnounceOpening, RemindOfDue
@@ -27,8 +27,6 @@ from storage.state.models.people import User
 from storage.state.models.sections import SectionDue
 from storage.state.models.submissions import Submission
 from storage.state.sets import values
-
-REMIND_AHEAD_MS = DAY_MS
 
 
 def assignments_to_announce(now_ms: int) -> list[str]:

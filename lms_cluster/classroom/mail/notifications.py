@@ -17,11 +17,11 @@ from lms_cluster.classroom.people.accounts import existing_user
 from lms_cluster.classroom.people.arrivals import has_arrived
 from lms_cluster.classroom.permissions import CLUSTER, EVERYONE, Principal, current_rights
 from lms_cluster.classroom.queries import event_items_of, events_for_reader
-from lms_cluster.classroom.times import instant_ms
+from lms_cluster.classroom.times import REMIND_AHEAD_MS, instant_ms
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import QueueNotificationMails, Unsubscribe
-from protos.shared.deadlines import has_passed_ms
+from protos.shared.deadlines import is_due_within_ms
 from protos.shared.mail_addresses import is_mailable
 from protos.shared.topics import TOPIC_OF_EVENT
 from storage.state.connection import PARAMETER, CompiledStatement
@@ -103,7 +103,10 @@ def _is_outdated(event: Event, item: lms.Item, now_ms: int) -> bool:
         return event.kind not in _WITHDRAWALS
     if event.kind != lms.EVENT_KIND_DUE_SOON:
         return False
-    return bool(item.assignment.submissions) or has_passed_ms(instant_ms(item.assignment.due) or 0, now_ms)
+    assignment = item.assignment
+    own_due = assignment.extended_due if assignment.HasField("extended_due") else assignment.due
+    is_soon = is_due_within_ms(instant_ms(own_due) or 0, now_ms, REMIND_AHEAD_MS)
+    return bool(assignment.submissions) or not is_soon
 
 
 def recipient_of(username: str) -> Recipient:

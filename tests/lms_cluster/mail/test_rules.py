@@ -207,6 +207,26 @@ def test_a_reminder_is_not_mailed_after_the_work_was_handed_in(office: Office) -
     assert {name: lines(mail) for name, mail in office.send(60).items()} == {"ann": ["Due soon: “Elections”"]}
 
 
+def test_a_reminder_is_mailed_by_the_student_s_own_due_date(office: Office) -> None:
+    course = office.course
+    assignment = course.assignment(due_ms=course.now_ms + 48 * HOUR_MS)
+    office.send(25 * 60)
+    course.accepted("", remind_of_due={"assignment_id": assignment})
+    due = at(course.now_ms + 72 * HOUR_MS)
+    course.accepted("grace", grant_extension={"assignment_id": assignment, "student": "ann", "due": due})
+    assert lines(office.send(60)["ann"]) == ["Your due date has changed"]
+    course.now_ms += 50 * HOUR_MS
+    course.accepted("", remind_of_due={"assignment_id": assignment, "student": "ann"})
+    assert lines(office.send(10)["ann"]) == ["Due soon: “Elections”"]
+
+
+def test_a_notification_that_waited_for_the_old_address_goes_to_the_new_one(office: Office) -> None:
+    office.course.announcement("No class.")
+    office.queue(10)
+    office.addresses(ann="lee@example.org")
+    assert office.send(60)["ann"].recipients == ["lee@example.org"]
+
+
 def test_a_repeated_mail_has_the_same_id_and_later_events_get_another(office: Office) -> None:
     course = office.course
     course.announcement()
