@@ -250,6 +250,7 @@ async def _sign_in_by_provider(chat: Chat, secret: str) -> Reply:
                 "Your request has the number {id}. Sign in again when an instructor has approved it.",
                 id=done.status.id,
             ),
+            _("If you have an account here already, sign in as before and press Connect in /whoami."),
             buttons=provider.sign_in_buttons(chat),
         )
     if done.connected:

@@ -25,7 +25,7 @@ from protos.command_pb2 import ExpireJoinRequests
 from protos.limits import JOIN_REQUESTS_MAX
 from storage.state.models.chats import Chat
 from storage.state.models.invitations import JoinRequest
-from storage.state.models.people import Session, User
+from storage.state.models.people import ProviderAccount, Session, User
 from storage.state.sets import among, insert_rows, records, tuples, values
 
 RIVALS_MAX = 5
@@ -68,11 +68,21 @@ def find_join_requests(search: Search) -> list[lms.Item]:
             has_link=_names_one(match, has_roster) and match.usernames[0] in with_link,
         )
         request.from_provider = bool(row.issuer)
-        if row.issuer and request.match in (lms.JOIN_MATCH_EXACT, lms.JOIN_MATCH_SIMILAR):
-            # The claim has not matched, and anybody at the provider can ask, under a name of their choice.
+        if row.issuer and _needs_own_decision(request, match, row.issuer):
             request.match = lms.JOIN_MATCH_UNCLEAR
         items.append(lms.Item(id=JOIN_REQUEST.id(row.number), join_request=request))
     return items
+
+
+def _needs_own_decision(request: lms.JoinRequest, match: Match, issuer: str) -> bool:
+    """For a request from the provider, whose claim has not matched. Anybody there can ask under a name of
+    their choice. And students who came in another way press its button too: they need no second account."""
+    if request.match != lms.JOIN_MATCH_NEW:
+        return request.match in (lms.JOIN_MATCH_EXACT, lms.JOIN_MATCH_SIMILAR)
+    connected = ProviderAccount.select().where(
+        ProviderAccount.user.in_(match.usernames), ProviderAccount.issuer == issuer
+    )
+    return match.fit >= Fit.SIMILAR or connected.count() < len(match.usernames)
 
 
 def _names_one(match: Match, has_roster: bool) -> bool:

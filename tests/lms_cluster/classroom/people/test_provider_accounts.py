@@ -153,6 +153,21 @@ def test_a_name_that_a_stranger_has_chosen_is_no_clear_match(course: Course) -> 
     assert sign_in(course, "one") == "noor"
 
 
+def test_without_a_roster_a_student_who_came_in_another_way_is_not_called_new(course: Course) -> None:
+    code = course.accepted("grace", set_invitation={"admission": lms.ADMISSION_OPEN}).item.invitation.code
+    names = {"introduction": "Liz Wu", "display_name": "Liz Wu", "username": "liz.wu"}
+    course.accepted("", ask_to_join={"code": code, "token_sha256": token("liz"), **names})
+    course.accepted("grace", decide_join_requests={"approvals": [{"id": sign_in(course, "one", "Jo Smith")}]})
+    for name, expected in [
+        ("Liz Wu (ew9)", lms.JOIN_MATCH_UNCLEAR),
+        ("Mei Wu (ew9)", lms.JOIN_MATCH_UNCLEAR),
+        ("Jo Smith (js1)", lms.JOIN_MATCH_UNCLEAR),
+        ("Tim Smith (ts2)", lms.JOIN_MATCH_NEW),
+    ]:
+        request = course.one("grace", lms.KIND_JOIN_REQUEST, sign_in(course, "two", name)).join_request
+        assert request.match == expected, name
+
+
 def test_users_connect_a_free_subject_and_a_new_password_ends_one_without_a_match(course: Course) -> None:
     course.accepted("root", connect_provider={"identity": identity("one")})
     course.accepted("bob", connect_provider={"identity": identity("two", username="bob")})
