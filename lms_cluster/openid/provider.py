@@ -111,10 +111,15 @@ class Provider:
         except UnknownKey:
             metadata = await self.metadata(outdated=metadata)
             claims = verified_claims(token, metadata.keys, config, attempt.nonce, now)
-        is_complete = config.claim in claims and name_in(claims)
-        if is_complete or "userinfo_endpoint" not in metadata.document:
+        has_claim = config.claim in claims
+        if (has_claim and name_in(claims)) or "userinfo_endpoint" not in metadata.document:
             return claims
-        return await self._with_user_info(claims, metadata, tokens.get("access_token"))
+        try:
+            return await self._with_user_info(claims, metadata, tokens.get("access_token"))
+        except ProviderError:
+            if has_claim:
+                return claims  # only a request to join shows the name
+            raise
 
     async def exchange(self, code: str, attempt: Attempt) -> Json:
         metadata, client_id = await self.metadata(), self._config.client_id

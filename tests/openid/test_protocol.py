@@ -289,3 +289,11 @@ async def test_the_check_says_what_is_wrong_with_the_provider(
     assert "chmod 600" in (await provider_problems(config))[0]
     config.secret_file.unlink()
     assert await provider_problems(config, tests_secret=False) == []
+
+
+async def test_a_token_with_the_claim_needs_no_user_info(
+    provider: ScriptedProvider, classroom: SoloClassroom
+) -> None:
+    provider.discovery = {"userinfo_endpoint": f"{provider.issuer}/gone"}
+    done = await provider.sign_in(classroom.client, person("ada", name=None))
+    assert done.status.session.user.username == "ada"
