@@ -24,6 +24,11 @@ def may_have_password(chat: Chat, user: User) -> bool:
     return chat.ways.passwords or user.administers or user.role == "administrator"
 
 
+def is_connected(chat: Chat, user: User) -> bool:
+    """Whether the user can sign in with the provider. Connections stay when the operator turns it off."""
+    return user.connected and bool(chat.ways.provider)
+
+
 def sign_in_buttons(chat: Chat) -> list[Button]:
     """Outside of the browser, the button shows where to go."""
     label = _("Sign in with {provider}", provider=chat.ways.provider)

@@ -269,7 +269,8 @@ async def _end_session(chat: Chat) -> None:
 
 
 def _needs_password(chat: Chat, user: User) -> bool:
-    return user.without_password and not user.connected and provider.may_have_password(chat, user)
+    is_connected = provider.is_connected(chat, user)
+    return user.without_password and not is_connected and provider.may_have_password(chat, user)
 
 
 async def signed_in(chat: Chat, session: Session) -> Reply:
@@ -369,7 +370,7 @@ async def _is_disconnected(chat: Chat) -> bool:
 
 def _has_other_way(chat: Chat, user: User) -> bool:
     gets_links = chat.ways.mails_links and is_mailable(user.email) and Role.ADMINISTRATOR not in chat.roles
-    return user.connected or gets_links
+    return provider.is_connected(chat, user) or gets_links
 
 
 async def _warn_without_password(chat: Chat, values: Values) -> Reply | None:
