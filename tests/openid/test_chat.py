@@ -242,3 +242,20 @@ async def test_a_request_by_invitation_can_be_ended_in_a_shared_browser(
     assert "Signed out" in text_of(page.last)
     assert "Nobody waits" in text_of(await grace.say("/approve"))
     assert "Please /login first" in text_of(await page.say("/grades"))
+
+
+async def test_a_connection_is_no_way_in_after_the_provider_is_turned_off(
+    room: Room, provider: ScriptedProvider
+) -> None:
+    page = await room.open()
+    await come_back(page, await leave(page, provider, person("ada")))
+    await room.restart()
+    await page.load()
+    assert "no password yet" in text_of(await page.say("/whoami"))
+    assert "Sign out without a password?" in text_of(await page.say("/logout"))
+
+
+async def test_an_import_warns_of_user_names_that_are_made_from_addresses(room: Room) -> None:
+    root, content = await room.open("root"), b"name,email\nGia Smith,smith@x.org\nKen Lo,klo@example.edu"
+    shown = await root.say("/importusers", files=[await root.upload("class.csv", content)])
+    assert "add a column username: example.edu, x.org" in text_of(shown)

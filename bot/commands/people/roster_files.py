@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import unicodedata
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from itertools import chain
@@ -63,7 +64,8 @@ _INACTIVE = frozenset(
 _FULL_NAME = re.compile(r"[^\W\d_][^\d@]*[ ,][^\d@]*")
 _IS_DATA = re.compile(r"\d+|[^\s@]+@[^\s@]+")
 """Matches cells that cannot be the name of a column: numbers and e-mail addresses."""
-_EMAIL = re.compile(r"[\w.+'-]+@[\w-]+(?:\.[\w-]+)+")
+_EMAIL = re.compile(r"[^\s'\"„“‘;,:<(@][^;:<(@\n]*@[\w-]+(?:\.[\w-]+)+")
+"""Only a separator begins an address. Its end alone, as lee@ of "anna lee@", may be somebody else's."""
 _ROUNDED = re.compile(r"\d(?:[.,]\d+)?E\+\d+", re.IGNORECASE)
 """What a spreadsheet makes of a long number."""
 _USERS_FILE, _ROLES_FILE = "users.csv", "roles.csv"
@@ -84,6 +86,10 @@ class Roster:
     remarks: tuple[AnyText, ...]
     id_column: str = ""
     """The name of the column with the student numbers."""
+    with_addresses: bool = False
+    """Whether the file has a column for the e-mail address."""
+    name_domains: tuple[str, ...] = ()
+    """The domains of the addresses from which user names were made."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -153,7 +159,8 @@ def read_roster(content: bytes, chosen: Mapping[str, str] = MappingProxyType({})
     statuses = {phrases.shorten(each.get("status", "")) for _, each in people}
     if unknown := sorted(status for status in statuses if plain(status) not in _ACTIVE):
         remarks.append(_("Rows with this status are imported too: {statuses}", statuses=listed(unknown)))
-    if any("@" in each["username"] for _, each in people):
+    domains = {each["username"].lower().partition("@")[2] for _, each in people} - {""}
+    if domains:
         remarks.append(_("User names are the part of the e-mail address before the @."))
     if any(each.get("password") for _, each in cells):
         remarks.append(_("The file contains passwords. They are not imported; please delete the file."))
@@ -171,6 +178,8 @@ def read_roster(content: bytes, chosen: Mapping[str, str] = MappingProxyType({})
         len(cells) - len(enabled),
         tuple(remarks),
         id_column,
+        "email" in columns,
+        tuple(sorted(domains)),
     )
 
 
@@ -377,5 +386,7 @@ def _row(line: int, cells: Mapping[str, str], id_column: str, problems: list[Pro
 
 def _email(cells: Mapping[str, str]) -> str:
     """The first address. Lists have "n/a" or "-" for none, and some have addresses as user names."""
-    found = _EMAIL.search(f"{cells.get('email', '')} {cells['username']}"[: 2 * EMAIL_CHARACTERS_MAX])
+    text = f"{cells.get('email', '')};{cells['username']}"[: 2 * EMAIL_CHARACTERS_MAX]
+    visible = "".join(each for each in text if unicodedata.category(each) != "Cf")
+    found = _EMAIL.search(unicodedata.normalize("NFC", visible))
     return found[0] if found and len(found[0]) <= EMAIL_CHARACTERS_MAX else ""

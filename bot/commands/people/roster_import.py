@@ -115,6 +115,7 @@ async def preview_roster(chat: Chat, values: Values) -> Card:
     ]
     if counts.added and chat.ways.provider:
         details.append(_("New users can sign in with {provider}.", provider=chat.ways.provider))
+        details += _made_up_names(chat, roster)
     elif counts.added:
         details.append(_("New users have no password: invite the class, or send sign-in links."))
     return Card(card(_import_question(counts.added, counts.changed), *details), json.dumps(names))
@@ -191,6 +192,19 @@ async def _import(chat: Chat, roster: Roster, renames: Renames) -> Receipt[Impor
         raise BadSheet(problems) from error
 
 
+def _made_up_names(chat: Chat, roster: Roster) -> list[str]:
+    """The user name of smith@gmail.com is that of another Smith at the university."""
+    if not roster.name_domains:
+        return []
+    warning = _(
+        "Whoever has one of these user names at {provider} may get the account. If one of these domains is "
+        "not the university's, cancel and add a column username: {domains}",
+        provider=chat.ways.provider,
+        domains=listed([phrases.shorten(each) for each in roster.name_domains]),
+    )
+    return [warning]
+
+
 def _below(heading: str, lines: Sequence[str]) -> list[str]:
     return [heading, *lines[:CHANGES_SHOWN], *phrases.and_more(len(lines) - CHANGES_SHOWN)] if lines else []
 
@@ -232,7 +246,7 @@ def _renames_listed(renames: Sequence[Rename], roster: Roster) -> list[str]:
 
 
 def _left_as_is(roster: Roster, users: Sequence[User]) -> list[str]:
-    """Names the users of the file who keep another role or stay disabled."""
+    """Names the users of the file who keep another role or an address, or stay disabled."""
     roles = {row.username: row.role for row in roster.rows}
     in_file = [user for user in users if user.username in roles]
     with_other_role = [
@@ -244,6 +258,11 @@ def _left_as_is(roster: Roster, users: Sequence[User]) -> list[str]:
     if with_other_role:
         lines.append(
             _("These keep their role, which /assistants changes: {users}", users=listed(with_other_role))
+        )
+    without_address = {row.username for row in roster.rows if roster.with_addresses and not row.email}
+    if kept := [user.username for user in in_file if user.email and user.username in without_address]:
+        lines.append(
+            _("These keep their e-mail address until you import another: {users}", users=listed(kept))
         )
     if disabled := [user.username for user in in_file if user.disabled]:
         lines.append(_("These stay disabled until you /enable them: {users}", users=listed(disabled)))

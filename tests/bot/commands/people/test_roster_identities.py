@@ -123,6 +123,11 @@ async def test_a_disabled_student_in_the_roster_is_named(root: Chat) -> None:
         await import_(root, "noor,Noor Ali,4711")
 
 
+async def test_an_address_that_an_empty_cell_does_not_remove_is_named(root: Chat) -> None:
+    with pytest.raises(BadValue, match="keep their e-mail address until you import another: noor"):
+        await import_(root, "noor,Noor Ali,4711,")
+
+
 async def test_the_card_warns_of_a_second_account_for_somebody_without_a_number(root: Chat) -> None:
     await import_(root, "jose.ruiz,Jose Ruiz")
     shown = await import_(root, "jruiz,Ruiz José,1", "nali,Noor Ali,2", "ada,Ada", "ada2,Ada,3")

@@ -121,6 +121,23 @@ def test_the_address_is_the_first_one_of_its_cell_or_the_user_name() -> None:
     assert emails == ["Ann.Lee@x.example", "bo@x.example", ""]
 
 
+@pytest.mark.parametrize(
+    ("cell", "address"),
+    [
+        ("r&d@x.example", "r&d@x.example"),
+        ("anna lee@x.example", "anna lee@x.example"),
+        ('"anna,lee@x.example"', "anna,lee@x.example"),
+        ("o’brien@x.example", "o’brien@x.example"),
+        ("mu\u0308ller@x.example", "müller@x.example"),
+        ("jo\u00adhn@x.example", "john@x.example"),
+        ("'ann@x.example'", "ann@x.example"),
+        ("mailto:ann@x.example b@x.example", "ann@x.example"),
+    ],
+)
+def test_an_address_is_never_shortened_to_that_of_somebody_else(cell: str, address: str) -> None:
+    assert read("username,name,email", f"ann,Ann,{cell}").rows[0].email == address
+
+
 def test_the_gradebook_of_canvas_is_a_list_of_students_too() -> None:
     roster = read(
         "Student,ID,SIS User ID,SIS Login ID,Section,Clocks (448)",
