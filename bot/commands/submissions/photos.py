@@ -19,6 +19,8 @@ from bot.core.phrases import file_line, format_size
 PDF_NAME = "photos.pdf"
 SIDE_MAX = 2560
 """In pixels; Telegram's photos are not larger."""
+SHORT_SIDE_MIN = 1000
+"""A long screenshot that is made narrower cannot be read."""
 PIXELS_MAX = 50_000_000
 QUALITY = 90
 PAGE_INCHES = 11.7
@@ -46,7 +48,7 @@ def describe_files(files: Sequence[FileRef]) -> list[str]:
 
 
 async def upload_work(chat: Chat, files: Sequence[FileRef]) -> tuple[File, ...]:
-    """Uploads the files, with the photos as one PDF. If a photo is damaged, they all stay single files."""
+    """Uploads the files, with the photos as one PDF. If one is no good as a page, all stay single files."""
     photos = joined_photos(files)
     stored = await _upload_joined(chat, photos) if photos else None
     if stored is None:
@@ -56,7 +58,7 @@ async def upload_work(chat: Chat, files: Sequence[FileRef]) -> tuple[File, ...]:
 
 
 async def _upload_joined(chat: Chat, photos: Sequence[FileRef]) -> File | None:
-    """None if a photo is damaged."""
+    """None if a photo is no good as a page."""
     async with chat.lms.room_for(sum(photo.size for photo in photos)):
         contents = [await chat.fetch(photo) for photo in photos]
         pdf = await asyncio.get_running_loop().run_in_executor(_joining, _pdf, contents)
@@ -64,14 +66,14 @@ async def _upload_joined(chat: Chat, photos: Sequence[FileRef]) -> File | None:
 
 
 def _pdf(photos: Sequence[bytes]) -> bytes:
-    """Joins the photos, or returns no bytes if one is damaged. The result is deterministic, so that a
-    repeated request is equal."""
+    """Joins the photos, or returns no bytes if one is damaged or would lose something. The result is
+    deterministic, so that a repeated request is equal."""
     pdf = BytesIO()
     resolution = 0.0
     for content in photos:
         try:
             with Image.open(BytesIO(content)) as photo:
-                if photo.width * photo.height > PIXELS_MAX:
+                if photo.width * photo.height > PIXELS_MAX or not _fits_on_page(photo):
                     return b""
                 ImageOps.exif_transpose(photo, in_place=True)
                 page = photo.convert("RGB")
@@ -91,3 +93,15 @@ def _pdf(photos: Sequence[bytes]) -> bytes:
             modDate=None,
         )
     return pdf.getvalue()
+
+
+def _fits_on_page(photo: Image.Image) -> bool:
+    """The PDF replaces the originals, and a pasted picture can be anything. Black ink on a transparent
+    ground would become a black page."""
+    short, long = sorted(photo.size)
+    is_too_long = long > SIDE_MAX and short * SIDE_MAX < SHORT_SIDE_MIN * long
+    # A camera's MPO file has further versions of the same photo.
+    has_frames = photo.format != "MPO" and getattr(photo, "is_animated", False)
+    if is_too_long or has_frames or photo.mode.startswith(("I", "F")):
+        return False
+    return not photo.has_transparency_data or photo.convert("RGBA").getchannel("A").getextrema()[0] == 255

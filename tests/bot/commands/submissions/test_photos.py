@@ -22,6 +22,11 @@ def jpeg(width: int, height: int) -> bytes:
     return photo.getvalue()
 
 
+def png(mode: str, size: tuple[int, int] = (30, 40), color: str | int = 0) -> bytes:
+    Image.new(mode, size, color).save(picture := BytesIO(), "PNG")
+    return picture.getvalue()
+
+
 async def test_photos_become_one_pdf_with_a_page_for_each(
     chat: Callable[[str], Awaitable[Chat]], client: LmsClient, clock: Clock
 ) -> None:
@@ -34,7 +39,8 @@ async def test_photos_become_one_pdf_with_a_page_for_each(
     def photo(number: int, content: bytes) -> FileRef:
         return replace(ada.attach(f"photo-{number}.jpg", content), photo=True)
 
-    files = (photo(1, jpeg(300, 400)), ada.attach("data.csv", b"a,b\n"), photo(2, jpeg(400, 300)))
+    screenshot = png("RGBA", (400, 300), "white")
+    files = (photo(1, jpeg(300, 400)), ada.attach("data.csv", b"a,b\n"), photo(2, screenshot))
     card = await ada.card("submit", assignment="A1", files=files)
     assert "2 photos" in card.text.plain
     assert "handed in as one PDF, a page for each" in card.text.plain
@@ -45,7 +51,8 @@ async def test_photos_become_one_pdf_with_a_page_for_each(
     pages = [page.get_size() for page in PdfDocument(content)]
     assert [width < height for width, height in pages] == [True, False]
 
-    for unusable in (b"no picture", b"P6 20000 20000 255\n"):
+    unlike_photos = png("RGBA"), png("I;16"), png("L", (400, 9000))
+    for unusable in (b"no picture", b"P6 20000 20000 255\n", *unlike_photos):
         await ada.run("submit", assignment="A1", files=(photo(1, jpeg(300, 400)), photo(2, unusable)))
         newest = (await client.as_user(ada.token).submissions()).items[-1]
         assert [file.name for file in newest.files] == ["photo-1.jpg", "photo-2.jpg"]
