@@ -353,6 +353,10 @@ async def test_an_archive_lists_its_files_and_shows_each(room: Room) -> None:
     )
     assert (await read(room.grace, work, member=1))["view"]["root"]["kind"] == "nothing"
 
+    twice = await room.handed_in({"twice.zip": zipped({"a.py": "first", "./a.py": "second"})})
+    shown = [texts((await read(room.grace, twice, member=at))["view"], "line") for at in (0, 1)]
+    assert shown == [["first"], ["second"]]
+
 
 @pytest.mark.parametrize(
     ("name", "file", "reason"),

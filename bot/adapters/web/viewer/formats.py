@@ -179,25 +179,22 @@ class _View:
         """The list of its files, or one of them. Archives within it are not opened."""
         job = self._job
         archive, notes = own_work_in(job.name, job.content)
-        by_path = {
-            without_control_characters("/".join((*each.folders, each.name))): each for each in archive.files
-        }
-        paths = sorted(by_path, key=lambda path: (path.casefold().split("/")[:-1], path.casefold()))
-        if job.place.member is None or job.place.member >= len(paths):
-            members = (
-                element("member", path[-PATH_CHARACTERS_MAX:], size=by_path[path].size) for path in paths
-            )
+        # Two files can have the same path.
+        files = [(without_control_characters("/".join((*f.folders, f.name))), f) for f in archive.files]
+        files.sort(key=lambda each: (each[0].casefold().split("/")[:-1], each[0].casefold()))
+        if job.place.member is None or job.place.member >= len(files):
+            members = (element("member", path[-PATH_CHARACTERS_MAX:], size=file.size) for path, file in files)
             self.notes += notes
             return element("archive", *members)
-        path = paths[job.place.member]
-        if by_path[path].size > FILE_BYTES_MAX:
+        path, file = files[job.place.member]
+        if file.size > FILE_BYTES_MAX:
             raise CannotShow(_("This file is too large to show. Download the archive to open it."))
-        small = {path_key(name): each for name, each in by_path.items() if each.size <= FILE_BYTES_MAX}
+        small = {path_key(name): each for name, each in files if each.size <= FILE_BYTES_MAX}
 
         def picture(address: str) -> str:
             found = find_by_path(address, PICTURES, path, small)
             return picture_data(found.name, archive.read(found)) if found else ""
 
         self.prose = Prose(picture)
-        self._job = Job(by_path[path].name, archive.read(by_path[path]), job.place)
+        self._job = Job(file.name, archive.read(file), job.place)
         return self._file()
