@@ -32,15 +32,16 @@ export function insert(text) {
 }
 
 export function Composer() {
-  const { secret, user } = useStore(chat);
+  const { secret, user, generation } = useStore(chat);
   const { problem } = useStore(draft);
   const { items } = useStore(outbox);
   // What follows the password of a sign-in is a message, even if it is typed before the reply.
   const isSigningIn = secret === "current" && !user && items.some((item) => item.secret);
+  // The key gives the next person a new box. Ctrl-Z in the old one would bring back all that was typed.
   return html`
     <div class="composer">
       <div role="alert">${problem && html`<p class="problem">${problem}</p>`}</div>
-      ${secret && !isSigningIn ? html`<${PasswordForm} kind=${secret} />` : html`<${MessageForm} />`}
+      ${secret && !isSigningIn ? html`<${PasswordForm} kind=${secret} />` : html`<${MessageForm} key=${generation} />`}
     </div>`;
 }
 

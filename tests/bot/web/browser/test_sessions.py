@@ -63,6 +63,9 @@ async def test_what_is_typed_around_a_sign_in_goes_to_its_place_and_a_sign_out_l
         await expect(tab.panel).to_have_count(0)
         assert re.findall(r"private|horse|Download my data|Signed in as", await kept_by(tab)) == []
         assert await tab.page.evaluate("sessionStorage.length") == 0
+        for key in ("Control+z", "Control+z", "Control+Shift+z"):
+            await tab.box.press(key)
+            assert await tab.box.input_value() == ""
 
 
 async def test_the_next_tab_completes_a_sign_out_that_had_no_connection(site) -> None:
