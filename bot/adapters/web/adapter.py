@@ -19,7 +19,7 @@ from bot.adapters.web.timelines import NEWEST, Timelines
 from bot.client import LmsClient
 from bot.core import command as commands
 from bot.core import dispatcher
-from bot.core.chat_state import ChatState, Session
+from bot.core.chat_state import NEXT_MESSAGE, ChatState, Session
 from bot.core.command import Registry
 from bot.core.engine import Engine
 from bot.core.i18n import _
@@ -130,6 +130,17 @@ class WebAdapter:
         if command is None or arg is None or not arg.secret:
             return ""
         return "current" if commands.signs_in(command) or arg.name.startswith("old") else "new"
+
+    def answers_unseen(self, incoming: Incoming, seen: int) -> bool:
+        """Whether the message would answer a question of a quiz, or grade a piece of work, that came after
+        the message `seen`."""
+        chat, call = incoming.chat, dispatcher.parse_command(incoming.text.strip())
+        is_command = call is not None and call.name in self.registry.commands
+        if is_command or incoming.reply_to or incoming.files or not self.store.on_reply(chat, NEXT_MESSAGE):
+            return False
+        asking = [m.id for m in self.timelines.before(chat)[0] if m.takes_reply and m.kind != "notification"]
+        latest, latest_seen = max(asking, default=0), max((at for at in asking if at <= seen), default=0)
+        return self.store.on_reply(chat, str(latest)) != self.store.on_reply(chat, str(latest_seen))
 
     def receive(self, incoming: Incoming, *, hides_replies: bool = False) -> asyncio.Task[None]:
         """Has the core handle a message, while no other of the chat is running. The task goes on if the

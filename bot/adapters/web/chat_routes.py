@@ -214,6 +214,8 @@ class ChatRoutes:
             files = self._uploads(field_of(body, "files", list[object]()), state.username)
             text, reply_to = _text_in(body, state), _message_id(body, "replyTo")
             incoming = replace(incoming, text=text, files=files, reply_to=reply_to)
+            if (seen := _message_id(body, "seen")) and adapter.answers_unseen(incoming, int(seen)):
+                raise Refusal(409, _("I have moved on since you wrote that. Please check if it still fits."))
         if len(press) > PRESS_CHARACTERS_MAX or not (press or incoming.text or incoming.files):
             raise bad_request()
         if not browser_of(request).username:

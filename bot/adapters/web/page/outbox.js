@@ -20,6 +20,7 @@ const WITH_CREDENTIALS = /^\s*\/((login\s+\S+|password|start)\s+\S|(login|adduse
  * @property {string} [reason] of the refusal
  * @property {string} [press]
  * @property {number} [pressedOn]
+ * @property {number} [seen] the last message that the page had when the user sent this one
  * @property {string} [account] of the demo, to sign in
  * @property {string} [provider] the query with which the OpenID provider has sent the browser back
  * @property {boolean} [secret] from the password field
@@ -54,7 +55,8 @@ export function sendDraft() {
     return draft.set({ problem });
   }
   const hidden = mayHoldCredentials(text);
-  if (add({ text, files, replyTo, hidden, signsIn: hidden })) draft.set(EMPTY);
+  const seen = chat.state.messages.at(-1)?.id;
+  if (add({ text, files, replyTo, seen, hidden, signsIn: hidden })) draft.set(EMPTY);
 }
 
 /** @param {string} text */
@@ -241,11 +243,11 @@ async function deliver(item) {
  * @param {Item} item
  * @param {string} owner
  */
-function post({ id, account, provider, press, pressedOn, text, files, replyTo, secret }, owner) {
+function post({ id, account, provider, press, pressedOn, text, files, replyTo, seen, secret }, owner) {
   if (account) return exchange("api/demo", { body: { username: account } });
   if (provider) return exchange("api/messages", { body: { id, owner, provider } });
   const content = press
     ? { press, pressedOn }
-    : { text, files: files.map((file) => file.state.id), replyTo: replyTo?.id, secret };
+    : { text, files: files.map((file) => file.state.id), replyTo: replyTo?.id, seen, secret };
   return exchange("api/messages", { body: { id, owner, ...content } });
 }

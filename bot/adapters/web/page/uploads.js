@@ -65,7 +65,11 @@ export class Upload extends Store {
       } catch (error) {
         if (signal.aborted) return;
         if (!(error instanceof RequestError)) {
-          return this.set({ error: _("This file cannot be read. Send a folder as a zip file.") });
+          return this.set({
+            error: _(
+              "This file cannot be read. If it has changed, attach it again. Send a folder as a zip file.",
+            ),
+          });
         }
         if (!chat.state.failure) failures += 1;
         if (!error.isOutage || failures > FAILURES_MAX) return this.set({ error: error.message });
