@@ -41,7 +41,7 @@ export function keepUnsent() {
   addEventListener("pagehide", save); // with the ids of the uploads that have ended meanwhile
   addEventListener("beforeunload", (event) => {
     const files = [draft.state, ...outbox.state.items].flatMap((content) => content.files);
-    const isWaiting = outbox.state.items.some((item) => item.status === "waiting" && !isSignOut(item));
+    const isWaiting = outbox.state.items.some((item) => !item.hidden && !isSignOut(item));
     if (isWaiting || files.some(({ state }) => !state.id && !state.error)) event.preventDefault();
   });
 }

@@ -59,7 +59,7 @@ async def opened(browser: Browser, url: str, **options) -> AsyncIterator[Tab]:
         tab = Tab(await context.new_page(), url.partition("#")[0])
         await tab.page.goto(url)
         yield tab
-        assert tab.problems == []
+        assert tab.problems == [], tab.problems
         # A handler that is still running would raise in the next test.
         for page in context.pages:
             await page.unroute_all(behavior="ignoreErrors")

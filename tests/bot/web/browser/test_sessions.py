@@ -92,10 +92,9 @@ async def test_the_next_tab_completes_a_sign_out_that_had_no_connection(site) ->
 
 async def test_closing_a_tab_with_a_waiting_message_asks_first(site) -> None:
     ada = await site.open("ada")
-    ada.failures_allowed = "ERR_"
-    await ada.page.context.set_offline(True)
-    await expect(ada.page.locator(".banner")).to_be_visible()
+    held = await ada.hold("api/messages")
     await ada.send("My answer")
+    await held.get()
     async with ada.page.expect_event("dialog") as question:
         await ada.page.close(run_before_unload=True)
     await (await question.value).dismiss()
