@@ -12,6 +12,8 @@ import { html, useLayoutEffect, useMemo, useRef, useState } from "./ui.js";
 /** @import { Subject } from "./protocol.js" */
 
 const LOAD_OLDER_PIXELS = 400;
+/** As long as a double click may take. */
+const SETTLING_MILLISECONDS = 500;
 
 /** @param {Date} date */
 function dayName(date) {
@@ -60,6 +62,36 @@ function followArrivals(scrolling) {
 }
 
 /**
+ * Whether a new message may just have put another button under the pointer. The second half of a double
+ * click would answer the next question of a quiz.
+ */
+function useSettling() {
+  const [isSettling, setSettling] = useState(false);
+  useLayoutEffect(() => {
+    let hasTyped = false;
+    let timer = 0;
+    const subscriptions = [
+      outbox.subscribe((before) => {
+        if (outbox.state.actions !== before.actions) hasTyped = true;
+        if (outbox.state.items.some((item) => item.pressedOn)) hasTyped = false;
+      }),
+      chat.subscribe((before) => {
+        const newest = before.messages.at(-1)?.id ?? 0;
+        const added = chat.state.messages.filter(({ id, own }) => id > newest && !own);
+        if (!added.some(({ kind }) => kind === "notification" || !hasTyped)) return;
+        setSettling(true);
+        clearTimeout(timer);
+        timer = setTimeout(() => setSettling(false), SETTLING_MILLISECONDS);
+      }),
+    ];
+    return () => {
+      for (const unsubscribe of subscriptions) unsubscribe();
+    };
+  }, []);
+  return isSettling;
+}
+
+/**
  * @param {object} props
  * @param {boolean} props.covered by the panel
  * @param {(subject: Subject) => void} props.onOpen
@@ -73,6 +105,7 @@ export function History({ covered, onOpen, children }) {
   const [lastRead, setLastRead] = useState(messages.at(-1)?.id ?? 0);
   const [isAtEnd, setAtEnd] = useState(true);
   const [older, setOlder] = useState(/** @type {"idle" | "loading" | "failed"} */ ("idle"));
+  const isSettling = useSettling();
   const unread = messages.filter(({ id, own }) => id > lastRead && !own);
 
   function showOlder() {
@@ -131,7 +164,7 @@ export function History({ covered, onOpen, children }) {
   return html`
     <div class="history-frame">
       <section id="history" ref=${list} tabindex="0" aria-label=${_("Messages")} onScroll=${() => update.current()}>
-        <div class="messages">
+        <div class="messages ${isSettling ? "settling" : ""}">
           ${
             more &&
             html`<button type="button" class="button older" aria-disabled=${older === "loading"} onClick=${showOlder}>
