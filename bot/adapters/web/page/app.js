@@ -68,7 +68,7 @@ function Header() {
       <img class="logo" src="static/icon.svg" alt="" />
       <div class="titles">
         <h1 title=${course}>${course || "Homeroom"}</h1>
-        <p>${user ? _("Signed in as {user}", { user }) : _("Not signed in")}</p>
+        <p key=${user}>${user ? _("Signed in as {user}", { user }) : _("Not signed in")}</p>
       </div>
       ${accounts.length > 0 && button("people", _("Switch account"), () => setSwitching(true))}
       ${button("help", _("Help"), () => press("help"))}

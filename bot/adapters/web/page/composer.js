@@ -40,7 +40,7 @@ export function Composer() {
   // The key gives the next person a new box. Ctrl-Z in the old one would bring back all that was typed.
   return html`
     <div class="composer">
-      <div role="alert">${problem && html`<p class="problem">${problem}</p>`}</div>
+      <div role="alert">${problem && html`<p key=${problem} class="problem">${problem}</p>`}</div>
       ${secret && !isSigningIn ? html`<${PasswordForm} kind=${secret} />` : html`<${MessageForm} key=${generation} />`}
     </div>`;
 }
@@ -83,7 +83,7 @@ function PasswordForm({ kind }) {
 }
 
 function MessageForm() {
-  const { user } = useStore(chat);
+  const { user, messages } = useStore(chat);
   const content = useStore(draft);
   const { text, files, replyTo } = content;
   const box = useRef(/** @type {HTMLTextAreaElement | null} */ (null));
@@ -131,12 +131,14 @@ function MessageForm() {
     attach([...pasted], /^image\.\w+$/.test(pasted[0].name));
   }
 
+  // In a user name, or in the answer to a quiz, a capital that the phone adds can be wrong.
+  const isProse = user && !messages.findLast(({ own, kind }) => !own && kind !== "notification")?.takesReply;
   const label = _("Message");
   return html`
     ${completion.list}
     ${
       replyTo &&
-      html`<div class="replying">
+      html`<div key=${replyTo.id} class="replying">
         ${icon("reply")}
         <p class="quote" id="replying"><span class="visually-hidden">${_("Reply to:")} </span>${replyTo.text}</p>
         <${IconButton} name="close" label=${_("Do not reply")} onClick=${() => draft.set({ replyTo: null })} />
@@ -151,7 +153,7 @@ function MessageForm() {
     <form class="input-row" onSubmit=${submit}>
       <div class="field">
         <textarea id="input" ref=${box} rows="1" dir="auto" value=${text} autocomplete="off"
-          autocapitalize=${user ? "sentences" : "none"} aria-label=${label} placeholder=${label}
+          autocapitalize=${isProse ? "sentences" : "none"} aria-label=${label} placeholder=${label}
           aria-describedby=${replyTo ? "replying" : undefined} ...${completion.inputAttributes}
           onInput=${() => draft.set({ text: box.current?.value, problem: "" })}
           onKeyDown=${onKeyDown} onPaste=${onPaste}

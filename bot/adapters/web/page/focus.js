@@ -33,9 +33,10 @@ export function keepFocus() {
 }
 
 /**
- * Typing anywhere in the chat goes into the input.
+ * Typing or pasting anywhere in the chat goes into the input.
  * @param {KeyboardEvent} event
  */
 export function typeIntoInput({ key, ctrlKey, metaKey, altKey }) {
-  if (key?.length === 1 && key !== " " && !ctrlKey && !metaKey && !altKey) input()?.focus();
+  const isShortcut = altKey || ((ctrlKey || metaKey) && key !== "v");
+  if (key?.length === 1 && key !== " " && !isShortcut) input()?.focus();
 }

@@ -83,6 +83,11 @@ function waitsForUnsent({ document }, data) {
   return true;
 }
 
+/** @param {KeyboardEvent} event */
+function pressOnce(event) {
+  if (event.repeat && event.key === "Enter") event.preventDefault();
+}
+
 /** @param {{message: Message, pressed: string | undefined, onOpen: (subject: Subject) => void}} props */
 export function SentMessage({ message, pressed, onOpen }) {
   const language = locale();
@@ -102,14 +107,14 @@ export function SentMessage({ message, pressed, onOpen }) {
     }
     /** @param {Message["buttons"][0][0]} button */
     const button = ({ label, data }) => html`
-      <button key=${data} type="button" class="button ${pressed === data ? "pressed" : ""}"
-        aria-disabled=${pressed !== undefined} onClick=${() => pressHere(data)}>${label}</button>`;
+      <button key=${data + label} type="button" class="button ${pressed === data ? "pressed" : ""}"
+        aria-disabled=${pressed !== undefined} onKeyDown=${pressOnce} onClick=${() => pressHere(data)}>${label}</button>`;
     return html`
       <div class="message ${own ? "own" : "bot"} ${message.kind}" data-id=${id}>
         <div class="bubble">
           <${Sender} own=${own} />
           <${Quote} replyTo=${message.replyTo} />
-          ${spans.length > 0 && html`<div class="text"><${Spans} spans=${spans} onCommand=${own ? undefined : sendCommand} /></div>`}
+          ${spans.length > 0 && html`<div class="text" key=${JSON.stringify(spans)}><${Spans} spans=${spans} onCommand=${own ? undefined : sendCommand} /></div>`}
           ${files.map((file) => html`<${SentFile} key=${file.url} file=${file} onOpen=${onOpen} />`)}
           <div class="meta">
             ${
@@ -132,7 +137,7 @@ export function SentMessage({ message, pressed, onOpen }) {
               </button>`
             }
             <span class="state">
-              ${mark && html`<span class="mark-${mark}">${mark === "saved" && icon("check")}${marks[mark]}</span>`}
+              ${mark && html`<span key=${mark} class="mark-${mark}">${mark === "saved" && icon("check")}${marks[mark]}</span>`}
               <time datetime=${time.toISOString()}>${time.toLocaleTimeString(language, { timeStyle: "short" })}</time>
             </span>
           </div>

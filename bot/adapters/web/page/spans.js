@@ -2,7 +2,7 @@
 
 import { _ } from "./texts.js";
 import { html, useEffect, useMemo, useRef, useState } from "./ui.js";
-import { ExternalLink, Formula, Scroller } from "./viewer/parts.js";
+import { directionOf, ExternalLink, Formula, Scroller } from "./viewer/parts.js";
 
 /** @typedef {import("./protocol.js").Span} Span */
 /** @typedef {(command: string) => void} OnCommand */
@@ -10,20 +10,25 @@ import { ExternalLink, Formula, Scroller } from "./viewer/parts.js";
 
 // An address, or a command that begins a word and is no path.
 const TAPPABLE = /(https?:\/\/[^\s<>"“”„]+)|(^|[\s(“„"])(\/[a-z]{2,32})(?![\p{L}\p{N}_/-]|\.\w)/gu;
+/** After a name from right to left, "7 / 20" would be shown as "20 / 7". */
+const NAME_BEFORE_NUMBER = /[\u0590-\u08ff](?=[,:] [-−]?\d)/g;
 
 /** @param {{spans: Span[], onCommand?: OnCommand}} props */
 export function Spans({ spans, onCommand }) {
   const scope = useMemo(() => ({ macros: {}, milliseconds: 0 }), []);
   const blocks = spans.map((_span, at) => isBlock(spans, at));
+  const direction = directionOf(spans.map(({ text }) => text).join(""));
   const shown = spans.map((span, at) => {
     if (blocks[at]) return block(span, scope);
     // A block ends its line by itself.
-    const text = blocks[at - 1] ? span.text.replace(/^[ \n]/, "") : span.text;
+    const rest = blocks[at - 1] ? span.text.replace(/^[ \n]/, "") : span.text;
+    const text =
+      direction === "ltr" && span.style !== "code" ? rest.replace(NAME_BEFORE_NUMBER, "$&\u200e") : rest;
     const before = spans[at - 1];
     const repeatsLink = before?.style === "link" && before.detail === span.detail;
     return repeatsLink && text === ` (${span.detail})` ? null : inline({ ...span, text }, scope, onCommand);
   });
-  return html`<div class="spans" dir="auto">${shown}</div>`;
+  return html`<div class="spans" dir=${direction}>${shown}</div>`;
 }
 
 /**

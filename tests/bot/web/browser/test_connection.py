@@ -7,7 +7,7 @@ import asyncio
 import pytest
 from playwright.async_api import Route, expect
 
-from bot.core.messages import Reply, StreamedReply
+from bot.core.messages import Button, Reply, StreamedReply
 from bot.core.richtext import plain
 from tests.bot.web.browser.tabs import Tab
 from tests.bot.web.documents import Course
@@ -21,6 +21,20 @@ FIRST_IN_VIEW = """() => {
     const first = messages.find((each) => each.getBoundingClientRect().top >= top);
     return [first.dataset.id, Math.round(first.getBoundingClientRect().top)];
 }"""
+BUTTON_TAKES_CLICKS_AT_FIRST = """() => { window.takesClicks = new Promise((resolve) => {
+    new MutationObserver(() => {
+        const last = [...document.querySelectorAll(".message")].findLast((m) => m.innerText.includes("Two?"));
+        const button = last?.querySelector(".buttons button");
+        if (button) resolve(getComputedStyle(button).pointerEvents !== "none");
+    }).observe(document.body, {childList: true, subtree: true});
+}) }"""
+TRANSLATE = """(message) => {
+    const walker = document.createTreeWalker(message, NodeFilter.SHOW_TEXT), texts = [];
+    while (walker.nextNode()) texts.push(walker.currentNode);
+    const font = (textContent) => Object.assign(document.createElement("font"), {textContent});
+    for (const text of texts) text.replaceWith(font(text.data));
+}"""
+COPIED = "(text) => (getSelection().selectAllChildren(text), getSelection().toString())"
 
 
 async def lose_one_response(tab: Tab, path: str) -> None:
@@ -240,3 +254,43 @@ async def test_work_is_not_handed_in_without_a_file_that_is_unsent_or_refused(si
     await ada.press("Hand in", "Receipt")
     await expect(ada.replies().last).to_contain_text("Receipt")
     await expect(ada.button("Hand in")).to_have_count(0)
+
+
+async def test_a_double_click_or_a_repeated_text_answers_only_one_question(site) -> None:
+    grace, ada = await site.other("grace"), await site.open("ada")
+    ada.failures_allowed = "409"
+    quiz = "".join(f"{question}\n* yes\n- no\n\n" for question in ("One $x^2$?", "Two?", "Three?"))
+    await grace.say("/newquiz Sums +7d", files=[await grace.upload("q.txt", quiz.encode())])
+    await grace.press("Confirm")
+    first = await ada.say("/quiz Sums", "Question 1")
+    await expect(ada.box).to_have_attribute("autocapitalize", "none")
+    await expect(first.locator(".copied")).to_be_attached()
+    assert "One $x^2$?" in " ".join((await first.locator(".spans").evaluate(COPIED)).split())
+
+    await ada.page.evaluate(BUTTON_TAKES_CLICKS_AT_FIRST)
+    await ada.press("a", "Two?")
+    assert not await ada.page.evaluate("takesClicks")
+
+    held = await ada.hold("api/messages")
+    await ada.send("b")
+    await ada.send("b")
+    await (await held.get()).continue_()
+    await expect(ada.page.locator(".problem")).to_contain_text("moved on")
+    await expect(ada.box).to_have_value("b")
+    await ada.press("a", "2 / 3")
+
+
+async def test_a_card_shows_its_points_in_a_translated_page_and_after_an_arabic_name(site) -> None:
+    grace, adapter = await site.open("grace"), site.served.adapter
+    (chat,) = (chat for chat in adapter.store.chats() if adapter.store.username(chat) == "grace")
+
+    def card(points: int) -> Reply:
+        return Reply(plain(f"ليلى: {points} / 20\nOne is left."), ((Button(f"Save {points}", "help"),),))
+
+    (message,) = await adapter.send(chat, card(20))
+    shown = await grace.shows("One is left.")
+    await shown.evaluate(TRANSLATE)
+    await adapter.edit(chat, message, card(7))
+    await expect(grace.button("Save 7")).to_be_visible()
+    await expect(shown.locator(".spans")).to_contain_text("\u200e: 7 / 20")
+    await expect(shown.locator(".spans")).to_have_attribute("dir", "ltr")

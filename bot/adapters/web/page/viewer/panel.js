@@ -6,6 +6,7 @@ import { html, useState } from "../ui.js";
 import { PartView } from "./content.js";
 import { Choices } from "./controls.js";
 import { Status, useResponse } from "./loading.js";
+import { directionOf } from "./parts.js";
 import { loadStyles } from "./styles.js";
 
 /** @import { MessageDocument, MessageFile, Subject } from "../protocol.js" */
@@ -44,7 +45,7 @@ function Opened({ subject, onClose, onInsert, onPress }) {
   return html`
     <div class="panel-header">
       <div class="panel-titles">
-        <h2 title=${title} dir="auto">${title}</h2>
+        <h2 key=${title} title=${title} dir=${directionOf(title)}>${title}</h2>
         ${subtitle && html`<p>${subtitle}</p>`}
       </div>
       ${

@@ -7,8 +7,18 @@ import { loadStyles } from "./styles.js";
 
 const SCHEMES = ["http:", "https:", "mailto:"];
 const SHORT_FORMULA_CHARACTERS = 40;
+const RIGHT_TO_LEFT = /(?=\p{L})[\u0590-\u08ff]/gu;
 
 loadStyles(new URL("parts.css", import.meta.url));
+
+/**
+ * The direction of most letters. With dir="auto", a name at the start would turn a whole card around.
+ * @param {string} text
+ */
+export function directionOf(text) {
+  const count = (/** @type {RegExp} */ letter) => text.match(letter)?.length ?? 0;
+  return 2 * count(RIGHT_TO_LEFT) > count(/\p{L}/gu) ? "rtl" : "ltr";
+}
 
 /**
  * The only way in which users' text becomes a link. Any other address stays text.
@@ -59,5 +69,9 @@ export function Formula({ latex, display, fallback, scope }) {
       .then(setTypeset, () => setTypeset(false));
   }, [latex, display, scope]);
   const size = !display && latex.length > SHORT_FORMULA_CHARACTERS ? "long" : "";
-  return html`<span class="formula ${size}"><span ref=${target} />${isTypeset || html`<i>${fallback}</i>`}</span>`;
+  // Copied MathML is only a row of its symbols.
+  const written = isTypeset
+    ? html`<span class="copied" aria-hidden="true">${`$${latex}$`}</span>`
+    : html`<i>${fallback}</i>`;
+  return html`<span class="formula ${size}"><span ref=${target} />${written}</span>`;
 }
