@@ -321,6 +321,15 @@ async def test_a_scan_says_that_it_has_more_pages(room: Room, kind: str, has_not
     assert (view["root"]["kind"], "only the first" in "".join(view["notes"])) == ("picture", has_note)
 
 
+async def test_a_scan_with_16_bits_keeps_its_ink(room: Room) -> None:
+    scan, saved = Image.new("I;16", (32, 32), 60_000), io.BytesIO()
+    scan.paste(Image.new("I;16", (16, 32), 8_000))
+    scan.save(saved, "TIFF")
+    data = (await room.shown("scan.tif", saved.getvalue()))["root"]["data"]
+    ink, paper = Image.open(io.BytesIO(base64.b64decode(data.partition(",")[2]))).convert("L").getextrema()
+    assert paper - ink > 150
+
+
 async def test_markdown_keeps_the_numbers_of_answers_and_every_cell(room: Room) -> None:
     view = await room.shown(
         "a.md", "| a | b |\n|-|-|\n| P(A|B) | 0.3 |\n| c | d |\n\n1. yes\n1. no\n5. yes\n"

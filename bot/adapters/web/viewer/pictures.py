@@ -7,7 +7,7 @@ import ctypes
 import io
 from collections.abc import Iterator, Sequence
 from itertools import groupby, islice
-from typing import Any
+from typing import Any, cast
 
 from PIL import Image, ImageChops, ImageDraw, ImageOps, UnidentifiedImageError
 from pypdfium2 import PdfDocument, PdfPage, raw
@@ -40,6 +40,14 @@ def picture_data(name: str, content: bytes) -> str:
     is_small = len(content) <= UNCHANGED_BYTES_MAX and max(picture.size) <= 2 * SIDE_PIXELS
     if is_small and picture.format in _FOR_BROWSERS:
         return _data(str(picture.format).lower(), content)
+    if picture.mode.startswith(("I", "F")):  # Pillow would show every value above 255 as white
+        deep = picture.convert("F")
+        brightest = max(255.0, cast("float", deep.getextrema()[1]))
+        return _shrunk(deep.point(lambda value: value * (255 / brightest)).convert("L"))
+    return _shrunk(picture)
+
+
+def _shrunk(picture: Image.Image) -> str:
     # Pillow would shrink these by dropping pixels, and with them the thin lines of a scan.
     smaller = picture.convert("RGBA") if picture.mode in {"1", "P"} else picture
     smaller.thumbnail((SIDE_PIXELS, SIDE_PIXELS), reducing_gap=1.5)
