@@ -12,6 +12,7 @@ const KEY = `homeroom:${location.pathname}`;
 
 /** Whether the draft was begun before the user's last action, which can have been in another tab. */
 let draftIsOlder = false;
+let isSaved = true;
 /** @type {{user: string, text: string} | null} */
 let interrupted = null;
 
@@ -42,7 +43,8 @@ export function keepUnsent() {
   addEventListener("beforeunload", (event) => {
     const files = [draft.state, ...outbox.state.items].flatMap((content) => content.files);
     const isWaiting = outbox.state.items.some((item) => !item.hidden && !isSignOut(item));
-    if (isWaiting || files.some(({ state }) => !state.id && !state.error)) event.preventDefault();
+    const wouldBeLost = isWaiting || (!isSaved && !isEmpty(draft.state));
+    if (wouldBeLost || files.some(({ state }) => !state.id && !state.error)) event.preventDefault();
   });
 }
 
@@ -115,8 +117,9 @@ function save() {
     } else {
       sessionStorage.removeItem(KEY);
     }
+    isSaved = true;
   } catch {
-    // The browser's storage is turned off or full. The chat works without it.
+    isSaved = false; // the browser's storage is turned off or full
   }
 }
 
@@ -136,6 +139,6 @@ function restore() {
     draftIsOlder = !isEmpty(draft.state);
     replaceItems(saved.items.map(withUploads));
   } catch {
-    // As in save().
+    // The chat works without the browser's storage.
   }
 }

@@ -90,8 +90,12 @@ async def test_the_next_tab_completes_a_sign_out_that_had_no_connection(site) ->
     assert await tab.page.evaluate("localStorage.length") == 0
 
 
-async def test_closing_a_tab_with_a_waiting_message_asks_first(site) -> None:
+async def test_closing_a_tab_with_a_waiting_message_or_a_full_storage_asks_first(site) -> None:
     ada = await site.open("ada")
+    await ada.page.evaluate("() => { Storage.prototype.setItem = () => { throw new Error() } }")
+    await ada.box.fill("My answer")
+    assert not await ada.page.evaluate("dispatchEvent(new Event('beforeunload', {cancelable: true}))")
+
     held = await ada.hold("api/messages")
     await ada.send("My answer")
     await held.get()
