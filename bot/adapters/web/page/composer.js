@@ -110,7 +110,8 @@ function MessageForm() {
     const sends = event.key === "Enter" && !event.shiftKey && (!isTouch() || event.ctrlKey || event.metaKey);
     if (completion.handleKey(event)) event.preventDefault();
     else if (sends) submit(event);
-    else if (event.key === "Escape" && replyTo) {
+    else if (event.key === "Escape" && replyTo && !document.querySelector(".side")) {
+      // With the panel open, Escape closes that.
       event.preventDefault();
       draft.set({ replyTo: null });
     }

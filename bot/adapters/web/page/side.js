@@ -25,8 +25,13 @@ let shown = "";
 /** @param {Subject} subject */
 export function openPanel(subject) {
   const isSame = JSON.stringify(subject) === shown;
+  const canChange = !("file" in subject || subject.document.grading);
   shown = JSON.stringify(subject);
-  side.set({ subject: (isSame && side.state.subject) || subject, opener: document.activeElement });
+  // The panel reads each new object again.
+  side.set({
+    subject: (isSame && !canChange && side.state.subject) || { ...subject },
+    opener: document.activeElement,
+  });
 }
 
 function closePanel() {

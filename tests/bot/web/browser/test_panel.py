@@ -224,3 +224,17 @@ async def test_the_report_of_tests_is_text_and_fits_a_phone(site: Site) -> None:
     await tab.check_screen("panel-report-phone")
     await choose(tab, "sort.py")
     await expect(tab.panel.locator(".line")).to_have_count(6)
+
+
+async def test_open_reads_the_open_document_again_and_escape_closes_it_before_a_reply(site) -> None:
+    grace, ada = await site.open("grace"), await site.other("ada")
+    await Course(site.client).assign()
+    await grace.send("/gradebook")
+    await expect(grace.panel).to_contain_text("Ada")
+    async with grace.page.expect_request("**/api/view/item"):
+        await grace.button("Open").click()
+    await ada.say("/ask instructor Is the room open?")
+    await (await grace.shows("Is the room open?")).get_by_role("button", name="Reply").click()
+    await grace.box.press("Escape")
+    await expect(grace.panel).to_have_count(0)
+    await expect(grace.page.locator(".replying")).to_be_visible()
