@@ -14,8 +14,11 @@ from unicodedata import category
 
 from bot.core.i18n import AnyText
 
-FORMULA = re.compile(r"\$\$([^$]{1,2000})\$\$|\$([^\s$](?:[^$\n]{0,2000}[^\s$\\])?)\$(?!\w)")
-"""LaTeX between dollars, but not "$5 or $10"."""
+_WORDS = r"[^$\\\n]{0,2000}?[A-Za-z]{3}[,.;:]? [A-Za-z]{3}"
+FORMULA = re.compile(
+    r"\$\$([^$]{1,2000})\$\$|\$(?!" + _WORDS + r")([^\s$](?:[^$\n]{0,2000}[^\s$\\])?)\$(?!\w)"
+)
+"""LaTeX between dollars, but not "$5 or $10", and not words without a command, as in "$USER, from 5$"."""
 _CONTROL = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\x7f-\x9f\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]")
 
 

@@ -166,7 +166,7 @@ async def test_only_a_page_shows_links_formulas_and_tables_in_styles_of_their_ow
 
 
 async def test_a_quiz_has_formulas_and_keeps_its_text_as_typed() -> None:
-    typed = "Is $x^2$ worth $5 or $10, or `$a$`?"
+    typed = "Is $x^2$ worth $5 or $10, or `$a$`? Ask $USER, from 5$ up."
     text = formatted(typed)
     assert [span.detail for span in text.spans if span.style is Style.FORMULA] == ["$x^2$"]
     assert text.plain == typed.replace("`", "")
