@@ -68,9 +68,10 @@ def said(page: Page, sentence: str) -> None:
     expect(page.get_by_role("log")).to_contain_text(sentence)
 
 
-def next_steps(page: Page, count: int) -> Iterator[str]:
+def next_steps(page: Page) -> Iterator[str]:
+    """Fails after the last one. On a busy machine, an election takes more steps."""
     newest = page.get_by_role("log").locator("p").first
-    for _ in range(count):
+    while True:
         before = newest.inner_text()
         page.get_by_role("button", name="Next").click()
         expect(newest).not_to_have_text(before)
@@ -114,5 +115,5 @@ def test_the_page_shows_an_election_after_the_leader_is_killed_and_exports_it(
     page.get_by_role("slider").press("End")
     expect(page.get_by_role("cell", name=HOSTILE_LABEL)).to_be_visible()
     page.get_by_role("button", name="Explain the last election").click()
-    assert any("votes for node" in step for step in next_steps(page, 10))
+    assert any("votes for node" in step for step in next_steps(page))
     assert problems == []
