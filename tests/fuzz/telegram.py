@@ -54,7 +54,9 @@ def violations(seen: Round) -> Iterator[tuple[Sequence[object], str]]:
     """A sentence for each thing that does not hold, and after which updates."""
     for heard in seen.heard:
         yield from ((heard.updates, f"trouble: {trouble}") for trouble in heard.troubles)
-        if heard.refused and heard.written:
+        # Each caption of an album is a message of its own: one may be refused, and another saved.
+        captions = sum("caption" in update.get("message", ()) for update in heard.updates)
+        if heard.refused and heard.written and captions <= 1:
             yield heard.updates, f"refused, and yet other rows in {', '.join(sorted(heard.written))}"
     everything = [update for heard in seen.heard for update in heard.updates]
     yield from ((everything, f"trouble: {trouble}") for trouble in seen.troubles)
