@@ -232,6 +232,7 @@ NOT_SHOWN = {
     *("today evening ", "jumbled sentence", "img svg math video audio object embed iframe"),
     *("this week", "next week", "this weekend", "this month"),
     *("diese woche", "nächste woche", "am wochenende", "diesen monat"),
+    "the my for der die das mein meine fuer",
     "p div li tr ul ol table blockquote h1 h2 h3 h4 h5 h6",
     "(correct|right|richtig|korrekt|lösung|solution|key$|answer key|answers?$|antwort$)",
 }
