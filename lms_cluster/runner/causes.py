@@ -151,8 +151,8 @@ def missing_file(output: str, suite: Suite, submission: Files) -> lms.RunFinding
     if renamed := renamed_file(output, suite, submission):
         return renamed
     for name in sorted(suite.subjects.intersection(_NO_MODULE.findall(output))):
-        if f"{name}.py" not in submission:
-            return finding(lms.RUN_FINDING_KIND_MISSING_FILE, f"{name}.py", ", ".join(sorted(submission)))
+        if (path := suite.file_of(name)) not in submission:
+            return finding(lms.RUN_FINDING_KIND_MISSING_FILE, path, ", ".join(sorted(submission)))
     return None
 
 

@@ -25,6 +25,7 @@ _COMPILED: Final = {".c": ".o", ".cc": ".o", ".cpp": ".o", ".cxx": ".o", ".java"
 _OF_A_TOOL: Final = re.compile(r"(?:^|/)(?:\.[^/]+|site-packages|node_modules)/")
 """Folders with an editor's copies or with libraries, in which pytest does not look for tests either."""
 _IMPORT: Final = re.compile(rb"^[ \t]*(?:from +\.*(\w+)|import +([\w., ]+))", re.MULTILINE)
+_FROM_PACKAGE: Final = re.compile(rb"^[ \t]*(?:from|import) +(\w+(?:\.\w+)+)", re.MULTILINE)
 _STARTED: Final = re.compile(rb"""(?:run|Popen|call|check_output)\(\s{0,200}\[?\s{0,200}["']([\w+-]+)["' ]""")
 
 
@@ -57,6 +58,18 @@ class Suite:
         """The programs on the PATH that its Python files start."""
         return {name.decode() for content in self.files.values() for name in _STARTED.findall(content)}
 
+    @cached_property
+    def packaged(self) -> list[PurePosixPath]:
+        """The files that its Python files import from packages and that it lacks: week1/leap.py."""
+        sources = (content for path, content in self.files.items() if path.endswith(".py"))
+        names = {name.decode() for source in sources for name in _FROM_PACKAGE.findall(source)}
+        paths = {f"{name.replace('.', '/')}.py" for name in names}
+        return sorted(map(PurePosixPath, paths - self.files.keys()))
+
+    def file_of(self, subject: str) -> str:
+        """The file that students write for one of the `subjects`."""
+        return next((str(path) for path in self.packaged if path.parts[0] == subject), f"{subject}.py")
+
     def mentions(self, name: str) -> bool:
         return any(name.encode() in content for content in self.files.values())
 
@@ -88,8 +101,24 @@ def unpack_submission(handed_in: Sequence[tuple[str, bytes]], text: str, suite: 
         raise ArchiveError(Fault.TOO_MANY_MEMBERS)
     if text:
         is_program = not files and len(suite.subjects) == 1
-        files.setdefault(f"{min(suite.subjects)}.py" if is_program else "submission.txt", text.encode())
+        files.setdefault(
+            suite.file_of(min(suite.subjects)) if is_program else "submission.txt", text.encode()
+        )
     return Unpacked(usable(_without_compiled(files).items()), repeated)
+
+
+def in_package(work: Unpacked, suite: Suite) -> Unpacked:
+    """Moves the work into the package from which the tests import it, if they import nothing where it is.
+    A single file has no folder, and a zip has lost its top folder."""
+    folders = {path.parent for path in suite.packaged if path.name in work.files}
+    tops = {path.partition("/")[0].removesuffix(".py") for path in work.files}
+    if len(folders) != 1 or tops & suite.imports:
+        return work
+    (folder,) = folders
+    return Unpacked(
+        usable((f"{folder}/{path}", content) for path, content in work.files.items()),
+        {f"{folder}/{path}": name for path, name in work.repeated.items()},
+    )
 
 
 def _without_compiled(files: Files) -> Files:

@@ -8,7 +8,7 @@ from threading import Event
 from typing import Final
 
 from lms_cluster.runner import causes, gradescope, junit, plain_pytest
-from lms_cluster.runner.inputs import Files, Suite, unpack_submission, unpack_tests
+from lms_cluster.runner.inputs import Files, Suite, in_package, unpack_submission, unpack_tests
 from lms_cluster.runner.limits import Limits
 from lms_cluster.runner.reports import BrokenTests, failed_step, failure, finding, plain, shorten
 from lms_cluster.runner.sandbox import Outcome, Sandbox, SandboxError, Task
@@ -46,9 +46,11 @@ def _report(run: Run, contents: Mapping[str, bytes], sandbox: Sandbox, cancelled
         raise BrokenTests(_in_words(error)) from None
     try:
         handed_in = [(file.name, contents[file.sha256]) for file in run.files]
-        submission, repeated = unpack_submission(handed_in, run.text, suite)
+        work = unpack_submission(handed_in, run.text, suite)
     except ArchiveError as error:
         return _not_unpacked(error)
+    has_script = run.settings.layout == lms.TEST_LAYOUT_GRADESCOPE or run.settings.command
+    submission, repeated = work if has_script else in_package(work, suite)  # a script finds the files itself
     given = run.settings.limits
     limits = Limits(given.seconds, given.memory_megabytes, given.processes, given.disk_megabytes)
     has_command = run.settings.layout == lms.TEST_LAYOUT_JUNIT and run.settings.command

@@ -270,6 +270,25 @@ def test_each_of_the_instructors_tests_counts_once_whatever_happens_in_the_other
     assert passed(result) == {"test_zero": False, "test_three": True, "test_last": True}
 
 
+@pytest.mark.parametrize(
+    "work",
+    [
+        {"double.py": SOLUTION},
+        {"w.zip": zipped({"week1/double.py": "from .two import double", "week1/two.py": SOLUTION})},
+        {"w.zip": zipped({"week1/double.py": SOLUTION, "double.py": ""})},
+    ],
+    ids=["a file", "its folder", "the whole course"],
+)
+def test_work_is_found_if_the_tests_import_it_from_a_package(work: dict[str, str | bytes]) -> None:
+    tests = {"test_week1.py": "import os.path\n" + TESTS.replace("from double", "from week1.double")}
+    assert list(passed(report(tests, work)).values()) == [True] * 3
+
+
+def test_a_missing_file_of_a_package_is_named() -> None:
+    suite = Suite({"test_week1.py": b"from week1.double import double"})
+    assert "need week1/double.py." in told(missing_file("No module named 'week1'", suite, {"a.py": b""}))
+
+
 def test_a_file_with_the_name_of_a_standard_module_is_tested_only_if_the_tests_ask_for_it() -> None:
     tests = {"test_calendar.py": TESTS.replace("from double", "from calendar")}
     assert all(passed(report(tests, {"calendar.py": SOLUTION, "code.py": "input()"})).values())
