@@ -5847,12 +5847,15 @@ class NewRelease(_message.Message):
     VERSION_FIELD_NUMBER: _builtins.int
     TEAM_FIELD_NUMBER: _builtins.int
     SECTIONS_FIELD_NUMBER: _builtins.int
+    DRAFTS_DIGEST_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     submission_id: _builtins.str
     version: _builtins.int
     """The version of the submission's grade. Fails with ABORTED if there is a newer one. 0: any."""
     team: _builtins.bool
     """With submission_id: also the grades of the other members of the team, unless they have handed in again."""
+    drafts_digest: _builtins.int
+    """With assignment_id: PostResponse.drafts_digest of a preview. Fails with ABORTED if the drafts are others now. 0: any."""
     @_builtins.property
     def sections(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """With assignment_id: only the grades of the students in these sections."""
@@ -5865,10 +5868,11 @@ class NewRelease(_message.Message):
         version: _builtins.int = ...,
         team: _builtins.bool = ...,
         sections: _abc.Iterable[_builtins.str] | None = ...,
+        drafts_digest: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "sections", b"sections", "submission_id", b"submission_id", "team", b"team", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "drafts_digest", b"drafts_digest", "sections", b"sections", "submission_id", b"submission_id", "team", b"team", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -7513,6 +7517,7 @@ class PostResponse(_message.Message):
     INDEX_FIELD_NUMBER: _builtins.int
     TERM_FIELD_NUMBER: _builtins.int
     RELEASED_FIELD_NUMBER: _builtins.int
+    DRAFTS_DIGEST_FIELD_NUMBER: _builtins.int
     LINK_CODES_FIELD_NUMBER: _builtins.int
     ADDED_FIELD_NUMBER: _builtins.int
     CHANGED_FIELD_NUMBER: _builtins.int
@@ -7533,6 +7538,8 @@ class PostResponse(_message.Message):
     term: _builtins.int
     released: _builtins.int
     """For a release: the number of released grades. Those of one student count as one."""
+    drafts_digest: _builtins.int
+    """For the release of an assignment: identifies the released grades and their versions. 0 until all nodes know it."""
     added: _builtins.int
     """For an import: the number of rows that were new, changed something, or changed nothing."""
     changed: _builtins.int
@@ -7595,6 +7602,7 @@ class PostResponse(_message.Message):
         index: _builtins.int = ...,
         term: _builtins.int = ...,
         released: _builtins.int = ...,
+        drafts_digest: _builtins.int = ...,
         link_codes: _abc.Iterable[Global___LinkCode] | None = ...,
         added: _builtins.int = ...,
         changed: _builtins.int = ...,
@@ -7613,7 +7621,7 @@ class PostResponse(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["effects", b"effects", "item", b"item", "piece", b"piece", "score_changes", b"score_changes", "term_effects", b"term_effects", "test_run", b"test_run", "unread", b"unread"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["added", b"added", "changed", b"changed", "changes", b"changes", "effects", b"effects", "index", b"index", "item", b"item", "items", b"items", "link_codes", b"link_codes", "missing_files", b"missing_files", "piece", b"piece", "released", b"released", "score_changes", b"score_changes", "skipped_count", b"skipped_count", "skipped_files", b"skipped_files", "term", b"term", "term_effects", b"term_effects", "test_run", b"test_run", "unchanged", b"unchanged", "unread", b"unread"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["added", b"added", "changed", b"changed", "changes", b"changes", "drafts_digest", b"drafts_digest", "effects", b"effects", "index", b"index", "item", b"item", "items", b"items", "link_codes", b"link_codes", "missing_files", b"missing_files", "piece", b"piece", "released", b"released", "score_changes", b"score_changes", "skipped_count", b"skipped_count", "skipped_files", b"skipped_files", "term", b"term", "term_effects", b"term_effects", "test_run", b"test_run", "unchanged", b"unchanged", "unread", b"unread"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

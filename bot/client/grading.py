@@ -183,11 +183,18 @@ class GradingCalls(Calls):
         )
         return await self._write(Grade, request)
 
-    async def release(self, request_id: str, assignment_id: str) -> Receipt[int]:
-        """Releases the drafts of the sections that the chat shows, and returns their number."""
-        new = lms_pb2.NewRelease(assignment_id=assignment_id, sections=SECTIONS.get())
+    async def release(self, request_id: str, assignment_id: str, digest: int = 0) -> Receipt[int]:
+        """Releases the drafts of the sections that the chat shows, and returns their number. With the
+        `digest` of `preview_release`, raises LmsError ABORTED if the drafts have changed."""
+        new = lms_pb2.NewRelease(assignment_id=assignment_id, sections=SECTIONS.get(), drafts_digest=digest)
         response = await self._post(PostRequest(request_id=request_id, release=new))
         return Receipt(response.released, response.index, response.term)
+
+    async def preview_release(self, request_id: str, assignment_id: str) -> tuple[int, int]:
+        """The number of grades that `release` would release, and their digest."""
+        new = lms_pb2.NewRelease(assignment_id=assignment_id, sections=SECTIONS.get())
+        response = await self.previewing._post(PostRequest(request_id=request_id, release=new))
+        return response.released, response.drafts_digest
 
     async def correct_grades(self, request_id: str) -> Receipt[int]:
         """Recalculates the late penalties of earlier releases. Returns the number of scores that change plus

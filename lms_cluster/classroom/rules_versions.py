@@ -77,6 +77,8 @@ SHORT_REFUSALS_VERSION: Final = 10
 STANDING_VERSION: Final = 10
 """The state machine recalculates grades after every command."""
 
+DRAFTS_DIGEST_VERSION: Final = 11
+"""The release of an assignment returns a digest of its drafts, and can require one."""
 LINE_BREAKS_VERSION: Final = 11
 """An answer follows its choice if only spaces and line breaks change, however alike the choices are."""
 MAIL_VERSION: Final = 11

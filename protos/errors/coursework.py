@@ -89,6 +89,7 @@ ERRORS = {
     "NO_REMINDER": (Code.FAILED_PRECONDITION, "There is nothing to remind of for {assignment}."),
     # Grades and regrade requests
     "GRADE_CHANGED": (Code.ABORTED, "This grade was changed meanwhile (now {points})."),
+    "DRAFTS_CHANGED": (Code.ABORTED, "The draft grades have changed meanwhile; nothing was released."),
     "GRADE_MISSING": (Code.ABORTED, "{submission} has no grade yet."),
     "IMPORTED_GRADE_CHANGED": (
         Code.ABORTED,

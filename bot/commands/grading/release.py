@@ -23,7 +23,7 @@ from bot.commands.grading.team_grades import recipients_in, team_grades
 from bot.commands.routing import Chat
 from bot.commands.submissions.submissions import grade_of
 from bot.core import phrases
-from bot.core.command import MAY_RELEASE, Arg, BadValue, Choice, Values
+from bot.core.command import BASIS, MAY_RELEASE, Arg, BadValue, Card, Choice, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
 
@@ -38,16 +38,16 @@ _VERSION = VersionArgument(
 
 
 @by_section("release")
-async def preview_release(chat: Chat, values: Values) -> Reply | None:
+async def preview_release(chat: Chat, values: Values) -> Card | None:
     """Asks for confirmation, except for a single grade or if the user has given the number of grades and
     no test run is missing."""
     item: str = values["item"]
     if item.startswith("S"):
         return None
     assignment = await find_assignment(chat, item)
-    preview = await previewed(chat.lms.previewing.release(chat.request_id, assignment.id))
+    preview = await previewed(chat.lms.preview_release(chat.request_id, assignment.id))
     # Nodes of earlier releases have no previews.
-    count = await drafts_of(chat, assignment) if preview is None else preview.item
+    count, digest = preview or (await drafts_of(chat, assignment), 0)
     warnings = await _test_warnings(chat, assignment)
     if not count or (count == values["count"] and not warnings):
         return None
@@ -55,7 +55,7 @@ async def preview_release(chat: Chat, values: Values) -> Reply | None:
     waiting = ngettext(
         "{count} submission is not graded yet.", "{count} submissions are not graded yet.", ungraded
     )
-    return card(
+    question = card(
         ngettext(
             "Release {count} grade of {assignment}?",
             "Release {count} grades of {assignment}?",
@@ -66,6 +66,7 @@ async def preview_release(chat: Chat, values: Values) -> Reply | None:
         *([waiting] if ungraded else []),
         *warnings,
     )
+    return Card(question, str(digest))
 
 
 async def _test_warnings(chat: Chat, assignment: Assignment) -> list[str]:
@@ -124,7 +125,7 @@ async def release(chat: Chat, values: Values) -> Reply:
 async def _release_all(chat: Chat, values: Values) -> Reply:
     pending = menu_button("pending")
     assignment = await find_assignment(chat, values["item"])
-    receipt = await chat.lms.release(chat.request_id, assignment.id)
+    receipt = await chat.lms.release(chat.request_id, assignment.id, int(values.get(BASIS) or 0))
     title, count = phrases.item_label(assignment.id, assignment.title), receipt.item
     if not count:
         headline = _("{assignment} has no draft grades; nothing was released", assignment=title)

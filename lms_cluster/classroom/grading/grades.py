@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
@@ -23,7 +24,7 @@ from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.permissions import INSTRUCTOR, STAFF, STUDENT, require_allowed
 from lms_cluster.classroom.points import checked_points, hundredths_of, points_text
 from lms_cluster.classroom.quiz_content.essays import essay_attempts
-from lms_cluster.classroom.rules_versions import STANDING_VERSION
+from lms_cluster.classroom.rules_versions import DRAFTS_DIGEST_VERSION, STANDING_VERSION
 from lms_cluster.classroom.section_members import SectionNames, members
 from lms_cluster.classroom.standing.grade_versions import is_newest, is_superseded, outdone_attempts
 from lms_cluster.classroom.standing.penalties import Penalties
@@ -367,7 +368,7 @@ def _joined_feedback(old: Feedback, new: Feedback) -> Feedback:
     assistants=lms.PERMISSION_RELEASE,
     action="release grades",
     label="grades are released",
-    new_fields={"NewRelease.team": 9, "NewRelease.sections": 9},
+    new_fields={"NewRelease.team": 9, "NewRelease.sections": 9, "NewRelease.drafts_digest": 11},
 )
 def release(data: lms.NewRelease, context: ApplyContext) -> lms.PostResponse:
     """Releases the newest draft of every student's newest graded attempt. Idempotent: `released` is 0 if
@@ -396,10 +397,21 @@ def release(data: lms.NewRelease, context: ApplyContext) -> lms.PostResponse:
         waiting &= is_member
     rows = GradeVersion.select(Submission.number, GradeVersion.version, Submission.student).join(Submission)
     drafts = sorted(tuples(rows.where(waiting)))
+    digest = _digest(drafts) if context.version >= DRAFTS_DIGEST_VERSION else 0
+    if data.drafts_digest not in (0, digest):
+        raise lms_error("DRAFTS_CHANGED")
     _release(drafts, context)
     count = len({student for *_, student in drafts} if context.version >= STANDING_VERSION else drafts)
     context.detail = f"{count} released"
-    return context.accepted(assignment_item(assignment, _student_count(assignment)), released=count)
+    response = context.accepted(assignment_item(assignment, _student_count(assignment)), released=count)
+    response.drafts_digest = digest
+    return response
+
+
+def _digest(drafts: Sequence[tuple[int, int, str]]) -> int:
+    """Identifies the submissions and the versions of their grades."""
+    versions = " ".join(f"{submission}:{version}" for submission, version, _ in drafts)
+    return int.from_bytes(hashlib.sha256(versions.encode()).digest()[:8])
 
 
 def _release_one(data: lms.NewRelease, context: ApplyContext) -> lms.PostResponse:
