@@ -22,6 +22,7 @@ async def console(cluster: LocalCluster, state: Path, username: str, *lines: str
     ended = await asyncio.to_thread(
         programs.run, main, "console", *options, said=said, HOMEROOM_PASSWORD=password
     )
+    assert ended.stdout, ended.stderr
     return ended.stdout
 
 
