@@ -78,7 +78,7 @@ def maximum_if_passed(report: lms.TestReport) -> int:
 def full_score_of(settings: lms.AutograderSettings, points: int, maximum: int) -> int:
     """The score that earns all `points`. Gradescope's scores are points, unless their maximum is higher."""
     least = points * limits.SCORE_UNIT if settings.layout == lms.TEST_LAYOUT_GRADESCOPE else 0
-    return settings.full_score or (maximum if maximum > least + _ROUNDING_ERROR else least)
+    return settings.full_score or (least if least and maximum <= least + _ROUNDING_ERROR else maximum)
 
 
 def points_for(score: Score, settings: lms.AutograderSettings, points: int, tried_score: int) -> int | None:
