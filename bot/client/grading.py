@@ -23,6 +23,13 @@ def to_scores(scores: Iterable[RubricScore]) -> list[lms_pb2.RubricScore]:
 
 
 @dataclass(frozen=True, slots=True)
+class Released:
+    count: int
+    digest: int
+    """Identifies these grades; 0 if the nodes do not know it yet."""
+
+
+@dataclass(frozen=True, slots=True)
 class ImportedGrade:
     """Either `earned`, before the late penalty, or `score_hundredths`, after it. None of them if the student
     is excused."""
@@ -183,18 +190,12 @@ class GradingCalls(Calls):
         )
         return await self._write(Grade, request)
 
-    async def release(self, request_id: str, assignment_id: str, digest: int = 0) -> Receipt[int]:
-        """Releases the drafts of the sections that the chat shows, and returns their number. With the
-        `digest` of `preview_release`, raises LmsError ABORTED if the drafts have changed."""
+    async def release(self, request_id: str, assignment_id: str, digest: int = 0) -> Receipt[Released]:
+        """Releases the drafts of the sections that the chat shows. With the `digest` of a preview, raises
+        LmsError ABORTED if the drafts have changed."""
         new = lms_pb2.NewRelease(assignment_id=assignment_id, sections=SECTIONS.get(), drafts_digest=digest)
         response = await self._post(PostRequest(request_id=request_id, release=new))
-        return Receipt(response.released, response.index, response.term)
-
-    async def preview_release(self, request_id: str, assignment_id: str) -> tuple[int, int]:
-        """The number of grades that `release` would release, and their digest."""
-        new = lms_pb2.NewRelease(assignment_id=assignment_id, sections=SECTIONS.get())
-        response = await self.previewing._post(PostRequest(request_id=request_id, release=new))
-        return response.released, response.drafts_digest
+        return Receipt(Released(response.released, response.drafts_digest), response.index, response.term)
 
     async def correct_grades(self, request_id: str) -> Receipt[int]:
         """Recalculates the late penalties of earlier releases. Returns the number of scores that change plus

@@ -45,9 +45,9 @@ async def preview_release(chat: Chat, values: Values) -> Card | None:
     if item.startswith("S"):
         return None
     assignment = await find_assignment(chat, item)
-    preview = await previewed(chat.lms.preview_release(chat.request_id, assignment.id))
+    preview = await previewed(chat.lms.previewing.release(chat.request_id, assignment.id))
     # Nodes of earlier releases have no previews.
-    count, digest = preview or (await drafts_of(chat, assignment), 0)
+    count = preview.item.count if preview else await drafts_of(chat, assignment)
     warnings = await _test_warnings(chat, assignment)
     if not count or (count == values["count"] and not warnings):
         return None
@@ -66,7 +66,7 @@ async def preview_release(chat: Chat, values: Values) -> Card | None:
         *([waiting] if ungraded else []),
         *warnings,
     )
-    return Card(question, str(digest))
+    return Card(question, str(preview.item.digest if preview else 0))
 
 
 async def _test_warnings(chat: Chat, assignment: Assignment) -> list[str]:
@@ -126,7 +126,7 @@ async def _release_all(chat: Chat, values: Values) -> Reply:
     pending = menu_button("pending")
     assignment = await find_assignment(chat, values["item"])
     receipt = await chat.lms.release(chat.request_id, assignment.id, int(values.get(BASIS) or 0))
-    title, count = phrases.item_label(assignment.id, assignment.title), receipt.item
+    title, count = phrases.item_label(assignment.id, assignment.title), receipt.item.count
     if not count:
         headline = _("{assignment} has no draft grades; nothing was released", assignment=title)
         return card(headline, *await _test_warnings(chat, assignment), buttons=[pending])

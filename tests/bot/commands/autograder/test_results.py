@@ -159,7 +159,8 @@ async def test_a_release_asks_while_a_rerun_waits_even_with_the_expected_count(l
     values = {"item": "A1", "count": 1, "section": None}
     assert await preview_release(lab.grace, values) is None
     await lab.grace.run("tests", assignment="A1", action="rerun")
-    assert "1 submission still waits for its tests." in (await preview_release(lab.grace, values)).text.plain
+    card = await preview_release(lab.grace, values)
+    assert "1 submission still waits for its tests." in card.reply.text.plain
     await lab.report(case("easy", passes=True), lms.TestCase(name="b.py", status=lms.TEST_STATUS_SKIPPED))
     blocked = await lab.told(lab.grace, lms.EVENT_KIND_TESTS_BLOCKED)
     assert "too few or too many tests" in blocked.text.plain and "Try them on a solution" in labels(blocked)
