@@ -47,9 +47,10 @@ def checked(read: Imported) -> Imported:
 
 
 def _remarks_on_right_choices(question: QuizQuestion) -> list[str]:
-    """The last line of each choice with several paragraphs of text, if no wrong choice is like that."""
+    """The last line of each choice with several paragraphs of text, if only right choices are like that, or
+    only the last one: an explanation below the choices joins it."""
     places = [at for at, choice in enumerate(question.choices) if "\n\n" in choice and "```" not in choice]
-    if not set(places) <= set(question.right):
+    if places != [len(question.choices) - 1] and not set(places) <= set(question.right):
         return []
     return [question.choices[at].rpartition("\n")[2].strip() for at in places]
 

@@ -77,3 +77,8 @@ def test_a_number_in_another_style_is_part_of_the_text() -> None:
 def test_a_paragraph_that_only_the_right_choice_has_is_named(wrong: str, is_named: bool) -> None:
     quiz = read_questions(f"1. Which?\nA. {wrong}\n*B. y\n\n   Right, well done.{NEXT}")
     assert any("looks like a comment" in each for each in quiz.remarks) == is_named
+
+
+def test_a_paragraph_below_the_last_choice_is_named() -> None:
+    quiz = read_questions(f"1. Which?\n*A. x\nB. y\n\n   The answer is A.{NEXT}")
+    assert any("looks like a comment" in each for each in quiz.remarks)
