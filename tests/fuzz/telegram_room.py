@@ -42,9 +42,10 @@ GROUP = -7000
 PLACES = (*CHATS.values(), STRANGER, GROUP)
 PATIENCE_SECONDS = 120.0
 
-# Files and messages that are gone, buttons that are removed already, and groups where the bot has no rights.
+# Files and messages that are gone, buttons that are removed already, groups where the bot has no rights, and
+# damaged pictures, which the bot then sends as files.
 _EXPECTED = re.compile(
-    r"wrong file_id|file is too big"
+    r"wrong file_id|file is too big|IMAGE_PROCESS_FAILED|PHOTO_INVALID_DIMENSIONS"
     r"|message (?:to (?:delete|react|edit) not found|is not modified|can't be deleted)"
 )
 
