@@ -141,8 +141,9 @@ async def tutor(hall: Hall) -> Result:
     hall.random.shuffle(questions)
 
     def script(student: Student) -> list[Step]:
-        typed = hall.random.choice(["", "/ask tutor "]) + questions.pop()
-        act = partial(student.app.say, typed)
+        command, question = hall.random.choice(["", "/ask tutor "]), questions.pop()
+        # Without the command, the bot may ask who should get a message about the student.
+        act = partial(student.app.say, ("/ask tutor " if question.startswith("I ") else command) + question)
         return [Step(ASKING, hall.random.random(), act, r"\A(?!Asking the tutor)")]
 
     alone: list[float] = []
