@@ -95,6 +95,8 @@ async def test_a_person_gets_every_word_but_the_address(course: Course, seed: in
                 template = intents()[dialog.intent].templates[0] if dialog.intent in intents() else None
                 for arg, word in template.words.items() if template else ():
                     if word.strip("{}") in SENT_TEXTS and (sent := dialog.words.get(arg)):
+                        if dialog.command == "submit":  # its card lists what is not part of the work
+                            sent += "".join(dialog.unused)
                         assert (address + text).endswith(sent), (address + text, sent)
                         # Without another address, "hw2:" may be one, if the command gets that assignment.
                         names_it = not address and "A2" in dialog.words.values()
