@@ -48,12 +48,12 @@ def test_a_report_earns_its_share_of_ten_points(
     assert points_for(score_of(report, message), message, 10, tried_score=0) == earned
 
 
-@pytest.mark.parametrize(("count", "earned"), [(3, 667), (4, None)])
+@pytest.mark.parametrize(("passed", "count", "earned"), [(2, 3, 667), (2, 4, None), (4, 4, None)])
 def test_a_command_that_reports_more_tests_than_for_the_solution_gives_no_points(
-    count: int, earned: int | None
+    passed: int, count: int, earned: int | None
 ) -> None:
     settings = lms.AutograderSettings(layout=JUNIT, command="make test")
-    assert points_for(score_of(passing(2, of=count), settings), settings, 10, 3 * SCORE_UNIT) == earned
+    assert points_for(score_of(passing(passed, of=count), settings), settings, 10, 3 * SCORE_UNIT) == earned
 
 
 @pytest.mark.parametrize(
