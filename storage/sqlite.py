@@ -9,7 +9,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any, Final
 
-from peewee import SCOPE_VALUES, Context, Database, Field, FieldAlias, SqliteDatabase
+from peewee import SCOPE_VALUES, SQL, Context, Database, Field, FieldAlias, Select, SqliteDatabase
 from peewee import __exception_wrapper__ as peewee_errors  # type: ignore[attr-defined]
 
 from storage.errors import UnsupportedSchema
@@ -39,13 +39,22 @@ class _SqlContext(Context):
         return super().sql(obj)  # type: ignore[no-any-return, no-untyped-call]
 
     def as_new(self) -> Context:
-        """Peewee translates the subquery of every IN a second time, in a new context."""
-        return _SqlContext(**self.state.settings)
+        return _EmptinessCheck(**self.state.settings)
 
     def _column(self, table: object, name: str) -> Context:
         is_alone = self.state.scope == SCOPE_VALUES  # in INSERT and UPDATE
         self.literal(f'"{name}"' if is_alone else f'"{self.alias_manager[table]}"."{name}"')
         return self
+
+
+class _EmptinessCheck(_SqlContext):
+    """Peewee translates the right side of every IN a second time, to see whether it is `()`. A subquery never
+    is."""
+
+    __slots__ = ()
+
+    def sql(self, obj: Any) -> Context:
+        return super().sql(SQL("SELECT") if isinstance(obj, Select) else obj)
 
 
 class Connection(SqliteDatabase):

@@ -13,7 +13,7 @@ from functools import cache
 from itertools import groupby
 from typing import Any
 
-from peewee import Case, Field, Node, SqliteDatabase
+from peewee import SQL, Case, Field, Node, SqliteDatabase
 
 from raft import Index, Membership, Snapshot, Term
 from storage.state.columns import version_of
@@ -132,7 +132,7 @@ def state_hash() -> str:
     """
     digest = hashlib.sha256()
     for model in sorted(REPLICATED, key=_place_in_hash):
-        if version_of(model) > FIRST_SCHEMA_VERSION and not model.select().exists():
+        if version_of(model) > FIRST_SCHEMA_VERSION and _any_row(model).first() is None:
             continue
         digest.update(_encoded([model._meta.table_name]))
         added = _added_defaults(model)
@@ -141,12 +141,18 @@ def state_hash() -> str:
     return digest.hexdigest()
 
 
+@cache
+def _any_row(model: type[BaseModel]) -> CompiledStatement:
+    return CompiledStatement(model.select(SQL("1")).limit(SQL("1")))
+
+
 def _place_in_hash(model: type[BaseModel]) -> tuple[int, int, str]:
     name = model._meta.table_name
     released = _RELEASED_ORDER.index(name) if name in _RELEASED_ORDER else len(_RELEASED_ORDER)
     return released, version_of(model), name
 
 
+@cache
 def _added_defaults(model: type[BaseModel]) -> list[tuple[Any, ...]]:
     """The defaults of the columns that each migration added, the newest migration first."""
     by_version = groupby(sorted(model._meta.sorted_fields, key=version_of), key=version_of)

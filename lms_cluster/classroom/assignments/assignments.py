@@ -76,6 +76,7 @@ NEW_CONTENT_FIELDS = {
     "NewAssignment.late_days_max": 9,
 }
 """The version of the rules that added each field, for creating and for changing an assignment."""
+_student, _author = User.alias(), User.alias()
 _assignment = CompiledSelect(Assignment.select().where(Assignment.number == PARAMETER))
 _autograders = CompiledSelect(Autograder.select().where(Autograder.assignment.in_(LIST_PARAMETER)))
 
@@ -142,12 +143,11 @@ def extend_due_date(
     events=[lms.EVENT_KIND_EXTENSION_GRANTED],
 )
 def find_extensions(search: Search) -> list[lms.Item]:
-    student, author = User.alias(), User.alias()
     query = (
-        Extension.select(Extension, student, author)
-        .join(student, on=(Extension.student == student.username))
+        Extension.select(Extension, _student, _author)
+        .join(_student, on=(Extension.student == _student.username))
         .switch(Extension)
-        .join(author, on=(Extension.author == author.username))
+        .join(_author, on=(Extension.author == _author.username))
     )
     if search.own:
         query = query.where(Extension.student == search.principal.username)

@@ -21,6 +21,8 @@ from storage.state.models.submissions import Submission
 from storage.state.models.teams import Team, TeamMember
 from storage.state.sets import among, tuples
 
+_original = Submission.alias()
+_member, _own = TeamMember.alias(), Submission.alias()
 _dues = CompiledSelect(
     SectionDue.select(SectionDue, Assignment.number, Assignment.past_term)
     .join(Assignment)
@@ -79,19 +81,17 @@ def partner_groups(assignment: int, student: str | None = None) -> list[list[str
     """The usernames of those who are in one team, or have the same work. With `student`, only their
     groups."""
     joined = TeamMember.select(TeamMember.team, TeamMember.student).join(Team).where(TeamMember.joined == 1)
-    original = Submission.alias()
-    copies = Submission.select(Submission.team_submission, Submission.student, original.student)
-    copies = copies.join(original, on=(original.number == Submission.team_submission))
+    copies = Submission.select(Submission.team_submission, Submission.student, _original.student)
+    copies = copies.join(_original, on=(_original.number == Submission.team_submission))
     if student is None:
         joined = joined.where(Team.assignment == assignment)
         copies = copies.where(Submission.assignment == assignment)
     else:
-        member, own = TeamMember.alias(), Submission.alias()
-        teams = member.select(member.team).where(member.student == student, member.joined == 1)
+        teams = _member.select(_member.team).where(_member.student == student, _member.joined == 1)
         joined = joined.where(without_index(Team.assignment) == assignment, TeamMember.team.in_(teams))
-        work = own.select(fn.COALESCE(own.team_submission, own.number))
+        work = _own.select(fn.COALESCE(_own.team_submission, _own.number))
         copies = copies.where(
-            Submission.team_submission.in_(work.where(own.assignment == assignment, own.student == student))
+            Submission.team_submission.in_(work.where(_own.assignment == assignment, _own.student == student))
         )
     by_team: dict[int, list[str]] = defaultdict(list)
     for team, username in tuples(joined):

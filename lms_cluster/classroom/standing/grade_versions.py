@@ -15,6 +15,9 @@ from storage.state.models.assignments import Assignment
 from storage.state.models.grading import GradeVersion
 from storage.state.models.submissions import Submission
 
+_later, _graded, _assignment = Submission.alias(), GradeVersion.alias(), Assignment.alias()
+_version = GradeVersion.alias()
+
 
 def has_not_ended() -> Expression:
     """A condition on a graded Submission: it is no zero for missing work that has ended."""
@@ -25,23 +28,21 @@ def has_not_ended() -> Expression:
 def is_newest(*, released: bool = False, also_ended: bool = False) -> Expression:
     """A condition on GradeVersion joined with Submission: the newest version of its submission, or the newest
     released one."""
-    version = GradeVersion.alias()
-    newest = version.select(fn.MAX(version.version)).where(version.submission == GradeVersion.submission)
+    newest = _version.select(fn.MAX(_version.version)).where(_version.submission == GradeVersion.submission)
     if released:
-        newest = newest.where(version.released_ms.is_null(False))
+        newest = newest.where(_version.released_ms.is_null(False))
     condition: Expression = GradeVersion.version == newest
     return condition if also_ended else condition & has_not_ended()
 
 
 def is_superseded() -> Function:
     """A condition on GradeVersion joined with Submission: a later, graded attempt replaces it."""
-    later, graded, assignment = Submission.alias(), GradeVersion.alias(), Assignment.alias()
-    of_later = later.select(later.number).join(graded, on=(graded.submission == later.number))
+    of_later = _later.select(_later.number).join(_graded, on=(_graded.submission == _later.number))
     of_later = of_later.where(
-        (later.assignment == Submission.assignment)
-        & (later.student == Submission.student)
-        & (without_index(later.number) > Submission.number)
-        & later.assignment.not_in(assignment.select(assignment.number).where(assignment.best_attempt))
+        (_later.assignment == Submission.assignment)
+        & (_later.student == Submission.student)
+        & (without_index(_later.number) > Submission.number)
+        & _later.assignment.not_in(_assignment.select(_assignment.number).where(_assignment.best_attempt))
     )
     return fn.EXISTS(of_later)
 

@@ -64,6 +64,7 @@ _newest = CompiledSelect(
     .order_by(Submission.attempt.desc())
     .limit(1)
 )
+_later = Submission.alias()
 _receipts = CompiledSelect(SubmissionReceipt.select().where(SubmissionReceipt.submission.in_(LIST_PARAMETER)))
 _submitted_files = CompiledSelect(
     SubmissionFile.select(SubmissionFile.submission, SubmissionFile.file).where(
@@ -502,12 +503,11 @@ def _joined() -> ModelSelect[Submission]:
 
 def awaits_grade(released_only: bool = False) -> Expression:
     """A condition on Submission joined with Assignment."""
-    later = Submission.alias()
-    is_later = (later.assignment == Submission.assignment) & (later.student == Submission.student)
-    is_later &= (without_index(later.number) > Submission.number) & (without_index(later.attempt) >= 0)
+    is_later = (_later.assignment == Submission.assignment) & (_later.student == Submission.student)
+    is_later &= (without_index(_later.number) > Submission.number) & (without_index(_later.attempt) >= 0)
     graded = _graded(released_only).where(GradeVersion.submission == Submission.number)
     condition: Expression = ~fn.EXISTS(graded)
-    condition &= Assignment.best_attempt | ~fn.EXISTS(later.select(later.number).where(is_later))
+    condition &= Assignment.best_attempt | ~fn.EXISTS(_later.select(_later.number).where(is_later))
     condition &= without_index(Submission.attempt) >= 0
     return condition & Assignment.withdrawn_ms.is_null()
 

@@ -21,6 +21,8 @@ def test_queries_are_translated_as_by_peewee(database):
         User.select(User.username.alias("name"), number.alias("work")).limit(3),
         User.update(role=User.role + 1).where(User.username == "ada"),
         User.delete().where(User.username.in_(["ada", "bob"])),
+        User.select().where(User.username.in_([]) | User.role.not_in(number.where(Submission.attempt > 1))),
+        User.select().where(User.role.in_(number.where(Submission.number.in_(())))),
         User.insert(username="ada", display_name="Ada", role=1, password_hash="", created_ms=1),
     ]
     for query in queries:
