@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import multiprocessing
 import os
+import sys
 import threading
 from collections.abc import Sequence
 from enum import Enum
@@ -275,6 +276,8 @@ class HubLoader:
 
 def _prepare_and_report(model: HubModel, parent: Connection) -> None:
     """Runs in the child. Sends percentages, and finally None or an exception."""
+    # CTranslate2 would import PyTorch if it is installed, which takes longer than to convert a small model.
+    sys.modules["torch"] = None  # type: ignore[assignment]
     try:
         model.prepare(parent.send)
     except HubUnreachable as error:
