@@ -9,7 +9,7 @@ from google.protobuf.message import Message
 from google.protobuf.timestamp_pb2 import Timestamp
 
 from lms_cluster.classroom.operations import COLLECTIONS, COMMANDS
-from lms_cluster.classroom.permissions import CLUSTER, principal_of
+from lms_cluster.classroom.permissions import CLUSTER, Principal, principal_of
 from lms_cluster.classroom.queries import file_of, get
 from lms_cluster.errors import LmsError
 from protos.command_pb2 import Command
@@ -26,15 +26,17 @@ WORDS = ("quorum", "leader elected", "lunch")
 def reached_by(course: Course, username: str) -> dict[str, str]:
     """What was asked for, and what came, to the letter."""
     reached: dict[str, str] = {}
-    for kind in (kind for kind in Kind.values() if kind):
-        for wanted in _filters(course, kind):
-            reached |= _list(course, username, kind, wanted)
-        for id_ in _ids(course, kind):
-            reached[f"item {Kind.Name(kind)} {id_}"] = _got(course, username, GetRequest(kind=kind, id=id_))
+    with course.classroom.reading():
+        reader = principal_of(token(username))
+        for kind in (kind for kind in Kind.values() if kind):
+            for wanted in _filters(course, kind):
+                reached |= _list(course, reader, kind, wanted)
+            for id_ in _ids(course, kind):
+                reached[f"item {Kind.Name(kind)} {id_}"] = _got(course, reader, GetRequest(kind=kind, id=id_))
+        for letter, number in product("MASQNER", range(1, NUMBERS_MAX)):
+            reached[f"file of {letter}{number}"] = _file(course, reader, f"{letter}{number}")
     for number, event in enumerate(course.events(username)):
         reached[f"event {number}"] = str(event)
-    for letter, number in product("MASQNER", range(1, NUMBERS_MAX)):
-        reached[f"file of {letter}{number}"] = _file(course, username, f"{letter}{number}")
     return reached
 
 
@@ -109,10 +111,10 @@ def _filter(name: str, value: object) -> Filter:
     return wanted
 
 
-def _list(course: Course, username: str, kind: int, wanted: Filter) -> dict[str, str]:
+def _list(course: Course, reader: Principal, kind: int, wanted: Filter) -> dict[str, str]:
     """Page by page, and all at once."""
     name = f"list {Kind.Name(Kind.ValueType(kind))} {wanted}"
-    reached = {name: _got(course, username, GetRequest(kind=Kind.ValueType(kind), filter=wanted))}
+    reached = {name: _got(course, reader, GetRequest(kind=Kind.ValueType(kind), filter=wanted))}
     page_token, page = "", 0
     while page == 0 or page_token:
         request = GetRequest(
@@ -120,8 +122,7 @@ def _list(course: Course, username: str, kind: int, wanted: Filter) -> dict[str,
         )
         page += 1
         try:
-            with course.classroom.reading():
-                response = get(request, principal_of(token(username)), course.now_ms)
+            response = get(request, reader, course.now_ms)
         except LmsError:
             break
         page_token = response.next_page_token
@@ -138,17 +139,15 @@ def _ids(course: Course, kind: int) -> list[str]:
     ]
 
 
-def _got(course: Course, username: str, request: GetRequest) -> str:
+def _got(course: Course, reader: Principal, request: GetRequest) -> str:
     try:
-        with course.classroom.reading():
-            return str(get(request, principal_of(token(username)), course.now_ms))
+        return str(get(request, reader, course.now_ms))
     except LmsError as refusal:
         return str(refusal.outcome())
 
 
-def _file(course: Course, username: str, item_id: str) -> str:
+def _file(course: Course, reader: Principal, item_id: str) -> str:
     try:
-        with course.classroom.reading():
-            return str(file_of(principal_of(token(username)), item_id, "", course.now_ms))
+        return str(file_of(reader, item_id, "", course.now_ms))
     except LmsError as refusal:
         return str(refusal.outcome())

@@ -47,7 +47,7 @@ from protos.lms_pb2 import (
 from protos.lms_pb2_grpc import AdminServiceStub, LmsServiceStub
 from storage.files import STATE_FILE
 from tests.solo.classroom import QUICK
-from tests.storage.empty_state import with_tables
+from tests.storage.copies import with_tables
 
 if TYPE_CHECKING:
     from protos.lms_pb2_grpc import AdminServiceAsyncStub, LmsServiceAsyncStub

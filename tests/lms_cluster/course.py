@@ -48,6 +48,7 @@ from protos.lms_pb2 import (
 from protos.shared.deadlines import exact_until
 from raft import Entry, EntryKind
 from storage.state.classroom import Classroom
+from tests.storage.copies import opened_copy
 
 START_MS = 1_800_000_000_000
 MINUTE_MS = 60_000
@@ -76,8 +77,7 @@ class Course:
         self.log: list[Entry] = []
         if Course._start is not None:
             state, log = Course._start
-            path.write_bytes(state)
-            self.classroom = Classroom(path, apply_command)
+            self.classroom = opened_copy(path, apply_command, state)
             self.log.extend(log)
             return
         self.classroom = Classroom(path, apply_command)

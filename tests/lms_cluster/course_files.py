@@ -6,6 +6,7 @@ import io
 import zipfile
 import zlib
 from collections.abc import Mapping, Sequence
+from functools import cache
 from hashlib import md5
 
 import docx
@@ -76,13 +77,22 @@ def rc4(key: bytes, content: bytes) -> bytes:
 
 def word(*blocks: tuple[str, str]) -> bytes:
     """A DOCX of ("heading" or "text", words) blocks."""
-    document = docx.Document()
+    document = docx.Document(io.BytesIO(_blank_word()))
     for kind, words in blocks:
         if kind == "heading":
             document.add_heading(words, 1)
         else:
             document.add_paragraph(words)
     return _saved(document)
+
+
+@cache
+def _blank_word() -> bytes:
+    """The library's template without its hundred styles of tables, which take a reader most of its time."""
+    document = docx.Document()
+    for style in document.styles.element.xpath("w:style[@w:type='table']"):
+        style.getparent().remove(style)
+    return repacked(_saved(document), "word/stylesWithEffects.xml", b"<styles/>")
 
 
 def word_xml(body: str) -> bytes:
@@ -131,7 +141,7 @@ def zipped(members: Mapping[str, str]) -> bytes:
 
 
 def bomb() -> bytes:
-    """A small DOCX that unpacks to some four hundred times its size."""
+    """A small DOCX that unpacks to several hundred times its size."""
     return repacked(word(("text", "x")), "word/document.xml", b" " * (16 * 1024 * 1024))
 
 

@@ -10,7 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from lms_cluster.text_extraction import ExtractionError, Section, sandbox
+from lms_cluster.text_extraction import ExtractionError, Section, format_named, sandbox
+from lms_cluster.text_extraction.__main__ import extract
 from lms_cluster.text_extraction.markdown import markdown_sections
 from lms_cluster.text_extraction.sandbox import Extractor, ExtractorBusy, Limits
 from tests.lms_cluster import course_files
@@ -28,6 +29,11 @@ async def read(extractor: Extractor, name: str, content: bytes) -> list[Section]
         return content
 
     return await extractor.sections(name, sha256(content).hexdigest(), fetched)
+
+
+def sections_of(name: str, content: bytes) -> list[Section]:
+    """Without a process, whose start takes longer than the reading."""
+    return extract(format_named(name), content)
 
 
 async def test_a_markdown_section_begins_at_every_heading(extractor: Extractor) -> None:
@@ -51,8 +57,8 @@ async def test_a_markdown_section_begins_at_every_heading(extractor: Extractor) 
         ),
     ],
 )
-async def test_code_keeps_its_indentation_and_alignment(extractor: Extractor, name: str, page: str) -> None:
-    [section] = await read(extractor, name, page.encode())
+def test_code_keeps_its_indentation_and_alignment(name: str, page: str) -> None:
+    [section] = sections_of(name, page.encode())
     assert [line for line in section.text.splitlines() if line] == [
         "Call it:",
         "while  job:",
@@ -61,10 +67,8 @@ async def test_code_keeps_its_indentation_and_alignment(extractor: Extractor, na
     ]
 
 
-async def test_a_markdown_quotation_loses_its_mark_and_a_comparison_keeps_its_sign(
-    extractor: Extractor,
-) -> None:
-    [section] = await read(extractor, "a.md", b"> Reads meet writes\n> if R + W > N.")
+def test_a_markdown_quotation_loses_its_mark_and_a_comparison_keeps_its_sign() -> None:
+    [section] = sections_of("a.md", b"> Reads meet writes\n> if R + W > N.")
     assert section.text == "Reads meet writes\nif R + W > N."
 
 
@@ -79,14 +83,14 @@ async def test_a_markdown_quotation_loses_its_mark_and_a_comparison_keeps_its_si
         'Seen.\n\n[remark]:\n  http://x.y\n  "Hidden.\nHidden."\nSeen.',
     ],
 )
-async def test_what_no_reader_of_a_markdown_page_sees_is_left_out(extractor: Extractor, text: str) -> None:
-    [section] = await read(extractor, "a.md", text.encode())
+def test_what_no_reader_of_a_markdown_page_sees_is_left_out(text: str) -> None:
+    [section] = sections_of("a.md", text.encode())
     assert section.text.split() == ["Seen.", "Seen."]
 
 
 @pytest.mark.parametrize("text", ["[Note]: this is seen.", "[^1]: Seen.", "If a <!-- b, it is seen."])
-async def test_what_only_looks_like_a_hidden_remark_stays(extractor: Extractor, text: str) -> None:
-    [section] = await read(extractor, "a.md", text.encode())
+def test_what_only_looks_like_a_hidden_remark_stays(text: str) -> None:
+    [section] = sections_of("a.md", text.encode())
     assert section.text == text
 
 
@@ -97,21 +101,19 @@ async def test_plain_text_is_cited_by_line(extractor: Extractor) -> None:
     assert sections[1].text == "last words"
 
 
-async def test_html_is_what_a_reader_sees(extractor: Extractor) -> None:
+def test_html_is_what_a_reader_sees() -> None:
     page = (
         "<head><title>no</title></head><h1>Fail<b>ures</b></h1><p>One<script>alert(1)</script> two</p>"
         "<style>p{}</style><ul><li>first<li>second</ul>"
     )
-    (section,) = await read(extractor, "page.html", page.encode())
+    (section,) = sections_of("page.html", page.encode())
     assert (section.heading, section.text) == ("Failures", "One two\n- first\n- second")
 
 
-async def test_the_rows_of_an_html_table_are_lines_unless_it_lays_out_the_page(
-    extractor: Extractor,
-) -> None:
+def test_the_rows_of_an_html_table_are_lines_unless_it_lays_out_the_page() -> None:
     data = "<table><tr><th>Service<th>Port<tr><td><p>Mail <b>relay</b></p><td>\n25</table>"
     layout = "<table><tr><td><h2>Menu</h2><td><ul><li>first<li>second</ul></table>"
-    sections = await read(extractor, "ports.html", f"{data}{layout}".encode())
+    sections = sections_of("ports.html", f"{data}{layout}".encode())
     assert sections[0].text == "Service | Port\nMail relay | 25"
     assert sections[1].text == "- first\n- second"
 
@@ -130,9 +132,9 @@ async def test_the_rows_of_an_html_table_are_lines_unless_it_lays_out_the_page(
         "<template><p>Hidden.</p></template>",
     ],
 )
-async def test_what_no_reader_of_an_html_page_sees_is_left_out(extractor: Extractor, hidden: str) -> None:
+def test_what_no_reader_of_an_html_page_sees_is_left_out(hidden: str) -> None:
     page = f"<p>Seen. {hidden} Seen.</p><!-- Hidden."
-    sections = await read(extractor, "a.html", page.encode())
+    sections = sections_of("a.html", page.encode())
     assert " ".join(section.text for section in sections).split() == ["Seen.", "Seen."]
 
 
@@ -199,8 +201,8 @@ async def test_a_file_without_honest_text_is_refused_with_the_reason(
         await read(extractor, name, content)
 
 
-async def test_a_file_of_nothing_but_titles_has_them_for_its_text(extractor: Extractor) -> None:
-    assert await read(extractor, "pictures.pptx", course_files.slides(("Clocks", ""), ("Drift", ""))) == [
+def test_a_file_of_nothing_but_titles_has_them_for_its_text() -> None:
+    assert sections_of("pictures.pptx", course_files.slides(("Clocks", ""), ("Drift", ""))) == [
         Section("slide 1", "Clocks", "Clocks"),
         Section("slide 2", "Drift", "Drift"),
     ]

@@ -40,10 +40,9 @@ from protos.command_pb2 import (
 from raft.runtime.grpc_transport import SERVER_OPTIONS
 from raft.runtime.secret import ClusterSecret
 from storage.files import STATE_FILE
-from storage.state.classroom import Classroom
 from tests.solo.raft_node import NODE_ID, SoloRaftNode
 from tests.solo.tutor import SoloTutor, Tutor
-from tests.storage.empty_state import with_tables
+from tests.storage.copies import opened_copy
 from tests.world import PEOPLE
 
 QUICK = PasswordHasher(time_cost=1, memory_cost=8, parallelism=1)
@@ -92,9 +91,7 @@ class SoloClassroom:
     async def __aenter__(self) -> SoloClassroom:
         self._folder = TemporaryDirectory(prefix="classroom-")
         self.folder = folder = Path(self._folder.name)
-        if self._state:
-            (folder / STATE_FILE).write_bytes(self._state)
-        self._classroom = Classroom(with_tables(folder / STATE_FILE), apply_command)
+        self._classroom = opened_copy(folder / STATE_FILE, apply_command, self._state)
         self._raft_node = SoloRaftNode(self._classroom, self._time)
         alarms = Alarms()
         self._services = Services(

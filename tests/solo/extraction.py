@@ -13,6 +13,7 @@ from lms_cluster.text_extraction.__main__ import answer_for
 from protos.material_formats import Format
 
 BYTES_MAX = 20_000
+TEXTS = (Format.MARKDOWN, Format.TEXT, Format.HTML, Format.CSV, Format.CODE, Format.NOTEBOOK)
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -21,7 +22,7 @@ def short_texts_in_process() -> Iterator[None]:
     ask_process = sandbox._ask_process
 
     async def ask(format_: Format, content: bytes, limits: sandbox.Limits) -> dict[str, Any]:
-        if format_ in (Format.MARKDOWN, Format.TEXT) and len(content) <= BYTES_MAX:
+        if format_ in TEXTS and len(content) <= BYTES_MAX:
             return json.loads(answer_for(format_, content))
         return await ask_process(format_, content, limits)
 

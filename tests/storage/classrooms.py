@@ -14,7 +14,7 @@ from storage.state.models.materials import Material
 from storage.state.models.people import User
 from storage.state.models.questions import Query
 from storage.state.search import Section, add_passages, store_known_answer
-from tests.storage.empty_state import with_tables
+from tests.storage.copies import with_tables
 
 MEMBERS = Membership(voters=("n1", "n2", "n3"))
 

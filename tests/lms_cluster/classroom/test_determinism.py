@@ -18,9 +18,8 @@ from lms_cluster.classroom.state_machine import apply_command
 from protos.command_pb2 import Command
 from protos.lms_pb2 import File, Kind, NewAssignment, NewQuiz, QuizQuestion
 from raft import Entry, EntryKind
-from storage.state.classroom import Classroom
 from tests.lms_cluster.course import HASH, PEOPLE, START_MS, TUTOR, Course, at, token
-from tests.storage.empty_state import with_tables
+from tests.storage.copies import opened_copy
 
 CONTENT = b"an essay"
 SHA256 = hashlib.sha256(CONTENT)
@@ -116,7 +115,7 @@ def test_two_nodes_agree_whatever_they_are_told(datas: list[bytes], cuts: list[i
     with tempfile.TemporaryDirectory() as folder:
         course = Course(Path(folder) / "one.db")
         fill(course)
-        other = Classroom(with_tables(Path(folder) / "other.db"), apply_command)
+        other = opened_copy(Path(folder) / "other.db", apply_command)
         first = len(course.log) + 1
         course.log += [Entry(1, first + place, EntryKind.COMMAND, blob) for place, blob in enumerate(datas)]
         one_by_one = [

@@ -11,7 +11,7 @@ from peewee import SqliteDatabase
 from storage.state.connection import bound_to, open_database
 from storage.state.models.files import StoredFile
 from storage.state.models.people import User
-from tests.storage.empty_state import with_tables
+from tests.storage.copies import with_tables
 
 
 @pytest.fixture

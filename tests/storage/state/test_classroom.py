@@ -16,7 +16,7 @@ from raft import Entry, EntryKind, StorageFailed
 from storage.errors import is_local_failure
 from storage.state.classroom import ApplyCommand, Classroom
 from storage.state.models.people import User
-from tests.storage.empty_state import with_tables
+from tests.storage.copies import with_tables
 
 Open = Callable[..., Classroom]
 

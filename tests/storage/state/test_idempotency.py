@@ -16,7 +16,7 @@ from raft import Entry, EntryKind, Membership
 from storage.state.classroom import Classroom
 from storage.state.idempotency import find_outcome, store_outcome
 from storage.state.models.people import User
-from tests.storage.empty_state import with_tables
+from tests.storage.copies import with_tables
 from tests.storage.faults.disk import Disk, RandomLoss
 from tests.storage.faults.mount import mounted
 from tests.storage.faults.recovery import written

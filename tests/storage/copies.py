@@ -1,4 +1,4 @@
-"""One empty classroom.db for all tests: copying it is much faster than running every migration."""
+"""Copies of a classroom.db: to copy one is much faster than to run every migration, and to fill it."""
 
 from __future__ import annotations
 
@@ -7,8 +7,12 @@ from contextlib import closing
 from functools import cache
 from pathlib import Path
 from tempfile import TemporaryDirectory
+from unittest.mock import patch
 
 from storage.files import STATE_FILE, create_private
+from storage.sqlite import Schema
+from storage.state import classroom
+from storage.state.classroom import ApplyCommand, Classroom
 from storage.state.connection import open_database
 from storage.state.schema import SCHEMA
 
@@ -19,6 +23,19 @@ def with_tables(path: Path) -> Path:
         create_private(path)
         path.write_bytes(_empty_state())
     return path
+
+
+def opened_copy(path: Path, apply_command: ApplyCommand, state: bytes = b"") -> Classroom:
+    """A new file with this state, or with empty tables. It is not searched for corruption, which would take a
+    third of the time of a short test."""
+    create_private(path)
+    path.write_bytes(state or _empty_state())
+    with patch.object(Schema, "matches", _is_fine), patch.object(classroom, "verify_quickly", _is_fine):
+        return Classroom(path, apply_command)
+
+
+def _is_fine(*_: object) -> bool:
+    return True
 
 
 @cache
