@@ -1,8 +1,8 @@
 """How long a node takes to start, and its memory: `python -m bench.startup [--entries N]`. Only on Linux.
 
-Measures a single node with an empty log, with a log of N applied entries, and with the same log compacted;
-with `--entries 0` only the first. The least that any node needs is a Python process that has imported gRPC.
-Prints a table and a line of JSON.
+Measures a single node with an empty log, with a log of N applied entries, and with the same log compacted if
+it is long enough; with `--entries 0` only the first. The least that any node needs is a Python process that
+has imported gRPC. Prints a table and a line of JSON.
 """
 
 from __future__ import annotations
@@ -20,6 +20,7 @@ from pathlib import Path
 from bench.history import write_log, write_state
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from lms_cluster.node.data_dir import initial_membership
+from raft.runtime.compaction import CompactionPolicy
 from storage.files import LOG_FILE, STATE_FILE
 
 STARTS = 5
@@ -95,6 +96,7 @@ def main() -> None:
                 write_log(history / LOG_FILE, initial_membership(cluster.config), entries)
                 write_state(history / STATE_FILE, entries, 0)
                 figures["whole log"] = measure(cluster, history)
+            if entries > 2 * CompactionPolicy().tail_entries:
                 compact(cluster)
                 figures["compacted"] = measure(cluster)
         finally:
