@@ -5,6 +5,7 @@ Texts without a translation are shown in English.
 
 from __future__ import annotations
 
+import subprocess
 import sys
 from collections import Counter
 from collections.abc import Iterator, Sequence
@@ -14,7 +15,6 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from zoneinfo import ZoneInfo
 
-from babel.messages.frontend import CommandLineInterface
 from babel.messages.pofile import read_po, write_po
 
 from bot.adapters.web.texts import page_texts
@@ -161,9 +161,14 @@ def _update_translations() -> None:
 
 
 def _pybabel(*arguments: str) -> None:
-    failed = CommandLineInterface().run(["pybabel", "-q", *arguments])
-    if failed:
-        sys.exit(failed)
+    command = [sys.executable, "-m", "babel.messages.frontend", "-q", *arguments]
+    ended = subprocess.run(command, stderr=subprocess.PIPE, text=True, check=False)  # noqa: S603
+    for line in ended.stderr.splitlines():
+        # Babel also warns of f-strings in the values of placeholders. A test finds those in the texts.
+        if "Skipping f-string" not in line:
+            print(line, file=sys.stderr)
+    if ended.returncode:
+        sys.exit(ended.returncode)
 
 
 if __name__ == "__main__":

@@ -7,6 +7,7 @@ import asyncio
 import re
 from collections.abc import Iterator
 from dataclasses import replace
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -212,13 +213,21 @@ def test_every_placeholder_is_given_a_value() -> None:
         assert "count" not in given or (isinstance(call.func, ast.Name) and call.func.id == "_"), place
 
 
-def _calls() -> Iterator[tuple[str, ast.Call]]:
+def test_no_text_is_an_f_string_which_has_no_translation() -> None:
+    for place, call in _calls():
+        assert not any(isinstance(arg, ast.JoinedStr) for arg in call.args), place
+
+
+@cache
+def _calls() -> list[tuple[str, ast.Call]]:
     """Every text that is marked for translation."""
+    calls = []
     for path in BOT.rglob("*.py"):
         for node in ast.walk(ast.parse(path.read_text("utf-8"))):
             match node:
                 case ast.Call(func=ast.Name(id="_" | "ngettext" | "N_")) if path.name != "i18n.py":
-                    yield f"{path.name}:{node.lineno}", node
+                    calls.append((f"{path.name}:{node.lineno}", node))
+    return calls
 
 
 def test_a_lazy_text_shows_itself_in_english_to_programmers() -> None:
