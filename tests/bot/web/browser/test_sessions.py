@@ -73,12 +73,12 @@ async def test_the_next_tab_completes_a_sign_out_that_had_no_connection(site) ->
     ada.failures_allowed, context = "ERR_", ada.page.context
     await ada.say("/whoami", "Download my data")
     await expect(ada.page.locator(".working")).to_have_count(0)
-    await context.set_offline(True)
+    await site.stop()  # with `set_offline`, a tab could still send while it closes
     await ada.page.locator(".header").get_by_role("button", name="Sign out").click()
     await expect(ada.page.get_by_role("heading")).to_have_text(["Signing out…"])
     await ada.screenshot("signing-out")
     await ada.page.close()
-    await context.set_offline(False)
+    await site.start()
 
     tab = Tab(await context.new_page(), ada.url)
     held = await tab.hold("api/messages")
