@@ -89,8 +89,8 @@ def _recover(arguments: argparse.Namespace) -> None:
         raise CommandFailed("nothing was changed")
     entry = recover_alone(config, arguments.node)
     print(
-        f"{arguments.node} is the only voter from index {entry.index} on. Start it. Then move the other "
-        "nodes' data folders away and start them with --join"
+        f"{arguments.node} is the only voter from index {entry.index} on. Move the other nodes' data folders "
+        f"away. Then start {arguments.node}, and the others with --join"
     )
 
 
