@@ -15,7 +15,9 @@ from protos.command_pb2 import Command, Outcome
 from protos.lms_pb2 import ROLE_ADMINISTRATOR
 from raft import Entry, EntryKind, HardState, Membership, Snapshot
 from storage.log.store import SqliteLogStore
+from storage.sqlite import schema_version
 from storage.state.classroom import Classroom
+from storage.state.connection import open_database
 from storage.state.models.course import OPERATOR, Audit
 from storage.state.models.files import StoredFile
 from storage.state.models.materials import Material
@@ -23,6 +25,7 @@ from storage.state.models.people import User
 from storage.state.models.questions import Query, TimeRequest
 from storage.state.models.support import SupportContact
 from storage.state.released_deeds import RELEASED_DEEDS
+from storage.state.schema import SCHEMA
 from storage.state.search import search_passages
 
 FIXTURES = Path(__file__).parent / "fixtures"
@@ -47,6 +50,16 @@ def _unpack(release: str, folder: Path) -> None:
 def folder(tmp_path: Path) -> Path:
     _unpack("rules_5", tmp_path)
     return tmp_path
+
+
+def test_new_tables_and_columns_belong_to_the_version_after_the_last_release(tmp_path: Path) -> None:
+    newest = max(int(each.name.removeprefix("rules_")) for each in FIXTURES.glob("rules_*"))
+    _unpack(f"rules_{newest}", tmp_path)
+    with closing(open_database(tmp_path / "classroom.db", read_only=True)) as released:
+        following = schema_version(released) + 1
+        advice = f"the `since` of a new table or column must be {following}"
+        assert SCHEMA.matches(released), advice
+        assert SCHEMA.version <= following, advice
 
 
 def test_a_released_node_keeps_its_vote_its_log_and_its_classroom(folder: Path) -> None:

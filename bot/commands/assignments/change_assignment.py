@@ -304,7 +304,15 @@ def _changed_option(rules: AssignmentRules, field: str, words: str | None) -> As
     if field == "best":
         return replace(rules, best_attempt=wanted)
     if wanted:
-        return AssignmentRules(opens=rules.opens, rubric=rules.rubric, files=rules.files, on_paper=True)
+        return replace(
+            rules,
+            on_paper=True,
+            cutoff=None,
+            attempts_max=0,
+            late=None,
+            best_attempt=False,
+            late_days_max=None,
+        )
     return replace(rules, on_paper=False)
 
 

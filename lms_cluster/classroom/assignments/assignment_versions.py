@@ -5,6 +5,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from itertools import pairwise
+from typing import Any
 
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.opening import was_open
@@ -28,6 +29,22 @@ _FIELDS = tuple(name for name in lms.NewAssignment.DESCRIPTOR.fields_by_name if 
 """The hundredths count as part of "points"."""
 _TEXTS = frozenset({"instructions", "files", "quiz"})
 """Fields whose values students do not get: an earlier version may contain a mistake such as the solution."""
+
+_STORED_AS_POSTED = tuple(
+    field for field in lms.NewAssignment.DESCRIPTOR.fields if field.name in Assignment._meta.fields
+)
+"""The fields that have a column of their name. They need no conversion, so no code lists them."""
+
+
+def plain_columns(data: lms.NewAssignment) -> dict[str, Any]:
+    """The values of the fields that are stored as posted; None for an optional one that is not set."""
+    unset = {each.name for each in _STORED_AS_POSTED if each.has_presence and not data.HasField(each.name)}
+    return {each.name: None if each.name in unset else getattr(data, each.name) for each in _STORED_AS_POSTED}
+
+
+def plain_fields(assignment: Assignment) -> dict[str, Any]:
+    """The same values from the row, for NewAssignment and for the item."""
+    return {field.name: getattr(assignment, field.name) for field in _STORED_AS_POSTED}
 
 
 def late_message(assignment: Assignment) -> lms.LatePolicy | None:
@@ -67,21 +84,14 @@ def current_version(assignment: Assignment) -> lms.NewAssignment:
     """Returns the assignment as the request that would create it."""
     number = assignment.number
     return lms.NewAssignment(
-        title=assignment.title,
-        instructions=assignment.instructions,
-        points=assignment.points,
-        hundredths=assignment.hundredths,
+        **plain_fields(assignment),
         due=timestamp(assignment.due_ms),
         opens=None if assignment.opens_ms is None else timestamp(assignment.opens_ms),
         cutoff=None if assignment.cutoff_ms is None else timestamp(assignment.cutoff_ms),
-        attempts_max=assignment.attempts_max,
         late=late_message(assignment),
         rubric=rubrics_of([number]).get(number, ()),
         files=files_of(AssignmentFile.assignment, [number])[number],
         quiz=quizzes_of([number]).get(number),
-        on_paper=assignment.on_paper,
-        best_attempt=assignment.best_attempt,
-        late_days_max=assignment.late_days_max,
     )
 
 

@@ -16,6 +16,8 @@ from lms_cluster.classroom.assignments.assignment_versions import (
     changes_of,
     earlier_files,
     late_message,
+    plain_columns,
+    plain_fields,
     rubrics_of,
 )
 from lms_cluster.classroom.context import ApplyContext, Search
@@ -248,20 +250,13 @@ def check_rules(data: lms.NewAssignment, due_ms: int | None, fields: Fields, con
 def columns_of(data: lms.NewAssignment) -> dict[str, Any]:
     """The columns of Assignment that an instructor sets. `data` is valid."""
     return {
-        "title": data.title,
-        "instructions": data.instructions,
-        "points": data.points,
-        "hundredths": data.hundredths,
+        **plain_columns(data),
         "due_ms": instant_ms(data.due),
         "opens_ms": instant_ms(data.opens) if data.HasField("opens") else None,
         "cutoff_ms": instant_ms(data.cutoff) if data.HasField("cutoff") else None,
-        "attempts_max": data.attempts_max,
         "late_percent": data.late.percent,
         "late_interval_ms": data.late.interval_seconds * 1000,
         "late_minimum_percent": data.late.minimum_percent,
-        "on_paper": data.on_paper,
-        "best_attempt": data.best_attempt,
-        "late_days_max": data.late_days_max if data.HasField("late_days_max") else None,
     }
 
 
@@ -490,16 +485,12 @@ def assignment_item(
     questions: int = 0,
 ) -> lms.Item:
     data = lms.Assignment(
-        title=row.title,
-        instructions=row.instructions,
-        points=row.points,
-        hundredths=row.hundredths,
+        **plain_fields(row),
         due=timestamp(row.due_ms),
         created_at=timestamp(row.created_ms),
         submissions=submissions,
         opens=None if row.opens_ms is None else timestamp(row.opens_ms),
         cutoff=None if row.cutoff_ms is None else timestamp(row.cutoff_ms),
-        attempts_max=row.attempts_max,
         late=late_message(row),
         rubric=rubric,
         files=files,
@@ -510,9 +501,6 @@ def assignment_item(
         questions=questions,
         team_max=row.team_max,
         past_term=row.past_term,
-        on_paper=row.on_paper,
-        best_attempt=row.best_attempt,
-        late_days_max=row.late_days_max,
     )
     return lms.Item(id=ids.ASSIGNMENT.id(row.number), assignment=data)
 

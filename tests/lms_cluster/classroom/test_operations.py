@@ -19,6 +19,7 @@ from lms_cluster.classroom.operations import COLLECTIONS, COMMANDS, EVENTS, POST
 from lms_cluster.classroom.permissions import EVERYONE, principal_of
 from lms_cluster.classroom.rules_versions import (
     FIRST_RULES_VERSION,
+    FOURTH_RULES_VERSION,
     RULES_VERSION,
     SECOND_RULES_VERSION,
     THIRD_RULES_VERSION,
@@ -139,12 +140,15 @@ def fields_in(
 
 @pytest.mark.parametrize(
     ("version", "known"),
-    [(SECOND_RULES_VERSION, (313, "42c7280824e8c81d")), (THIRD_RULES_VERSION, (458, "64127194ec7d3e60"))],
+    [
+        (SECOND_RULES_VERSION, (313, "42c7280824e8c81d")),
+        (THIRD_RULES_VERSION, (458, "64127194ec7d3e60")),
+        (FOURTH_RULES_VERSION, (505, "542d50fdeb0f1366")),
+    ],
 )
 def test_every_field_of_a_command_is_known_to_a_release_or_declared_as_new(
     version: int, known: tuple[int, str]
 ) -> None:
-    """If this fails, give a new command `since`, and a new field to the `new_fields` of its commands."""
     commands = frozenset(f"Command.{name}" for name in COMMANDS)
     # These are left out while a node does not know them.
     left_out = {"Command.made_ms", "Command.keep_scores"}
@@ -155,7 +159,8 @@ def test_every_field_of_a_command_is_known_to_a_release_or_declared_as_new(
             released.add(COMMAND_FIELDS[name].full_name)
             released |= {field.full_name for _, field in fields_in(COMMAND_FIELDS[name].message_type, new)}
     digest = hashlib.sha256(" ".join(sorted(released)).encode()).hexdigest()
-    assert (len(released), digest[:16]) == known
+    advice = f"declare version {RULES_VERSION} in a new command's `since`, or for a new field in `new_fields`"
+    assert (len(released), digest[:16]) == known, advice
 
 
 @pytest.mark.parametrize(("rules_version", "made_ms"), [(8, 0), (9, 1_000)])

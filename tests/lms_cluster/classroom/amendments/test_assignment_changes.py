@@ -101,7 +101,8 @@ def test_everything_that_is_set_can_be_changed(course: Course) -> None:
     }
     # test_quizzes.py changes the questions of a quiz.
     tested_elsewhere = {"quiz", "hundredths", "on_paper", "best_attempt", "late_days_max"}
-    assert {*changed, *tested_elsewhere} == set(NewAssignment.DESCRIPTOR.fields_by_name)
+    fields = set(NewAssignment.DESCRIPTOR.fields_by_name)
+    assert {*changed, *tested_elsewhere} == fields, "give the new field a value in `changed`"
     item = change(course, **changed).item
     assert item.assignment.changes[0].fields == list(changed)
     assert content(course) == NewAssignment(**changed)
