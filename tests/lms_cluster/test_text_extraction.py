@@ -101,12 +101,12 @@ async def test_plain_text_is_cited_by_line(extractor: Extractor) -> None:
     assert sections[1].text == "last words"
 
 
-def test_html_is_what_a_reader_sees() -> None:
+async def test_html_is_what_a_reader_sees(extractor: Extractor) -> None:
     page = (
         "<head><title>no</title></head><h1>Fail<b>ures</b></h1><p>One<script>alert(1)</script> two</p>"
         "<style>p{}</style><ul><li>first<li>second</ul>"
     )
-    (section,) = sections_of("page.html", page.encode())
+    (section,) = await read(extractor, "page.html", page.encode())
     assert (section.heading, section.text) == ("Failures", "One two\n- first\n- second")
 
 

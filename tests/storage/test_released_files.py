@@ -17,7 +17,9 @@ from raft import Entry, EntryKind, HardState, Membership, Snapshot
 from storage.log.store import SqliteLogStore
 from storage.sqlite import schema_version
 from storage.state.classroom import Classroom
+from storage.state.columns import version_of
 from storage.state.connection import open_database
+from storage.state.models import MODELS
 from storage.state.models.course import OPERATOR, Audit
 from storage.state.models.files import StoredFile
 from storage.state.models.materials import Material
@@ -25,7 +27,6 @@ from storage.state.models.people import User
 from storage.state.models.questions import Query, TimeRequest
 from storage.state.models.support import SupportContact
 from storage.state.released_deeds import RELEASED_DEEDS
-from storage.state.schema import SCHEMA
 from storage.state.search import search_passages
 
 FIXTURES = Path(__file__).parent / "fixtures"
@@ -57,9 +58,10 @@ def test_new_tables_and_columns_belong_to_the_version_after_the_last_release(tmp
     _unpack(f"rules_{newest}", tmp_path)
     with closing(open_database(tmp_path / "classroom.db", read_only=True)) as released:
         following = schema_version(released) + 1
-        advice = f"the `since` of a new table or column must be {following}"
-        assert SCHEMA.matches(released), advice
-        assert SCHEMA.version <= following, advice
+        for model in MODELS:
+            stored = {column.name for column in released.get_columns(model._meta.table_name)}
+            added = {version_of(field) for name, field in model._meta.columns.items() if name not in stored}
+            assert added <= {following}, f"the `since` of what is new in {model.__name__} must be {following}"
 
 
 def test_a_released_node_keeps_its_vote_its_log_and_its_classroom(folder: Path) -> None:

@@ -1,6 +1,6 @@
 """Homeroom translates columns and INSERTs itself, because Peewee takes long for them. Both must agree."""
 
-from peewee import SqliteDatabase
+from peewee import SqliteDatabase, Tuple
 
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect, bound_database
 from storage.state.models.course import Announcement
@@ -22,7 +22,7 @@ def test_queries_are_translated_as_by_peewee(database):
         User.update(role=User.role + 1).where(User.username == "ada"),
         User.delete().where(User.username.in_(["ada", "bob"])),
         User.select().where(User.username.in_([]) | User.role.not_in(number.where(Submission.attempt > 1))),
-        User.select().where(User.role.in_(number.where(Submission.number.in_(())))),
+        User.select().where(User.role.in_(number.where(Submission.number.in_(Tuple())))),
         User.insert(username="ada", display_name="Ada", role=1, password_hash="", created_ms=1),
     ]
     for query in queries:
