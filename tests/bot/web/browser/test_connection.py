@@ -106,8 +106,11 @@ async def test_the_reader_keeps_their_place_while_older_and_new_messages_arrive(
     await expect(messages.last).to_be_in_viewport()
 
     held = await ada.hold("api/messages?before=*")
-    await ada.history.press("Home")
-    await expect(ada.history).to_have_js_property("scrollTop", 0)
+    # A key would scroll with an animation. The page ignores scrolling in a frame in which its layout changes.
+    while held.empty():
+        await ada.history.evaluate(
+            "(list) => { list.scrollTop = 0; return new Promise(requestAnimationFrame) }"
+        )
     place = await page.evaluate(FIRST_IN_VIEW)
     await (await held.get()).continue_()
     await expect(ada.own("/whoami")).to_have_count(40)
