@@ -38,7 +38,8 @@ _STORED_AS_POSTED = tuple(
 
 def plain_columns(data: lms.NewAssignment) -> dict[str, Any]:
     """The values of the fields that are stored as posted; None for an optional one that is not set."""
-    unset = {each.name for each in _STORED_AS_POSTED if each.has_presence and not data.HasField(each.name)}
+    unset = {each.name for each in _STORED_AS_POSTED if each.has_presence}
+    unset -= {each.name for each, _ in data.ListFields()}
     return {each.name: None if each.name in unset else getattr(data, each.name) for each in _STORED_AS_POSTED}
 
 
