@@ -18,6 +18,7 @@ from lms_cluster.api.entry_labels import label_of
 from lms_cluster.classroom.operations import COLLECTIONS, COMMANDS, EVENTS, POSTS
 from lms_cluster.classroom.permissions import EVERYONE, principal_of
 from lms_cluster.classroom.rules_versions import (
+    FIFTH_RULES_VERSION,
     FIRST_RULES_VERSION,
     FOURTH_RULES_VERSION,
     RULES_VERSION,
@@ -144,6 +145,7 @@ def fields_in(
         (SECOND_RULES_VERSION, (313, "42c7280824e8c81d")),
         (THIRD_RULES_VERSION, (458, "64127194ec7d3e60")),
         (FOURTH_RULES_VERSION, (505, "542d50fdeb0f1366")),
+        (FIFTH_RULES_VERSION, (646, "fef27ec904a7d5d7")),
     ],
 )
 def test_every_field_of_a_command_is_known_to_a_release_or_declared_as_new(
