@@ -25,6 +25,7 @@ from storage.state.models.files import StoredFile
 from storage.state.models.materials import Material
 from storage.state.models.people import User
 from storage.state.models.questions import Query, TimeRequest
+from storage.state.models.quizzes import QuizAnswer
 from storage.state.models.support import SupportContact
 from storage.state.released_deeds import RELEASED_DEEDS
 from storage.state.search import search_passages
@@ -40,6 +41,8 @@ THIRD_STATE_HASH = "0ac68328e9d67005f475cc558f201ea3a4327417d527a0cfad85360e95a5
 """The same for the third release."""
 FOURTH_STATE_HASH = "4cb1b1324faddecf5454a6bc86b57f405918ed100fc1a1b3d5e4d954154442a2"
 """The same for the fourth release."""
+FIFTH_STATE_HASH = "3478b11bd0299e3a85fbdcea0fd55d88d1ec6a584dbfdae271358c495ba3ada8"
+"""The same for the fifth release."""
 
 
 def _unpack(release: str, folder: Path) -> None:
@@ -161,6 +164,22 @@ def test_the_fourth_release_has_the_same_state_as_its_migrated_files_and_its_rep
         assert classroom.state_hash() == replayed.state_hash() == FOURTH_STATE_HASH
         with classroom.reading():
             assert [file.has_private_digest for file in StoredFile.select()] == [False]
+
+
+def test_the_fifth_release_has_the_same_state_as_its_migrated_files_and_its_replayed_log(
+    tmp_path: Path,
+) -> None:
+    _unpack("rules_11", tmp_path)
+    with (
+        closing(SqliteLogStore(tmp_path / "raft.db")) as log,
+        closing(Classroom(tmp_path / "classroom.db", apply_command)) as classroom,
+        closing(Classroom(tmp_path / "replayed.db", apply_command)) as replayed,
+    ):
+        replayed.apply(log.entries(1, log.last_index() + 1, 1 << 30))
+        assert classroom.state_hash() == replayed.state_hash() == FIFTH_STATE_HASH
+        with classroom.reading():
+            unfinished = QuizAnswer.select().where(QuizAnswer.submission.is_null())
+            assert {row.given for row in unfinished} == {"1", "They share a server."}
 
 
 @pytest.mark.parametrize("release", ["rules_5", "rules_8"])
