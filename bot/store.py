@@ -174,6 +174,8 @@ CREATE TABLE cluster_number (adapter TEXT NOT NULL, number TEXT NOT NULL);
 CREATE TABLE identity (name TEXT NOT NULL);
 INSERT INTO identity VALUES (lower(hex(randomblob(8))));
 """,
+    # Only the documents have new fields, which earlier releases cannot read.
+    "",
 )
 """The first one upgrades a file from _SCHEMA_VERSION to the next version, and so on."""
 

@@ -134,6 +134,27 @@ def test_a_chat_of_the_first_release_is_read_whole(tmp_path: Path) -> None:
     assert chat.settings == Settings()
 
 
+def test_a_draft_of_release_0_5_is_kept_and_that_release_cannot_open_the_file_again(tmp_path: Path) -> None:
+    path = tmp_path / "bot.db"
+    BotStore(path, "web").close()
+    draft = (
+        '{"command": "submit", "request_id": "0123abcd", "username": "ada", "expires_at": 12.5, '
+        '"words": {"assignment": "A1", "text": "Mine"}, "files": [], "texts": [{"message": "7", "end": 4}], '
+        '"origin": "0123abcd", "card": "8", "sent": {"7": 2.5}, "doubtful": [], "unused": []}'
+    )
+    state = (
+        f'{{"dialogue": {draft}, "waiting": null, "drafts": [{draft}], "repeatable": [], '
+        '"wrong_passwords": 0, "locked_until": 0.0, "handled": ["1"]}'
+    )
+    with sqlite3.connect(path) as database:
+        database.execute("PRAGMA user_version=8")
+        database.execute("INSERT INTO chat VALUES ('web', '1', 'token', 'ada', 'student', ?)", (state,))
+    store = BotStore(path, "web")
+    (kept,) = store.load("1").drafts
+    assert (kept, kept.words["text"], kept.sent) == (store.load("1").dialog, "Mine", {"7": 2.5})
+    assert store.database.execute("PRAGMA user_version").fetchone() == (9,)
+
+
 def test_only_chats_with_a_session_are_listed(tmp_path: Path) -> None:
     store = BotStore(tmp_path / "bot.db", "console")
     store.save("ada", CHAT)
