@@ -19,7 +19,7 @@ from shutil import copytree, disk_usage, rmtree
 from tempfile import mkdtemp
 from typing import Any
 
-from bot.core.chat_state import NEXT_MESSAGE, ChatState, Dialog, Session, Settings, TextPart
+from bot.core.chat_state import NEXT_MESSAGE, ChatState, Dialog, Prompt, Session, Settings, TextPart
 from bot.core.messages import Button, FileRef, Reply, Role, Unfinished
 from bot.core.richtext import Span, Style, Text
 from bot.history import History
@@ -685,6 +685,7 @@ def _state(session: Session | None, document: dict[str, Any]) -> ChatState:
         settings=_settings(document.get("settings", {})),
         sent_once=document.get("sent_once", {}),
         open_question=tuple(document.get("open_question", ())),
+        prompts=tuple(Prompt(**each) for each in document.get("prompts", ())),
         active_at=document.get("active_at", 0.0),
         join_token=document.get("join_token", ""),
         signed_out=document.get("signed_out", ""),

@@ -11,7 +11,7 @@ from typing import Any, TypedDict, TypeVar, Unpack
 
 from bot.client import Event, LmsClient
 from bot.commands.topics import Topic
-from bot.core.command import Amend, Arg, Command, Confirm, Conversation, Run
+from bot.core.command import Amend, Arg, Command, Confirm, Conversation, Run, Subject
 from bot.core.dates import Calendar
 from bot.core.i18n import LazyText
 from bot.core.messages import Button, Role, Unfinished
@@ -60,6 +60,7 @@ class Options(TypedDict, total=False):
     for_sender: bool
     collects: bool
     takes_any_text: bool
+    subject: Subject
     aside: bool
     begun_by_question: bool
     lists: tuple[str, ...]

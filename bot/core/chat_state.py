@@ -147,6 +147,41 @@ class Dialog:
 
 
 @dataclass(frozen=True, slots=True)
+class Prompt:
+    """What a line without a command has answered for some time (bot.core.prompts). It has ids and digests,
+    but no names or texts."""
+
+    key: str = ""
+    """Equal for prompts that give a line the same meaning. Empty if nothing was open."""
+    call: str = ""
+    """Of a Reply.next_message: the command that gets the line, in the form of Reply.on_reply."""
+    dialog: str = ""
+    """Of a dialog: its tag."""
+    work: str = ""
+    """Identifies the work that a line would grade."""
+    is_card: bool = False
+    content: str = ""
+    """Identifies the user's input in the dialog."""
+    version: str = ""
+    """Identifies all that a "yes" would confirm."""
+    message: int = 0
+    """The id of the message that first showed it; 0 if an edit did."""
+    shown_at: float = 0.0
+    cause: str = ""
+    """The request id of the message or press that led to it."""
+    must_be_seen: bool = False
+    """The user could not foresee it, so it takes no line that was sent before it appeared."""
+    is_renewed: bool = False
+    """A card that has changed although the input has not."""
+    echo: str = ""
+    """Identifies the line that answered the question before."""
+    rival: str = ""
+    """The key of the prompt about other work that a button or command has left, until the next line."""
+    is_abandoned: bool = False
+    """Its work was left without a grade."""
+
+
+@dataclass(frozen=True, slots=True)
 class ChatState:
     session: Session | None = None
     dialog: Dialog | None = None
@@ -169,6 +204,8 @@ class ChatState:
     """How many messages of the running command were sent (send_once), by its request id."""
     open_question: tuple[str, ...] = ()
     """The ids of the latest Reply.next_message, if it has buttons or a poll."""
+    prompts: tuple[Prompt, ...] = ()
+    """The latest ones, the newest last."""
     active_at: float = 0.0
     """When the user's last message or press was handled, in seconds since the epoch."""
     past_term: int = 0

@@ -443,6 +443,17 @@ class Arg:
 
 
 @dataclass(frozen=True, slots=True)
+class Subject:
+    """What the lines that answer a command are about, such as a student's work."""
+
+    args: tuple[str, ...]
+    """The arguments that identify it. Other named words of a Reply.next_message may change while it stays."""
+    name: Callable[[Conversation[Any], Mapping[str, str]], Awaitable[str]]
+    """Returns its name for a button from the words so far, or nothing if they do not name it yet."""
+    is_graded: bool = False
+
+
+@dataclass(frozen=True, slots=True)
 class Command:
     name: str
     summary: LazyText
@@ -468,6 +479,8 @@ class Command:
     takes_any_text: bool = False
     """Its text is an answer in a quiz, or goes to a person by name. Like collected work, it is not held if it
     shows distress."""
+    subject: Subject | None = None
+    """For the question what a line is for (bot.core.held_lines). Default: the command and its item."""
     aside: bool = False
     """Never asks for input, like a command that shows something: an open dialog continues after it."""
     begun_by_question: bool = False

@@ -9,12 +9,21 @@ import secrets
 import time
 import unicodedata
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from itertools import count
 from typing import Any, TypeVar
 
 from bot.core import dialog as steps
-from bot.core.chat_state import NEXT_MESSAGE, Account, ChatState, Dialog, Session, Settings, set_locale
+from bot.core.chat_state import (
+    NEXT_MESSAGE,
+    Account,
+    ChatState,
+    Dialog,
+    Prompt,
+    Session,
+    Settings,
+    set_locale,
+)
 from bot.core.command import Command, Registry, Services
 from bot.core.dates import Calendar
 from bot.core.errors import NotSignedIn
@@ -56,6 +65,23 @@ BACKOFF_SECONDS_MIN = 1.0
 BACKOFF_SECONDS_MAX = 10.0
 
 
+@dataclass(slots=True)
+class Outcome:
+    """What the replies to one message have said."""
+
+    last_shown: int = 0
+    """The id of the last reply's first message; 0 if that reply was an edit."""
+    has_saved: bool = False
+    has_refused: bool = False
+    holds_line: bool = False
+    """The user was asked which prompt the message is for."""
+
+    def note(self, reply: Reply, new_messages: Sequence[str]) -> None:
+        self.last_shown = next((int(each) for each in new_messages if each.isdecimal()), 0)
+        self.has_saved |= reply.saved
+        self.has_refused |= reply.refused and not reply.notice
+
+
 class ChatConversation:
     """Handles one message. `state` is saved after it; `save` stores a state at once."""
 
@@ -79,6 +105,9 @@ class ChatConversation:
         """The dialog of the current command."""
         self.expected = ""
         """The latest Reply.next_message."""
+        self.prompts: tuple[Prompt, ...] = (Prompt(),)
+        """The latest prompts before this message, the open one last."""
+        self.outcome = Outcome()
         self.last: LastMessage | None = None
         """What is remembered of the chat's previous message."""
         self.to_remember: LastMessage | None = None
@@ -383,6 +412,7 @@ class ChatConversation:
                 reply = await self._for_chat(reply)
                 messages = await self._send(_unlike_a_notification(reply), replaced)
             self.replaced += [replaced] if replaced else []
+            self.outcome.note(reply, [each for each in messages[:1] if each != replaced])
             if reply.unfinished and messages:
                 self.unfinished[messages] = reply
             if reply.on_reply:

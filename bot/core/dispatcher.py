@@ -9,9 +9,9 @@ from dataclasses import replace
 
 from bot.core import command as commands
 from bot.core import dialog as steps
-from bot.core import distress, moves, parser
+from bot.core import distress, held_lines, moves, parser
 from bot.core.answers import OLD_BUTTON, AnswerHandler
-from bot.core.chat_state import Dialog
+from bot.core.chat_state import Dialog, Prompt
 from bot.core.command import BadValue, Registry
 from bot.core.conversation import ChatConversation
 from bot.core.dialog_runner import SESSION_ENDED, DialogRunner
@@ -197,14 +197,40 @@ class Dispatcher:
             await self._reply(line, expired)
         elif not is_answer and self._replies_with_attachments():
             await self._starter.start(parser.parse_button(self._on_reply), expired)
+        elif dialog is not None and self._starter.asks_secret():
+            await self._plain.during(dialog, line)
+        elif is_command and (has_password or not self._may_answer_with_slash(line)):
+            await self._unknown_line(line)
+        elif prompt := await held_lines.prompt_for(self._conversation, self._runner):
+            await self._answer(prompt, line, expired, has_slash=is_command)
+
+    async def _answer(self, prompt: Prompt, line: str, expired: Dialog | None, *, has_slash: bool) -> None:
+        """Handles a message that gets its meaning from the prompt."""
+        dialog = self._dialog
+        if prompt.key != self._conversation.prompts[-1].key:
+            await self._answer_earlier(prompt, line)
         elif dialog is not None and not line and self._sends_corrected_file(dialog):
             await self._starter.start(parser.parse_button(dialog.command), expired)
-        elif dialog is not None and (not is_command or self._starter.asks_secret()):
+        elif dialog is not None:
             await self._plain.during(dialog, line)
-        elif is_command:
-            await self._with_slash(line, has_password=has_password)
-        else:
+        elif not has_slash:
             await self._plain.handle(line, expired)
+        elif not await self._plain.takes_with_slash(line):
+            await self._unknown_line(line)
+
+    async def _answer_earlier(self, prompt: Prompt, line: str) -> None:
+        if draft := held_lines.draft_of(self._conversation, prompt):
+            if self._dialog is not None:
+                self._runner.suspended.suspend()
+            await self._plain.during(replace(draft, below=OUT_OF_SIGHT), line)
+            await self._starter.resume_dialog()
+        elif prompt.call and not self._incoming.files:
+            await self._starter.start(
+                parser.parse_reply(prompt.call, line, self._registry.arg_names(prompt.call))
+            )
+        else:
+            self._conversation.expected = ""
+            await self._plain.handle(line)
 
     def _sends_corrected_file(self, dialog: Dialog) -> bool:
         """A card's amendments are about its file, so another file starts the command again."""
@@ -228,13 +254,17 @@ class Dispatcher:
         )
         await self._starter.ask_secret_again()
 
-    async def _with_slash(self, line: str, *, has_password: bool) -> None:
+    def _may_answer_with_slash(self, line: str) -> bool:
+        is_secret = len(line.split()) > 1 and commands.may_hold_secret(self._registry, line)
+        return bool(self._conversation.expected) and self._dialog is None and not is_secret
+
+    async def _unknown_line(self, line: str) -> None:
         """The line begins with a slash, and is no known command."""
         name, *words = line.split()
         if words and commands.may_hold_secret(self._registry, line):
             await self._conversation.delete_incoming()
             await self._unknown_command(name[1:], [])
-        elif has_password or not await self._plain.takes_with_slash(line):
+        else:
             await self._unknown_command(name[1:], words)
 
     async def _reply(self, line: str, expired: Dialog | None) -> None:
@@ -284,7 +314,9 @@ class Dispatcher:
             if call.name in self._commands:
                 await self._starter.start(call, expired)
             else:
-                await self._runner.refuse_press(OLD_BUTTON)
+                await self._runner.refuse_press(
+                    held_lines.NO_LONGER_HELD if kind == held_lines.USE_LINE else OLD_BUTTON
+                )
         elif dialog is None:
             await self._runner.refuse_press(EXPIRED if expired else OLD_BUTTON)
         elif kind == "cancel":

@@ -14,7 +14,7 @@ from contextlib import asynccontextmanager
 from dataclasses import dataclass, field, replace
 from functools import partial
 
-from bot.core import distress
+from bot.core import distress, prompts
 from bot.core.chat_state import (
     NEXT_MESSAGE,
     Account,
@@ -33,6 +33,7 @@ from bot.core.dialog import is_on_card
 from bot.core.dispatcher import Dispatcher
 from bot.core.drafts import draft_with
 from bot.core.group_dispatcher import GroupDispatcher
+from bot.core.held_lines import HeldLines
 from bot.core.i18n import _
 from bot.core.known_passwords import KnownPasswords
 from bot.core.last_message import LastMessage, RecentValues, message_to_go_on_with
@@ -81,6 +82,7 @@ class Engine:
         self._secrets: dict[str, dict[str, str]] = {}
         self._last_messages = RecentValues[LastMessage]()
         self._opened_ids = RecentValues[str]()
+        self.held_lines = HeldLines()
         self.passwords = KnownPasswords()
 
     async def run(self) -> None:
@@ -124,18 +126,23 @@ class Engine:
             return
         before = replace(before, language=incoming.language or before.language)
         last = self._last_messages.take(chat, self._clock())
-        held = message_to_go_on_with(last, incoming)
+        held = message_to_go_on_with(last, incoming) or self.held_lines.take(
+            incoming, before.token, self._clock()
+        )
         incoming = held or incoming
         conversation = ChatConversation(
             self._registry, self._adapter, incoming, before, partial(self._chats.save, chat), self.passwords
         )
         conversation.history_of = self._chats.history_of
         on_reply = self._chats.on_reply(chat, incoming.reply_to) if incoming.reply_to else ""
-        expected = "" if incoming.reply_to else self._chats.on_reply(chat, NEXT_MESSAGE)
+        next_message = self._chats.on_reply(chat, NEXT_MESSAGE)
+        expected = "" if incoming.reply_to else next_message
+        conversation.prompts = prompts.prompts_of(self._registry, before, next_message)
         conversation.expected, conversation.last, conversation.was_held = expected, last, held is not None
         conversation.opened_id = self._opened_ids.take(chat, self._clock()) or ""
         conversation.before_reply = self._saving_changes(conversation)
         await self._dispatch(conversation, on_reply)
+        self._note_prompt(conversation, before, next_message, request_ids[0])
         after = conversation.state = self._dated(before, conversation.state)
         is_press_of_same_user = bool(incoming.press) and after.session == before.session
         earlier_distress = distress.after_press(last) if is_press_of_same_user else None
@@ -143,12 +150,24 @@ class Engine:
             self._last_messages.keep(chat, kept, self._clock())
         if conversation.opened_id and incoming.private and after.session == before.session:
             self._opened_ids.keep(chat, conversation.opened_id, self._clock())
-        self._save(conversation, before, request_ids)
+        self._save(conversation, request_ids)
         if after.token != before.token:
             self.on_reader(chat, after.session)
         if after.session != before.session or after.settings != before.settings:
             self.on_session(chat, after.session)
         show_progress(self._adapter, incoming, before, after, conversation.saved)
+
+    def _note_prompt(
+        self, conversation: ChatConversation, before: ChatState, next_message: str, request_id: str
+    ) -> None:
+        """Notes what the next line would answer. `next_message` is that before the message."""
+        if next_message and conversation.state.session != before.session:
+            conversation.on_reply[NEXT_MESSAGE] = ""
+        expected = conversation.on_reply.get(NEXT_MESSAGE, next_message)
+        known = prompts.after_message(conversation, before, expected, request_id, self._clock())
+        conversation.state = replace(conversation.state, prompts=known if known != (prompts.NOTHING,) else ())
+        if conversation.outcome.holds_line:
+            self.held_lines.keep(conversation.incoming, before.token, self._clock())
 
     def _saving_changes(self, conversation: ChatConversation) -> Callable[[], Awaitable[str]]:
         known = conversation.state
@@ -205,7 +224,7 @@ class Engine:
         if conversation.notified_at:
             conversation.state = with_notification(conversation.state, conversation.notified_at)
 
-    def _save(self, conversation: ChatConversation, before: ChatState, request_ids: Sequence[str]) -> None:
+    def _save(self, conversation: ChatConversation, request_ids: Sequence[str]) -> None:
         chat, after = conversation.incoming.chat, conversation.state
         with self._chats.transaction():
             for message, command in conversation.on_reply.items():
@@ -213,8 +232,6 @@ class Engine:
             self._keep_unfinished(conversation)
             if conversation.saved and conversation.incoming.private:
                 self._chats.keep_saved(chat, conversation.saved)
-            if conversation.expected and after.session != before.session:
-                self._chats.keep_on_reply(chat, NEXT_MESSAGE, "")
             self._chats.save(chat, replace(after, handled=(*after.handled, *request_ids)[-HANDLED_MAX:]))
 
     def _keep_unfinished(self, conversation: ChatConversation) -> None:

@@ -80,6 +80,29 @@ class Absence:
 
 
 @dataclass(frozen=True, slots=True)
+class Moment:
+    """How far a screen had got in the chat."""
+
+    message: int
+    """It had no message with a larger id."""
+    time: float
+    """It had no later edit. In seconds since the epoch."""
+
+
+@dataclass(frozen=True, slots=True)
+class View:
+    """What the writer of a message saw."""
+
+    sent: Moment
+    began: Moment | None = None
+    """When they began to write; None if the service does not say."""
+    before: frozenset[str] | None = None
+    """The latest request ids from the same screen before they began; None if screens cannot be told apart."""
+    meanwhile: frozenset[str] = frozenset()
+    """Those from the same screen while they wrote."""
+
+
+@dataclass(frozen=True, slots=True)
 class Incoming:
     """A message or a button press from a user."""
 
@@ -112,6 +135,10 @@ class Incoming:
     question only after a tap."""
     typed_ahead: bool = False
     """It was written before the last reply appeared, as the lines of a script are."""
+    view: View | None = None
+    """None in a chat with one screen, whose lines answer whatever is open."""
+    chosen_prompt: str | None = None
+    """Of a line that was held: the key of the prompt that the user has chosen for it."""
     unreadable: bool = False
     """Has neither text nor a file: for example a sticker or a location."""
     addressed: bool = False

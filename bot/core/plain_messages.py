@@ -15,6 +15,7 @@ from bot.core.drafts import OUT_OF_SIGHT, Drafts
 from bot.core.guesses import Guesses
 from bot.core.i18n import N_, _
 from bot.core.parser import Call
+from bot.core.prompts import DATE_STEP_SECONDS
 from bot.core.starter import CommandStarter
 from bot.core.understanding import Reading, Sense
 from bot.core.vocabulary import cancels, confirms, is_button_word, is_short
@@ -31,8 +32,6 @@ WORK_CHARACTERS_MIN = 1_000
 """A longer message may be work to hand in."""
 QUESTION_CHARACTERS_MAX = 2_000
 """The nodes' limit for a question. The core does not import their contracts."""
-DATE_STEP_SECONDS = 1.0
-"""Telegram's dates are whole seconds."""
 _CORRECTIONS = frozenset({Sense.WRONG_ITEM, Sense.WRONG_COMMAND})
 
 

@@ -10,7 +10,7 @@ from bot.core.messages import Adapter, Incoming, Mark
 
 DIALOG_BUTTONS = ("pick:", "done:", "remove:", "amend:", "confirm:", "cancel:", "instead:")
 """The starts of the data of buttons that belong to a dialog."""
-ONCE_BUTTONS = (*DIALOG_BUTTONS, "repeat:")
+ONCE_BUTTONS = (*DIALOG_BUTTONS, "repeat:", "useline:")
 """After a press of one of these, its message loses all of them."""
 
 

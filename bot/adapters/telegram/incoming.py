@@ -39,7 +39,7 @@ from bot.adapters.telegram.receiver import EARLIEST_DATE, WAY_SECONDS
 from bot.adapters.telegram.replies import ALBUM_FILES_MAX, MESSAGE_UNITS_MAX, poll_key
 from bot.adapters.telegram.typed_text import shown_text, typed_text
 from bot.core.last_message import RecentValues
-from bot.core.messages import FileRef, Incoming
+from bot.core.messages import FileRef, Incoming, Moment, View
 from bot.core.parser import UNKNOWN_TYPE
 from bot.core.richtext import units
 
@@ -99,6 +99,8 @@ def incoming_of(updates: Sequence[Update], adapter: str, username: str) -> Incom
         text=text,
         unformatted=unformatted,
         sent_at=max(map(_sent_at, messages)),
+        # In a private chat, the messages of both sides are numbered in one sequence.
+        view=View(Moment(messages[0].message_id, _sent_at(messages[0]))) if text or files else None,
         files=files,
         forwarded=any(message.forward_origin is not None for message in messages),
         unreadable=not (text or files or mention),

@@ -18,7 +18,7 @@ from bot.adapters.web.settings import WebSettings
 from bot.adapters.web.timelines import NEWEST, Timelines
 from bot.client import LmsClient
 from bot.core import command as commands
-from bot.core import dispatcher
+from bot.core import dispatcher, prompts
 from bot.core.chat_state import NEXT_MESSAGE, ChatState, Session
 from bot.core.command import Registry
 from bot.core.engine import Engine
@@ -131,16 +131,13 @@ class WebAdapter:
             return ""
         return "current" if commands.signs_in(command) or arg.name.startswith("old") else "new"
 
-    def answers_unseen(self, incoming: Incoming, seen: int) -> bool:
-        """Whether the message would answer a question of a quiz, or grade a piece of work, that came after
-        the message `seen`."""
-        chat, call = incoming.chat, dispatcher.parse_command(incoming.text.strip())
-        is_command = call is not None and call.name in self.registry.commands
-        if is_command or incoming.reply_to or incoming.files or not self.store.on_reply(chat, NEXT_MESSAGE):
+    def answers_unseen(self, incoming: Incoming, state: ChatState) -> bool:
+        """Whether the core would hold the text instead of passing it to a Reply.next_message."""
+        call = dispatcher.parse_command(incoming.text.strip())
+        if call is not None and call.name in self.registry.commands:
             return False
-        asking = [m.id for m in self.timelines.before(chat)[0] if m.takes_reply and m.kind != "notification"]
-        latest, latest_seen = max(asking, default=0), max((at for at in asking if at <= seen), default=0)
-        return self.store.on_reply(chat, str(latest)) != self.store.on_reply(chat, str(latest_seen))
+        known = prompts.prompts_of(self.registry, state, self.store.on_reply(incoming.chat, NEXT_MESSAGE))
+        return bool(known[-1].call and prompts.other_prompt(self.registry, state, known, incoming))
 
     def receive(self, incoming: Incoming, *, hides_replies: bool = False) -> asyncio.Task[None]:
         """Has the core handle a message, while no other of the chat is running. The task goes on if the

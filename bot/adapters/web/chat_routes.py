@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import json
+import math
 import re
 import secrets
 import time
@@ -34,7 +35,7 @@ from bot.core.command import signs_in
 from bot.core.completion import Completer
 from bot.core.i18n import _, current_language, duration, set_language
 from bot.core.last_message import RecentValues
-from bot.core.messages import FileRef, Incoming
+from bot.core.messages import FileRef, Incoming, Moment, View
 from bot.core.parser import LINE_CHARACTERS_MAX, BadLine, clean_line
 from bot.history import IDS_PER_SECOND, Json, Message
 from protos.shared.web_addresses import is_loopback
@@ -46,6 +47,7 @@ GIVEN_UP_SECONDS = 30.0
 """After this time, a proxy or a page may have taken its request to another process."""
 PAUSE_SECONDS = 5
 PRESS_CHARACTERS_MAX = 200
+VIEW_REQUESTS_MAX = 16
 COMPLETED_CHARACTERS_MAX = 500
 
 _REQUEST_ID = re.compile(r"[A-Za-z0-9-]{16,64}")
@@ -133,6 +135,7 @@ class ChatRoutes:
     def _position(self, chat: str, state: ChatState) -> Json:
         return {
             "cursor": self._timelines.cursor(chat),
+            "moment": self._timelines.new_id(),
             "secret": self._adapter.asked_secret(state),
             "writing": self._timelines.writing.get(chat),
         }
@@ -176,8 +179,10 @@ class ChatRoutes:
                     break
         except TimeoutError:
             return json_response({}, 202)
-        self._refuse_copy(request, self._store.load(chat), request_id)
-        return await self._handled(request)
+        state, line = self._store.load(chat), Incoming(self._adapter.name, chat, request_id)
+        self._refuse_copy(request, state, request_id)
+        is_held = self._adapter.engine.held_lines.has(line, state.token, self._adapter.clock())
+        return await self._handled(request, is_held=is_held)
 
     def _sent_at(self, chat: str, body: Json) -> float:
         """Raises Refusal after the process has hung: the user may have gone on elsewhere, and an old draft
@@ -213,8 +218,8 @@ class ChatRoutes:
         else:
             files = self._uploads(field_of(body, "files", list[object]()), state.username)
             text, reply_to = _text_in(body, state), _message_id(body, "replyTo")
-            incoming = replace(incoming, text=text, files=files, reply_to=reply_to)
-            if (seen := _message_id(body, "seen")) and adapter.answers_unseen(incoming, int(seen)):
+            incoming = replace(incoming, text=text, files=files, reply_to=reply_to, view=_view_in(body))
+            if "view" not in body and adapter.answers_unseen(incoming, state):  # as pages of 0.5.0 expect
                 raise Refusal(409, _("I have moved on since you wrote that. Please check if it still fits."))
         if len(press) > PRESS_CHARACTERS_MAX or not (press or incoming.text or incoming.files):
             raise bad_request()
@@ -276,11 +281,13 @@ class ChatRoutes:
             await asyncio.shield(adapter.receive(typed(account.password)))
         return await self._handled(request)
 
-    async def _handled(self, request: web.Request) -> web.Response:
+    async def _handled(self, request: web.Request, *, is_held: bool = False) -> web.Response:
         """A page that still waits for the events of another process would not get the reply."""
         adapter, chat = self._adapter, browser_of(request).chat
         is_foreign = self._timelines.is_foreign(page_cursor(request))
-        response = json_response({"reset": True} if is_foreign else {})
+        response = json_response(
+            {name: True for name, applies in (("reset", is_foreign), ("held", is_held)) if applies}
+        )
         with self._store.transaction():
             if cookie := adapter.browsers.renew(chat):
                 adapter.records.seal(chat, cookie)
@@ -306,6 +313,24 @@ def _text_in(body: Json, state: ChatState) -> str:
     except BadLine as bad:
         raise Refusal(400, str(bad)) from None
     return f"/start {link[1]}" if link and state.session is None else text
+
+
+def _view_in(body: Json) -> View | None:
+    """Pages of 0.5.0 name only the last message that they had when the user sent this one."""
+    if "view" not in body:
+        seen = _message_id(body, "seen")
+        return View(Moment(int(seen), math.inf), Moment(int(seen), math.inf)) if seen else None
+    view = field_of(body, "view", dict[str, object]())
+
+    def moment(name: str) -> Moment:
+        last_id = int(_message_id(view, name) or 0)
+        return Moment(last_id, (last_id + 1) / IDS_PER_SECOND)
+
+    def request_ids(name: str) -> frozenset[str]:
+        ids = field_of(view, name, list[object]())[-VIEW_REQUESTS_MAX:]
+        return frozenset(each for each in ids if isinstance(each, str) and _REQUEST_ID.fullmatch(each))
+
+    return View(moment("sent"), moment("began"), request_ids("before"), request_ids("meanwhile"))
 
 
 def _owner(chat: str, state: ChatState) -> str:

@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 
 from bot.client import Grade, Submission
 from bot.client import Part as ListPart
 from bot.commands.common import arguments
 from bot.commands.common.people import all_users, find_student, person_name, student_names
 from bot.commands.common.replies import all_pages
+from bot.commands.common.titles import submission_label
 from bot.commands.routing import Chat
 from bot.commands.submissions.submissions import SUBMISSION_ID, grade_of, newest_attempts
-from bot.core.command import Arg, BadValue, Choice, Choices, Part, Values
+from bot.core.command import Arg, BadValue, Choice, Choices, Part, Subject, Values
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
 
@@ -85,6 +87,16 @@ async def submission_of_work(chat: Chat, work: str) -> Submission | None:
     if not student:
         return await chat.lms.submission(item_id)
     return (await newest_attempts(chat.lms, item_id, [student])).get(student)
+
+
+async def _name_of_work(chat: Chat, words: Mapping[str, str]) -> str:
+    if "submission" not in words or not _is_complete(work := parse_work(words["submission"])):
+        return ""
+    submission = await submission_of_work(chat, work)
+    return submission_label(submission, for_staff=True) if submission else work.partition(" ")[2]
+
+
+GRADED_WORK = Subject(("submission",), _name_of_work, is_graded=True)
 
 
 async def next_ungraded(chat: Chat, assignment_id: str = "") -> tuple[Submission | None, int]:

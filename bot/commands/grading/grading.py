@@ -31,7 +31,7 @@ from bot.commands.common.sections import SECTION, by_section
 from bot.commands.common.titles import submission_label, work_label
 from bot.commands.grading import router
 from bot.commands.grading.deductions import has_outdated_deductions, without_deductions
-from bot.commands.grading.graded_work import grade_of_work, next_ungraded, resolve_work, work_arg
+from bot.commands.grading.graded_work import GRADED_WORK, grade_of_work, next_ungraded, resolve_work, work_arg
 from bot.commands.grading.rubric_input import points_arg, put_grade, scored
 from bot.commands.grading.shares import DIVIDE, divide, shares_of
 from bot.commands.grading.team_grades import (
@@ -264,6 +264,7 @@ _VERSION_FOR_FEEDBACK = VersionArgument(
         rest=True,
     ),
     Arg("files", FEEDBACK_OR_FILES_PROMPT, required=False, files=True),
+    subject=GRADED_WORK,
     lists=("submissions",),
     label=N_("Add feedback"),
 )
@@ -407,6 +408,7 @@ async def _ungraded(chat: Chat, values: Values) -> list[Choice]:
         rest=True,
     ),
     Arg("files", FEEDBACK_OR_FILES_PROMPT, required=False, files=True, unasked=True),
+    subject=GRADED_WORK,
     lists=("pending",),
 )
 async def give_grade(chat: Chat, values: Values) -> Reply:

@@ -10,6 +10,7 @@ from bot.commands.assignments.assignments import ASSIGNMENT
 from bot.commands.common import arguments
 from bot.commands.common.grade_lines import grade_points
 from bot.commands.common.replies import PAGE, all_pages, button, card, menu_button, saved_card
+from bot.commands.grading.graded_work import GRADED_WORK
 from bot.commands.grading.grading import grade_saved, ungraded_submissions
 from bot.commands.grading_queue import router, unapplied_lines
 from bot.commands.grading_queue.piece_cards import (
@@ -80,6 +81,7 @@ def _option(name: str, prompt: LazyText, parse: Parse) -> Arg:
         required=False,
         rest=True,
     ),
+    subject=GRADED_WORK,
     lists=("pending",),
     label=N_("Grade in a row"),
 )
@@ -186,7 +188,9 @@ async def _handle_line(chat: Chat, values: Values, submission: Submission, assig
         if chosen := _for_criterion(typed, values["criterion"] or "", assignment):
             return await _apply(chat, chosen, submission, assignment)
         return unapplied_lines.question(typed, line, submission, assignment)
-    is_meant = submission.own_claim or chat.incoming.reply_to or chat.incoming.press
+    is_meant = (
+        submission.own_claim or chat.incoming.reply_to or chat.incoming.press or chat.incoming.chosen_prompt
+    )
     if not (isinstance(typed, GivenGrade) or typed.deductions or is_meant or _was_command(chat)):
         # After a break, words may be about something else.
         raise MayBeAnswer(

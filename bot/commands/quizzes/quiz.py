@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from bot.client import Assignment, LmsError, Quiz, QuizAnswer, QuizQuestion
@@ -37,7 +37,7 @@ from bot.commands.quizzes.results import results_card
 from bot.commands.routing import Chat
 from bot.commands.submissions.submissions import essays_wait, grade_of, receipt_line
 from bot.core import phrases
-from bot.core.command import STAFF, STUDENTS, Arg, BadValue, Choice, MayBeAnswer, Values
+from bot.core.command import STAFF, STUDENTS, Arg, BadValue, Choice, MayBeAnswer, Subject, Values
 from bot.core.i18n import N_, AnyText, _, ngettext, words_in_all_languages
 from bot.core.messages import Button, Poll, Reply, Role
 from bot.core.richtext import Text, bold, join, lines, plain, units
@@ -78,6 +78,15 @@ async def _choices(chat: Chat, values: Values) -> list[Choice]:
 async def _only_one(chat: Chat) -> str | None:
     quizzes = await _quizzes(chat)
     return quizzes[0].id if len(quizzes) == 1 else None
+
+
+async def _name_of_question(chat: Chat, words: Mapping[str, str]) -> str:
+    if "round" in words:
+        return _("practice question {number}", number=Round.parse(words["round"]).answered + 1)
+    if not {"assignment", "question"} <= words.keys():
+        return ""
+    number = words["question"].partition("/")[0]
+    return _("question {number} of {quiz}", number=number, quiz=phrases.item_label(words["assignment"]))
 
 
 @router.command(
@@ -121,6 +130,7 @@ async def _only_one(chat: Chat) -> str | None:
         rest=True,
     ),
     takes_any_text=True,
+    subject=Subject(("question", "round"), _name_of_question),
     lists=("assignments",),
 )
 async def take_quiz(chat: Chat, values: Values) -> Reply:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from dataclasses import replace
 from datetime import UTC, datetime
 from pathlib import Path
 from zoneinfo import ZoneInfo
@@ -34,10 +35,14 @@ class WatchedAdapter(TelegramAdapter):
             receiving,
         )
         self.handled: list[str] = []
+        self.has_one_screen = False
+        """Each line was written after the last reply, as in a transcript. Telegram cannot say so."""
         self.progress = asyncio.Condition()
 
     async def run(self, handle: Handler) -> None:
         async def watched(incoming: Incoming) -> None:
+            if self.has_one_screen and incoming.view:
+                incoming = replace(incoming, view=replace(incoming.view, began=incoming.view.sent))
             await handle(incoming)
             async with self.progress:
                 self.handled.extend(incoming.parts or (incoming.request_id,))
@@ -65,6 +70,9 @@ class Chatting:
         inbox = Inbox(store.with_name("inbox.db"), server.clock)
         self._adapter = WatchedAdapter(server.url, self._room, inbox, receiving)
         self._adapter.absences = AbsenceWatch(inbox, server.clock)
+
+    def assume_one_screen(self) -> None:
+        self._adapter.has_one_screen = True
 
     async def converse(self) -> None:
         """Until it is cancelled."""

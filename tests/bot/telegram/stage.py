@@ -32,6 +32,7 @@ class TelegramStage:
         self._heard: dict[int, int] = {}
         """The number of messages by chat."""
         self.player = Player(self, print, reply_seconds=120)
+        chatting.assume_one_screen()
         server.privacy_mode = False
         server.on_said = self._on_said
 

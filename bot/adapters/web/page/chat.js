@@ -34,6 +34,7 @@ export const chat = new Store(
     messages: [],
     more: false,
     cursor: "",
+    moment: 0,
     secret: "",
     writing: null,
     limits: { textCharacters: 0, files: 0, fileBytes: 0 },
@@ -182,14 +183,14 @@ async function readChanges(signal) {
 }
 
 /** @param {Changes} changes */
-function applyChanges({ messages: changed, deleted, cursor, secret, writing }) {
+function applyChanges({ messages: changed, deleted, cursor, moment, secret, writing }) {
   const { messages: known, more } = chat.state;
   const inView = changed.filter(({ id }) => !more || id >= (known[0]?.id ?? 0));
   const byId = new Map([...known, ...inView].map((message) => [message.id, message]));
   for (const id of deleted) byId.delete(id);
   const messages = [...byId.values()].sort((a, b) => a.id - b.id);
   if (more && messages.length === 0) needsSnapshot = true;
-  chat.set({ messages, cursor, secret, writing, news: newsIn(inView, known) });
+  chat.set({ messages, cursor, moment, secret, writing, news: newsIn(inView, known) });
 }
 
 /**

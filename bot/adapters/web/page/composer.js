@@ -87,6 +87,7 @@ function MessageForm() {
   const content = useStore(draft);
   const { text, files, replyTo } = content;
   const box = useRef(/** @type {HTMLTextAreaElement | null} */ (null));
+  const isTypedOver = useRef(false);
   const [hasFocus, setFocus] = useState(false);
   const completion = useCompletion(hasFocus ? text : "", (line) => draft.set({ text: line }));
 
@@ -123,6 +124,21 @@ function MessageForm() {
     sendDraft();
   }
 
+  /**
+   * Typing over all of the text begins another message.
+   * @param {InputEvent} event
+   */
+  function onBeforeInput(event) {
+    const isAllSelected =
+      box.current?.selectionStart === 0 && box.current.selectionEnd === box.current.value.length;
+    isTypedOver.current = isAllSelected && files.length === 0 && event.inputType === "insertText";
+  }
+
+  function onInput() {
+    draft.set({ text: box.current?.value, problem: "", ...(isTypedOver.current && { view: undefined }) });
+    isTypedOver.current = false;
+  }
+
   /** @param {ClipboardEvent} event */
   function onPaste(event) {
     const { files: pasted = [], types = [] } = event.clipboardData ?? {};
@@ -156,7 +172,7 @@ function MessageForm() {
         <textarea id="input" ref=${box} rows="1" dir="auto" value=${text} autocomplete="off"
           autocapitalize=${isProse ? "sentences" : "none"} aria-label=${label} placeholder=${label}
           aria-describedby=${replyTo ? "replying" : undefined} ...${completion.inputAttributes}
-          onInput=${() => draft.set({ text: box.current?.value, problem: "" })}
+          onBeforeInput=${onBeforeInput} onInput=${onInput}
           onKeyDown=${onKeyDown} onPaste=${onPaste}
           onFocus=${() => setFocus(true)} onBlur=${() => setFocus(false)} />
         ${user && html`<${FilePicker} />`}

@@ -4,19 +4,27 @@ import { chat } from "./chat.js";
 import { Store } from "./store.js";
 import { _, fileSize } from "./texts.js";
 import { Upload } from "./uploads.js";
+import { beginView } from "./view.js";
 
 /**
  * @typedef {object} Content
  * @property {string} text
  * @property {Upload[]} files
  * @property {{id: number, text: string} | null} replyTo
+ * @property {import("./view.js").View} [view]
  */
 
 /** @type {Content} */
-export const EMPTY = { text: "", files: [], replyTo: null };
+export const EMPTY = { text: "", files: [], replyTo: null, view: undefined };
 
 /** `problem` says why the user's last action was refused. */
 export const draft = new Store({ ...EMPTY, problem: "" });
+
+// However the first character or file gets into the draft, it has its view from then until it is empty.
+draft.subscribe(() => {
+  const { view } = draft.state;
+  if (isEmpty(draft.state) === Boolean(view)) draft.set({ view: view ? undefined : beginView() });
+});
 
 /** @param {Content} content */
 export function isEmpty({ text, files }) {

@@ -5,6 +5,7 @@ import { backOff, chat, refresh, wake } from "./chat.js";
 import { draft, EMPTY, isEmpty } from "./draft.js";
 import { Store } from "./store.js";
 import { _ } from "./texts.js";
+import { beginView, endView, noteRequest } from "./view.js";
 
 /** @import { Content } from "./draft.js" */
 
@@ -20,7 +21,7 @@ const WITH_CREDENTIALS = /^\s*\/((login\s+\S+|password|start)\s+\S|(login|adduse
  * @property {string} [reason] of the refusal
  * @property {string} [press]
  * @property {number} [pressedOn]
- * @property {number} [seen] the last message that the page had when the user sent this one
+ * @property {number} [seen] the last message that the page had when the user sent this one, for 0.5.0
  * @property {string} [account] of the demo, to sign in
  * @property {string} [provider] the query with which the OpenID provider has sent the browser back
  * @property {boolean} [secret] from the password field
@@ -56,7 +57,8 @@ export function sendDraft() {
   }
   const hidden = mayHoldCredentials(text);
   const seen = chat.state.messages.at(-1)?.id;
-  if (add({ text, files, replyTo, seen, hidden, signsIn: hidden })) draft.set(EMPTY);
+  const view = endView(draft.state.view ?? beginView());
+  if (add({ text, files, replyTo, seen, view, hidden, signsIn: hidden })) draft.set(EMPTY);
 }
 
 /** @param {string} text */
@@ -111,12 +113,14 @@ export function hasUnsent() {
 }
 
 /**
- * For a message that will not arrive: "Hand in" was pressed for the work with that message.
+ * For a message that is not used: "Hand in" was pressed for the work with that message.
  * @param {Item} item
  */
 function dropPressesAfter(item) {
   const { items } = outbox.state;
-  outbox.set({ items: items.filter((other, at) => at <= items.indexOf(item) || !other.pressedOn) });
+  /** @param {Item} other */
+  const dependsOnIt = ({ press, pressedOn }) => pressedOn && !press?.startsWith("useline:");
+  outbox.set({ items: items.filter((other, at) => at <= items.indexOf(item) || !dependsOnIt(other)) });
 }
 
 /**
@@ -131,6 +135,7 @@ export function takeBack(item) {
     text: [item.text, text].filter(Boolean).join("\n"),
     files: [...item.files, ...files],
     replyTo: item.replyTo ?? replyTo,
+    view: item.view ?? draft.state.view,
   });
 }
 
@@ -149,6 +154,7 @@ function add(fields) {
   }
   // crypto.randomUUID() needs HTTPS.
   const id = crypto.getRandomValues(new Uint32Array(4)).join("-").padEnd(16, "-");
+  noteRequest(id);
   draft.set({ problem: "" });
   outbox.set({ actions: actions + 1 });
   replaceItems([...items, { ...EMPTY, id, status: chat.state.failure ? "waiting" : "sending", ...fields }]);
@@ -224,6 +230,7 @@ async function deliver(item) {
       update(item, { posted: true });
       const { status, body } = await post(item, owner);
       if (status === 202) continue;
+      if (body.held) dropPressesAfter(item);
       if (item.signsIn || body.reset) await refresh(); // the next item needs the new owner
       return remove(item);
     } catch (error) {
@@ -243,11 +250,11 @@ async function deliver(item) {
  * @param {Item} item
  * @param {string} owner
  */
-function post({ id, account, provider, press, pressedOn, text, files, replyTo, seen, secret }, owner) {
+function post({ id, account, provider, press, pressedOn, text, files, replyTo, seen, view, secret }, owner) {
   if (account) return exchange("api/demo", { body: { username: account } });
   if (provider) return exchange("api/messages", { body: { id, owner, provider } });
   const content = press
     ? { press, pressedOn }
-    : { text, files: files.map((file) => file.state.id), replyTo: replyTo?.id, seen, secret };
+    : { text, files: files.map((file) => file.state.id), replyTo: replyTo?.id, seen, view, secret };
   return exchange("api/messages", { body: { id, owner, ...content } });
 }

@@ -57,13 +57,14 @@ export interface Snapshot {
   messages: Message[];
   more: boolean;
   cursor: string;
+  moment: number;
   secret: "current" | "new" | "";
   writing: Span[] | null;
   limits: { textCharacters: number; files: number; fileBytes: number };
   accounts: Account[];
 }
 
-export interface Changes extends Pick<Snapshot, "cursor" | "messages" | "secret" | "writing"> {
+export interface Changes extends Pick<Snapshot, "cursor" | "moment" | "messages" | "secret" | "writing"> {
   deleted: number[];
 }
 

@@ -104,13 +104,13 @@ function resumeInterrupted() {
 function save() {
   const { loaded, user, owner, browser } = chat.state;
   if (!loaded) return;
-  const { text, files, replyTo } = mayHoldCredentials(draft.state.text) ? EMPTY : draft.state;
+  const { text, files, replyTo, view } = mayHoldCredentials(draft.state.text) ? EMPTY : draft.state;
   const items = outbox.state.items.filter((item) => !item.hidden && !item.account);
   try {
     if (user && (text || files.length > 0 || items.length > 0)) {
       sessionStorage.setItem(
         KEY,
-        JSON.stringify({ user, owner, browser, draft: { text, files, replyTo }, items }),
+        JSON.stringify({ user, owner, browser, draft: { text, files, replyTo, view }, items }),
       );
     } else if (interrupted) {
       sessionStorage.setItem(KEY, JSON.stringify({ interrupted }));

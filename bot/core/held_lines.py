@@ -1,0 +1,131 @@
+"""Asks what a line is for, if it may have been written for an earlier prompt (bot.core.prompts).
+
+The line stays in the chat. Each button has it handled again, as the answer to one prompt.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from contextlib import suppress
+from dataclasses import replace
+
+from bot.core import dialog as steps
+from bot.core import prompts
+from bot.core.chat_state import Dialog, Prompt
+from bot.core.command import BadValue, Command
+from bot.core.conversation import ChatConversation
+from bot.core.dialog_runner import DialogRunner
+from bot.core.drafts import Drafts, item_of
+from bot.core.errors import LmsError
+from bot.core.i18n import N_, _
+from bot.core.last_message import RecentValues
+from bot.core.messages import Button, Incoming
+from bot.core.phrases import item_label, shorten
+
+USE_LINE = "useline"
+"""The kind of the buttons. The tag of the line and the key of a prompt follow."""
+NO_LONGER_HELD = N_("That message was used already, or the button is too old. You can send it again.")
+
+
+class HeldLines:
+    """In memory only, because a line can be a password. `token` is that of the chat's session."""
+
+    def __init__(self) -> None:
+        self._lines = RecentValues[Incoming]()
+
+    def keep(self, line: Incoming, token: str, now: float) -> None:
+        self._lines.keep(f"{token} {line.chat} {_tag(line)}", line, now)
+
+    def has(self, line: Incoming, token: str, now: float) -> bool:
+        return self._lines.get(f"{token} {line.chat} {_tag(line)}", now) is not None
+
+    def take(self, press: Incoming, token: str, now: float) -> Incoming | None:
+        """The line of the pressed button, with the prompt that the button names."""
+        kind, _colon, rest = press.press.partition(":")
+        tag, _colon, key = rest.partition(":")
+        line = self._lines.take(f"{token} {press.chat} {tag}", now) if kind == USE_LINE else None
+        return line and replace(line, chosen_prompt=key)
+
+
+async def prompt_for(conversation: ChatConversation, runner: DialogRunner) -> Prompt | None:
+    """The prompt that gets the message. None if the user has been asked instead."""
+    registry, state, incoming = conversation.registry, conversation.state, conversation.incoming
+    known = conversation.prompts
+    if incoming.chosen_prompt is None:
+        other = prompts.other_prompt(registry, state, known, incoming)
+    else:
+        chosen = (each for each in (*reversed(known), prompts.NOTHING) if each.key == incoming.chosen_prompt)
+        other = next(chosen, prompts.FORGOTTEN)
+    if (
+        other is not None
+        and state.dialog
+        and known[-1].is_card
+        and prompts.decides(registry, state, incoming)
+    ):
+        await runner.show_again(state.dialog, _("This is new since you wrote that. Please check it first."))
+        return None
+    if other is None or (incoming.chosen_prompt is not None and _can_take(conversation, other)):
+        conversation.prompts = (*known[:-1], replace(known[-1], rival=""))
+        return other or known[-1]
+    await _ask(conversation, runner, other)
+    return None
+
+
+def draft_of(conversation: ChatConversation, prompt: Prompt) -> Dialog | None:
+    return Drafts(conversation).find(prompt.dialog)
+
+
+def _can_take(conversation: ChatConversation, prompt: Prompt) -> bool:
+    if prompt.key == conversation.prompts[-1].key or prompt.call or not prompt.key:
+        return True
+    return draft_of(conversation, prompt) is not None
+
+
+async def _ask(conversation: ChatConversation, runner: DialogRunner, earlier: Prompt) -> None:
+    incoming, current = conversation.incoming, conversation.prompts[-1]
+    choices = {each.key: each for each in (earlier, current) if _can_take(conversation, each)}
+    buttons = [
+        Button(await _label(conversation, each), f"{USE_LINE}:{_tag(incoming)}:{key}")
+        for key, each in choices.items()
+    ]
+    text = _(
+        "I have not used “{text}” yet, because the chat may have moved on while you wrote it.",
+        text=shorten(incoming.text.strip() or ", ".join(file.name for file in incoming.files)),
+    )
+    next_step = _("What is it for?")
+    if len(buttons) == 1:
+        next_step = _("If it is for something else, open that first, and send it again.")
+    conversation.outcome.holds_line = True
+    await runner.refuse(f"{text} {next_step}", *buttons)
+
+
+async def _label(conversation: ChatConversation, prompt: Prompt) -> str:
+    registry = conversation.registry
+    is_open = prompt is conversation.prompts[-1]
+    if dialog := conversation.state.dialog if is_open else draft_of(conversation, prompt):
+        opened = registry.commands[dialog.command]
+        items = [each for each in item_of(opened, dialog).values() if _is_id(conversation, each)]
+        subject = await _subject(conversation, opened, dialog.words, *map(item_label, items))
+    elif (command := registry.command_of(prompt.call)) and not conversation.incoming.files:
+        subject = await _subject(conversation, command, prompts.words_of_call(command, prompt.call))
+    else:
+        return _("Use it as a new message")
+    return _("For {subject}", subject=subject)
+
+
+async def _subject(
+    conversation: ChatConversation, command: Command, words: Mapping[str, str], *items: str
+) -> str:
+    with suppress(BadValue, LmsError):
+        if command.subject and (name := await command.subject.name(conversation, words)):
+            return name
+    named = [words[name] for name in command.subject.args if name in words] if command.subject else []
+    return " ".join([f"/{command.name}", *(items or named)])
+
+
+def _is_id(conversation: ChatConversation, word: str) -> bool:
+    return word[:1] in conversation.registry.items and word[1:].isdecimal()
+
+
+def _tag(line: Incoming) -> str:
+    return steps.request_id_of(line)[:8]

@@ -1,0 +1,77 @@
+"""The page tells the bot what it showed when a line was begun."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.async_api import expect
+
+from tests.bot.web.browser.conftest import Site
+from tests.bot.web.browser.tabs import PHONE, Tab
+from tests.bot.web.room import set_assignment
+from tests.bot.work_to_grade import hand_in, points
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+GRADE = "7/10: Ada, the proof is missing."
+
+
+async def grader(site: Site, **options) -> Tab:
+    await set_assignment(await site.other("alan"))
+    await hand_in(site.client)
+    return await site.open("grace", **options)
+
+
+async def skip_in_another_tab(tab: Tab) -> None:
+    other = Tab(await tab.page.context.new_page(), tab.url)
+    await other.page.goto(tab.url)
+    await other.press("Skip", "Linus's Essay: 10 / 10")
+    await other.page.close()
+    await tab.shows("Linus's Essay: 10 / 10")
+
+
+async def test_a_line_keeps_its_student_over_a_reload(site: Site) -> None:
+    tab = await grader(site, **PHONE)
+    await tab.say("/gradenext A1", "Ada's Essay: 10 / 10")
+    await tab.box.fill(GRADE)
+    await skip_in_another_tab(tab)
+    await tab.page.reload()
+    await expect(tab.box).to_have_value(GRADE)
+    await tab.press("Send", "I have not used")
+    await tab.check_screen("held-line")
+    await tab.press("For Ada's Essay", "Graded Ada's Essay")
+    assert await points(site.client) == {"ada": 7}
+
+
+async def test_a_line_keeps_its_student_in_the_outbox(site: Site) -> None:
+    tab = await grader(site)
+    await tab.say("/gradenext A1", "Ada's Essay: 10 / 10")
+    requests = await tab.hold("api/messages")
+    await tab.send(GRADE)
+    await skip_in_another_tab(tab)
+    await (await requests.get()).continue_()
+    await tab.shows("I have not used")
+    assert await points(site.client) == {}
+
+
+async def test_typing_over_a_line_begins_another(site: Site) -> None:
+    tab = await grader(site)
+    await tab.say("/gradenext A1", "Ada's Essay: 10 / 10")
+    await tab.box.fill(GRADE)
+    await skip_in_another_tab(tab)
+    await tab.box.select_text()
+    await tab.page.keyboard.type("9\n")
+    await tab.shows("Graded Linus's Essay")
+
+
+async def test_one_tab_may_be_ahead_of_the_bot(site: Site) -> None:
+    tab = await grader(site)
+    await tab.say("/grade", "Which submission?")
+    await tab.box.fill("4")
+    await tab.press("Linus's Essay", "How many points")
+    await tab.press("Send", "Graded Linus's Essay")
+    requests = await tab.hold("api/messages")
+    await tab.box.press_sequentially("/grade S3\n5\n/gradenext A1\n7")
+    await (await requests.get()).continue_()
+    await tab.shows("Ada's Essay: 10 / 10")
+    await tab.press("Send", "Graded Ada's Essay")
+    assert await points(site.client) == {"ada": 7, "linus": 4, "edsger": 5}
