@@ -676,6 +676,7 @@ def _state(session: Session | None, document: dict[str, Any]) -> ChatState:
         dialog=_dialog(document["dialogue"]),
         waiting=_dialog(document["waiting"]),
         drafts=_dialogs(document.get("drafts", ())),
+        dropped_parts=tuple(document.get("dropped_parts", ())),
         repeatable=_dialogs(document["repeatable"]),
         wrong_passwords=document["wrong_passwords"],
         locked_until=document["locked_until"],

@@ -6,7 +6,7 @@ import re
 from dataclasses import replace
 
 from bot.core import dialog as steps
-from bot.core import parser, unknown_options
+from bot.core import draft_questions, parser, unknown_options
 from bot.core.chat_state import Dialog
 from bot.core.command import AMEND, AMENDMENTS, Arg, BadValue, Command
 from bot.core.conversation import ChatConversation
@@ -135,6 +135,8 @@ class AnswerHandler:
         """`rest` is the data of the button after its kind and tag."""
         if kind == "pick" and dialog.doubtful:
             await self._answer_about_options(dialog, rest)
+        elif kind == "pick" and draft_questions.is_answer(rest):
+            await self._runner.advance(draft_questions.answered(Drafts(self._conversation), dialog, rest))
         elif kind == "pick":
             place, _colon, value = rest.partition(":")
             await self.pick(dialog, place, value)

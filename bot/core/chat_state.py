@@ -131,6 +131,10 @@ class Dialog:
     """When the first notification below the card was sent, in seconds since the epoch; 0 if there is none."""
     reminded: bool = False
     """The user was reminded of the draft."""
+    resumed: bool = False
+    """The draft was opened again after an interruption, and nothing was added since."""
+    joins: str = ""
+    """The origin of the draft to which the user has chosen to add this one."""
     doubtful: tuple[str, ...] = ()
     """Words that look like options, until the user has said whether they are text."""
     sent: dict[str, float] = field(default_factory=dict)
@@ -189,6 +193,8 @@ class ChatState:
     """The dialog that was open when the session ended. It continues when the same user signs in again."""
     drafts: tuple[Dialog, ...] = ()
     """What was collected and not confirmed yet (bot.core.drafts), the newest last."""
+    dropped_parts: tuple[str, ...] = ()
+    """The keys of the latest texts and files that have left a draft. No copy of it may bring them back."""
     repeatable: tuple[Dialog, ...] = ()
     """Commands that a button can run again, the newest last: after an unknown outcome, without a quorum, or
     with another `basis`. Also the other meanings of plain messages."""

@@ -227,6 +227,11 @@ class ChatConversation:
     def drafts(self) -> tuple[Dialog, ...]:
         return tuple(each for each in self.state.drafts if each.username == self.state.username)
 
+    @property
+    def dialog_before(self) -> Dialog | None:
+        """The dialog that was open when the message came."""
+        return self._before.dialog
+
     def change_settings(self, settings: Settings) -> None:
         if settings.language != self.settings.language:
             # The menu contains translated texts.

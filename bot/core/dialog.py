@@ -176,6 +176,7 @@ def use_unformatted(arg: Arg, secrets: dict[str, str]) -> bool:
 def append_paragraph(dialog: Dialog, arg: Arg, line: str, message: str = "") -> Dialog:
     """Raises BadValue if the text becomes too long."""
     written = dialog.words.get(arg.name)
+    dialog = replace(dialog, resumed=False)
     longer = fill(dialog, arg, f"{written}\n\n{line}" if written else line, {}, message)
     return replace(longer, texts=(*dialog.texts, *longer.texts)) if written else longer
 
@@ -225,7 +226,7 @@ def add_files(dialog: Dialog, arg: Arg, sent: Iterable[FileRef], bytes_max: int)
         errors.append(_too_many_files(arg.files_max, surplus))
     if len(files) > len(dialog.files):
         is_done = arg.sent_together or len(files) == arg.files_max
-        dialog = replace(dialog, files=tuple(files), files_done=is_done, confirmed=False)
+        dialog = replace(dialog, files=tuple(files), files_done=is_done, confirmed=False, resumed=False)
     return dialog, "\n".join(errors)
 
 

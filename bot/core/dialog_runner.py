@@ -9,7 +9,7 @@ from contextlib import suppress
 from dataclasses import replace
 
 from bot.core import dialog as steps
-from bot.core import unknown_options
+from bot.core import draft_questions, unknown_options
 from bot.core.chat_state import Dialog, count_wrong_password
 from bot.core.command import (
     AMEND,
@@ -135,20 +135,21 @@ class DialogRunner:
         self._store(None)
         self._drafts.update(dialog)
         try:
-            for filled in given:
-                rejection = await self._check(command, dialog, filled)
-                if rejection:
-                    dialog = steps.without(dialog, filled)
-                    error, arg = (error, arg) if arg is not None else (rejection, filled)
+            dialog, error, arg = await self._without_rejected(command, dialog, given, error, arg)
             typed, roles = self._conversation.incoming.text, self._conversation.roles
             doubtful = (*dialog.doubtful, *unknown_options.find(command, dialog, given, typed, roles))
             if doubtful:
-                await self._ask_about_options(command, replace(dialog, doubtful=doubtful), error)
+                dialog = replace(dialog, doubtful=doubtful)
+                await self._ask_first(dialog, unknown_options.question(command, dialog), error)
                 return
             dialog, left_out = self._drafts.continue_earlier(command, dialog, self._now)
             error = error or left_out
             self._conversation.running = dialog
             self._drafts.update(dialog)
+            if other := self._drafts.to_ask_about(command, dialog):
+                question = draft_questions.whether_to_join(command, dialog, other)
+                await self._ask_first(replace(dialog, confirmed=False), question, error)
+                return
             arg = steps.earliest(command, arg, steps.next_missing(command, dialog, self._secrets))
             arg = await self._questions.incomplete(command, dialog, arg) or arg
             if arg is not None:
@@ -237,6 +238,16 @@ class DialogRunner:
             return bool(await self._check(self._registry.commands[dialog.command], filled, arg))
         return False
 
+    async def _without_rejected(
+        self, command: Command, dialog: Dialog, given: Sequence[Arg], error: AnyText, arg: Arg | None
+    ) -> tuple[Dialog, AnyText, Arg | None]:
+        """Returns also the first error and its argument."""
+        for filled in given:
+            if rejection := await self._check(command, dialog, filled):
+                dialog = steps.without(dialog, filled)
+                error, arg = (error, arg) if arg is not None else (rejection, filled)
+        return dialog, error, arg
+
     async def _check(self, command: Command, dialog: Dialog, arg: Arg) -> str:
         """Why the classroom or another argument rules out the value of `arg`; empty if it is valid."""
         try:
@@ -291,8 +302,7 @@ class DialogRunner:
         # Before the card, these words matter where the user can still send them.
         self._store(await self._show(dialog, _with_unused(reply, dialog) if arg.rest or arg.files else reply))
 
-    async def _ask_about_options(self, command: Command, dialog: Dialog, error: AnyText) -> None:
-        question = unknown_options.question(command, dialog)
+    async def _ask_first(self, dialog: Dialog, question: Reply, error: AnyText) -> None:
         if error:
             question = replace(question, text=lines(error, question.text), refused=True)
         await self.suspended.drop()
@@ -370,6 +380,8 @@ class DialogRunner:
         rows = (*own, answers, *((removals,) if removals else ()))
         await self.suspended.drop()
         card = _with_unused(card, dialog)
+        if dialog.resumed:
+            card = card.with_line(_("This is your earlier draft. What you send now is added to it."))
         if error:
             card = replace(card, text=lines(error, card.text), refused=True)
         if error or dialog.asking:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
+from hashlib import sha256
 
 from bot.core import dialog as steps
 from bot.core import parser
@@ -15,7 +16,7 @@ from bot.core.chat_state import ChatState, Dialog
 from bot.core.command import Arg, Command
 from bot.core.conversation import ChatConversation
 from bot.core.i18n import _
-from bot.core.messages import Button, Incoming, Reply
+from bot.core.messages import Button, FileRef, Incoming, Reply
 from bot.core.phrases import shorten
 from bot.core.richtext import label, units
 
@@ -30,8 +31,10 @@ OUT_OF_SIGHT = 2
 BUTTON_CHARACTERS_MAX = 24
 EDITABLE_UNITS_MAX = 4_000
 """A longer text may have come in several messages, of which one was edited."""
+DROPPED_PARTS_MAX = 200
 
 LAST_FILE = "file"
+OLDER_FILE = "older"
 LAST_TEXT = "text"
 
 
@@ -49,10 +52,10 @@ class Drafts:
 
     def keep(self, dialog: Dialog) -> None:
         """Store the latest version. Nothing is stored of a dialog without files and text."""
-        self.discard(dialog)
         if dialog.origin and (dialog.files or dialog.texts):
-            kept = (*self._state.drafts, replace(dialog, confirmed=False))[-DRAFTS_MAX:]
-            self._conversation.state = replace(self._state, drafts=kept)
+            self._set((*self._others(dialog), replace(dialog, confirmed=False))[-DRAFTS_MAX:])
+        else:
+            self.discard(dialog)
 
     def replaced_by(self, dialog: Dialog) -> Dialog | None:
         """The oldest draft, if there is no room for a new one."""
@@ -65,20 +68,57 @@ class Drafts:
             self.keep(dialog)
 
     def discard(self, dialog: Dialog) -> None:
-        others = tuple(each for each in self._state.drafts if each.origin != dialog.origin)
-        self._conversation.state = replace(self._state, drafts=others)
+        self._set(self._others(dialog))
+
+    def _others(self, dialog: Dialog) -> tuple[Dialog, ...]:
+        return tuple(each for each in self._state.drafts if each.origin != dialog.origin)
+
+    def _set(self, drafts: tuple[Dialog, ...]) -> None:
+        self._conversation.state = with_drafts(self._state, drafts)
+
+    def to_ask_about(self, command: Command, dialog: Dialog) -> Dialog | None:
+        """Another draft for the same item, which only the user may join with this one."""
+        if not (dialog.files or dialog.texts) or (dialog.confirmed and dialog.first_sent):
+            return None
+        item = item_of(command, dialog)
+        return next((each for each in self._like(dialog) if item and item_of(command, each) == item), None)
+
+    def _like(self, dialog: Dialog) -> list[Dialog]:
+        """The user's other drafts of the same command, the newest first."""
+        drafts = reversed(self._conversation.drafts) if dialog.origin else ()
+        return [each for each in drafts if each.command == dialog.command and each.origin != dialog.origin]
+
+    def _is_in_progress(self, draft: Dialog, now: float) -> bool:
+        opened = self._conversation.dialog_before
+        is_open = opened is not None and opened.origin == draft.origin
+        sent_at = min(now, self._conversation.incoming.sent_at or now)
+        return is_open and not draft.resumed and sent_at < draft.expires_at
+
+    def _goes_on(self, command: Command, earlier: Dialog, dialog: Dialog, now: float) -> bool:
+        """Whether `dialog` continues the earlier draft without a question."""
+        if item_of(command, earlier) not in ({}, item_of(command, dialog)):
+            return False
+        if dialog.joins == earlier.origin or not (dialog.files or dialog.texts):
+            return True
+        is_repeated = _content(command, dialog) == _content(command, earlier)
+        return is_repeated or (dialog not in self and self._is_in_progress(earlier, now))
 
     def continue_earlier(self, command: Command, dialog: Dialog, now: float) -> tuple[Dialog, str]:
-        """Adds what `dialog` contains to the draft for the same item, if there is one. Returns also what was
+        """Adds what `dialog` contains to the draft that it continues, if there is one. Returns also what was
         left out, and why."""
         earlier = next(
-            (each for each in self._conversation.drafts if _goes_on(command, each, dialog, now)), None
+            (each for each in self._like(dialog) if self._goes_on(command, each, dialog, now)), None
         )
-        if not dialog.origin or earlier is None:
+        if earlier is None:
             return dialog, ""
-        self.discard(dialog)
         joined, error = _joined(command, earlier, dialog)
-        joined = replace(joined, words={**joined.words, **item_of(command, dialog)}, below=OUT_OF_SIGHT)
+        self.discard(dialog)
+        joined = replace(
+            joined,
+            words={**joined.words, **item_of(command, dialog)},
+            below=OUT_OF_SIGHT,
+            resumed=not (dialog.files or dialog.texts or self._is_in_progress(earlier, now)),
+        )
         is_old = now > earlier.expires_at - LIFETIME_SECONDS + DELETABLE_SECONDS
         return replace(joined, card=dialog.card or ("" if is_old else earlier.card)), error
 
@@ -118,6 +158,31 @@ class Drafts:
         return self._conversation.state
 
 
+def part_key(draft: Dialog, message: str, file: FileRef | None = None) -> str:
+    """Identifies the text or a file of a message in every copy of the draft, and reveals nothing of it."""
+    return sha256(ascii((draft.origin, message, file and file.handle)).encode()).hexdigest()[:12]
+
+
+def part_keys(*drafts: Dialog) -> list[str]:
+    texts = [part_key(draft, part.message) for draft in drafts for part in draft.texts]
+    return texts + [part_key(draft, file.message, file) for draft in drafts for file in draft.files]
+
+
+def with_drafts(state: ChatState, drafts: tuple[Dialog, ...]) -> ChatState:
+    """The state with these drafts instead of its own. It notes the parts that are gone."""
+    if drafts == state.drafts:
+        return state
+    kept = set(part_keys(*drafts))
+    dropped = [key for key in (*state.dropped_parts, *part_keys(*state.drafts)) if key not in kept]
+    return replace(state, drafts=drafts, dropped_parts=tuple(dropped[-DROPPED_PARTS_MAX:]))
+
+
+def recent_draft(state: ChatState, now: float) -> Dialog | None:
+    """The draft on which the user was working a short while ago."""
+    own = (each for each in state.drafts if each.username == state.username and now < each.expires_at)
+    return max(own, key=lambda each: each.expires_at, default=None)
+
+
 def _with_request_id(dialog: Dialog, before: Dialog) -> Dialog:
     """If the classroom may have got the earlier content, the new one needs another request id."""
     is_new = before.first_sent and (dialog.files, dialog.words) != (before.files, before.words)
@@ -125,7 +190,11 @@ def _with_request_id(dialog: Dialog, before: Dialog) -> Dialog:
 
 
 def without_last(command: Command, dialog: Dialog, what: str) -> Dialog:
-    """The draft without its last file, or without the last part of the text."""
+    """The draft without its last file, the older of two files with one name, or the last part of the text."""
+    if what == OLDER_FILE:
+        older = _older_file(dialog)
+        files = tuple(file for place, file in enumerate(dialog.files) if place != older)
+        return _with_request_id(replace(dialog, files=files), dialog)
     if what == LAST_FILE:
         return _with_request_id(replace(dialog, files=dialog.files[:-1]), dialog)
     text = steps.text_arg(command)
@@ -136,6 +205,21 @@ def without_last(command: Command, dialog: Dialog, what: str) -> Dialog:
         words = {**shorter.words, text.name: dialog.words[text.name][: texts[-1].end]}
         shorter = replace(shorter, words=words, texts=texts)
     return _with_request_id(shorter, dialog)
+
+
+def _content(command: Command, draft: Dialog) -> tuple[str, list[str]]:
+    return text_of(command, draft), [file.handle for file in draft.files]
+
+
+def text_of(command: Command, draft: Dialog) -> str:
+    text = steps.text_arg(command)
+    return draft.words.get(text.name, "") if text else ""
+
+
+def _older_file(dialog: Dialog) -> int | None:
+    """The place of the first file whose name a later one has too."""
+    names = ["" if file.photo else file.name for file in dialog.files]
+    return next((place for place, name in enumerate(names) if name and name in names[place + 1 :]), None)
 
 
 def draft_with(state: ChatState, message: str) -> Dialog | None:
@@ -165,14 +249,14 @@ def with_edited_text(command: Command, draft: Dialog, edit: Incoming, text: str)
         return None
     message, text = edit.message, steps.with_indentation(command, arg, text, edit)
     edited = steps.without(draft, arg)
-    for source, paragraph in _paragraphs(draft, arg):
+    for source, paragraph in paragraphs(draft, arg):
         if source == message and units(paragraph) > EDITABLE_UNITS_MAX:
             return None
         edited = steps.append_paragraph(edited, arg, text if source == message else paragraph, source)
     return _with_request_id(edited, draft)
 
 
-def _paragraphs(draft: Dialog, arg: Arg) -> Iterator[tuple[str, str]]:
+def paragraphs(draft: Dialog, arg: Arg) -> Iterator[tuple[str, str]]:
     """The message and the text of each part of the draft's text."""
     begin = 0
     for part in draft.texts:
@@ -184,13 +268,18 @@ def removal_buttons(command: Command, dialog: Dialog) -> tuple[Button, ...]:
     """Buttons that remove the last file and the last part of the text. A text alone can only be cancelled."""
     start = f"remove:{steps.tag(dialog)}"
     buttons = []
+    if (older := _older_file(dialog)) is not None:
+        name = _("the older {name}", name=shorten(dialog.files[older].name, BUTTON_CHARACTERS_MAX))
+        buttons.append(_removal(name, f"{start}:{OLDER_FILE}"))
     if dialog.files:
         photos, last = sum(file.photo for file in dialog.files), dialog.files[-1]
         name = _("photo {number}", number=photos) if last.photo else shorten(last.name, BUTTON_CHARACTERS_MAX)
+        if not last.photo and any(file.name == last.name for file in dialog.files[:-1]):
+            name = _("the newer {name}", name=name)
         buttons.append(_removal(name, f"{start}:{LAST_FILE}"))
     text = steps.text_arg(command)
     if text is not None and dialog.texts and len(dialog.texts) + len(dialog.files) > 1:
-        _message, paragraph = list(_paragraphs(dialog, text))[-1]
+        _message, paragraph = list(paragraphs(dialog, text))[-1]
         name = _("“{text}”", text=shorten(paragraph, BUTTON_CHARACTERS_MAX))
         buttons.append(_removal(name, f"{start}:{LAST_TEXT}"))
     return tuple(buttons)
@@ -206,22 +295,13 @@ def _joined(command: Command, earlier: Dialog, later: Dialog) -> tuple[Dialog, s
     text, files = steps.text_arg(command), steps.files_arg(command)
     joined, error = steps.with_unused(replace(earlier, sent={**earlier.sent, **later.sent}), later.unused), ""
     if text is not None:
-        for message, paragraph in _paragraphs(later, text):
+        for message, paragraph in paragraphs(later, text):
             if f"\n\n{paragraph}\n\n" not in f"\n\n{earlier.words.get(text.name, '')}\n\n":
                 joined = steps.append_paragraph(joined, text, paragraph, message)
     new = [file for file in later.files if file not in earlier.files]
     if files is not None and new:
         joined, error = steps.add_files(joined, files, new, max(file.size for file in new))
     return _with_request_id(joined, earlier), error
-
-
-def _goes_on(command: Command, earlier: Dialog, dialog: Dialog, now: float) -> bool:
-    """Whether `dialog` continues the earlier draft: for the same item, or before an item was chosen."""
-    if earlier.command != command.name or earlier.origin == dialog.origin:
-        return False
-    if item_of(command, earlier):
-        return item_of(command, earlier) == item_of(command, dialog)
-    return now < earlier.expires_at or not (dialog.files or dialog.texts)
 
 
 def item_of(command: Command, dialog: Dialog) -> dict[str, str]:

@@ -20,6 +20,7 @@ from bot.core.chat_state import (
     Account,
     ChatState,
     ChatStore,
+    Dialog,
     Session,
     fingerprint,
     using_locale,
@@ -30,8 +31,9 @@ from bot.core.command import PAST_TERM, SHARED_READS, Registry
 from bot.core.context import using
 from bot.core.conversation import ChatConversation
 from bot.core.dialog import is_on_card
+from bot.core.dialog_runner import DialogRunner
 from bot.core.dispatcher import Dispatcher
-from bot.core.drafts import draft_with
+from bot.core.drafts import OUT_OF_SIGHT, draft_with, recent_draft
 from bot.core.group_dispatcher import GroupDispatcher
 from bot.core.held_lines import HeldLines
 from bot.core.i18n import _
@@ -77,6 +79,8 @@ class Engine:
         """Called in the chat's turn, before `on_session`, when another user or nobody may read the chat."""
         self.save_in_cluster: Callable[[str, ChatState], Awaitable[bool]] | None = None
         """Called before a reply confirms a new session or setting. Returns False if it has failed."""
+        self.refresh_drafts: Callable[[str], Awaitable[None]] | None = None
+        """Called in the chat's turn. Brings its drafts up to date with what has happened elsewhere."""
         self._queues: dict[str, _Queue] = {}
         self._answering: dict[str, ChatConversation] = {}
         self._secrets: dict[str, dict[str, str]] = {}
@@ -156,6 +160,24 @@ class Engine:
         if after.session != before.session or after.settings != before.settings:
             self.on_session(chat, after.session)
         show_progress(self._adapter, incoming, before, after, conversation.saved)
+        if after.token not in {"", before.token} and incoming.private:
+            if self.refresh_drafts:
+                await self.refresh_drafts(chat)
+            if draft := recent_draft(self._chats.load(chat), self._clock()):
+                await self.resume(chat, draft)
+
+    async def resume(self, chat: str, draft: Dialog) -> None:
+        """Opens the draft again, unless something else is open. Call it in the chat's turn."""
+        state = self._chats.load(chat)
+        if state.dialog is not None:
+            return
+        incoming = Incoming(self._adapter.name, chat, "")
+        conversation = ChatConversation(self._registry, self._adapter, incoming, state)
+        with using_locale(state), using(SHARED_READS, {}):
+            runner = DialogRunner(conversation, {}, self._clock())
+            await runner.advance(replace(draft, resumed=True, below=OUT_OF_SIGHT))
+        if conversation.state.session == state.session:  # the next command reports an ended session
+            self._chats.save(chat, conversation.state)
 
     def _note_prompt(
         self, conversation: ChatConversation, before: ChatState, next_message: str, request_id: str

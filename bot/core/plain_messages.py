@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.core import dialog as steps
-from bot.core import parser
+from bot.core import draft_questions, parser
 from bot.core.answers import UNREADABLE, AnswerHandler
 from bot.core.chat_state import Dialog
 from bot.core.command import Arg, Command, MayBeAnswer
@@ -83,6 +83,12 @@ class PlainMessages:
             if collector and is_long:
                 self.guesses.offer_as_work(_("Hand in"), self._starter.new_dialog(collector), line)
             await self._runner.refuse(refusal)
+        elif reading and self._may_continue_draft(reading, line):
+            meant = [reading, *reading.others] if reading.command else reading.others
+            others = map(self.guesses.button, meant)
+            await self._conversation.send(
+                draft_questions.whether_work(self._conversation, line, self._now, *others)
+            )
         elif collector and is_work and is_too_long and not is_code:
             await self.guesses.offer_long_text(collector, line, reading)
         elif collector and (is_code or is_work):
@@ -91,6 +97,12 @@ class PlainMessages:
             if collector and is_long and is_too_long:  # an essay can end with a question
                 self.guesses.offer_as_work(_("Hand in"), self._starter.new_dialog(collector), line)
             await self.guesses.follow(reading, expired)
+
+    def _may_continue_draft(self, reading: Reading, line: str) -> bool:
+        """While a draft waits, only a short question goes to the tutor unasked."""
+        is_question = is_short(line) and self._incoming.ends_with_question_mark
+        is_text = reading.sense in {Sense.QUESTION, Sense.UNCLEAR} and len(line) <= QUESTION_CHARACTERS_MAX
+        return bool(self._conversation.drafts) and is_text and not is_question
 
     def _is_for_a_command(self, reading: Reading | None, line: str) -> bool:
         return reading is not None and reading.sense is Sense.COMMAND and self.guesses.carries(reading, line)

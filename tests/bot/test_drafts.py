@@ -17,6 +17,13 @@ def edits(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(Place, "capabilities", replace(Place.capabilities, edits=True))
 
 
+async def sign_in_again(chatting: Chatting) -> None:
+    await chatting.say("/logout")
+    await chatting.say("/login ada")
+    _welcome, card = await chatting.say("password of ada")
+    assert "This is your earlier draft." in card
+
+
 async def test_files_and_texts_collect_in_the_card(chatting: Chatting) -> None:
     await chatting.sign_in("ada")
     assert await chatting.say("/handin A1", "1.jpg") == ["A1 with 1.jpg? [Confirm] [Cancel] [Remove 1.jpg]"]
@@ -94,7 +101,8 @@ async def test_the_next_files_for_the_same_item_continue_the_draft(chatting: Cha
     await chatting.say("/handin A1 One.", "1.jpg")
     await chatting.say("/handin A2 Another.")
     chatting.now += 1_000_000
-    assert await chatting.say("/handin A1 One.", "2.jpg") == [
+    await chatting.say("/handin A1 One.", "2.jpg")
+    assert await chatting.press("Add to the draft") == [
         "A1 with 1.jpg+2.jpg, One.? [Confirm] [Cancel] [Remove 2.jpg] [Remove “One.”]"
     ]
 
@@ -104,6 +112,7 @@ async def test_only_a_whole_text_that_is_sent_again_is_left_out(chatting: Chatti
     for text in ("x = 55", "x = 55", "5"):
         await chatting.say(f"/handin A1 {text}")
         await chatting.say("/drill")
+    await chatting.press("Add to the draft")
     await chatting.press("Confirm")
     assert chatting.classroom.done[-1] == "handin A1 x = 55\n\n5 no files"
 
@@ -154,6 +163,7 @@ async def test_a_file_after_an_unknown_outcome_makes_it_a_new_request(chatting: 
     await chatting.press("Confirm")
     assert chatting.store.load("c1").drafts[0].request_id == before
     await chatting.say("/handin A1", "2.jpg")
+    await chatting.press("Add to the draft")
     assert chatting.store.load("c1").drafts[0].request_id != before
 
 
@@ -163,3 +173,49 @@ async def test_a_path_or_a_comment_is_a_part_of_the_work(chatting: Chatting, tex
     await chatting.say("/handin A1")
     await chatting.say(text)
     assert await chatting.press("Confirm") == [f"Done: handin A1 {text} no files"]
+
+
+@pytest.mark.parametrize("interruption", ["an hour", "another command", "a sign-in", "a refusal"])
+@pytest.mark.parametrize(
+    ("answer", "work"), [("Add to the draft", "Old.\n\nNew."), ("Replace the draft", "New.")]
+)
+async def test_only_the_user_joins_new_work_with_a_draft_that_was_left(
+    chatting: Chatting, interruption: str, answer: str, work: str
+) -> None:
+    await chatting.sign_in("ada")
+    await chatting.say("/handin A1 Old.")
+    if interruption == "an hour":
+        chatting.now += 3601
+    elif interruption == "another command":
+        await chatting.say("/handin A2")
+    elif interruption == "a sign-in":
+        await sign_in_again(chatting)
+    else:
+        chatting.classroom.failures.append(LmsError("FAILED_PRECONDITION", "CLOSED", "A1 has closed."))
+        await chatting.press("Confirm")
+    for line in ("/handin A1 New.", "yes"):
+        assert "Old. Does this belong to it? New." in (await chatting.say(line))[-1]
+    await chatting.press(answer)
+    await chatting.press("Confirm")
+    assert chatting.classroom.done[-1] == f"handin A1 {work} no files"
+    assert not chatting.store.load("c1").drafts
+
+
+async def test_a_hand_in_continues_after_a_new_sign_in(chatting: Chatting) -> None:
+    await chatting.sign_in("ada")
+    await chatting.say("/handin A1 One.")
+    await sign_in_again(chatting)
+    await chatting.say("Two.")
+    await chatting.press("Confirm")
+    assert chatting.classroom.done[-1] == "handin A1 One.\n\nTwo. no files"
+
+
+@pytest.mark.parametrize(("which", "left"), [("older", "b.txt+a.txt"), ("newer", "a.txt+b.txt")])
+async def test_the_buttons_tell_two_files_with_one_name_apart(
+    chatting: Chatting, which: str, left: str
+) -> None:
+    await chatting.sign_in("ada")
+    await chatting.say("/handin A1", "a.txt", "b.txt")
+    await chatting.say("", "a.txt")
+    await chatting.press(f"Remove the {which} a.txt")
+    assert await chatting.press("Confirm") == [f"Done: handin A1 None {left}"]
