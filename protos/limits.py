@@ -79,7 +79,10 @@ QUIZ_TEXTS_MAX: Final = 20
 QUIZ_TEXT_CHARACTERS_MAX: Final = 200
 QUIZ_ESSAYS_MAX: Final = 10
 QUIZ_ESSAY_CHARACTERS_MAX: Final = 4_000
-"""An essay fits into one message of Telegram."""
+"""Of each essay in a quiz with QUIZ_ESSAYS_MAX of them. See `essay_characters_max`."""
+QUIZ_DRAFTS_MAX: Final = 50
+"""The unconfirmed messages of one attempt."""
+QUIZ_DRAFT_SEPARATOR: Final = "\n\n"
 QUIZ_UNIT_CHARACTERS_MAX: Final = 30
 QUIZ_NUMBER: Final = re.compile(r"-?\d{1,24}(?:/[1-9]\d{0,23}|(?:\.\d{1,24})?(?:e-?\d{1,3})?)", re.ASCII)
 
@@ -144,3 +147,8 @@ MAILED_LINK_MINUTES: Final = 60
 """How long a sign-in link is valid that somebody has requested by mail."""
 MAILED_LINKS_MAX: Final = 3
 """Such links for one person. After the last one, the next is mailed when that has expired."""
+
+
+def essay_characters_max(essays: int) -> int:
+    """The limit for each essay of a quiz with so many. They share the room of an attempt."""
+    return min(TEXT_CHARACTERS_MAX, QUIZ_ESSAYS_MAX * QUIZ_ESSAY_CHARACTERS_MAX // max(1, essays))

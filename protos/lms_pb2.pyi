@@ -2192,21 +2192,27 @@ class EssayAttempt(_message.Message):
     AUTOMATIC_FIELD_NUMBER: _builtins.int
     AUTOMATIC_MAX_FIELD_NUMBER: _builtins.int
     ESSAYS_MAX_FIELD_NUMBER: _builtins.int
+    UNCONFIRMED_FIELD_NUMBER: _builtins.int
     automatic: _builtins.int
     """What the other questions have earned, and their maximum."""
     automatic_max: _builtins.int
     essays_max: _builtins.int
-    """The maximum of the essays that the student has written."""
+    """The maximum of the essays that the student has written, and of the short texts in `unconfirmed`."""
+    @_builtins.property
+    def unconfirmed(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """The indexes of the questions whose answers were still drafts when the quiz closed."""
+
     def __init__(
         self,
         *,
         automatic: _builtins.int = ...,
         automatic_max: _builtins.int = ...,
         essays_max: _builtins.int = ...,
+        unconfirmed: _abc.Iterable[_builtins.int] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["automatic", b"automatic", "automatic_max", b"automatic_max", "essays_max", b"essays_max"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["automatic", b"automatic", "automatic_max", b"automatic_max", "essays_max", b"essays_max", "unconfirmed", b"unconfirmed"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2229,6 +2235,7 @@ class Quiz(_message.Message):
     RESULTS_FIELD_NUMBER: _builtins.int
     MARKS_WAIT_FIELD_NUMBER: _builtins.int
     ANSWERS_SHOWN_FIELD_NUMBER: _builtins.int
+    DRAFTS_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     right_answers: _builtins.bool
     """For students: true in a practice quiz, and after the quiz has closed for everybody."""
@@ -2257,6 +2264,10 @@ class Quiz(_message.Message):
     def results(self) -> _containers.RepeatedCompositeFieldContainer[Global___QuestionResults]:
         """For instructors: one for each question."""
 
+    @_builtins.property
+    def drafts(self) -> _containers.RepeatedCompositeFieldContainer[Global___QuizAnswer]:
+        """For a student: the drafts of the unfinished attempt, the oldest first. See NewQuizAnswer.draft."""
+
     def __init__(
         self,
         *,
@@ -2271,10 +2282,11 @@ class Quiz(_message.Message):
         results: _abc.Iterable[Global___QuestionResults] | None = ...,
         marks_wait: _builtins.bool = ...,
         answers_shown: _builtins.bool = ...,
+        drafts: _abc.Iterable[Global___QuizAnswer] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "answers_shown", b"answers_shown", "attempt", b"attempt", "finished", b"finished", "marks_wait", b"marks_wait", "practice", b"practice", "questions", b"questions", "results", b"results", "right_answers", b"right_answers", "submission_id", b"submission_id", "title", b"title"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "answers_shown", b"answers_shown", "attempt", b"attempt", "drafts", b"drafts", "finished", b"finished", "marks_wait", b"marks_wait", "practice", b"practice", "questions", b"questions", "results", b"results", "right_answers", b"right_answers", "submission_id", b"submission_id", "title", b"title"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2527,6 +2539,7 @@ class Submission(_message.Message):
     SENT_ACCEPTED_FIELD_NUMBER: _builtins.int
     IF_ACCEPTED_FIELD_NUMBER: _builtins.int
     HELD_FIELD_NUMBER: _builtins.int
+    HELD_UNFINISHED_FIELD_NUMBER: _builtins.int
     LATE_DAYS_FIELD_NUMBER: _builtins.int
     CLAIMED_BY_FIELD_NUMBER: _builtins.int
     OWN_CLAIM_FIELD_NUMBER: _builtins.int
@@ -2555,6 +2568,8 @@ class Submission(_message.Message):
     """It arrived after the cut-off, but `sent_at` is before it. It is no attempt and cannot be graded. Only lists with
     Filter.sent_earlier have it. Accepting it creates an attempt with the same content and another id.
     """
+    held_unfinished: _builtins.bool
+    """It is held although it arrived in time: an unfinished attempt at a quiz, which would replace an earlier one."""
     late_days: _builtins.int
     """The free late days that the work takes."""
     claimed_by: _builtins.str
@@ -2622,6 +2637,7 @@ class Submission(_message.Message):
         sent_accepted: _builtins.bool = ...,
         if_accepted: Global___Lateness | None = ...,
         held: _builtins.bool = ...,
+        held_unfinished: _builtins.bool = ...,
         late_days: _builtins.int = ...,
         claimed_by: _builtins.str = ...,
         own_claim: _builtins.bool = ...,
@@ -2631,7 +2647,7 @@ class Submission(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["arrived_at", b"arrived_at", "disclosed_at", b"disclosed_at", "essay_attempt", b"essay_attempt", "if_accepted", b"if_accepted", "sent_at", b"sent_at", "submitted_at", b"submitted_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["arrived_at", b"arrived_at", "assignment_id", b"assignment_id", "attempt", b"attempt", "claimed_by", b"claimed_by", "disclosed_at", b"disclosed_at", "essay_attempt", b"essay_attempt", "files", b"files", "graded", b"graded", "held", b"held", "if_accepted", b"if_accepted", "index", b"index", "late", b"late", "late_days", b"late_days", "late_percent", b"late_percent", "own_claim", b"own_claim", "recorded", b"recorded", "same_files_as", b"same_files_as", "sent_accepted", b"sent_accepted", "sent_at", b"sent_at", "sha256", b"sha256", "student", b"student", "student_name", b"student_name", "submitted_at", b"submitted_at", "team", b"team", "term", b"term", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["arrived_at", b"arrived_at", "assignment_id", b"assignment_id", "attempt", b"attempt", "claimed_by", b"claimed_by", "disclosed_at", b"disclosed_at", "essay_attempt", b"essay_attempt", "files", b"files", "graded", b"graded", "held", b"held", "held_unfinished", b"held_unfinished", "if_accepted", b"if_accepted", "index", b"index", "late", b"late", "late_days", b"late_days", "late_percent", b"late_percent", "own_claim", b"own_claim", "recorded", b"recorded", "same_files_as", b"same_files_as", "sent_accepted", b"sent_accepted", "sent_at", b"sent_at", "sha256", b"sha256", "student", b"student", "student_name", b"student_name", "submitted_at", b"submitted_at", "team", b"team", "term", b"term", "text", b"text"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -5438,6 +5454,8 @@ class NewQuizAnswer(_message.Message):
     NUMBER_FIELD_NUMBER: _builtins.int
     TEXT_FIELD_NUMBER: _builtins.int
     VERSION_FIELD_NUMBER: _builtins.int
+    DRAFT_FIELD_NUMBER: _builtins.int
+    REMOVE_DRAFT_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     attempt: _builtins.int
     """Quiz.attempt."""
@@ -5451,6 +5469,14 @@ class NewQuizAnswer(_message.Message):
     """Assignment.version when the question was shown. Fails with ABORTED if another question or other choices have that place now.
     Ignored until all nodes know it.
     """
+    draft: _builtins.bool
+    """For an essay or a short text: stores `text`, as far as it fits, and leaves the question open. A later answer to an essay includes
+    its drafts; to confirm them, send them joined by blank lines. When the quiz closes, the drafts are the answer. Staff then grade
+    a short text too, unless its last draft is right. If PostRequest.made_at is before the close, but too long ago to count,
+    the response has a held submission.
+    """
+    remove_draft: _builtins.bool
+    """Deletes the newest draft with this `text` instead."""
     @_builtins.property
     def choices(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]: ...
     def __init__(
@@ -5463,10 +5489,12 @@ class NewQuizAnswer(_message.Message):
         number: _builtins.str = ...,
         text: _builtins.str = ...,
         version: _builtins.int | None = ...,
+        draft: _builtins.bool = ...,
+        remove_draft: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_version", b"_version", "version", b"version"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_version", b"_version", "assignment_id", b"assignment_id", "attempt", b"attempt", "choices", b"choices", "number", b"number", "question", b"question", "text", b"text", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_version", b"_version", "assignment_id", b"assignment_id", "attempt", b"attempt", "choices", b"choices", "draft", b"draft", "number", b"number", "question", b"question", "remove_draft", b"remove_draft", "text", b"text", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__version: _TypeAlias = _typing.Literal["version"]  # noqa: Y015
     _WhichOneofArgType__version: _TypeAlias = _typing.Literal["_version", b"_version"]  # noqa: Y015
@@ -8074,7 +8102,7 @@ class Filter(_message.Message):
     For users: part of the username, name or sourced_id, or a role.
     """
     pending: _builtins.bool
-    """Only items that wait for the caller: ungraded newest attempts, unanswered questions."""
+    """Only items that wait for the caller: ungraded newest attempts, unanswered questions, begun quizzes."""
     person: _builtins.str
     """Audit records by this user, or the user, by the current or a former username."""
     object: _builtins.str

@@ -198,6 +198,10 @@ class Quiz(QuizFields):
 @dataclass(frozen=True, slots=True, kw_only=True)
 class QuizQuestion(QuizQuestionFields):
     @property
+    def takes_text(self) -> bool:
+        return self.essay or self.short_text
+
+    @property
     def maximum(self) -> int:
         """In hundredths of a point."""
         return 100 * self.points + self.hundredths

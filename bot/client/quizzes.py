@@ -18,6 +18,10 @@ class QuizCalls(Calls):
     async def quiz(self, assignment_id: str) -> Quiz:
         return await self._one(Quiz, lms_pb2.KIND_QUIZ, assignment_id)
 
+    async def begun_quizzes(self) -> Sequence[Quiz]:
+        """The first page of the quizzes in which the student has an unfinished attempt."""
+        return (await self._list(Quiz, lms_pb2.KIND_QUIZ, lms_pb2.Filter(pending=True), "")).items
+
     async def add_quiz(
         self,
         request_id: str,
@@ -43,9 +47,12 @@ class QuizCalls(Calls):
         number: str = "",
         version: int | None = None,
         text: str = "",
+        *,
+        draft: bool = False,
+        remove_draft: bool = False,
     ) -> Receipt[Submission | None]:
-        """Returns the submission if this answer finishes the attempt. `version`: that of the assignment when
-        the question was shown."""
+        """Returns the submission if this answer finishes the attempt, or is held. `version`: that of the
+        assignment when the question was shown."""
         new = lms_pb2.NewQuizAnswer(
             assignment_id=assignment_id,
             attempt=attempt,
@@ -54,6 +61,8 @@ class QuizCalls(Calls):
             number=number,
             version=version,
             text=text,
+            draft=draft,
+            remove_draft=remove_draft,
         )
         request = PostRequest(request_id=request_id, quiz_answer=new)
         response = await self._post_with_optional(request, "version")

@@ -417,6 +417,7 @@ class EssayAttempt:
     automatic: int = 0
     automatic_max: int = 0
     essays_max: int = 0
+    unconfirmed: tuple[int, ...] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -828,6 +829,7 @@ class QuizFields:
     results: tuple[QuestionResults, ...] = ()
     marks_wait: bool = False
     answers_shown: bool = False
+    drafts: tuple[QuizAnswer, ...] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -1063,6 +1065,7 @@ class Submission:
     sent_accepted: bool = False
     if_accepted: Lateness | None = None
     held: bool = False
+    held_unfinished: bool = False
     late_days: int = 0
     claimed_by: str = ""
     own_claim: bool = False

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pkgutil
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field, replace
 from functools import cache
 from importlib import import_module
@@ -11,7 +11,7 @@ from typing import Any, TypedDict, TypeVar, Unpack
 
 from bot.client import Event, LmsClient
 from bot.commands.topics import Topic
-from bot.core.command import Amend, Arg, Command, Confirm, Conversation, Run, Subject
+from bot.core.command import Amend, Arg, Command, Confirm, Conversation, MayBeAnswer, Run, Subject
 from bot.core.dates import Calendar
 from bot.core.i18n import LazyText
 from bot.core.messages import Button, Role, Unfinished
@@ -61,6 +61,7 @@ class Options(TypedDict, total=False):
     collects: bool
     takes_any_text: bool
     subject: Subject
+    awaits_text: Callable[[Chat], Awaitable[MayBeAnswer | None]]
     aside: bool
     begun_by_question: bool
     lists: tuple[str, ...]

@@ -27,7 +27,7 @@ from bot.core.messages import (
 from bot.core.phrases import shorten
 from bot.core.shown_answers import ShownAnswers
 from bot.core.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
-from bot.core.understanding import Understanding
+from bot.core.understanding import Reading, Understanding
 
 if TYPE_CHECKING:
     from bot.core.dates import Calendar
@@ -60,11 +60,16 @@ class NotThisArgument(BadValue):
     in `/ask What is a term?`."""
 
 
+KEEPS_TEXT = ":ask=yes"
+"""The end of a Reply.next_message that stores any text as work, which the user can remove again."""
+
+
 class MayBeAnswer(BadValue):
     """A plain message fits Reply.next_message, but so would any other. The user gets this question, and a
-    button with `label` that answers as a reply to `on_reply` does."""
+    button with `label` that answers as a reply to `on_reply` does. Without a label it can no longer be
+    used as an answer. Either way, another meaning of the message is only offered."""
 
-    def __init__(self, question: str, label: str, on_reply: str) -> None:
+    def __init__(self, question: str, label: str = "", on_reply: str = "") -> None:
         super().__init__(question)
         self.label = label
         self.on_reply = on_reply
@@ -277,6 +282,10 @@ class Conversation(Protocol[Client_co]):
         It works for the chat's latest commands only."""
         ...
 
+    def follow(self, reading: Reading) -> None:
+        """For a button: after this command's reply, does what an earlier plain message means."""
+        ...
+
     def begin(self, label: AnyText, command: str, text: str) -> Button:
         """A button that begins a command that `collects`, with more text than a button can carry. It works
         for the chat's latest commands only."""
@@ -481,6 +490,8 @@ class Command:
     shows distress."""
     subject: Subject | None = None
     """For the question what a line is for (bot.core.held_lines). Default: the command and its item."""
+    awaits_text: Callable[[Any], Awaitable[MayBeAnswer | None]] | None = None
+    """Called before a statement goes to the tutor. Says whether it may be for this command."""
     aside: bool = False
     """Never asks for input, like a command that shows something: an open dialog continues after it."""
     begun_by_question: bool = False

@@ -48,6 +48,7 @@ from bot.core.parser import Arguments, parse_arguments
 from bot.core.richtext import Text, lines, plain
 from bot.core.shown_answers import ShownAnswers
 from bot.core.sign_in_ways import SignInWays
+from bot.core.understanding import Reading
 
 log = logging.getLogger(__name__)
 
@@ -103,6 +104,7 @@ class ChatConversation:
         """In a group: the session in the private chat with the person who wrote this."""
         self.running: Dialog | None = None
         """The dialog of the current command."""
+        self.to_follow: Reading | None = None
         self.expected = ""
         """The latest Reply.next_message."""
         self.prompts: tuple[Prompt, ...] = (Prompt(),)
@@ -329,6 +331,9 @@ class ChatConversation:
         if self.dry_run:  # the button is on a card, which it answers
             return self.instead_button(label, self._running, dialog)
         return self.repeat_button(label, dialog)
+
+    def follow(self, reading: Reading) -> None:
+        self.to_follow = reading
 
     def begin(self, label: AnyText, command: str, text: str) -> Button:
         return self.repeat_button(label, steps.draft_after(self._running, command, text))

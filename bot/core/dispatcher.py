@@ -87,6 +87,8 @@ class Dispatcher:
                 await self._edited(parser.clean_line(self._incoming.text), expired)
             elif self._incoming.press:
                 await self._press(parser.clean_line(self._incoming.press), expired)
+                if self._conversation.to_follow is not None:
+                    await self._plain.guesses.follow_after_command(self._conversation.to_follow)
             elif self._incoming.forwarded and call is not None and call.name in self._commands:
                 await self._refuse_forwarded(call)
             elif linked := parse_linked_command(self._incoming.text, self._registry):

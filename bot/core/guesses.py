@@ -53,6 +53,10 @@ class Guesses:
                 has_dialog = await self._continue_with(rest, suffix, has_dialog)
                 rest, suffix = rest.rest, f"{suffix}/rest"
 
+    async def follow_after_command(self, reading: Reading) -> None:
+        self._conversation.running = None
+        await self._start(reading, None, "/after")
+
     async def _start(self, reading: Reading, expired: Dialog | None, suffix: str = "") -> bool:
         """Returns whether the command waits for the user."""
         conversation, before = self._conversation, self._conversation.state.dialog

@@ -73,6 +73,9 @@ class PlainMessages:
             if not refusal:
                 return
         reading = await self._read_after_last(line)
+        if (expired or not expected) and (doubt := await self._awaited_elsewhere(reading, line)):
+            await self._ask_whether_answer(doubt, line)
+            return
         takes_text = expired is not None and self._now < expired.expires_at + LATE_ANSWER_SECONDS
         collector = next((each for each in self._commands_with_files() if each.collects), None)
         is_long = len(line) >= WORK_CHARACTERS_MIN and not self._is_for_a_command(reading, line)
@@ -115,6 +118,16 @@ class PlainMessages:
             await self._ask_whether_answer(bad, line)
         return "" if bad is None or isinstance(bad, MayBeAnswer) else str(bad)
 
+    async def _awaited_elsewhere(self, reading: Reading | None, line: str) -> MayBeAnswer | None:
+        """Whether a text that is no short question may be work that this chat has not asked for."""
+        is_question = self._incoming.ends_with_question_mark and is_short(line)
+        if reading is None or reading.sense not in {Sense.QUESTION, Sense.UNCLEAR} or is_question:
+            return None
+        for command in self._registry.for_roles(self._conversation.roles):
+            if command.awaits_text and (doubt := await command.awaits_text(self._conversation)):
+                return doubt
+        return None
+
     async def takes_with_slash(self, line: str) -> bool:
         """Whether a line that begins with a slash, and is no known command, was handled as an answer. A quiz
         takes "/etc". Other commands take only what cannot be a mistyped command, such as "/2.5"."""
@@ -142,13 +155,17 @@ class PlainMessages:
 
     async def _ask_whether_answer(self, doubt: MayBeAnswer, line: str) -> None:
         """Asks whether the line is an answer. A second button offers it as a request or a question."""
-        call = parser.parse_reply(doubt.on_reply, line, self._registry.arg_names(doubt.on_reply))
-        words = parser.parse_arguments(call.body, self._registry.commands[call.name].args).words
-        readings = [Reading(Sense.COMMAND, 1, label=doubt.label, command=call.name, words=words)]
+        readings = []
+        if doubt.label:
+            call = parser.parse_reply(doubt.on_reply, line, self._registry.arg_names(doubt.on_reply))
+            words = parser.parse_arguments(call.body, self._registry.commands[call.name].args).words
+            readings.append(Reading(Sense.COMMAND, 1, label=doubt.label, command=call.name, words=words))
         other = await self.read(line)
         if other and other.command and self._stands_alone(other, line, takes_text=False):
             readings.append(other)
-        await self._runner.send(str(doubt), *map(self.guesses.button, readings))
+        elif other and other.question and not self._conversation.expected:
+            readings.append(other.question)
+        await self._runner.send(str(doubt), *map(self.guesses.button, readings), refused=not doubt.label)
 
     async def during(self, dialog: Dialog, line: str) -> None:
         """The message answers the open dialog, unless it clearly means something else. The dialog stays open

@@ -43,7 +43,8 @@ def find(
     command: Command, dialog: Dialog, given: Sequence[Arg], typed: str, roles: frozenset[Role]
 ) -> tuple[str, ...]:
     """The doubtful words in the arguments that were `given` with the message `typed`."""
-    if command.aside:
+    is_plain_answer = command.awaits_text is not None and not typed.lstrip().startswith("/")
+    if command.aside or is_plain_answer:
         return ()
     for_class = not roles.isdisjoint(_WRITE_FOR_THE_CLASS)
     # An answer to a question for a text has no places for options.

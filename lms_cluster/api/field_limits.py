@@ -84,7 +84,7 @@ LENGTHS: Mapping[str, int] = {
     "NewFollowUp.text": limits.QUESTION_CHARACTERS_MAX,
     "NewPersonalMessage.text": limits.QUESTION_CHARACTERS_MAX,
     "NewQuery.text": limits.QUESTION_CHARACTERS_MAX,
-    "NewQuizAnswer.text": limits.QUIZ_ESSAY_CHARACTERS_MAX,
+    "NewQuizAnswer.text": limits.TEXT_CHARACTERS_MAX,
     "NewReveal.reason": limits.REVEAL_REASON_CHARACTERS_MAX,
     "NewSupportContact.text": limits.SUPPORT_CONTACT_CHARACTERS_MAX,
     "Origin.content": NAME,

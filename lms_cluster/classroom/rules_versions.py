@@ -97,3 +97,6 @@ UNCLEAR_PARTS_VERSION: Final = 11
 material that loses more parts is reported again."""
 WHOLE_MINUTES_VERSION: Final = 11
 """A deadline ends with its minute, and lateness is counted in whole minutes."""
+
+QUIZ_DRAFTS_VERSION: Final = 12
+"""Unconfirmed texts count when a quiz closes, the close discards no essay, and essays can be longer."""

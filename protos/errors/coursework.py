@@ -36,6 +36,10 @@ ERRORS = {
     "WITHDRAWN": (Code.FAILED_PRECONDITION, "{assignment} was withdrawn."),
     "IS_QUIZ": (Code.FAILED_PRECONDITION, "{assignment} is a quiz. Answer it with /quiz {assignment}."),
     "NO_QUIZ": (Code.FAILED_PRECONDITION, "{assignment} is not a quiz."),
+    "ANSWER_FULL": (
+        Code.FAILED_PRECONDITION,
+        "Your answer to question {question} has no room for this message. What you sent before is kept.",
+    ),
     "QUESTION_ANSWERED": (
         Code.FAILED_PRECONDITION,
         "You have already answered question {question} of {assignment}. The first answer counts.",

@@ -102,6 +102,11 @@ def _acceptance(submission: Submission, calendar: Calendar) -> list[str]:
         sent = _("Sent on {when}: late penalty up to {percent}.", when=when, percent=percentage(then.percent))
     else:
         sent = _("Sent on {when}: after the due date.", when=when)
+    if submission.held_unfinished:
+        return [
+            sent,
+            _("This attempt was not finished. It replaces the one before only if an instructor accepts it."),
+        ]
     if submission.held:
         return [sent, _("It arrived after the cut-off, and counts only if an instructor accepts it.")]
     return [sent, _("That time counts if an instructor accepts it.")]

@@ -14,7 +14,7 @@ from bot.core import phrases
 from bot.core.i18n import N_, AnyText, _
 from bot.core.messages import Button
 from bot.core.richtext import Style, Text, code, join, lines, plain
-from protos.limits import QUIZ_ESSAY_CHARACTERS_MAX
+from protos.limits import essay_characters_max
 
 EXCERPT_CHARACTERS_MAX = 100
 OPINION = N_("There is no right answer. Your instructors see what you choose.")
@@ -94,11 +94,12 @@ def choice_buttons(question: QuizQuestion, call: str) -> tuple[Button, ...]:
     return tuple(Button(letter, f"{call}:{letter})") for letter in ascii_lowercase[: len(question.choices)])
 
 
-def to_answer(question: QuizQuestion) -> Text:
+def to_answer(question: QuizQuestion, quiz: Sequence[QuizQuestion]) -> Text:
     """The question as a student gets it."""
     if question.essay:
         how = _(
-            "Write your answer in one message, of up to {count} characters.", count=QUIZ_ESSAY_CHARACTERS_MAX
+            "Write your answer in one or more messages, of up to {count} characters in all.",
+            count=essay_characters_max(sum(each.essay for each in quiz)),
         )
     elif question.items:
         how = how_to_match(question)

@@ -4,16 +4,17 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
+from datetime import timedelta
 
 from bot.client import Assignment, LmsError, Quiz, QuizAnswer, QuizQuestion
-from bot.commands.assignments import assignment_rules
+from bot.commands.assignments import assignment_rules, sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_quiz
 from bot.commands.common import arguments
 from bot.commands.common.grade_lines import OUTDONE, essay_points, grade_points
 from bot.commands.common.replies import all_pages, as_saved, button, card, menu_button
 from bot.commands.quiz_content.display import (
-    EXCERPT_CHARACTERS_MAX,
     OPINION,
     choice_buttons,
     chosen_texts,
@@ -31,18 +32,19 @@ from bot.commands.quiz_content.display import (
 from bot.commands.quiz_content.matching import parse_matches
 from bot.commands.quiz_content.quiz_text import parse_choices, with_unit
 from bot.commands.quiz_content.typed_answers import parse_answer_number, parse_text, without_backticks
-from bot.commands.quizzes import router
+from bot.commands.quizzes import router, text_answers
 from bot.commands.quizzes.practice import PRACTICE, Round, begin_practice, continue_practice
 from bot.commands.quizzes.results import results_card
+from bot.commands.quizzes.text_answers import answer_call, excerpt
 from bot.commands.routing import Chat
 from bot.commands.submissions.submissions import essays_wait, grade_of, receipt_line
 from bot.core import phrases
-from bot.core.command import STAFF, STUDENTS, Arg, BadValue, Choice, MayBeAnswer, Subject, Values
+from bot.core.command import KEEPS_TEXT, STAFF, STUDENTS, Arg, BadValue, Choice, MayBeAnswer, Subject, Values
 from bot.core.i18n import N_, AnyText, _, ngettext, words_in_all_languages
 from bot.core.messages import Button, Poll, Reply, Role
 from bot.core.richtext import Text, bold, join, lines, plain, units
 from protos.errors import ERRORS
-from protos.limits import QUESTION_CHARACTERS_MAX, QUIZ_ESSAY_CHARACTERS_MAX
+from protos.limits import QUESTION_CHARACTERS_MAX
 
 QUESTION_UNITS_MAX = 300
 OPTION_UNITS_MAX = 100
@@ -50,6 +52,8 @@ EXPLANATION_UNITS_MAX = 200
 """Telegram's limits for a poll. Longer questions are shown as text with buttons."""
 
 OFFERED_QUIZZES_MAX = 3
+LATE_TEXTS = timedelta(days=1)
+"""For so long after the close, a message below a question is read as something else only after a tap."""
 
 _QUESTION = re.compile(r"([1-9]\d?)/([1-9]\d{0,3})(?:/(\d{1,6}))?", re.ASCII)
 _PRACTICE_WORDS = words_in_all_languages(N_("practice practise"))
@@ -63,6 +67,12 @@ def _question_and_attempt(word: str) -> tuple[int, ...]:
     if match is None:
         raise BadValue(_("Enter question and attempt as 2/1."))
     return int(match[1]) - 1, *(int(each) for each in match.groups()[1:] if each)
+
+
+def _step(word: str) -> str:
+    if word.partition("-")[0] not in {text_answers.SAVE, text_answers.REMOVE, text_answers.INSTEAD}:
+        raise BadValue(_("Use the buttons below your text."))
+    return word
 
 
 def _quiz_or_practice(word: str) -> str:
@@ -117,20 +127,27 @@ async def _name_of_question(chat: Chat, words: Mapping[str, str]) -> str:
     ),
     Arg(
         "ask",
-        N_("Should I ask before I save a text as your answer?"),
+        N_("Should the text stay open to changes until you save it?"),
         parse=arguments.yes_or_no,
+        required=False,
+        named=True,
+    ),
+    Arg(
+        "draft",
+        N_("What should happen to your text? Its buttons name it."),
+        parse=_step,
         required=False,
         named=True,
     ),
     Arg(
         "answer",
         N_("What is your answer to that question? After practice: which topic?"),
-        parse=arguments.bounded(QUIZ_ESSAY_CHARACTERS_MAX),
         required=False,
         rest=True,
     ),
     takes_any_text=True,
-    subject=Subject(("question", "round"), _name_of_question),
+    subject=Subject(("question", "round", "ask"), _name_of_question),
+    awaits_text=text_answers.open_question,
     lists=("assignments",),
 )
 async def take_quiz(chat: Chat, values: Values) -> Reply:
@@ -143,12 +160,13 @@ async def take_quiz(chat: Chat, values: Values) -> Reply:
     if values["question"] is None:
         return await _continue(chat, assignment, quiz)
     asked = values["question"]
+    if values["draft"]:
+        return await _press(chat, assignment, quiz, asked, values["draft"])
     if values["answer"] is None:
         # Begins another attempt.
         return await _continue(chat, assignment, quiz, again=asked[1] == quiz.attempt)
-    if values["ask"]:
-        raise _ask_before_saving(chat, assignment, quiz, asked, values["answer"])
-    return await _answer(chat, assignment, quiz, asked, values["answer"])
+    store = _keep_text if values["ask"] else _answer
+    return await store(chat, assignment, quiz, asked, values["answer"])
 
 
 # --- students ---
@@ -177,43 +195,72 @@ async def _practise(chat: Chat, round_: Round | None, words: str) -> Reply:
     return replace(reply, buttons=(*reply.buttons, *((each,) for each in graded)))
 
 
-def _ask_before_saving(
+async def _keep_text(
     chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequence[int], words: str
-) -> BadValue:
-    """Asks whether a plain message is the answer to a question that takes a text. Any message could be
-    one, also days later, and an answer cannot be changed."""
-    if why_not := assignment_rules.refusal(assignment, chat.calendar):
-        return BadValue(why_not)
-    place, attempt, *version = asked
-    answered = () if quiz.finished else [answer.question for answer in quiz.answers]
-    if attempt != quiz.attempt or place in answered:
-        return BadValue(_("You have already answered that question. Continue with /quiz."))
-    # A question would invite a typed "yes", which is another answer.
-    if any(question.essay for question in quiz.questions[place : place + 1]):
-        offer = ngettext(
-            "Not saved yet. Press the button to save this text ({count} word) as your whole answer to "
-            "question {number}: “{answer}”\nTo change it or add to it, send all of it again.",
-            "Not saved yet. Press the button to save this text ({count} words) as your whole answer to "
-            "question {number}: “{answer}”\nTo change it or add to it, send all of it again.",
-            len(words.split()),
-            answer=_essay_excerpt(words),
-            number=place + 1,
+) -> Reply:
+    """Stores a plain message as a draft. It may be only a part of the answer, or mean something else."""
+    place, attempt, *shown = asked
+    version = shown[0] if shown else assignment.version
+    if any(question.short_text for question in quiz.questions[place : place + 1]):
+        words = without_backticks(words.strip())
+    try:
+        receipt = await chat.lms.answer_quiz(
+            f"{chat.request_id}-draft",
+            assignment.id,
+            attempt,
+            place,
+            version=version,
+            text=words,
+            draft=True,
         )
-    else:
-        offer = _(
-            "Press the button to save “{answer}” as your answer to question {number}, or type another one.",
-            answer=without_backticks(parse_text(words)),
-            number=place + 1,
-        )
-    return MayBeAnswer(
-        offer,
-        _("Save my answer"),
-        _answer_call(assignment, place, attempt, version[0] if version else assignment.version),
+    except LmsError as error:
+        why_not = assignment_rules.refusal(assignment, chat.calendar)
+        if error.needs_upgrade and not why_not:
+            raise text_answers.before_upgrade(assignment, asked, words) from None
+        if not error.needs_upgrade and error.reason not in _ANSWERED | _CLOSED:
+            raise
+        if why_not and chat.calendar.now() > (assignment.closes or assignment.due) + LATE_TEXTS:
+            raise BadValue(why_not) from None
+        hint = _("I have not used this message. /quiz shows where you are, and /cancel leaves the quiz.")
+        raise MayBeAnswer(f"{why_not or error.message}\n{hint}") from None
+    if receipt.item is not None:
+        title = phrases.item_label(assignment.id, assignment.title)
+        headline = _("{quiz} has closed, and your instructors have what you wrote", quiz=title)
+        return as_saved(card(headline, *sent_earlier.details(receipt.item, chat.calendar)), receipt)
+    quiz = await chat.lms.quiz(assignment.id)
+    if not quiz.drafts:
+        return as_saved(await _continue(chat, assignment, quiz), receipt)
+    draft = quiz.drafts[-1]
+    other = await text_answers.other_meaning(chat, draft.text)
+    reply = text_answers.drafts_card(assignment, quiz, draft.question, other)
+    if version != assignment.version:
+        changed = _("The quiz was changed while you wrote. The question is now:")
+        reply = replace(reply, text=lines(changed, heading(quiz.questions[draft.question]), "", reply.text))
+    if rest := words[len(draft.text) :].strip():
+        cut = _("Your message was too long. It is not saved from here on: “{text}”", text=excerpt(rest))
+        reply = replace(reply, text=lines(bold(cut), reply.text))
+    return as_saved(reply, receipt)
+
+
+async def _press(chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequence[int], step: str) -> Reply:
+    """Handles a button below the drafts."""
+    place, attempt, *_version = asked
+    action, _dash, tag = step.partition("-")
+    find = text_answers.possible_answers if action == text_answers.SAVE else text_answers.messages
+    text = next((each for each in find(quiz, place) if text_answers.tag_of(each) == tag), None)
+    if text is None or attempt != quiz.attempt:
+        changed = [_("Your answer has changed since that button was shown.")] if find(quiz, place) else []
+        return await _continue(chat, assignment, quiz, changed)
+    if action == text_answers.SAVE:
+        return await _answer(chat, assignment, quiz, asked, text)
+    receipt = await chat.lms.answer_quiz(
+        chat.request_id, assignment.id, attempt, place, text=text, remove_draft=True
     )
-
-
-def _answer_call(assignment: Assignment, place: int, attempt: int, version: int) -> str:
-    return f"quiz:{assignment.id}:question={place + 1}/{attempt}/{version}"
+    removed = _("Removed from your answer: “{text}”", text=excerpt(text))
+    if action == text_answers.INSTEAD and (other := await text_answers.other_meaning(chat, text)):
+        chat.follow(other)
+    quiz = await chat.lms.quiz(assignment.id)
+    return as_saved(await _continue(chat, assignment, quiz, [removed], again=True), receipt)
 
 
 async def _answer(chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequence[int], words: str) -> Reply:
@@ -240,6 +287,9 @@ async def _answer(chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequenc
         if error.reason not in _ANSWERED | _CLOSED:
             raise
         closed = assignment_rules.refusal(assignment, chat.calendar)
+        if closed and text and text not in text_answers.possible_answers(quiz, place):
+            with suppress(BadValue):  # it may have waited for the bot
+                return await _keep_text(chat, assignment, quiz, asked, text)
         remarks = [error.message] if error.reason in _ANSWERED or not closed else []
         again = error.reason == "QUESTION_CHANGED"
         reply = await _continue(chat, assignment, quiz, remarks, again=again)
@@ -278,12 +328,13 @@ async def _continue(
     place = quiz.next_question
     if place is None or why_not:
         remarks = [*remarks, *([] if quiz.finished else [why_not])]
+        remarks += [_("The text that you sent before is kept, and will be handed in.")] if quiz.drafts else []
         return await _result(chat, assignment, quiz, remarks)
     if chat.began_plainly:
         return _offer(chat, assignment, quiz)
-    if not quiz.answers:
+    if not (quiz.answers or quiz.drafts):
         remarks = [*remarks, *_introduction(chat, assignment, quiz)]
-    return _ask(assignment, quiz, place, remarks)
+    return _ask(chat, assignment, quiz, place, remarks)
 
 
 def _offer(chat: Chat, assignment: Assignment, quiz: Quiz) -> Reply:
@@ -327,8 +378,8 @@ def _introduction(chat: Chat, assignment: Assignment, quiz: Quiz) -> list[str]:
     )
     if any(question.essay or question.short_text for question in quiz.questions):
         when_it_counts = _(
-            "An answer in words counts only when you save it with its button; others count as soon as you "
-            "send them. /cancel leaves the quiz, and /quiz continues it."
+            "Every answer counts as soon as you send it, and you can change a text until you save it. "
+            "/cancel leaves the quiz, and /quiz continues it."
         )
     return [
         _("{quiz} closes {when}", quiz=phrases.item_label(assignment.id, assignment.title), when=closes),
@@ -344,7 +395,7 @@ async def _result(
     remarks: Sequence[Text | AnyText],
     receipts: Sequence[AnyText] = (),
 ) -> Reply:
-    answers = {answer.question: answer for answer in quiz.answers}
+    answers = {answer.question: answer for answer in (*quiz.drafts, *quiz.answers)}
     headline = phrases.item_label(assignment.id, assignment.title)
     # An instructor may have changed it.
     grade = await grade_of(chat, quiz.submission_id) if quiz.finished else None
@@ -395,18 +446,25 @@ def quiz_choices(quizzes: Sequence[Assignment]) -> list[Choice]:
     return [Choice(each.id, phrases.item_label(each.id, each.title)) for each in quizzes]
 
 
-def _ask(assignment: Assignment, quiz: Quiz, place: int, remarks: Sequence[Text | AnyText]) -> Reply:
+def _ask(
+    chat: Chat, assignment: Assignment, quiz: Quiz, place: int, remarks: Sequence[Text | AnyText]
+) -> Reply:
     question = quiz.questions[place]
-    answer = _answer_call(assignment, place, quiz.attempt, assignment.version)
+    answer = answer_call(assignment, place, quiz.attempt)
     number = _("Question {number} of {count}", number=place + 1, count=len(quiz.questions))
     introduction = lines(*remarks, *([""] if remarks else []), bold(number))
-    text = lines(introduction, to_answer(question))
+    text = lines(introduction, to_answer(question, quiz.questions))
+    if text_answers.messages(quiz, place):
+        drafts = text_answers.drafts_card(assignment, quiz, place)
+        return replace(drafts, text=lines(text, "", drafts.text))
+    # Scripts rely on a reply being the whole essay.
+    may_go_on = question.essay and chat.incoming.adapter not in {"console", "script"}
     buttons = () if question.choose_all or question.items else choice_buttons(question, answer)
     return Reply(
         text,
         (buttons,) if buttons else (),
-        on_reply=answer,
-        next_message=f"{answer}:ask=yes" if question.short_text or question.essay else answer,
+        on_reply=answer + KEEPS_TEXT if may_go_on else answer,
+        next_message=answer + KEEPS_TEXT if question.takes_text else answer,
         poll=poll_of(introduction, question),
     )
 
@@ -459,7 +517,8 @@ def _review(place: int, question: QuizQuestion, answer: QuizAnswer | None) -> Te
     """One question with the student's answer and, if it is shown, the right one."""
     given = plain(_("no answer")) if answer is None else _given(question, answer)
     is_right = answer is not None and answer.right
-    mark = "·" if question.essay or question.opinion else "✓" if is_right else "✗"
+    is_unmarked = question.essay or question.opinion or (answer is not None and answer.right is None)
+    mark = "·" if is_unmarked else "✓" if is_right else "✗"
     if answer is not None and answer.right_pairs and not is_right:
         share = _("({right} of {count} pairs)", right=answer.right_pairs, count=len(question.items))
         mark, given = "◐", in_a_row(given, share)
@@ -470,13 +529,9 @@ def _review(place: int, question: QuizQuestion, answer: QuizAnswer | None) -> Te
     return lines(line, *explanation_lines(question))
 
 
-def _essay_excerpt(text: str) -> str:
-    return phrases.excerpt(" ".join(text.split()), EXCERPT_CHARACTERS_MAX)
-
-
 def _given(question: QuizQuestion, answer: QuizAnswer) -> Text:
-    if question.essay:
-        return plain(_essay_excerpt(answer.text))
+    if question.essay or "\n" in answer.text:
+        return plain(excerpt(answer.text))
     if question.short_text:
         return text_answer(question, answer.text)
     return (

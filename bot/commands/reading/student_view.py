@@ -76,7 +76,7 @@ async def _questions(chat: Chat, assignment: Assignment) -> list[Text]:
     shown = []
     for number, question in enumerate(questions, start=1):
         label = _("Question {number} of {count}", number=number, count=len(questions))
-        shown.append(lines("", bold(label), to_answer(question)))
+        shown.append(lines("", bold(label), to_answer(question, questions)))
     return shown
 
 

@@ -28,7 +28,9 @@ ASSIGNMENTS_MAX = 10
 def received(event: Event, submission: Submission, calendar: Calendar) -> Notice:
     title = phrases.item_label(submission.assignment_id)
     headline = _("{student} handed in {assignment}", student=student_names_of(submission), assignment=title)
-    if submission.held:
+    if submission.held_unfinished:
+        details = _("Unfinished attempt")
+    elif submission.held:
         details = _("After the cut-off")
     elif submission.late:
         details = _("Attempt {attempt}, late", attempt=submission.attempt)
@@ -58,7 +60,10 @@ def quiz_handed_in(event: Event, submission: Submission, calendar: Calendar) -> 
         "{quiz} has closed, and the answers that you gave count",
         quiz=phrases.item_label(submission.assignment_id),
     )
-    details = lines(*essays_wait(submission, for_staff=False))
+    if submission.held:
+        title = phrases.item_label(submission.assignment_id)
+        headline = _("{quiz} has closed, and your instructors have what you wrote", quiz=title)
+    details = lines(*essays_wait(submission, for_staff=False), *sent_earlier.details(submission, calendar))
     return Notice(headline, details, open_work_button(submission, for_staff=False))
 
 

@@ -305,7 +305,7 @@ async def circumstances(chat: Chat, submission: Submission, assignment: Assignme
 def essays_wait(submission: Submission, *, for_staff: bool) -> list[str]:
     """What is left to grade of an attempt at a quiz."""
     parts = submission.essay_attempt
-    if parts is None or submission.graded:
+    if parts is None or submission.graded or submission.held:
         return []
     least, most = map(phrases.format_points, (parts.automatic, parts.automatic + parts.essays_max))
     earned = _(
@@ -322,7 +322,15 @@ def essays_wait(submission: Submission, *, for_staff: bool) -> list[str]:
         if for_staff
         else _("Handed in. You get your grade when an instructor has graded what you wrote.")
     )
-    return [next_step, *([earned] if parts.automatic_max else [])]
+    unconfirmed = [
+        _(
+            "The text for question {number} was not confirmed before the close. You decide what it earns.",
+            number=place + 1,
+        )
+        for place in parts.unconfirmed
+        if for_staff
+    ]
+    return [next_step, *([earned] if parts.automatic_max else []), *unconfirmed]
 
 
 async def earlier_excuses(chat: Chat, submission: Submission) -> list[str]:

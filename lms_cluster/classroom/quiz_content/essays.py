@@ -1,47 +1,78 @@
-"""Attempts with an essay. They get no automatic grade: staff grade the whole attempt, as any other work."""
+"""Attempts with an essay. They get no automatic grade: staff grade the whole attempt, as any other work.
+A short text that was still a draft at the close is graded like an essay."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
+
+from peewee import Expression, fn
 
 from lms_cluster.classroom.points import hundredths_of
 from lms_cluster.classroom.quiz_content.quiz_questions import is_graded_by_staff, points_for, quizzes_of
 from protos import lms_pb2 as lms
 from storage.state.models.quizzes import Quiz, QuizAnswer
-from storage.state.sets import among, tuples
+from storage.state.models.submissions import Submission
+from storage.state.sets import among, tuples, values
 
 
-def automatic_max(quiz: lms.NewQuiz) -> int:
-    """The hundredths of a point for all questions except essays."""
-    return sum(hundredths_of(question) for question in quiz.questions if not question.essay)
-
-
-def essays_max(quiz: lms.NewQuiz, answered: Iterable[int]) -> int:
+def essays_max(quiz: lms.NewQuiz, answered: Iterable[int], drafts: Collection[int]) -> int:
     """The hundredths of a point that staff have to decide on, if these questions are answered."""
-    return sum(hundredths_of(quiz.questions[place]) for place in answered if quiz.questions[place].essay)
+    questions = quiz.questions
+    return sum(
+        hundredths_of(questions[place]) for place in answered if questions[place].essay or place in drafts
+    )
+
+
+def attempt_parts(
+    quiz: lms.NewQuiz, answered: Iterable[int], drafts: Collection[int], automatic: int
+) -> lms.EssayAttempt:
+    marked = (each for place, each in enumerate(quiz.questions) if not each.essay and place not in drafts)
+    return lms.EssayAttempt(
+        automatic=automatic,
+        automatic_max=sum(map(hundredths_of, marked)),
+        essays_max=essays_max(quiz, answered, drafts),
+        unconfirmed=sorted(drafts),
+    )
+
+
+def is_not_held() -> Expression:
+    """The condition for answers that belong to an attempt, finished or not."""
+    held = Submission.select(Submission.number).where(
+        Submission.number == QuizAnswer.submission, Submission.attempt < 0
+    )
+    condition: Expression = ~fn.EXISTS(held)
+    return condition
 
 
 def essay_attempts(assignments: Mapping[int, int]) -> Mapping[int, lms.EssayAttempt]:
     """`assignments` maps the numbers of submissions to those of their assignments. The result omits the
     submissions that have no essay to grade."""
-    quizzes = {
-        number: quiz
-        for number, quiz in quizzes_of(sorted(set(assignments.values()))).items()
-        if any(map(is_graded_by_staff, quiz.questions))
-    }
-    if not quizzes:
+    quizzes = quizzes_of(sorted(set(assignments.values())))
+    with_essay = {key for key, quiz in quizzes.items() if any(map(is_graded_by_staff, quiz.questions))}
+    with_text = {key for key, quiz in quizzes.items() if any(each.short_text for each in quiz.questions)}
+    numbers = [key for key, each in assignments.items() if each in with_essay]
+    if others := [key for key, each in assignments.items() if each in with_text and each not in with_essay]:
+        unconfirmed = QuizAnswer.select(QuizAnswer.submission).where(QuizAnswer.is_draft)
+        numbers += values(unconfirmed.where(among(QuizAnswer.submission, others)))
+    if not numbers:
         return {}
     given = QuizAnswer.answer.concat(QuizAnswer.text)
     rows = (
-        QuizAnswer.select(QuizAnswer.submission, QuizAnswer.question, given, Quiz.marking_rules)
+        QuizAnswer.select(
+            QuizAnswer.submission, QuizAnswer.question, given, QuizAnswer.is_draft, Quiz.marking_rules
+        )
         .join(Quiz, on=(Quiz.assignment == QuizAnswer.assignment))
-        .where(among(QuizAnswer.submission, [key for key, each in assignments.items() if each in quizzes]))
+        .where(among(QuizAnswer.submission, numbers))
     )
-    attempts: dict[int, lms.EssayAttempt] = {}
-    for number, place, answer, rules in tuples(rows):
-        quiz = quizzes[assignments[number]]
-        if number not in attempts:
-            attempts[number] = lms.EssayAttempt(automatic_max=automatic_max(quiz))
-        attempts[number].automatic += points_for(quiz.questions[place], answer, rules)
-        attempts[number].essays_max += essays_max(quiz, [place])
+    points: dict[int, dict[int, int]] = {}
+    drafts: dict[int, list[int]] = {}
+    for number, place, answer, is_draft, rules in tuples(rows):
+        question = quizzes[assignments[number]].questions[place]
+        points.setdefault(number, {})[place] = 0 if is_draft else points_for(question, answer, rules)
+        if is_draft:
+            drafts.setdefault(number, []).append(place)
+    attempts = {
+        number: attempt_parts(quizzes[assignments[number]], own, drafts.get(number, ()), sum(own.values()))
+        for number, own in points.items()
+    }
     return {number: attempt for number, attempt in attempts.items() if attempt.essays_max}

@@ -16,7 +16,11 @@ from lms_cluster.classroom.quiz_content.typed_answers import (
     is_tolerance,
     stored_number,
 )
-from lms_cluster.classroom.rules_versions import CODE_CHOICES_VERSION, EXACT_LETTERS_VERSION
+from lms_cluster.classroom.rules_versions import (
+    CODE_CHOICES_VERSION,
+    EXACT_LETTERS_VERSION,
+    QUIZ_DRAFTS_VERSION,
+)
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
@@ -33,6 +37,7 @@ from protos.limits import (
     QUIZ_TEXT_CHARACTERS_MAX,
     QUIZ_TEXTS_MAX,
     QUIZ_UNIT_CHARACTERS_MAX,
+    essay_characters_max,
 )
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect, CompiledStatement
 from storage.state.models.assignments import Assignment
@@ -189,10 +194,20 @@ def marking_rules(assignment: Assignment) -> int:
     return next((int(row.marking_rules) for row in _quizzes.rows([assignment.number])), 0)
 
 
-def checked_answer(question: lms.QuizQuestion, data: lms.NewQuizAnswer, fields: Fields, version: int) -> str:
+def characters_max(quiz: lms.NewQuiz, place: int) -> int:
+    """The limit for an answer in words."""
+    essays = sum(question.essay for question in quiz.questions)
+    return essay_characters_max(essays) if quiz.questions[place].essay else QUIZ_TEXT_CHARACTERS_MAX
+
+
+def checked_answer(quiz: lms.NewQuiz, data: lms.NewQuizAnswer, fields: Fields, version: int) -> str:
     """The answer as it is stored: "0,2", "9.81" or a text as it was typed."""
+    question = quiz.questions[data.question]
     if question.essay:
-        fields.text("text", data.text, QUIZ_ESSAY_CHARACTERS_MAX)
+        is_shared = version >= QUIZ_DRAFTS_VERSION
+        fields.text(
+            "text", data.text, characters_max(quiz, data.question) if is_shared else QUIZ_ESSAY_CHARACTERS_MAX
+        )
         return data.text
     if question.items:
         if len(data.choices) != len(question.items):
@@ -274,12 +289,12 @@ def chosen(answer: str) -> list[int]:
     return [int(choice) for choice in answer.split(",")]
 
 
-def answer_line(place: int, question: lms.QuizQuestion, answer: str | None) -> str:
-    """Writes an answer as a line of the submission's text. A dash stands for no answer. An essay follows
-    its question, for the grader."""
+def answer_line(place: int, question: lms.QuizQuestion, answer: str | None, is_draft: bool) -> str:
+    """Writes an answer as a line of the submission's text. A dash stands for no answer. An essay or a
+    draft follows its question, for the grader."""
     if answer is None:
         answer = "–"
-    elif question.essay:
+    elif question.essay or is_draft:
         answer = f"{question.text}\n{answer}\n"
     elif question.items:
         pairs = zip(question.items, chosen(answer), strict=True)

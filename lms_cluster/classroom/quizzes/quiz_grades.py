@@ -17,7 +17,7 @@ from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import CLUSTER
 from lms_cluster.classroom.points import hundredths_of, points_text
-from lms_cluster.classroom.quiz_content.essays import automatic_max, essay_attempts, essays_max
+from lms_cluster.classroom.quiz_content.essays import attempt_parts, essay_attempts, essays_max, is_not_held
 from lms_cluster.classroom.quiz_content.quiz_questions import (
     answer_key,
     answer_line,
@@ -25,7 +25,8 @@ from lms_cluster.classroom.quiz_content.quiz_questions import (
     points_for,
     quiz_of,
 )
-from lms_cluster.classroom.rules_versions import FAIR_POINTS_VERSION, STANDING_VERSION
+from lms_cluster.classroom.quizzes.drafts import settle_drafts
+from lms_cluster.classroom.rules_versions import FAIR_POINTS_VERSION, QUIZ_DRAFTS_VERSION, STANDING_VERSION
 from lms_cluster.classroom.standing.grade_versions import is_newest
 from lms_cluster.classroom.standing.penalties import Penalties
 from lms_cluster.classroom.standing.stored_grades import (
@@ -47,7 +48,7 @@ from storage.state.events import Audience
 from storage.state.models.assignments import Assignment
 from storage.state.models.quizzes import QuizAnswer
 from storage.state.models.submissions import Submission
-from storage.state.sets import tuples, values
+from storage.state.sets import among, tuples, values
 
 _SEPARATOR = "\x1e"
 """No answer can contain it."""
@@ -62,6 +63,8 @@ _newest_attempt = (
     .order_by(Submission.attempt.desc())
 )
 _hand_in = CompiledStatement(QuizAnswer.update(submission=_newest_attempt).where(_is_unfinished))
+_newest_held = _newest_attempt.order_by(Submission.attempt)
+_hold = CompiledStatement(QuizAnswer.update(submission=_newest_held).where(_is_unfinished))
 _discard = CompiledStatement(QuizAnswer.delete().where(_is_unfinished))
 
 
@@ -75,6 +78,11 @@ class Sheet(NamedTuple):
     """The time of the last answer."""
     received_ms: int
     """When the last answer reached the nodes."""
+    drafts: tuple[int, ...] = ()
+    """The questions whose answers the student has not confirmed."""
+
+    def needs_staff(self, quiz: lms.NewQuiz) -> bool:
+        return essays_max(quiz, self.answers, self.drafts) > 0
 
 
 class _Marker:
@@ -82,28 +90,25 @@ class _Marker:
 
     def __init__(self, assignment: Assignment, quiz: lms.NewQuiz) -> None:
         rules = marking_rules(assignment)
-        self._quiz, self._automatic_max = quiz, automatic_max(quiz)
+        self._quiz = quiz
         self._places = range(len(quiz.questions))
         self._points = cache(lambda place, answer: points_for(quiz.questions[place], answer, rules))
-        self._line = cache(lambda place, answer: answer_line(place, quiz.questions[place], answer))
+        self._line = cache(lambda place, *answer: answer_line(place, quiz.questions[place], *answer))
 
     def total(self, sheet: Sheet) -> int:
         """Returns the automatic points of the attempt, in hundredths."""
-        return sum(starmap(self._points, sheet.answers.items()))
+        unconfirmed = sum(self._points(place, sheet.answers[place]) for place in sheet.drafts)
+        return sum(starmap(self._points, sheet.answers.items())) - unconfirmed
 
     def parts(self, sheet: Sheet) -> lms.EssayAttempt:
-        return lms.EssayAttempt(
-            automatic=self.total(sheet),
-            automatic_max=self._automatic_max,
-            essays_max=essays_max(self._quiz, sheet.answers),
-        )
+        return attempt_parts(self._quiz, sheet.answers, sheet.drafts, self.total(sheet))
 
     def text(self, sheet: Sheet) -> str:
         """Returns the text of the submission, with a line for each question."""
-        return "\n".join(map(self._line, self._places, map(sheet.answers.get, self._places)))
+        return "\n".join([self._line(at, sheet.answers.get(at), at in sheet.drafts) for at in self._places])
 
 
-def _sheets(assignment: Assignment, condition: Expression, by: Field) -> dict[int | str, Sheet]:
+def sheets_of(assignment: Assignment, condition: Expression, by: Field) -> dict[int | str, Sheet]:
     """Loads the answers as one sheet for each value of the column `by`, in its order. SQLite joins the
     answers."""
     given = QuizAnswer.answer.concat(QuizAnswer.text)
@@ -112,6 +117,7 @@ def _sheets(assignment: Assignment, condition: Expression, by: Field) -> dict[in
         QuizAnswer.student,
         fn.GROUP_CONCAT(QuizAnswer.question),
         fn.GROUP_CONCAT(given, _SEPARATOR),
+        fn.JSON_GROUP_ARRAY(QuizAnswer.question).filter(QuizAnswer.is_draft),
         # With MAX, SQLite takes other columns from that row.
         QuizAnswer.answered_ms,
         QuizAnswer.received_ms,
@@ -120,9 +126,13 @@ def _sheets(assignment: Assignment, condition: Expression, by: Field) -> dict[in
     rows = rows.where((QuizAnswer.assignment == assignment.number) & condition).group_by(by).order_by(by)
     return {
         key: Sheet(
-            student, dict(zip(map(int, places.split(",")), answers.split(_SEPARATOR), strict=True)), *times
+            student,
+            dict(zip(map(int, places.split(",")), answers.split(_SEPARATOR), strict=True)),
+            answered_ms,
+            received_ms,
+            tuple(json.loads(drafts)),
         )
-        for key, student, places, answers, *times, _ in tuples(rows)
+        for key, student, places, answers, drafts, answered_ms, received_ms, _ in tuples(rows)
     }
 
 
@@ -147,15 +157,10 @@ def finish(
         )
         for sheet, attempt in attempts
     ]
-    numbers = add_work(work)
-    add_receipts(
-        zip(numbers, (submission_digest(each.text, ()) for each in work), strict=True),
-        context.index,
-        context.term,
-    )
+    numbers = _add_with_receipts(work, context)
     grades = []
     for number, (sheet, _) in zip(numbers, attempts, strict=True):
-        if essays_max(quiz, sheet.answers):
+        if sheet.needs_staff(quiz):
             id_ = ids.SUBMISSION.id(number)
             context.notify(lms.EVENT_KIND_SUBMISSION_RECEIVED, id_, Audience.INSTRUCTORS, sheet.student)
             continue
@@ -163,6 +168,37 @@ def finish(
         grades.append(NewVersion(number, 1, marks, released_ms=context.now_ms))
     _hand_in.run(assignment.number, json.dumps(students))
     write_versions(grades)
+    return numbers
+
+
+def hold(assignment: Assignment, quiz: lms.NewQuiz, sheets: Sequence[Sheet], context: ApplyContext) -> range:
+    """Stores attempts that count only if an instructor accepts them. Returns their numbers."""
+    marker = _Marker(assignment, quiz)
+    attempts = Submission.select(Submission.student, fn.MIN(Submission.attempt)).group_by(Submission.student)
+    of_them = among(Submission.student, [sheet.student for sheet in sheets])
+    lowest = dict(tuples(attempts.where(Submission.assignment == assignment.number, of_them)))
+    work = [
+        NewWork(
+            assignment.number,
+            sheet.student,
+            min(0, lowest.get(sheet.student, 0)) - 1,
+            marker.text(sheet),
+            submitted_ms=context.now_ms,
+            sent_ms=sheet.answered_ms,
+            received_ms=sheet.received_ms,
+        )
+        for sheet in sheets
+    ]
+    numbers = _add_with_receipts(work, context)
+    for id_, sheet in zip(map(ids.SUBMISSION.id, numbers), sheets, strict=True):
+        context.notify(lms.EVENT_KIND_SUBMISSION_RECEIVED, id_, Audience.INSTRUCTORS, sheet.student)
+    return numbers
+
+
+def _add_with_receipts(work: Sequence[NewWork], context: ApplyContext) -> range:
+    numbers = add_work(work)
+    digests = (submission_digest(each.text, ()) for each in work)
+    add_receipts(zip(numbers, digests, strict=True), context.index, context.term)
     return numbers
 
 
@@ -183,11 +219,11 @@ def regrade_quiz(assignment: Assignment, before: lms.NewQuiz, context: ApplyCont
         of_quiz = (Submission.assignment == assignment.number) & is_newest(released=True)
         released = {grade.submission: grade for grade in stored_grades(of_quiz)}
     previous: dict[str, tuple[int, int]] = {}
-    sheets = _sheets(assignment, QuizAnswer.submission.is_null(False), QuizAnswer.submission)
+    sheets = sheets_of(
+        assignment, QuizAnswer.submission.is_null(False) & is_not_held(), QuizAnswer.submission
+    )
     last_attempts = {sheet.student: number for number, sheet in sheets.items()}
-    with_essays = {
-        int(key): sheets.pop(key) for key in list(sheets) if essays_max(before, sheets[key].answers)
-    }
+    with_essays = {int(key): sheets.pop(key) for key in list(sheets) if sheets[key].needs_staff(before)}
     written = [
         version
         for number, sheet in with_essays.items()
@@ -312,10 +348,16 @@ def _closed_for(assignment: Assignment, students: Sequence[str], now_ms: int) ->
     once=False,
 )
 def close_quiz(data: CloseQuiz, context: ApplyContext) -> lms.PostResponse:
-    """Grades unfinished attempts with what was answered, or discards them."""
+    """Grades unfinished attempts with what was answered. One that might lower a grade is discarded, or held
+    for an instructor if it has a text to grade."""
     assignment = existing_assignment(data.assignment_id)
-    begun = _sheets(assignment, QuizAnswer.submission.is_null(), QuizAnswer.student)
-    students = _closed_for(assignment, list(map(str, begun)), context.now_ms)
+    is_begun = QuizAnswer.submission.is_null()
+    authors = QuizAnswer.select(QuizAnswer.student).where(
+        QuizAnswer.assignment == assignment.number, is_begun
+    )
+    students = _closed_for(
+        assignment, values(authors.distinct().order_by(QuizAnswer.student)), context.now_ms
+    )
     if (
         not students
         or assignment.withdrawn_ms is not None
@@ -323,11 +365,13 @@ def close_quiz(data: CloseQuiz, context: ApplyContext) -> lms.PostResponse:
     ):
         raise lms_error("NO_UNFINISHED_QUIZ", assignment=data.assignment_id)
     quiz, of_quiz = quiz_of(assignment), Submission.assignment == assignment.number
+    settle_drafts(assignment, quiz, is_begun & among(QuizAnswer.student, students), marks=True)
+    begun = sheets_of(assignment, is_begun, QuizAnswer.student)
     newest = {each.student: each for each in load_attempts(of_quiz).values()}
     grades = newest_grades(of_quiz) if context.version >= FAIR_POINTS_VERSION else {}
     marker, penalties = _Marker(assignment, quiz), Penalties([assignment.number])
     waiting = essay_attempts({each.number: assignment.number for each in newest.values()})
-    finished, discarded = [], []
+    finished, discarded, held = [], [], []
     for student in students:
         sheet, earlier = begun[student], newest.get(student)
         if earlier is not None:
@@ -340,7 +384,12 @@ def close_quiz(data: CloseQuiz, context: ApplyContext) -> lms.PostResponse:
             else:
                 rival = None if assignment.best_attempt else waiting.get(earlier.number)
                 is_worse = rival is not None and score <= rival.automatic + rival.essays_max
-            if is_worse:
+            if is_worse and parts.essays_max and context.version >= QUIZ_DRAFTS_VERSION:
+                is_harmless = assignment.best_attempt or (grade is not None and score == grade.score)
+                if not is_harmless or (grade is not None and grade.excused):
+                    held.append(sheet)
+                    continue
+            elif is_worse:
                 discarded.append(student)
                 continue
         finished.append((sheet, 1 if earlier is None else earlier.attempt + 1))
@@ -349,8 +398,12 @@ def close_quiz(data: CloseQuiz, context: ApplyContext) -> lms.PostResponse:
     graded: list[tuple[str, str]] = []
     handed_in: list[tuple[str, str]] = []
     for number, (sheet, _) in zip(numbers, finished, strict=True):
-        events = handed_in if essays_max(quiz, sheet.answers) else graded
+        events = handed_in if sheet.needs_staff(quiz) else graded
         events.append((ids.SUBMISSION.id(number), sheet.student))
+    if held:
+        held_ids = map(ids.SUBMISSION.id, hold(assignment, quiz, held, context))
+        _hold.run(assignment.number, json.dumps([sheet.student for sheet in held]))
+        handed_in += zip(held_ids, (sheet.student for sheet in held), strict=True)
     context.notify_each(lms.EVENT_KIND_GRADE_RELEASED, graded)
     context.notify_each(lms.EVENT_KIND_QUIZ_HANDED_IN, handed_in)
     return context.accepted()

@@ -3,6 +3,7 @@
 A quiz is an assignment with questions. Every answer is stored at once. The last one finishes the attempt,
 which becomes a submission with a released grade. When the quiz closes, the cluster finishes the attempts that
 were begun, unless the student already has as good a grade. An attempt with an essay waits for staff.
+A text can be stored as a draft first: see `drafts`.
 """
 
 from __future__ import annotations
@@ -23,9 +24,10 @@ from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import AuditPolicy, collection, command
 from lms_cluster.classroom.people.accounts import counted_in_statistics
 from lms_cluster.classroom.permissions import STAFF, STUDENT
-from lms_cluster.classroom.quiz_content.essays import essay_attempts
+from lms_cluster.classroom.quiz_content.essays import essay_attempts, is_not_held
 from lms_cluster.classroom.quiz_content.quiz_questions import (
     answer_message,
+    characters_max,
     checked_answer,
     chosen,
     fix_marking_rules,
@@ -37,18 +39,21 @@ from lms_cluster.classroom.quiz_content.quiz_questions import (
     without_right_answers,
 )
 from lms_cluster.classroom.quiz_content.typed_answers import comparable
+from lms_cluster.classroom.quizzes.delayed_texts import hold_text, was_sent_in_time
+from lms_cluster.classroom.quizzes.drafts import delete_drafts, drafts_for, fitting_text, with_drafts
 from lms_cluster.classroom.quizzes.quiz_grades import Sheet, finish
-from lms_cluster.classroom.submissions.counted_time import time_of_work
+from lms_cluster.classroom.submissions.counted_time import WorkTime, time_of_work
 from lms_cluster.classroom.submissions.submissions import (
     SubmissionStatus,
     attempt_count,
+    find_submissions,
     require_open,
     submission_item,
 )
 from lms_cluster.classroom.validation import Fields
-from lms_cluster.errors import lms_error
+from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
-from protos.limits import ANSWER_DELAY_MAX_MS
+from protos.limits import ANSWER_DELAY_MAX_MS, TEXT_CHARACTERS_MAX
 from protos.shared.deadlines import has_passed_ms
 from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
@@ -81,7 +86,12 @@ _receipt = CompiledSelect(
     label="a student answers a question of {assignment_id}",
     audit=AuditPolicy.NOT,
     since=8,
-    new_fields={"NewQuizAnswer.version": 9, "NewQuizAnswer.text": 9},
+    new_fields={
+        "NewQuizAnswer.version": 9,
+        "NewQuizAnswer.text": 9,
+        "NewQuizAnswer.draft": 12,
+        "NewQuizAnswer.remove_draft": 12,
+    },
     optional="version",
 )
 def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostResponse:
@@ -91,24 +101,41 @@ def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostRespo
     quiz, student = quiz_of(assignment), context.author.username
     id_ = ids.ASSIGNMENT.id(assignment.number)
     attempt = 1 + attempt_count(assignment, student)
+    rows, dates = _unfinished(assignment, student), due_dates(assignment, student)
+    time = time_of_work(context, assignment, dates, rows[-1].answered_ms if rows else 0)
+    is_delayed = dates.is_closed(time.counted_ms) and was_sent_in_time(assignment, dates, context)
+    if data.draft and not data.remove_draft and is_delayed and 0 < data.attempt <= attempt:
+        require_open(assignment, dates, data.attempt, context.made_ms)
+        held = hold_text(assignment, quiz, data, _place_of_draft(assignment, quiz, data), context)
+        (item,) = find_submissions(Search(context.author, own=True, now_ms=context.now_ms, keys=(held,)))
+        record_action(context, "submit", item.id)
+        return context.accepted(item)
     if data.attempt < attempt:
         raise lms_error("ATTEMPT_FINISHED", assignment=id_)
-    answers, dates = _unfinished(assignment, student), due_dates(assignment, student)
-    time = time_of_work(context, assignment, dates, answers[-1].answered_ms if answers else 0)
     require_open(assignment, dates, attempt, time.counted_ms)
     fields = Fields()
     if data.attempt != attempt:
         fields.wrong("attempt", "WRONG_VALUE", expected=attempt, sent=data.attempt)
+    elif data.draft or data.remove_draft:
+        _change_drafts(assignment, quiz, data, rows, time, context)
+        return context.accepted()
     if data.question >= len(quiz.questions):
         fields.wrong("question", "UNKNOWN_QUESTION", count=len(quiz.questions))
     fields.done()
     if data.HasField("version"):
         _require_as_shown(assignment, quiz, data)
-    question = quiz.questions[data.question]
-    answer = checked_answer(question, data, fields, context.version)
+    question, drafts = quiz.questions[data.question], drafts_for(data.question, rows)
+    answer, confirmed = with_drafts(question, checked_answer(quiz, data, fields, context.version), drafts)
     fields.done()
-    if any(row.question == data.question for row in answers):
-        raise lms_error("QUESTION_ANSWERED", assignment=id_, question=data.question + 1)
+    _require_unanswered(assignment, data.question, rows)
+    if drafts and len(answer) > characters_max(quiz, data.question):
+        raise lms_error("ANSWER_FULL", question=data.question + 1)
+    answers = [row for row in rows if not row.is_draft]
+    if confirmed is not None:
+        # The button makes nobody late.
+        last = max([confirmed, *answers], key=lambda row: row.answered_ms)
+        time = time._replace(counted_ms=last.answered_ms, received_ms=last.received_ms)
+    delete_drafts(drafts)
     fix_marking_rules(assignment, context.version)
     is_text = question.short_text or question.essay
     answers.append(
@@ -139,6 +166,63 @@ def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostRespo
     return context.accepted(item)
 
 
+def _change_drafts(
+    assignment: Assignment,
+    quiz: lms.NewQuiz,
+    data: lms.NewQuizAnswer,
+    rows: Sequence[QuizAnswer],
+    time: WorkTime,
+    context: ApplyContext,
+) -> None:
+    place = _place_of_draft(assignment, quiz, data)
+    _require_unanswered(assignment, place, rows)
+    if data.remove_draft:
+        delete_drafts([row for row in drafts_for(place, rows) if row.text == data.text][-1:])
+        return
+    fix_marking_rules(assignment, context.version)
+    QuizAnswer.create(
+        assignment=assignment.number,
+        student=context.author.username,
+        question=place,
+        answer="",
+        text=fitting_text(quiz, place, data.text, rows),
+        answered_ms=time.counted_ms,
+        received_ms=time.received_ms,
+        is_draft=True,
+    )
+
+
+def _place_of_draft(assignment: Assignment, quiz: lms.NewQuiz, data: lms.NewQuizAnswer) -> int:
+    """Checks a draft, and returns the index of its question. That may have been moved or reworded while the
+    student wrote, who can still remove the draft. Raises LmsError INVALID_FIELD, QUESTION_CHANGED."""
+    fields = Fields()
+    fields.text("text", data.text, TEXT_CHARACTERS_MAX)
+    fields.done()
+    earlier = earlier_version(assignment, data.version) if data.HasField("version") else None
+    before = (quiz if earlier is None else earlier.quiz).questions
+    if data.question >= len(before):
+        raise invalid_field("question", "UNKNOWN_QUESTION", count=len(before))
+    shown = before[data.question]
+    if not (shown.essay or shown.short_text):
+        raise invalid_field("draft", "WRONG_VALUE", expected="false", sent="true")
+    others = {each.text for each in before} - {shown.text}
+    candidates = [
+        (each.text != shown.text, place != data.question, place)
+        for place, each in enumerate(quiz.questions)
+        if (each.essay, each.short_text) == (shown.essay, shown.short_text) and each.text not in others
+    ]
+    if not candidates:
+        raise lms_error("QUESTION_CHANGED", assignment=ids.ASSIGNMENT.id(assignment.number))
+    return min(candidates)[-1]
+
+
+def _require_unanswered(assignment: Assignment, place: int, rows: Sequence[QuizAnswer]) -> None:
+    if any(row.question == place and not row.is_draft for row in rows):
+        raise lms_error(
+            "QUESTION_ANSWERED", assignment=ids.ASSIGNMENT.id(assignment.number), question=place + 1
+        )
+
+
 def _require_as_shown(assignment: Assignment, quiz: lms.NewQuiz, data: lms.NewQuizAnswer) -> None:
     """Raises LmsError QUESTION_CHANGED if the student saw another question in this place."""
     earlier = earlier_version(assignment, data.version)
@@ -160,12 +244,22 @@ def _unfinished(assignment: Assignment, student: str) -> list[QuizAnswer]:
 # --- reading ---
 
 
-@collection(lms.KIND_QUIZ, ids=ids.ASSIGNMENT, see_all=STAFF, see_own=STUDENT, action="see quizzes")
+@collection(
+    lms.KIND_QUIZ,
+    ids=ids.ASSIGNMENT,
+    see_all=STAFF,
+    see_own=STUDENT,
+    action="see quizzes",
+    filters=["pending"],
+)
 def find_quizzes(search: Search) -> list[lms.Item]:
     query = Quiz.select(Quiz, Assignment).join(Assignment)
     student = search.principal.username if search.own else ""
     if student and search.keys is None:
         query = query.where(Assignment.withdrawn_ms.is_null())
+    if search.filter.pending:
+        own = QuizAnswer.select(QuizAnswer.assignment).where(QuizAnswer.student == student)
+        query = query.where(Quiz.assignment.in_(own.where(without_index(QuizAnswer.submission).is_null())))
     rows = list(search.page(query, Assignment.number))
     quizzes = quizzes_of([row.assignment_id for row in rows])
     return [
@@ -196,6 +290,11 @@ def _for_student(assignment: Assignment, quiz: lms.NewQuiz, student: str, now_ms
         if answers:
             data.finished = True
             data.submission_id = ids.SUBMISSION.id(int(answers[0].submission_id or 0))
+    else:
+        data.drafts.extend(
+            lms.QuizAnswer(question=row.question, text=row.text) for row in answers if row.is_draft
+        )
+        answers = [row for row in answers if not row.is_draft]
     own_ms = extensions.due_ms(assignment, student)
     data.marks_wait = not data.right_answers and any(
         each.section and each.due_ms > own_ms and not has_passed_ms(each.cutoff_ms or each.due_ms, now_ms)
@@ -205,7 +304,9 @@ def _for_student(assignment: Assignment, quiz: lms.NewQuiz, student: str, now_ms
     rules = marking_rules(assignment)
     for row in sorted(answers, key=lambda row: row.question):
         question = quiz.questions[row.question]
-        data.answers.append(answer_message(row.question, question, row.given, rules, graded=graded))
+        data.answers.append(
+            answer_message(row.question, question, row.given, rules, graded=graded and not row.is_draft)
+        )
     return data
 
 
@@ -217,13 +318,16 @@ def _has_closed(assignment: Assignment, dates: Sequence[DueDates], now_ms: int) 
 
 def _newest_finished(assignment: Assignment, student: str) -> list[QuizAnswer]:
     own = (QuizAnswer.assignment == assignment.number) & (QuizAnswer.student == student)
-    rows = list(QuizAnswer.select().where(own).order_by(QuizAnswer.submission.desc()))
+    rows = list(QuizAnswer.select().where(own, is_not_held()).order_by(QuizAnswer.submission.desc()))
     return [row for row in rows if row.submission_id == rows[0].submission_id]
 
 
 def _for_instructors(assignment: Assignment, quiz: lms.NewQuiz, now_ms: int) -> lms.Quiz:
     newest = QuizAnswer.select(fn.MAX(QuizAnswer.number)).group_by(QuizAnswer.student, QuizAnswer.question)
-    newest = newest.where(QuizAnswer.assignment == assignment.number)
+    # An unconfirmed message may be about anything, so results never quote one.
+    essays = [place for place, question in enumerate(quiz.questions) if question.essay]
+    is_counted = (~QuizAnswer.is_draft | QuizAnswer.question.in_(essays)) & is_not_held()
+    newest = newest.where(QuizAnswer.assignment == assignment.number, is_counted)
     newest = newest.where(without_index(QuizAnswer.student).in_(counted_in_statistics(assignment)))
     given = QuizAnswer.answer.concat(QuizAnswer.text)
     counted = QuizAnswer.select(QuizAnswer.question, given, fn.COUNT(QuizAnswer.number))

@@ -45,6 +45,7 @@ from storage.state.events import Audience
 from storage.state.models.assignments import Assignment, AssignmentFile
 from storage.state.models.grading import GradeVersion
 from storage.state.models.people import User
+from storage.state.models.quizzes import QuizAnswer
 from storage.state.models.submissions import Submission, SubmissionFile, SubmissionReceipt
 from storage.state.sets import among, tuples, values
 
@@ -310,7 +311,9 @@ def attempt_from_held(held: Submission, team_submission: Submission | None) -> S
         received_ms=held.received_ms,
         disclosed_ms=held.disclosed_ms,
     )
-    return Submission.get_by_id(*add_copies([(held.number, work)]))
+    (number,) = add_copies([(held.number, work)])
+    QuizAnswer.update(submission=number).where(QuizAnswer.submission == held.number).execute()
+    return Submission.get_by_id(number)
 
 
 def with_same_work(submission: Submission) -> list[Submission]:
@@ -594,6 +597,7 @@ def submission_item(
         sent_accepted=bool(row.arrived_ms),
         if_accepted=status.if_accepted,
         held=row.is_held,
+        held_unfinished=row.is_held and status.essays is not None and row.received_ms < row.submitted_ms,
         essay_attempt=status.essays,
         arrived_at=timestamp(row.received_ms) if status.arrival_matters else None,
         disclosed_at=timestamp(row.disclosed_ms) if row.disclosed_ms else None,

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from peewee import AutoField, BlobField, ForeignKeyField, IntegerField, TextField
+from peewee import AutoField, BlobField, BooleanField, ForeignKeyField, IntegerField, TextField
 
 from protos.lms_pb2 import NewQuiz
 from storage.state.columns import PastTimeField, since
@@ -45,6 +45,8 @@ class QuizAnswer(BaseModel):
     text = since(8, written(TextField(default="")))
     received_ms = since(9, PastTimeField(default=0))
     """When the answer reached the nodes. 0 before rules 10."""
+    is_draft = since(11, BooleanField(default=False))
+    """The student has not confirmed the text. An unfinished attempt can have several for one question."""
 
     class Meta:
         since = 7

@@ -9,7 +9,7 @@ import pytest
 
 from bot.client import LmsClient, LmsError
 from bot.commands.quizzes.new_quiz import _checked_text
-from bot.core.command import BASIS, BadFiles, BadValue, Card, MayBeAnswer
+from bot.core.command import BASIS, BadFiles, BadValue, Card
 from bot.core.errors import BadArgument
 from bot.core.messages import Reply
 from lms_cluster.node.replication import Proposer
@@ -132,8 +132,7 @@ async def test_a_short_text_is_confirmed_kept_secret_and_graded_again(chat: Chat
     await publish(chat, questions=questions)
     ada, linus, grace = await chat("ada"), await chat("linus"), await chat("grace")
     plain_message = {"assignment": "A1", "question": (0, 1), "ask": True, "answer": "thanks"}
-    with pytest.raises(MayBeAnswer):
-        await ada.run("quiz", **plain_message)
+    assert "I have “thanks”" in (await ada.run("quiz", **plain_message)).text.plain
     assert "Saved: the  Chief" in await answer(ada, 1, "the  Chief")
     with pytest.raises(BadValue, match="already answered"):
         await ada.run("quiz", **plain_message)

@@ -1,0 +1,76 @@
+"""A text that was sent before a quiz closed, and reaches the nodes too late to count, for example because the
+bot was down. Its time is only the client's word, and the right answers may be public by now. So it is held
+with a copy of the attempt's other answers, until an instructor accepts it."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.deadlines.due_dates import DueDates
+from lms_cluster.classroom.quiz_content.quiz_questions import fix_marking_rules
+from lms_cluster.classroom.quizzes.drafts import fitting_text, settle_drafts
+from lms_cluster.classroom.quizzes.quiz_grades import hold, sheets_of
+from lms_cluster.errors import lms_error
+from protos import lms_pb2 as lms
+from protos.limits import QUIZ_DRAFTS_MAX, SENT_AGO_MAX
+from storage.state.models.assignments import Assignment
+from storage.state.models.quizzes import QuizAnswer
+from storage.state.models.submissions import Submission
+from storage.state.sets import among, insert_rows, next_number
+
+_COLUMNS = (
+    QuizAnswer.assignment,
+    QuizAnswer.student,
+    QuizAnswer.question,
+    QuizAnswer.answer,
+    QuizAnswer.text,
+    QuizAnswer.is_draft,
+    QuizAnswer.answered_ms,
+    QuizAnswer.received_ms,
+)
+
+
+def was_sent_in_time(assignment: Assignment, dates: DueDates, context: ApplyContext) -> bool:
+    oldest_ms = context.now_ms - SENT_AGO_MAX // timedelta(milliseconds=1)
+    earliest_ms = max(assignment.created_ms, assignment.opens_ms or 0, oldest_ms)
+    return earliest_ms <= context.made_ms and not dates.is_closed(context.made_ms)
+
+
+def hold_text(
+    assignment: Assignment, quiz: lms.NewQuiz, data: lms.NewQuizAnswer, place: int, context: ApplyContext
+) -> int:
+    """Returns the number of the held submission. It includes and replaces an earlier one that still waits.
+    Raises LmsError QUESTION_ANSWERED, ANSWER_FULL."""
+    student = context.author.username
+    own = (Submission.assignment == assignment.number) & (Submission.student == student)
+    work = list(Submission.select().where(own).order_by(Submission.number))
+    held = [each for each in work if each.is_held]
+    if len(held) >= QUIZ_DRAFTS_MAX:
+        raise lms_error("ANSWER_FULL", question=place + 1)
+    since_then = [each for each in work if each.attempt >= data.attempt]
+    earlier = max((each.number for each in work if 0 < each.attempt < data.attempt), default=0)
+    waiting = [each for each in held if each.sent_ms and not each.arrived_ms and each.number > earlier]
+    source = max((each.number for each in (*since_then, *waiting)), default=None)
+    answers = QuizAnswer.select().where(
+        QuizAnswer.assignment == assignment.number, QuizAnswer.student == student
+    )
+    rows = [row for row in answers.order_by(QuizAnswer.number) if row.submission_id == source]
+    if any(row.question == place and not row.is_draft for row in rows):
+        raise lms_error(
+            "QUESTION_ANSWERED", assignment=ids.ASSIGNMENT.id(assignment.number), question=place + 1
+        )
+    sent_ms = max([context.made_ms, *(row.answered_ms for row in rows)])
+    copies = [
+        (row.question, row.answer, row.text, row.is_draft, row.answered_ms, row.received_ms) for row in rows
+    ]
+    copies.append((place, "", fitting_text(quiz, place, data.text, rows), True, sent_ms, context.now_ms))
+    fix_marking_rules(assignment, context.version)
+    is_new = QuizAnswer.number >= next_number(QuizAnswer)
+    insert_rows(_COLUMNS, [(assignment.number, student, *each) for each in copies])
+    settle_drafts(assignment, quiz, is_new, marks=False)
+    (number,) = hold(assignment, quiz, [sheets_of(assignment, is_new, QuizAnswer.student)[student]], context)
+    QuizAnswer.update(submission=number).where(is_new).execute()
+    Submission.update(sent_ms=0).where(among(Submission.number, [each.number for each in waiting])).execute()
+    return number

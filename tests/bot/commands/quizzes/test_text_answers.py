@@ -1,0 +1,133 @@
+"""Answers in words, from the message to the classroom."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import timedelta
+
+import pytest
+import pytest_asyncio
+
+from bot.core.engine import Engine
+from lms_cluster.node.replication import Proposer
+from tests.bot.commands.quizzes.test_quiz import CLOSES, publish
+from tests.bot.place import Chatting, as_shown
+
+QUESTIONS = "Why one leader? (10 points)\n[essay]\n\nWho sends heartbeats?\n= leader"
+FIRST, SECOND = "Two majorities share a server.", "That server votes only once in a term."
+
+
+async def sign_in(chatting, chat="c1"):
+    await chatting.say("/login ada", chat=chat)
+    await chatting.say("correct horse ada", chat=chat)
+
+
+@pytest_asyncio.fixture
+async def ada(chatting: Chatting, registry, clock, chat):
+    await publish(chat, questions=QUESTIONS)
+    chatting.engine = Engine(chatting.place, registry, chatting.store, lambda: clock().timestamp())
+    await sign_in(chatting)
+    await chatting.say("/quiz A1")
+    return chatting
+
+
+@pytest_asyncio.fixture
+async def stored(chat):
+    """Reads the texts of the answers and of the drafts."""
+    lms = (await chat("ada")).lms
+
+    async def read():
+        quiz = await lms.quiz("A1")
+        return [each.text for each in quiz.answers], [each.text for each in quiz.drafts]
+
+    return read
+
+
+async def test_every_message_is_stored_and_none_goes_to_the_tutor(ada, stored, classroom):
+    texts = [FIRST, "Why can there not be two leaders?", "show my grades", "Long. " * 900 + "End.", "draft=x"]
+    for count, text in enumerate(texts, start=1):
+        await ada.say(text)
+        assert await stored() == ([], texts[:count])
+    assert "Question 2 of 2" in (await ada.press("Save my answer"))[0]
+    await ada.say("client")
+    await ada.say("`leader`")
+    assert "Handed in" in (await ada.press("Save my answer"))[0]
+    assert await stored() == (["\n\n".join(texts), "leader"], [])
+    assert not classroom.kinds["ask"]
+
+
+async def test_a_question_that_is_sent_to_the_tutor_leaves_the_essay(ada, stored, classroom):
+    await ada.say(FIRST)
+    await ada.say("What is a quorum?")
+    await ada.press("Ask the tutor")
+    assert (await stored(), classroom.kinds["ask"]) == (([], [FIRST]), 1)
+    await ada.say("thanks")
+    await ada.press("Remove “thanks”")
+    assert await stored() == ([], [FIRST])
+
+
+async def test_a_reply_can_be_continued_and_an_old_button_saves_nothing(ada, stored):
+    await ada.hear(replace(ada.incoming(FIRST), reply_to=ada.place.ids[-1]))
+    old = ada.button("Save my answer")
+    await ada.say(SECOND)
+    (reply,) = as_shown(await ada.hear(replace(ada.incoming(), press=old.data)))
+    assert "Your answer has changed" in reply
+    assert await stored() == ([], [FIRST, SECOND])
+
+
+async def test_a_message_that_is_delivered_again_after_a_crash_is_stored_once(ada, stored):
+    before, message = ada.store.load("c1"), ada.incoming(FIRST)
+    await ada.hear(message)
+    ada.store.save("c1", before)
+    assert await ada.hear(message)
+    assert await stored() == ([], [FIRST])
+
+
+@pytest.mark.parametrize("place", ["c1", "another device"])
+async def test_an_essay_continues_in_a_new_session(ada, stored, classroom, place):
+    await ada.say(FIRST)
+    await ada.say("/logout")
+    await sign_in(ada, place)
+    (reply,) = await ada.say(SECOND, chat=place)
+    assert "[Ask the tutor]" in reply
+    await ada.press("Use it for the quiz", place)
+    assert (await stored(), classroom.kinds["ask"]) == (([], [FIRST, SECOND]), 0)
+
+
+async def test_an_essay_that_waited_for_the_bot_reaches_the_instructors(ada, clock, chat, classroom):
+    clock.time = CLOSES + timedelta(hours=1)
+    for text in (FIRST, SECOND):
+        (reply,) = as_shown(await ada.hear(replace(ada.incoming(text), sent_at=CLOSES.timestamp() - 60)))
+        assert "your instructors have what you wrote" in reply
+    assert f"{FIRST}\n\n{SECOND}" in (await (await chat("grace")).lms.submission("S2")).text
+    assert "I have not used this message" in (await ada.say("Why can there not be two leaders?"))[0]
+    assert not classroom.kinds["ask"]
+
+
+async def test_the_button_after_the_close_says_that_the_text_is_kept(ada, clock, stored):
+    await ada.say(FIRST)
+    clock.time = CLOSES + timedelta(seconds=90)
+    assert "is kept" in (await ada.press("Save my answer"))[0]
+    assert await stored() == ([], [FIRST])
+
+
+async def test_the_student_learns_where_a_long_essay_was_cut(ada, stored):
+    await ada.say("One")
+    assert "not saved from here on: “End.”" in (await ada.say("word " * 3_999 + "End."))[0]
+    assert await stored() == ([], ["One", "word " * 3_999])
+
+
+async def test_an_essay_with_distress_is_stored_but_a_cry_for_help_is_not(ada, stored):
+    await ada.say("I want to kill myself")
+    essay = (
+        "I want to kill myself. " + "With these words the narrator begins the second chapter. " * 4 + "End."
+    )
+    await ada.say(essay)
+    assert await stored() == ([], [essay])
+
+
+async def test_a_text_needs_its_button_until_all_nodes_know_drafts(ada, stored, monkeypatch):
+    monkeypatch.setattr(Proposer, "_nodes_below", lambda proposer, version: ["n2"] if version > 11 else [])
+    assert "Not saved yet" in (await ada.say(FIRST))[0]
+    await ada.press("Save my answer")
+    assert await stored() == ([FIRST], [])
