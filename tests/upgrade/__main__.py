@@ -1,4 +1,5 @@
-"""`python -m tests.upgrade COMMIT`: upgrades three nodes from an earlier release while a course runs."""
+"""`python -m tests.upgrade COMMIT`: upgrades three nodes from an earlier release while a course runs, and
+again while cards are open."""
 
 from __future__ import annotations
 
@@ -8,6 +9,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import tomllib
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
@@ -19,6 +21,7 @@ def main() -> None:
     parser.add_argument("--students", type=int, default=20, metavar="N", help="9 or more (20)")
     parser.add_argument("--seed", type=int, default=2026, metavar="N", help="of the events (2026)")
     parser.add_argument("--python", default=sys.executable, help="the interpreter of the first upgraded node")
+    parser.add_argument("--only", choices=("course", "cards"), help="run one of the two upgrades")
     arguments = parser.parse_args()
     folder = Path(tempfile.mkdtemp(prefix="homeroom-upgrade-"))
     archive, release = folder / "release.tar", folder / "release"
@@ -33,10 +36,18 @@ def main() -> None:
         "GRPC_VERBOSITY": "NONE",
         "HOMEROOM_QUOTES_ONLY": "1",
     }
-    options = [folder / "cluster", arguments.seed, arguments.students, arguments.python]
-    play = [sys.executable, str(HERE / "course.py"), *map(str, options)]
-    if subprocess.run(play, cwd=folder, env=environment, check=False).returncode:
-        raise SystemExit(f"The upgrade failed. Data and logs: {folder / 'cluster'}")
+    scripts = {"course": [arguments.seed, arguments.students, arguments.python], "cards": []}
+    version = tomllib.loads((release / "pyproject.toml").read_text())["project"]["version"]
+    if [int(part) for part in version.split(".")[:2]] < [0, 5]:
+        del scripts["cards"]
+        print("The cards are left out: they need release 0.5.0 or a later one.")
+    for name, options in scripts.items():
+        play = [sys.executable, str(HERE / f"{name}.py"), str(folder / name), *map(str, options)]
+        if (
+            arguments.only in {None, name}
+            and subprocess.run(play, cwd=folder, env=environment, check=False).returncode
+        ):
+            raise SystemExit(f"The upgrade failed. Data and logs: {folder / name}")
     shutil.rmtree(folder)
 
 

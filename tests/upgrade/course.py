@@ -12,48 +12,19 @@ import logging
 import shutil
 import sys
 from collections import Counter
-from collections.abc import Mapping, Sequence
-from contextlib import closing
-from dataclasses import dataclass
 from pathlib import Path
 
-from lms_cluster.classroom.rules_versions import RULES_VERSION as OLD_RULES
-from lms_cluster.config import CLUSTER_FILE
+from mixed_cluster import WAIT_SECONDS, MixedCluster, commands_in, faults_in, upgraded
+
 from lms_cluster.dev_cluster.cluster import ClusterError, add_node
-from lms_cluster.dev_cluster.process import Process
-from protos.command_pb2 import Command
-from raft import EntryKind
-from storage.files import LOG_FILE
-from storage.log.store import SqliteLogStore
 from tests.classday import run
 from tests.classday.course import Scene
 from tests.classday.plan import TASK_DAYS
 
-CHECKOUT = Path(__file__).resolve().parents[2]
-WAIT_SECONDS = 120.0
-FAULTS = ("history is not the cluster's", "histories_differ", "could not be applied", "data is damaged")
-"""In a node's log. A node that differs replaces its data, so equal hashes alone would not show it."""
-
-upgraded: dict[str, str] = {}
-"""The interpreter of each node that runs this checkout."""
-
-
-@dataclass(frozen=True, slots=True)
-class NodeProcess(Process):
-    def command(self) -> Sequence[str]:
-        return [upgraded.get(self.name, sys.executable), "-m", self.module, *self.arguments]
-
-    def start(self, environment: Mapping[str, str] | None = None) -> None:
-        Process.start(self, {"PYTHONPATH": str(CHECKOUT)} if self.name in upgraded else None)
-
-
-class MixedCluster(run.SimulatedCluster):
-    def _node_process(self, node_id: str, *more: str) -> Process:
-        arguments = (str(self._clock_file), "--config", str(self.folder / CLUSTER_FILE), "--node", node_id)
-        return NodeProcess(node_id, "tests.classday.node", (*arguments, *more), self.folder / "run")
-
 
 class Upgrade(run.Simulation):
+    _cluster: MixedCluster
+
     def __init__(self, folder: Path, seed: int, students: int, python: str) -> None:
         super().__init__(folder, seed, students, TASK_DAYS)
         self._python = python
@@ -68,12 +39,12 @@ class Upgrade(run.Simulation):
             return
         node_id, python = ("n1", self._python) if self._day == 1 else ("n2", sys.executable)
         await asyncio.to_thread(self._cluster.operator().transfer_leadership, node_id)
-        await asyncio.gather(scene.play(), asyncio.to_thread(self._upgrade, node_id, python))
+        await asyncio.gather(scene.play(), asyncio.to_thread(self._cluster.upgrade, node_id, python))
 
     async def _check(self) -> None:
         await super()._check()
         await asyncio.to_thread(self._compare)
-        last = asyncio.create_task(asyncio.to_thread(self._upgrade, "n3"))
+        last = asyncio.create_task(asyncio.to_thread(self._cluster.upgrade, "n3"))
         while not last.done():
             await self._write()
         await last
@@ -86,12 +57,6 @@ class Upgrade(run.Simulation):
         for line in ("/announce The lab moves.", "/newassignment Essay 20 +2d Why?"):
             await asyncio.gather(*(instructor.do(line) for instructor in self._course.instructors))
         await asyncio.sleep(0.1)
-
-    def _upgrade(self, node_id: str, python: str = sys.executable) -> None:
-        self._cluster.node(node_id).stop()
-        upgraded[node_id] = python
-        self._cluster.node(node_id).start()
-        self._cluster.wait_caught_up(node_id, WAIT_SECONDS)
 
     def _compare(self) -> None:
         """Raises ClusterError."""
@@ -113,7 +78,7 @@ class Upgrade(run.Simulation):
         status = await asyncio.to_thread(cluster.status, "n3")
         if status is None or status.last_index:
             wrong.append("the old release in the place of n3 has ended, or has received entries")
-        await asyncio.to_thread(self._upgrade, "n3")
+        await asyncio.to_thread(self._cluster.upgrade, "n3")
         await asyncio.to_thread(self._compare)
         try:
             await asyncio.to_thread(add_node, cluster, "n4")
@@ -125,27 +90,16 @@ class Upgrade(run.Simulation):
             cluster.open(cluster.folder).node("n4").kill()
 
 
-def commands_in(folder: Path) -> list[Command]:
-    """Those in the log of a stopped node."""
-    with closing(SqliteLogStore(folder / LOG_FILE)) as log:
-        entries = log.entries(log.base().index + 1, log.last_index() + 1, sys.maxsize)
-    return [Command.FromString(entry.data) for entry in entries if entry.kind is EntryKind.COMMAND]
-
-
 def main(folder: Path, seed: int, students: int, python: str) -> None:
     logging.disable(logging.WARNING)
     vars(run).update(SimulatedCluster=MixedCluster)
     result = asyncio.run(Upgrade(folder, seed, students, python).run(lambda line: print(line.split(";")[0])))
-    commands, wrong = commands_in(folder / "n1"), result.wrong
+    commands, wrong = commands_in(folder / "n1"), result.wrong + faults_in(folder)
     kinds, versions = (
         {each.WhichOneof("data") for each in commands},
         Counter(each.version for each in commands),
     )
     print(f"{len(commands)} commands of {len(kinds)} kinds, by version of the rules: {dict(versions)}")
-    if commands[-1].version <= OLD_RULES:
-        wrong.append("the cluster still uses the old rules")
-    for log in sorted((folder / "run").glob("n*.log")):
-        wrong += [f"{log.name}: {fault}" for fault in FAULTS if fault in log.read_text(errors="replace")]
     if wrong:
         raise SystemExit("\n".join(f"WRONG {sentence}" for sentence in wrong))
     print("The hashes stayed equal, the course has the right results, and the old release cannot come back.")
