@@ -12,11 +12,13 @@ from bot.core.command import AMEND, AMENDMENTS, Arg, BadValue, Command
 from bot.core.conversation import ChatConversation
 from bot.core.dialog_runner import DialogRunner
 from bot.core.drafts import Drafts, without_last
+from bot.core.grader_words import DEDUCTION, is_for_bot
 from bot.core.i18n import N_, _
 from bot.core.phrases import shorten
-from bot.core.vocabulary import DONE_WORDS, cancels, confirms, corrects_number
+from bot.core.vocabulary import DONE_WORDS, cancels, confirms, corrects_number, is_button_word
 
 _FILE_WANTED = N_("Please send a file.")
+_NO_FEEDBACK = N_("That seems to be meant for me, so I did not use it as feedback. To go back, type /cancel.")
 UNREADABLE = N_("I can only read plain text, photos and files.")
 OLD_BUTTON = N_("This button no longer works. Use a newer message, or enter the command again.")
 _BEFORE_REMARK = re.compile(r"[,;:.!]\s+|\s[-–—]\s|\s(?=(?:because|weil)\b)", re.IGNORECASE)
@@ -53,6 +55,8 @@ class AnswerHandler:
             await self._runner.advance(dialog, error or (_("Please choose a button first.") if line else ""))
         elif self._incoming.unreadable:
             await self._runner.advance(dialog, UNREADABLE, asked)
+        elif asked and command.grades and (asked.rest or asked.files) and self._is_order(line):
+            await self._runner.advance(dialog, _NO_FEEDBACK, asked)
         elif asked is None and not self._incoming.files:
             await self._answer_card(command, dialog, line)
         elif error and dialog.files == files_before:
@@ -69,6 +73,9 @@ class AnswerHandler:
         else:
             await self._runner.advance(dialog)
 
+    def _is_order(self, line: str) -> bool:
+        return is_for_bot(line) and not (is_button_word(line) or self._incoming.files)
+
     async def takes_with_remark(self, dialog: Dialog, asked: Arg, line: str) -> bool:
         """Whether the line was handled as points or a date, followed by the command's text: "12, well done".
         A card shows both before anything is saved."""
@@ -81,7 +88,8 @@ class AnswerHandler:
                 continue
             first, *others = remark.split()[:2]
             # "Friday, at 5" and "12, or 13" have a further part of the value.
-            if asked.goes_on(value, first) or re.search(r"\d", " ".join([first, *others])):
+            has_number = re.search(r"\d", " ".join([first, *others])) and not DEDUCTION.match(remark)
+            if asked.goes_on(value, first) or has_number:
                 return False
             try:
                 longer = steps.append_paragraph(dialog, text, remark, self._incoming.message)

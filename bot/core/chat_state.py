@@ -180,7 +180,7 @@ class Prompt:
     echo: str = ""
     """Identifies the line that answered the question before."""
     rival: str = ""
-    """The key of the prompt about other work that a button or command has left, until the next line."""
+    """The key of the prompt about the work before, unless a line has graded that or answered this one."""
     is_abandoned: bool = False
     """Its work was left without a grade."""
 

@@ -11,7 +11,7 @@ from contextvars import ContextVar
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Protocol, Self, TypeVar
 
-from bot.core.chat_state import Account, ChatState, Dialog, Session, Settings
+from bot.core.chat_state import Account, ChatState, Dialog, Prompt, Session, Settings
 from bot.core.i18n import N_, AnyText, LazyText, _, duration
 from bot.core.known_passwords import KnownPasswords
 from bot.core.messages import (
@@ -217,6 +217,11 @@ class Conversation(Protocol[Client_co]):
         ...
 
     @property
+    def prompts(self) -> Sequence[Prompt]:
+        """The latest prompts before this message, the open one last."""
+        ...
+
+    @property
     def began_plainly(self) -> bool:
         """Whether the user has not typed the running command: a plain message began it, or `instead`."""
         ...
@@ -395,6 +400,8 @@ class Arg:
     """Takes the rest of the line."""
     grows_on_card: bool = False
     """A text for a person. A sentence that is typed below the card is added to it."""
+    takes_all: Callable[[str], object] | None = None
+    """Whether the rest of a line must not be divided into this value and a text, as "3 off for style"."""
     goes_on: Callable[[str, str], bool] | None = None
     """Whether the second text continues the first, as in the dates `fri 18:00` and `fri at 6 pm`."""
     quoted_before_text: bool = False
@@ -505,6 +512,10 @@ class Command:
 
     def arg(self, name: str) -> Arg | None:
         return next((arg for arg in self.args if arg.name == name), None)
+
+    @property
+    def grades(self) -> bool:
+        return self.subject is not None and self.subject.is_graded
 
     @property
     def works_in_groups(self) -> bool:

@@ -92,7 +92,8 @@ async def _ask(conversation: ChatConversation, runner: DialogRunner, earlier: Pr
         "I have not used “{text}” yet, because the chat may have moved on while you wrote it.",
         text=shorten(incoming.text.strip() or ", ".join(file.name for file in incoming.files)),
     )
-    next_step = _("What is it for?")
+    # A question would invite a typed answer, which the open prompt would get.
+    next_step = _("Press a button to use it.")
     if len(buttons) == 1:
         next_step = _("If it is for something else, open that first, and send it again.")
     conversation.outcome.holds_line = True

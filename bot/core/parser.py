@@ -260,6 +260,8 @@ def split_answer(arg: Arg, line: str) -> tuple[str, str]:
 
 def _whole_word(arg: Arg, body: str, at: int, names: Collection[str]) -> tuple[str, int]:
     """The value of `arg` at `at`, and its end: a word, and without quotes also the words that continue it."""
+    if arg.takes_all is not None and arg.takes_all(body[at:]):
+        return body[at:].strip(), len(body)
     word, end = _word(body, at)
     if body[at : at + 1] in _CLOSING or arg.goes_on is None:
         return word, end

@@ -260,6 +260,10 @@ class PlainMessages:
         # Whether the model has recognised the answer must not decide what becomes of a remark.
         if reading.unused and not others and await self._answers.takes_with_remark(dialog, asked, line):
             return
+        if asked.takes_all and (asked.takes_all(line) or any(map(str.isdigit, "".join(reading.unused)))):
+            # The model must not choose among the numbers of a grade.
+            await self._runner.answer(dialog, asked, line)
+            return
         if others or reading.unused:
             # The user has to see how the sentence was divided. With an intent, there is a card.
             dialog = replace(dialog, intent=dialog.intent or steps.INSTEAD)

@@ -17,6 +17,7 @@ from bot.core.chat_state import ChatState, Dialog, Prompt
 from bot.core.command import AMENDMENTS, Command, Registry
 from bot.core.conversation import ChatConversation
 from bot.core.drafts import item_of
+from bot.core.grader_words import is_for_bot
 from bot.core.messages import Incoming, Moment, View
 from bot.core.vocabulary import confirms, is_button_word
 
@@ -64,7 +65,7 @@ def after_message(
         new = replace(new, must_be_seen=True)
     if new.call and last.call and not is_command and incoming.message:
         new = replace(new, echo=_echo(incoming))
-    if new.work and is_command:
+    if new.work and (is_command or not conversation.outcome.has_saved):
         new = replace(new, rival=last.rival if new.work == last.work else _work_before(known, new))
     if last.work and last.work != new.work:
         last = replace(last, is_abandoned=not conversation.outcome.has_saved)
@@ -99,13 +100,16 @@ def _of_dialog(command: Command, dialog: Dialog) -> Prompt:
         work=_work(command, dialog.words),
         is_card=not dialog.asking,
         content=_digest(steps.tag(dialog) if command.collects else command.name, given, dialog.files),
-        version=_digest(dialog.request_id, sorted(dialog.words.items()), dialog.files),
+        # All but when and where it was shown.
+        version=_digest(
+            replace(dialog, expires_at=0, waited=0, refusals=0, card="", below=0, pushed_at=0, reminded=False)
+        ),
     )
 
 
 def _work(command: Command, words: Mapping[str, str]) -> str:
     named = [words.get(name) for name in command.subject.args] if command.subject else []
-    return _digest(named) if command.subject and command.subject.is_graded and all(named) else ""
+    return _digest(named) if command.grades and all(named) else ""
 
 
 def _work_before(known: Sequence[Prompt], new: Prompt) -> str:
@@ -186,6 +190,8 @@ def _was_shown(prompt: Prompt, moment: Moment) -> bool:
 def _rival(known: Sequence[Prompt], incoming: Incoming) -> Prompt | None:
     """For a service that does not say when a line was begun, or on which device."""
     current = known[-1]
+    if current.work and is_for_bot(incoming.text):
+        return None
     seconds = max(0.0, incoming.sent_at - current.shown_at)
     if current.echo == _echo(incoming) and seconds < READING_SECONDS:
         return known[-2]

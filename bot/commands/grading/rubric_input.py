@@ -14,6 +14,7 @@ from bot.commands.submissions.submissions import essays_wait
 from bot.core import phrases
 from bot.core.command import Arg, BadValue, Part, Values
 from bot.core.errors import BadArgument
+from bot.core.grader_words import DEDUCTION
 from bot.core.i18n import N_, _, decimal
 
 LINES_MAX = 50
@@ -41,6 +42,10 @@ _AFTER_POINTS = re.compile(
     rf"(?<=\d)\s*(?:{_OUT_OF}\s*(\d{{1,4}})\s*)?(?:{_UNIT},?)?[:;.!]?", re.ASCII | re.IGNORECASE
 )
 """ "points", "/20", "out of 20 points", and a mark before the feedback."""
+_SUBTRACTION = re.compile(
+    rf"[-−–]\s?{_NUMBER}\s|{_NUMBER} (?:minus|[-−–]) {_NUMBER}\s?(?:{_UNIT})?$", re.IGNORECASE
+)
+""" "-3 for style", "20 minus 3"."""
 _DECIMAL_COMMA = re.compile(rf"(\d{{1,4}}),(?=\d{{1,2}}\s*(?:{_OUT_OF}|{_UNIT}))", re.ASCII | re.IGNORECASE)
 
 
@@ -67,6 +72,7 @@ class Marks:
 def parse_marks(word: str) -> Marks:
     """Reads "18", "8.5", "20+2", "8,9", "clarity:8,proof:9.5", also with spaces, "8," for the first scores of
     a rubric, "17 points", "17/20", "8 1/2", and "excused"."""
+    _refuse_deduction(word)
     typed, rest = _with_decimals(word.strip()), ""
     if (number := re.match(_NUMBER, typed, re.ASCII)) and (
         after := _AFTER_POINTS.fullmatch(typed, number.end())
@@ -102,6 +108,23 @@ def parse_marks(word: str) -> Marks:
     return Marks(None, tuple(read), rest, bonus=bonus, one_number=one_number)
 
 
+def _is_deduction(words: str) -> bool:
+    """A criterion can have a name such as "deduction", and then a colon follows it."""
+    found = DEDUCTION.match(words.strip())
+    return ":" not in found[0] if found else _SUBTRACTION.match(words.strip()) is not None
+
+
+def _refuse_deduction(words: str) -> None:
+    if _is_deduction(words):
+        raise BadValue(
+            _(
+                "“{words}” sounds like a deduction, so I did not use it. Type the points that the "
+                "student gets.",
+                words=phrases.shorten(words),
+            )
+        )
+
+
 def _with_decimals(words: str) -> str:
     """Writes "8 1/2" as "8.5", "5 .5" as "5.5", "8,5 points" as "8.5 points", and "8,5 9,5" as "8.5 9.5"."""
     words = _FRACTION.sub(lambda found: f"{found[1]}.{_FRACTIONS[found[2]]}", words)
@@ -113,6 +136,7 @@ def _with_decimals(words: str) -> str:
 
 def _points(word: str) -> int:
     """Reads "18" and "20+2", in hundredths of a point. Raises BadValue."""
+    _refuse_deduction(word)
     if word.startswith("+"):
         raise BadValue(_marks_not_understood(word))
     return sum(map(arguments.points, word.split("+", 1)))
@@ -346,6 +370,7 @@ def points_arg(*, required: bool) -> Arg:
         parse=parse_marks,
         required=required,
         named=not required,
+        takes_all=_is_deduction,
         goes_on=marks_continue,
         parts=_next_question,
     )

@@ -21,6 +21,7 @@ from bot.commands.grading_queue.piece_cards import (
     how_to_grade,
     points_card,
     typed_call,
+    way_back,
     work_card,
 )
 from bot.commands.grading_queue.typed_lines import Doubt, Meaning, criterion_called, read_line
@@ -29,10 +30,10 @@ from bot.commands.submissions.submissions import SUBMISSION_ID
 from bot.core import phrases
 from bot.core.answers import OLD_BUTTON
 from bot.core.command import STAFF, Arg, BadValue, MayBeAnswer, Parse, Values
+from bot.core.grader_words import asks_to_go_back, is_for_bot
 from bot.core.i18n import N_, LazyText, _, words_in_all_languages
 from bot.core.messages import Reply
 from bot.core.richtext import lines, plain
-from bot.core.vocabulary import CANCEL_WORDS, CONFIRM_WORDS, DONE_WORDS
 from protos.limits import CRITERION_CHARACTERS_MAX, FEEDBACK_CHARACTERS_MAX
 
 SKIP, STOP = "skip", "stop"
@@ -41,8 +42,6 @@ _STOP_WORDS = words_in_all_languages(N_("stop quit")) | words_in_all_languages(
     N_("cancel nevermind forgetit stopgrading")
 )
 """Phrases are written without their spaces."""
-_UNCLEAR_WORDS = words_in_all_languages(N_("save next help")) | CANCEL_WORDS | CONFIRM_WORDS | DONE_WORDS
-"""Words that are meant for the bot, and so must not become a comment."""
 _GONE = frozenset({"PIECE_CLAIMED", "PIECE_GRADED", "EARLIER_ATTEMPT", "WITHDRAWN"})
 """Reasons why the user can no longer grade the piece."""
 
@@ -173,12 +172,8 @@ async def _handle_line(chat: Chat, values: Values, submission: Submission, assig
     """Applies a typed line. It returns refusals as replies: after a BadValue, the core would look for another
     meaning of the line."""
     line = values["text"]
-    word = "".join(line.lower().strip(" .!").split())
-    if word in _SKIP_WORDS | _STOP_WORDS:
-        return await _leave(chat, submission.id, assignment, skip=word in _SKIP_WORDS)
-    if word in _UNCLEAR_WORDS:
-        hint = _("Please choose Save, Skip or Stop. {hint}", hint=how_to_grade(assignment, submission))
-        return Reply(plain(hint), refused=True, free_text=True)
+    if reply := await _handle_order(chat, line, submission, assignment):
+        return reply
     earlier = _doubt_about(unapplied_lines.unapplied_line(chat, submission), assignment)
     try:
         typed = _for_criterion(earlier, line, assignment) or read_line(line, assignment)
@@ -199,6 +194,21 @@ async def _handle_line(chat: Chat, values: Values, submission: Submission, assig
             typed_call(submission),
         )
     return await _apply(chat, typed, submission, assignment)
+
+
+async def _handle_order(
+    chat: Chat, line: str, submission: Submission, assignment: Assignment
+) -> Reply | None:
+    """Handles words that are meant for the bot. Returns None for any other line."""
+    word = "".join(line.lower().strip(" .!").split())
+    if word in _SKIP_WORDS | _STOP_WORDS:
+        return await _leave(chat, submission.id, assignment, skip=word in _SKIP_WORDS)
+    if asks_to_go_back(line):
+        return await way_back(chat, submission)
+    if is_for_bot(line):
+        hint = _("Please choose Save, Skip or Stop. {hint}", hint=how_to_grade(assignment, submission))
+        return Reply(plain(hint), refused=True, free_text=True)
+    return None
 
 
 def _was_command(chat: Chat) -> bool:

@@ -99,6 +99,27 @@ def typed_call(submission: Submission) -> str:
     return button("", COMMAND, submission.assignment_id, f"submission={submission.id}").data
 
 
+async def way_back(chat: Chat, submission: Submission) -> Reply:
+    """The reply to "back" or "undo", which can mean the last comment or the last piece."""
+    calls = (each.call for each in reversed(chat.prompts) if each.call.startswith(f"{COMMAND}:"))
+    call = next((each for each in calls if each != typed_call(submission)), "")
+    buttons = []
+    if call:
+        earlier = await chat.lms.submission(call.rpartition("=")[2])
+        if earlier.graded:
+            buttons.append(
+                button(_("Change the grade of {student}", student=earlier.student_name), "grade", earlier.id)
+            )
+        else:
+            buttons.append(Button(_("Open {item}", item=await _piece_label(chat, earlier)), call))
+    reply = card(
+        _("{work} is still open.", work=await _piece_label(chat, submission)),
+        _("To take back a comment, press its button again. /grade changes a grade that you have saved."),
+        buttons=buttons,
+    )
+    return replace(reply, free_text=True)
+
+
 def _comment_pages(known: Sequence[Comment], chosen: Sequence[Comment]) -> list[list[Comment]]:
     """The first page has the newest and the most used ones. On a page they keep their order, so that buttons
     do not move when one is used."""

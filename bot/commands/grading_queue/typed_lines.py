@@ -18,6 +18,7 @@ from bot.commands.grading.rubric_input import (
 )
 from bot.core import phrases
 from bot.core.command import BadValue
+from bot.core.grader_words import DEDUCTION
 from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.parser import BadLine, split_answer
 from protos.limits import COMMENT_CHARACTERS_MAX
@@ -121,6 +122,10 @@ def _read(line: str, assignment: Assignment, *, may_be_grade: bool) -> Meaning |
 def _deductions_in_words(line: str, assignment: Assignment) -> list[Comment]:
     """What a line such as "5 off for style" can deduct. It is never certain: "5 off by one errors"."""
     found = _IN_WORDS.match(line)
+    words = DEDUCTION.search(line)
+    # After a grade, as in "12, lost 3 points", the words only explain it.
+    if not found and words and not re.search(r"\d", line[: words.start()]):
+        found = re.search(_AMOUNT, line[words.start() :], _FLAGS) if re.search(r"\d", words[0]) else None
     try:
         comments = _deductions(line, "", found, assignment) if found else ()
     except BadValue:
@@ -228,7 +233,7 @@ def _plain_comment(line: str, assignment: Assignment) -> Comment | Doubt:
             return Doubt(question, (comment,))
     if further := _FURTHER_POINTS.search(line):
         return Doubt(_how_to_give_a_bonus() if "+" in further[0] else question, (comment,))
-    return comment
+    return Doubt(question, (comment,)) if DEDUCTION.search(line) else comment
 
 
 def criterion_called(words: str, rubric: Sequence[RubricLine]) -> str:

@@ -13,6 +13,7 @@ from bot.commands.assignments.assignments import with_dates_of
 from bot.core.command import BadValue
 from bot.core.date_phrases import WEEKDAY_WORDS
 from bot.core.dates import ZONE_NAME
+from bot.core.grader_words import DEDUCTION
 from bot.core.vocabulary import corrects_number
 from bot.understanding.mentions import Kind, Mention
 from bot.understanding.times import TIME_TOKENS, UNTIL, period, time_words
@@ -31,18 +32,21 @@ _LINKS_BEFORE = words_of("a an the of on from and or am ab vor und oder")
 _LINKS_AFTER = _LINKS_BEFORE | words_of(", ( - + @ at in by around until till plus um gegen bis")
 """The words that can join two parts of one date."""
 _OTHER_NUMBER = re.compile(r"(?:section|gruppe|worth) \w+|\b\w{1,9} ?(?:points?|pts?|marks|punkt|pkt)", re.I)
+_SIGN = re.compile(r"(?:^[-+−–] ?|[ (][-+−–])$")
 _PERCENT = words_of("% percent prozent")
 
 
 @value
 def find_points(source: Source) -> str:
-    """A number that is no part of a name or a date. Of several, the one before "points" counts."""
+    """A number that is no part of a name, a date or a deduction. Of several, the one before "points"
+    counts."""
     in_mentions = {
         at
         for each in source.sentence.mentions
         if not each.hidden and (each.end - each.start > 1 or each.kind is Kind.TIME)
         for at in range(each.start, each.end)
     }
+    deductions = [range(*each.span()) for each in DEDUCTION.finditer(source.sentence.text)]
     candidates = []
     for at, word in enumerate(source.sentence.words):
         digits = re.fullmatch(r"(\d{1,4}(?:[.,]\d\d?)?)(?:/\d+)?", word.text, re.ASCII)
@@ -53,8 +57,12 @@ def find_points(source: Source) -> str:
             digits[1] if digits else "0" if word.text in {"zero", "null"} else has_unit and number(word.text)
         )
         is_old_or_maximum = source.word(at - 1) in {"of", "von", "from", "statt", "/"}
-        if count and at not in in_mentions and word.start not in source.text:
-            is_signed = source.sentence.text[: word.start].endswith((" -", " +", " −"))
+        if (
+            count
+            and at not in in_mentions
+            and not any(word.start in each for each in (source.text, *deductions))
+        ):
+            is_signed = _SIGN.search(source.sentence.text, 0, word.start)
             if is_signed or source.word(at + 1) in _PERCENT:
                 return ""  # "-3" and "80 %" are not the points themselves
             candidates.append((is_old_or_maximum, not has_unit, at, str(count)))

@@ -18,16 +18,17 @@ GRADE = "7/20: The proof is missing."
 
 @pytest.mark.parametrize(
     ("button", "seconds", "is_held"),
-    [("Skip", 300, True), ("Save 20 / 20", 1, True), ("Save 20 / 20", 9, False)],
+    [("Skip", 300, True), ("", 300, True), ("Save 20 / 20", 1, True), ("Save 20 / 20", 9, False)],
 )
-async def test_a_line_after_a_press_may_be_for_the_student_before(
+async def test_a_line_after_skip_or_save_may_be_for_the_student_before(
     world: World, client: LmsClient, grace: Person, button: str, seconds: int, is_held: bool
 ) -> None:
     async with world.bot(client) as bot:
         await set_assignment(grace)
         await hand_in(client)
         grace.say("/gradenext A1")
-        await bot.handled(grace.tap(await grace.hears("Ada's Elections: 20 / 20"), button))
+        card = await grace.hears("Ada's Elections: 20 / 20")
+        await bot.handled(grace.tap(card, button) if button else grace.say("skip"))
         world.ahead += seconds
         await bot.handled(grace.say(GRADE))
         if is_held:

@@ -150,3 +150,15 @@ async def test_a_file_reaches_the_draft_that_it_was_attached_for(room: Room, gra
     assert labels(held) == ["For /submit Essay", "For /submit Proof"]
     card = text_of(await ada.press("For /submit Essay"))
     assert all(words in card for words in ("Essay", "a.txt", "My text."))
+
+
+@pytest.mark.parametrize(("line", "button"), [("5", "Change the grade of Ada"), ("skip", "Open Ada's Essay")])
+async def test_back_leads_to_the_piece_before(room: Room, grace: Page, line: str, button: str) -> None:
+    await grace.say("/gradenext A1")
+    await grace.say(line)
+    assert labels(await grace.say("back")) == [button]
+    await grace.press(button)
+    await grace.say("7")
+    if line == "5":
+        await grace.press("Overwrite")
+    assert await points(room.classroom.client) == {"ada": 7}
