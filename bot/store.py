@@ -21,6 +21,7 @@ from typing import Any
 
 from bot.core.chat_state import NEXT_MESSAGE, ChatState, Dialog, Prompt, Session, Settings, TextPart
 from bot.core.messages import Button, FileRef, Reply, Role, Unfinished
+from bot.core.naming import NameQuestion
 from bot.core.richtext import Span, Style, Text
 from bot.history import History
 from bot.kept_files import KeptFiles
@@ -708,6 +709,7 @@ def _dialog(document: dict[str, Any] | None) -> Dialog | None:
     files = tuple(FileRef(**file) for file in document["files"])
     texts = tuple(TextPart(**part) for part in document.get("texts", ()))
     words = {name: tuple(document.get(name, ())) for name in ("doubtful", "unused")}
+    words["unclear"] = tuple(NameQuestion(**each) for each in document.get("unclear", ()))
     return Dialog(**{**document, "files": files, "texts": texts, **words})
 
 

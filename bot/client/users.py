@@ -93,6 +93,10 @@ class UserCalls(Calls):
     async def users(self, words: str = "", *, page: str = "") -> Page[User]:
         return await self._list(User, lms_pb2.KIND_USER, lms_pb2.Filter(words=words), page)
 
+    async def users_of_all_terms(self, *, page: str = "") -> Page[User]:
+        with current_term():
+            return await self._list(User, lms_pb2.KIND_USER, lms_pb2.Filter(with_left=True), page)
+
     async def users_among(self, people: Iterable[str], *, all_terms: bool = False) -> list[User]:
         """The users whose user name, former user name, student number or e-mail address is one of `people`.
         Nodes up to 0.3.0 find neither addresses nor the students of past terms."""

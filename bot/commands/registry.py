@@ -8,7 +8,7 @@ from bot.client import LmsClient
 from bot.commands.chat import distress
 from bot.commands.chat.help import ESSENTIALS
 from bot.commands.chat.session import FIRST_STEPS
-from bot.commands.common.titles import CourseTitles
+from bot.commands.common.names_in_lines import CourseTitles
 from bot.commands.people.exposed_secrets import revoke_secret
 from bot.commands.routing import routers
 from bot.commands.topics import TOPICS

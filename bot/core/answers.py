@@ -14,6 +14,7 @@ from bot.core.dialog_runner import DialogRunner
 from bot.core.drafts import Drafts, without_last
 from bot.core.grader_words import DEDUCTION, is_for_bot
 from bot.core.i18n import N_, _
+from bot.core.naming import UnclearName
 from bot.core.phrases import shorten
 from bot.core.vocabulary import DONE_WORDS, cancels, confirms, corrects_number, is_button_word
 
@@ -66,7 +67,7 @@ class AnswerHandler:
             await self._answer_files(command, dialog, line, error)
         elif error:
             await self._runner.advance(dialog, error)
-        elif cancels(line) and not (asked.secret or asked.takes(line)):
+        elif cancels(line) and (asked.people or not (asked.secret or asked.takes(line))):
             await self._runner.cancel(dialog)
         elif line:
             await self._runner.answer(dialog, asked, line)
@@ -124,8 +125,11 @@ class AnswerHandler:
                 try:
                     word = steps.without_formatting(arg, words[arg.name], self._incoming)
                     word = steps.with_indentation(command, arg, word, self._incoming)
+                    word = await self._conversation.with_ids(command, arg, word)
                     dialog = steps.fill(dialog, arg, word, self._secrets, self._incoming.message)
                     given.append(arg)
+                except UnclearName as unclear:
+                    dialog = steps.with_name_question(dialog, arg, unclear.question)
                 except BadValue as bad:
                     errors.append((str(bad), None if arg.secret else arg))
         dialog, file_error = await self.add_files(command, dialog, bool(words))

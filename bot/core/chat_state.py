@@ -11,6 +11,7 @@ from typing import Protocol
 
 from bot.core.i18n import set_language, set_time_zone, using_language, using_time_zone
 from bot.core.messages import PERMISSIONS, FileRef, Reply, Role
+from bot.core.naming import NameQuestion
 from protos.shared.chat_settings import Settings as Settings  # noqa: PLC0414 -- part of the state
 
 NEXT_MESSAGE = "next"
@@ -135,6 +136,8 @@ class Dialog:
     """The draft was opened again after an interruption, and nothing was added since."""
     joins: str = ""
     """The origin of the draft to which the user has chosen to add this one."""
+    unclear: tuple[NameQuestion, ...] = ()
+    """The open questions about names. Their arguments have no value until they are answered."""
     doubtful: tuple[str, ...] = ()
     """Words that look like options, until the user has said whether they are text."""
     sent: dict[str, float] = field(default_factory=dict)

@@ -24,6 +24,7 @@ from bot.core.messages import (
     Role,
     StreamedReply,
 )
+from bot.core.naming import People
 from bot.core.phrases import shorten
 from bot.core.shown_answers import ShownAnswers
 from bot.core.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
@@ -449,6 +450,8 @@ class Arg:
     BadValue."""
     check_with_others: Callable[[Values], None] | None = None
     """Checks the value against the other arguments as soon as it is given. Raises BadValue."""
+    people: People | None = None
+    """Whose names it takes. The core replaces them by usernames, or asks."""
 
     def takes(self, word: str) -> bool:
         try:
@@ -518,6 +521,10 @@ class Command:
         return self.subject is not None and self.subject.is_graded
 
     @property
+    def always_confirms(self) -> bool:
+        return self.confirm is not None and self.confirms is _ALWAYS_CONFIRMS
+
+    @property
     def works_in_groups(self) -> bool:
         """Other commands are for private chats only."""
         return self.for_sender or Role.GROUP in self.roles
@@ -543,18 +550,24 @@ NOT_SIGNED_IN = frozenset({Role.ANYONE})
 
 
 class Titles(Protocol):
-    """People read and type titles where the classroom has ids."""
+    """People read and type titles and names where the classroom has ids and usernames."""
 
     async def shown(self, chat: Conversation[Any], reply: Reply) -> Reply:
         """The reply with titles in the place of its references."""
         ...
 
     async def arguments(self, chat: Conversation[Any], command: Command, body: str) -> Arguments:
-        """The words of a call, with ids in the place of titles. Raises BadLine."""
+        """The words of a call, with ids for clear titles, and each name in one piece. Raises BadLine."""
         ...
 
-    async def value(self, chat: Conversation[Any], arg: Arg, words: str) -> str:
-        """The value of one argument, with an id in the place of a title."""
+    async def value(self, chat: Conversation[Any], command: Command, arg: Arg, words: str) -> str:
+        """The value of one argument, with ids and usernames. Raises UnclearName and BadValue."""
+        ...
+
+    async def choices(
+        self, chat: Conversation[Any], command: Command, arg: Arg, given: str
+    ) -> list[Choice] | None:
+        """The people or items that can follow `given` in the value; None if it takes no names."""
         ...
 
 

@@ -8,15 +8,19 @@ from __future__ import annotations
 import asyncio
 import logging
 import re
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Awaitable, Callable, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from functools import partial
 
 from bot.core import parser
-from bot.core.command import Arg, BadValue, Choice, Command, Registry, Values
+from bot.core.command import SHARED_READS, Arg, BadValue, Choice, Command, Registry, Values
+from bot.core.context import using
 from bot.core.conversation import ChatConversation
 from bot.core.errors import LmsError
 from bot.core.parser import BadLine, Call
+from bot.core.references import plain_titles
+from protos.shared.name_search import Fit, fit
 
 log = logging.getLogger(__name__)
 
@@ -24,8 +28,10 @@ SUGGESTIONS_MAX = 100
 LOOKUP_SECONDS_MAX = 1.5
 CACHE_SECONDS = 10.0
 CACHE_SIZE = 32
+NAME_WORDS_MAX = 6
 
-_KEY = re.compile(r"([a-z_]+)=")
+_KEY_AT_END = re.compile(r"(?<!\S)([a-z_]+)=$")
+_WORD_START = re.compile(r"(?:^|(?<=[\s=,;+]))(?!\s)")
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,8 +44,18 @@ class Suggestion:
 
 
 @dataclass(frozen=True, slots=True)
-class _CachedChoices:
-    choices: Sequence[Choice]
+class _Place:
+    """What can follow the beginning of a line."""
+
+    choices: Sequence[Choice] = ()
+    options: Sequence[Arg] = ()
+    takes_names: bool = False
+    takes_people: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class _Cached:
+    place: _Place
     until: float
 
 
@@ -49,13 +65,14 @@ class Completer:
 
     registry: Registry
     clock: Callable[[], float]
-    _cache: dict[tuple[str, ...], _CachedChoices] = field(default_factory=dict)
+    _cache: dict[tuple[str, ...], _Cached] = field(default_factory=dict)
 
     async def suggestions(self, conversation: ChatConversation, line: str) -> list[Suggestion]:
         """The completions of `line`, the most likely first. Raises nothing."""
         call = parser.parse_call(line)
         if call is not None and (call.body or line[-1].isspace()):
-            found = await self._arguments(conversation, call)
+            with using(SHARED_READS, {}):
+                found = await self._arguments(conversation, call)
         elif line.startswith("/"):
             found = self._commands(conversation, line)
         else:
@@ -78,65 +95,107 @@ class Completer:
         arg = command.arg(dialog.asking)
         if arg is None or arg.secret:
             return []
-        choices = await self._choices(conversation, command, arg, dialog.words)
-        return _starting_with(line, choices, written=str)
+        key = (command.name, arg.name, repr(dialog.words))
+        place = await self._cached(
+            conversation, key, partial(_place_of, conversation, command, arg, dialog.words)
+        )
+        return _fitting(line, place, written=str)
 
     async def _arguments(self, conversation: ChatConversation, call: Call) -> list[Suggestion]:
         command = self.registry.commands.get(call.name)
         if command is None or not conversation.roles & command.roles:
             return []
-        word = re.split(r"\s", call.body)[-1]
-        try:
-            given = parser.parse_arguments(call.body.removesuffix(word), command.args)
-        except BadLine:
-            return []
-        typed = [arg for arg in command.args if not (arg.secret or arg.files)]
-        if given.surplus or any(arg.rest and arg.name in given.words for arg in typed):
-            return []
-        free = [arg for arg in typed if arg.name not in given.words]
-        key = _KEY.match(word)
-        named = next((arg for arg in free if key is not None and arg.name == key[1]), None)
-        if named is not None and key is not None:
-            choices = await self._choices(conversation, command, named, given.words)
-            return _starting_with(word[key.end() :], choices)
-        found: list[Suggestion] = []
-        if (following := next((arg for arg in free if not arg.named), None)) is not None:
-            found += _starting_with(word, await self._choices(conversation, command, following, given.words))
-        return found + [
-            Suggestion(f"{arg.name}=", len(word), str(arg.prompt))
-            for arg in free
-            if arg.name.startswith(word) and (word or not arg.required)
-        ]
+        found: dict[str, Suggestion] = {}
+        starts = [each.start() for each in _WORD_START.finditer(call.body)]
+        # The last word may continue a name.
+        for start in starts[-1 if starts[-1] == len(call.body) else -NAME_WORDS_MAX :]:
+            before, typed = call.body[:start], call.body[start:]
+            read = partial(_place_after, conversation, command, before)
+            place = await self._cached(conversation, (command.name, before), read)
+            options = [
+                Suggestion(f"{arg.name}=", len(typed), str(arg.prompt))
+                for arg in place.options
+                if arg.name.startswith(typed) and (typed or not arg.required)
+            ]
+            fitting = _fitting(typed, place)
+            for each in (*fitting, *options):
+                found.setdefault(each.text, each)
+            if fitting and place.takes_people:
+                break
+        return [*found.values()]
 
-    async def _choices(
-        self, conversation: ChatConversation, command: Command, arg: Arg, words: dict[str, str]
-    ) -> Sequence[Choice]:
-        token = conversation.state.session.token if conversation.state.session else ""
-        key = (token, command.name, arg.name, *(f"{name}={word}" for name, word in sorted(words.items())))
+    async def _cached(
+        self, conversation: ChatConversation, key: tuple[str, ...], read: Callable[[], Awaitable[_Place]]
+    ) -> _Place:
+        key = (conversation.state.session.token if conversation.state.session else "", *key)
         now = self.clock()
         cached = self._cache.pop(key, None)
         if cached is None or cached.until <= now:
-            cached = _CachedChoices(await _lookup(conversation, command, arg, words), now + CACHE_SECONDS)
+            cached = _Cached(await read(), now + CACHE_SECONDS)
         self._cache[key] = cached
         while len(self._cache) > CACHE_SIZE:
             del self._cache[next(iter(self._cache))]
-        return cached.choices
+        return cached.place
 
 
-async def _lookup(
-    conversation: ChatConversation, command: Command, arg: Arg, words: dict[str, str]
-) -> Sequence[Choice]:
-    if arg.choices is None:
-        return ()
+async def _place_after(conversation: ChatConversation, command: Command, before: str) -> _Place:
+    key = _KEY_AT_END.search(before)
     try:
         async with asyncio.timeout(LOOKUP_SECONDS_MAX):
-            return await arg.choices(conversation, _values(command, words))
+            given = await conversation.arguments(command, before[: key.start() if key else None].strip())
+    except (BadLine, TimeoutError):
+        return _Place()
+    typed = [arg for arg in command.args if not (arg.secret or arg.files)]
+    free = [arg for arg in typed if arg.name not in given.words]
+    last = command.arg([*given.words][-1]) if given.words else None
+    if key:
+        arg, free = next((arg for arg in free if arg.name == key[1]), None), []
+    elif last and _person_follows(last, given.words[last.name]):
+        arg, free = last, []
+    elif before[-1:].strip() or any(arg.rest and arg.name in given.words for arg in typed):
+        return _Place()
+    else:
+        arg = next((arg for arg in free if not arg.named), None)
+    if given.surplus:
+        return _Place()
+    place = await _place_of(conversation, command, arg, given.words) if arg else _Place()
+    if arg and not (key or arg.required or arg.people):
+        # Optional arguments can be left out: `/submissions Zoë`.
+        for later in (each for each in free if each is not arg and not each.named):
+            if (more := await _place_of(conversation, command, later, given.words)).takes_names:
+                place = replace(more, choices=[*place.choices, *more.choices])
+    return replace(place, options=free)
+
+
+def _person_follows(arg: Arg, value: str) -> bool:
+    if arg.people is None:
+        return False
+    if arg.people.after_item:
+        return re.fullmatch(r"[Aa]\d+", value) is not None
+    return arg.people.several and (arg.rest or value.endswith(","))
+
+
+async def _place_of(
+    conversation: ChatConversation, command: Command, arg: Arg, words: dict[str, str]
+) -> _Place:
+    titles = conversation.registry.titles
+    own: list[Choice] = []
+    names = None
+    try:
+        async with asyncio.timeout(LOOKUP_SECONDS_MAX):
+            if titles:
+                names = await titles.choices(conversation, command, arg, words.get(arg.name, ""))
+            if arg.choices and not (names and arg.name in words):
+                own = await arg.choices(conversation, _values(command, words))
     except (BadValue, LmsError, TimeoutError) as why:
         log.info("no choices for %s of /%s: %s", arg.name, command.name, type(why).__name__)
     except Exception:
         # Not shown while the user types: the command itself will report the error.
         log.info("choices for %s of /%s failed", arg.name, command.name, exc_info=True)
-    return ()
+    # A command's own choice of items leaves out those that it would refuse.
+    choices = own if arg.choices and not arg.people else [*own, *(names or ())]
+    labels = {each.value: plain_titles(each.label) for each in choices}
+    return _Place([Choice(*each) for each in labels.items()], (), names is not None, bool(arg.people))
 
 
 def _values(command: Command, words: dict[str, str]) -> Values:
@@ -153,11 +212,14 @@ def _as_word(value: str) -> str:
     return parser.quote(value) if not value or any(character.isspace() for character in value) else value
 
 
-def _starting_with(
-    word: str, choices: Iterable[Choice], written: Callable[[str], str] = _as_word
-) -> list[Suggestion]:
-    return [
-        Suggestion(written(choice.value), len(word), choice.label)
-        for choice in choices
-        if choice.value.lower().startswith(word.lower())
-    ]
+def _fitting(typed: str, place: _Place, written: Callable[[str], str] = _as_word) -> list[Suggestion]:
+    """The choices whose value begins with the words, then those whose label fits them, the best first."""
+    if typed.startswith('"') and not place.takes_names:
+        return []
+    least = Fit.INSIDE if place.takes_names and " " not in typed else Fit.BEGINNING
+    fits = {
+        choice: Fit.EXACT if choice.value.lower().startswith(typed.lower()) else fit(typed, choice.label)
+        for choice in place.choices
+    }
+    found = sorted((choice for choice in fits if fits[choice] >= least), key=lambda choice: -fits[choice])
+    return [Suggestion(written(choice.value), len(typed), choice.label) for choice in found]

@@ -24,7 +24,7 @@ from bot.core.chat_state import (
     Settings,
     set_locale,
 )
-from bot.core.command import Command, Registry, Services
+from bot.core.command import Arg, Command, Registry, Services
 from bot.core.dates import Calendar
 from bot.core.errors import NotSignedIn
 from bot.core.i18n import AnyText, _
@@ -450,6 +450,11 @@ class ChatConversation:
         """The words of a call. Raises BadLine."""
         titles = self.registry.titles
         return await titles.arguments(self, command, body) if titles else parse_arguments(body, command.args)
+
+    async def with_ids(self, command: Command, arg: Arg, words: str) -> str:
+        """The value with ids and usernames in the place of names. Raises UnclearName and BadValue."""
+        titles = self.registry.titles
+        return await titles.value(self, command, arg, words) if titles else words
 
     async def _for_chat(self, reply: Reply) -> Reply:
         if self.before_reply and not reply.refused and (warning := await self.before_reply()):

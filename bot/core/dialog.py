@@ -15,6 +15,7 @@ from bot.core.chat_state import Dialog, TextPart
 from bot.core.command import AMENDMENTS, BASIS, SENT_AT, Arg, BadValue, Command
 from bot.core.i18n import ngettext
 from bot.core.messages import FileRef, Incoming, file_too_large
+from bot.core.naming import NameQuestion
 from bot.core.understanding import Reading
 
 LIFETIME_SECONDS = 600.0
@@ -104,6 +105,18 @@ def without(dialog: Dialog, arg: Arg) -> Dialog:
     return replace(dialog, words=words, texts=() if arg.rest else dialog.texts)
 
 
+def with_name_question(dialog: Dialog, arg: Arg, question: NameQuestion | None) -> Dialog:
+    """A question takes the place of the argument's value."""
+    others = tuple(each for each in dialog.unclear if each.arg != arg.name)
+    if question is None:
+        return replace(dialog, unclear=others)
+    return replace(without(dialog, arg), unclear=(*others, question))
+
+
+def name_question(dialog: Dialog, arg: Arg) -> NameQuestion | None:
+    return next((each for each in dialog.unclear if each.arg == arg.name), None)
+
+
 def with_unused(dialog: Dialog, unused: Iterable[str]) -> Dialog:
     return replace(dialog, unused=tuple(dict.fromkeys((*dialog.unused, *unused)))[-UNUSED_MAX:])
 
@@ -125,6 +138,7 @@ def fill(dialog: Dialog, arg: Arg, word: str, secrets: dict[str, str], message: 
     if arg.secret:
         secrets[arg.name] = word
         return dialog
+    dialog = with_name_question(dialog, arg, None)
     kept = arg.canonical(value) if arg.canonical is not None else word
     filled = replace(dialog, words={**dialog.words, arg.name: kept}, message=message or dialog.message)
     return replace(filled, texts=(TextPart(message, len(kept)),)) if arg.rest else filled
@@ -242,7 +256,8 @@ def _too_many_files(files_max: int, left_out: Sequence[str]) -> str:
 def next_missing(command: Command, dialog: Dialog, secrets: Mapping[str, str]) -> Arg | None:
     """The next argument to ask for."""
     for arg in command.args:
-        if arg.required and not (arg.files or arg.secret) and arg.name not in dialog.words:
+        is_needed = arg.required or name_question(dialog, arg)
+        if is_needed and not (arg.files or arg.secret) and arg.name not in dialog.words:
             return arg
     files = files_arg(command)
     # After the first file the user has to say when all files are there. A text alone needs no files.

@@ -36,6 +36,7 @@ from bot.core.drafts import LIFETIME_SECONDS as DRAFT_SECONDS
 from bot.core.errors import LmsError, NotSignedIn
 from bot.core.i18n import N_, AnyText, LazyText, _, duration, ngettext
 from bot.core.messages import Button, FileUnavailable, Reply, Role, StreamedReply
+from bot.core.naming import UnclearName
 from bot.core.phrases import excerpt, shorten
 from bot.core.questions import Questions, keep_part
 from bot.core.richtext import Text, lines, plain
@@ -199,6 +200,8 @@ class DialogRunner:
             meant, word = await self._questions.resolve(command, dialog, arg, word)
             part = await self._questions.part(command, dialog, meant)
             value, text = (word, "") if part is None else keep_part(part, meant, word)
+            if part is not None:
+                value = await self._conversation.with_ids(command, meant, value)
             value = steps.with_indentation(command, meant, value, self._conversation.incoming)
             message = self._conversation.incoming.message
             if command.collects and meant is not arg:
@@ -207,6 +210,8 @@ class DialogRunner:
                 filled = steps.fill(dialog, meant, value, self._secrets, message)
             if text and (text_arg := steps.text_arg(command)) is not None:
                 filled = steps.append_paragraph(filled, text_arg, text, message)
+        except UnclearName as unclear:
+            await self.advance(steps.with_name_question(dialog, arg, unclear.question))
         except BadValue as bad:
             await self.advance(dialog, str(bad), arg)
         except LmsError as failure:
@@ -227,7 +232,7 @@ class DialogRunner:
                 keep_part(part, arg, word)
         except BadValue:
             return False
-        except LmsError:
+        except (LmsError, UnclearName):
             return True
         return meant is arg and (part is not None or arg.takes(word))
 
@@ -269,7 +274,8 @@ class DialogRunner:
         *,
         repeats_question: bool = True,
     ) -> None:
-        known = await arg.known(self._conversation) if arg.known and not error else None
+        unclear = steps.name_question(dialog, arg)
+        known = await arg.known(self._conversation) if arg.known and not (error or unclear) else None
         if known is not None:
             await self.advance(steps.fill(dialog, arg, known, self._secrets))
             return
@@ -279,7 +285,7 @@ class DialogRunner:
             await self.refuse(f"{error}\n{hint}" if error else hint)
             return
         if command.aside and self.suspended.dialog is not None:
-            await self.refuse(error)
+            await self.refuse(unclear.text if unclear else error)
             return
         invalid = (dialog.refusals if dialog.asking == arg.name else 0) + 1 if error else 0
         if invalid >= steps.INVALID_ANSWERS_MAX and not (dialog.files or dialog.origin):

@@ -22,6 +22,7 @@ from bot.core.guesses import NOT_UNDERSTOOD
 from bot.core.i18n import _
 from bot.core.last_message import GO_ON
 from bot.core.messages import Button, Opens, Reply, Role
+from bot.core.naming import UnclearName
 from bot.core.parser import BadLine, Call
 from bot.core.richtext import plain
 from bot.core.understanding import Reading, Sense
@@ -126,7 +127,11 @@ class GroupDispatcher:
         try:
             for arg in command.args:
                 if arg.name in given.words:
-                    dialog = steps.fill(dialog, arg, given.words[arg.name], self._secrets)
+                    word = await self._conversation.with_ids(command, arg, given.words[arg.name])
+                    dialog = steps.fill(dialog, arg, word, self._secrets)
+        except UnclearName as unclear:
+            await self._runner.refuse(unclear.question.text)
+            return
         except BadValue as bad:
             # An unlinked group knows no titles, so even a correct one is invalid there.
             lacks_link = self._conversation.state.session is None and Role.ANYONE not in command.roles

@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 import unicodedata
 from collections.abc import Callable, Collection, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
 from bot.core.command import Arg, BadValue, Command, NotThisArgument
 from bot.core.i18n import _
@@ -157,6 +157,8 @@ class Arguments:
     """The rest of the line, if it has too many words."""
     unused: tuple[str, ...] = ()
     """Reading.unused of a plain message."""
+    starts: dict[str, int] = field(default_factory=dict, compare=False)
+    """Where each value begins in the line."""
 
 
 def parse_arguments(body: str, args: Sequence[Arg]) -> Arguments:
@@ -168,6 +170,7 @@ def parse_arguments(body: str, args: Sequence[Arg]) -> Arguments:
     places = [arg for arg in args if not arg.files and (arg.inline or not arg.secret)]
     names = {arg.name for arg in places}
     words: dict[str, str] = {}
+    starts: dict[str, int] = {}
     at = _skip(body, 0)
     while at < len(body):
         key = _key(body, at, names)
@@ -177,10 +180,11 @@ def parse_arguments(body: str, args: Sequence[Arg]) -> Arguments:
         else:
             free = [arg for arg in places if not arg.named and arg.name not in words]
             if not free:
-                return Arguments(words, body[at:])
+                return Arguments(words, body[at:], starts=starts)
             if any(arg.rest for arg in free):
                 free = [arg for arg in free if not arg.quoted_before_text or _stands_apart(arg, body, at)]
             arg = free[0] if free[0].rest else _arg_of(_word(body, at)[0], free)
+        starts[arg.name] = at
         if arg.rest:
             options = {arg.name: arg for arg in places if arg.named and arg.name not in words}
             end = _end_of_text(body, at, options)
@@ -188,7 +192,7 @@ def parse_arguments(body: str, args: Sequence[Arg]) -> Arguments:
         else:
             words[arg.name], at = _whole_word(arg, body, at, names)
         at = _skip(body, at)
-    return Arguments(words)
+    return Arguments(words, starts=starts)
 
 
 def _stands_apart(arg: Arg, body: str, at: int) -> bool:

@@ -2,20 +2,21 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from typing import Any
 
 from bot.core import dialog as steps
 from bot.core.chat_state import Dialog
-from bot.core.command import Arg, BadValue, Choice, Command, Conversation, NotThisArgument, Part
+from bot.core.command import Arg, BadValue, Choice, Command, NotThisArgument, Part
+from bot.core.conversation import ChatConversation
 from bot.core.i18n import AnyText, _
 from bot.core.messages import Button
+from bot.core.naming import UnclearName
 from bot.core.parser import split_answer
 from bot.core.references import plain_titles
 from bot.core.richtext import label
-from bot.core.vocabulary import is_short
+from bot.core.vocabulary import confirms, is_short
+from protos.shared.name_search import Fit, called
 
 BUTTON_BYTES_MAX = 64
 CHOICES_MAX = 8
@@ -24,11 +25,13 @@ CHOICES_MAX = 8
 class Questions:
     """The methods raise BadValue and LmsError if they need the classroom."""
 
-    def __init__(self, conversation: Conversation[Any], secrets: Mapping[str, str]) -> None:
+    def __init__(self, conversation: ChatConversation, secrets: Mapping[str, str]) -> None:
         self._conversation = conversation
         self._secrets = secrets
 
     async def prompt(self, command: Command, dialog: Dialog, arg: Arg, given: Sequence[Arg]) -> AnyText:
+        if unclear := steps.name_question(dialog, arg):
+            return unclear.text
         part = await self.part(command, dialog, arg)
         if part is not None:
             return part.prompt
@@ -76,27 +79,38 @@ class Questions:
                 return ()
             done = Button(_("Done"), f"done:{steps.tag(dialog)}")
             return ((done,),) if dialog.files or not (arg.required or arg.asked_for) else ()
+        if unclear := steps.name_question(dialog, arg):
+            return _choice_buttons(command, dialog, arg, [Choice(*each) for each in unclear.labels.items()])
         if arg.choices is None:
             return ()
         given = steps.values(command, dialog, self._secrets)
         if arg.count_choices is not None and await arg.count_choices(self._conversation, given) > CHOICES_MAX:
             return ()
         choices = await arg.choices(self._conversation, given)
-        if len(choices) > CHOICES_MAX:
-            return ()
-        start = f"pick:{steps.tag(dialog)}:{command.args.index(arg)}"
-        buttons = [Button(label(choice.label), f"{start}:{choice.value}") for choice in choices]
-        return tuple((button,) for button in buttons if len(button.data.encode()) <= BUTTON_BYTES_MAX)
+        return () if len(choices) > CHOICES_MAX else _choice_buttons(command, dialog, arg, choices)
 
     async def resolve(self, command: Command, dialog: Dialog, arg: Arg, line: str) -> tuple[Arg, str]:
         """The argument that `line` answers, and its value.
 
         If `arg` does not accept the line, it can be the label of a choice, a title, or the text that the
         command asks for later. That needs several words: one is more likely a mistyped choice.
+        Raises UnclearName.
         """
         if arg.secret:
             return arg, line
         line = steps.without_formatting(arg, line, self._conversation.incoming)
+        if unclear := steps.name_question(dialog, arg):
+            if len(unclear.labels) == 1 and confirms(line, command):
+                line = min(unclear.labels)
+            return arg, await self._conversation.with_ids(command, arg, unclear.before + line + unclear.after)
+        # The choices are not everybody: the only Lee among them may not be the one who is meant.
+        if arg.people and await self.part(command, dialog, arg):
+            return arg, line
+        if arg.people and (arg.takes(line) or not arg.people.after_item):
+            return arg, await self._conversation.with_ids(command, arg, line)
+        return await self._choice_or_text(command, dialog, arg, line)
+
+    async def _choice_or_text(self, command: Command, dialog: Dialog, arg: Arg, line: str) -> tuple[Arg, str]:
         try:
             arg.parse(line)
         except BadValue as bad:
@@ -109,11 +123,14 @@ class Questions:
             named = _named(await arg.choices(self._conversation, given), line)
         if len(named) == 1:
             return arg, named[0].value
-        titles = self._conversation.registry.titles
-        if titles and (with_id := await titles.value(self._conversation, arg, line)) != line:
-            return arg, with_id
         text = steps.missing_text(command, dialog) if may_be_text and not named else None
-        return text or arg, line
+        try:
+            with_id = await self._conversation.with_ids(command, arg, line)
+        except UnclearName:
+            if text is None:
+                raise
+            return text, line
+        return (arg, with_id) if with_id != line else (text or arg, line)
 
 
 def keep_part(part: Part, arg: Arg, line: str) -> tuple[str, str]:
@@ -128,13 +145,14 @@ def keep_part(part: Part, arg: Arg, line: str) -> tuple[str, str]:
         raise
 
 
+def _choice_buttons(
+    command: Command, dialog: Dialog, arg: Arg, choices: Sequence[Choice]
+) -> tuple[tuple[Button, ...], ...]:
+    start = f"pick:{steps.tag(dialog)}:{command.args.index(arg)}"
+    buttons = [Button(label(choice.label), f"{start}:{choice.value}") for choice in choices]
+    return tuple((button,) for button in buttons if len(button.data.encode()) <= BUTTON_BYTES_MAX)
+
+
 def _named(choices: Sequence[Choice], line: str) -> list[Choice]:
     """The choices with this label, or else those whose label contains the line."""
-    typed = _words(line)
-    equal = [choice for choice in choices if _words(choice.label) == typed]
-    return equal or [choice for choice in choices if typed in _words(choice.label)]
-
-
-def _words(line: str) -> str:
-    """The line in lower case, with a space before and after each word."""
-    return " ".join(["", *re.findall(r"\w+", plain_titles(line).casefold()), ""])
+    return called(line, {choice: plain_titles(choice.label) for choice in choices}, Fit.PHRASE)

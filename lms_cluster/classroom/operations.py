@@ -178,7 +178,8 @@ def command(
     once         Whether the outcome is stored for retries. If not, the function must be idempotent.
     fingerprint  Returns the client's request, if the node adds values to it that differ in a retry.
     prepare      Runs on the accepting node, and completes the message with what depends on the course's time
-                 zone. A retry must get the same message. Returns what is added to the response.
+                 zone, or on rules that can change. A retry must get the same message. Returns what is added
+                 to the response.
     since        The version of the rules that added the command. It is refused while a node has older ones.
     new_fields   The same for fields that were added later, as {"NewAnswer.wording": 9}.
     optional     Those new fields of the message that are left out instead. A retry is the same request with

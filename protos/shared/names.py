@@ -12,7 +12,9 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from enum import Enum, auto
 from itertools import pairwise
+from unicodedata import east_asian_width
 
+from protos.shared.name_search import Fit, fit, is_letter, plain_words
 from protos.shared.names_nouns import GENERAL, KINDS, NOUNS, QUIZZES, READINGS, WORK
 from protos.shared.text_caches import text_cache
 from protos.shared.words import Word, number, ordinal, split, words_of
@@ -367,7 +369,11 @@ def find_titles(words: Sequence[Word], items: Sequence[Item], spelling: Spelling
         is_term = len(initials) > 2 and initials not in KINDS and initials in texts  # "rpc"
         if is_term and not spelling.is_common(initials):
             yield Name(Form.TITLE, texts.index(initials), texts.index(initials) + 1, (item.id,), sort)
-        for start, end, found in runs(texts, [meant[typed].intersection(title) for typed in texts]):
+        in_title = [meant[typed].intersection(title) for typed in texts]
+        for start, end in _spelled_otherwise(texts, in_title, item.title, spelling):
+            in_title[start:end] = [set()] * (end - start)
+            yield Name(Form.TITLE, start, end, (item.id,), sort, 1 + end - start)
+        for start, end, found in runs(texts, in_title):
             weight = sum(1 / shared[word] for word in found) + len(found) / len(title)
             run = [spelling.corrected(typed) for typed in texts[start:end]]
             is_whole = len(found) == len(title) and len(run) > 1
@@ -376,6 +382,31 @@ def find_titles(words: Sequence[Word], items: Sequence[Item], spelling: Spelling
             # "Check my grade" is not about "Replication check", but "the check quiz" is.
             elif number(run[0]) is None and (run[0] in WORK or not _THINGS.isdisjoint(texts[end : end + 1])):
                 yield Name(Form.COMMON, start, end, (item.id,), sort, weight / 2)
+
+
+def _spelled_otherwise(
+    texts: Sequence[str], in_title: Sequence[set[str]], title: str, spelling: Spelling
+) -> Iterator[tuple[int, int]]:
+    """The start and the end of each phrase of the title that is typed with other accents or spaces."""
+    reached = 0
+    for start, first in enumerate(texts):
+        if start < reached or not first.isalnum() or first in _FILLERS:
+            continue
+        longest = start
+        for end in range(start + 1, min(len(texts), start + len(title)) + 1):
+            how = fit(typed := "".join(texts[start:end]), title)
+            if not how:
+                break
+            # Chinese and Japanese have no spaces between their words.
+            is_phrase = how >= Fit.PHRASE or (len(typed) > 1 and east_asian_width(typed[0]) == "W")
+            if is_phrase and plain_words(texts[end - 1]):
+                longest = end
+        others = (texts[at] for at in range(start, longest) if not in_title[at] and texts[at] not in _FILLERS)
+        if any(
+            is_letter(word[0]) and len(word.encode()) > 1 and not spelling.is_common(word) for word in others
+        ):
+            reached = longest
+            yield start, longest
 
 
 @text_cache(65_536)

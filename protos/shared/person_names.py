@@ -1,28 +1,40 @@
-"""Compares the names of people as they are typed: in any case, and without accents, umlauts and titles.
-
-Apply must not use these rules, so that they can change.
-"""
+"""Which people a typed name means. It adds usernames and forms of address to the rules of `name_search`."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import re
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
 
+from protos.shared.name_search import Fit, best, fit, has_accents, word_spellings
 from protos.shared.text_caches import text_cache
 from protos.shared.words import words_of
-from protos.texts import search_words, without_umlauts
 
-_TITLES = words_of("dr prof professor mr mrs ms miss frau herr herrn")
+TITLES = words_of("dr prof professor mr mrs ms miss frau herr herrn")
+_TITLES_AT_START = re.compile(rf"(?:(?:{'|'.join(sorted(TITLES))})[. ]+)+", re.IGNORECASE)
+_INITIAL = re.compile(r"[a-z]\.?")
 
 NameWord = frozenset[str]
 """The spellings of one word of a name: "muller" and "mueller". Two words match if they share a spelling."""
 
 
+@dataclass(frozen=True, slots=True)
+class Match:
+    usernames: Sequence[str]
+    """The people who fit best."""
+    fit: Fit
+    rivals: Sequence[str] = ()
+    """Others who have all the words too, as Mary Ann Lee has for "Ann Lee"."""
+
+    @property
+    def is_sure(self) -> bool:
+        """Whether something may be saved for this person before the user has seen who it is."""
+        return len(self.usernames) == 1 and self.fit >= Fit.WORDS and not self.rivals
+
+
 @text_cache(16_384)
 def name_words(name: str) -> tuple[NameWord, ...]:
-    plain, written_out = search_words(name), search_words(without_umlauts(name))
-    if len(plain) != len(written_out):
-        written_out = plain
-    return tuple(frozenset(pair) for pair in zip(plain, written_out, strict=True) if pair[0] not in _TITLES)
+    return tuple(word for word in word_spellings(name) if not word & TITLES)
 
 
 def spellings(name: str) -> frozenset[str]:
@@ -30,13 +42,40 @@ def spellings(name: str) -> frozenset[str]:
     return frozenset[str]().union(*name_words(name))
 
 
-def people_called(typed: str, names: Mapping[str, str]) -> list[str]:
-    """Returns the usernames of the people whose names have all typed words, which can be initials."""
-    wanted = name_words(typed)
+def person_fit(typed: str, username: str, name: str, other_ids: Iterable[str] = ()) -> Fit:
+    """`other_ids` are the student number and former usernames. They fit only loosely, because a number may
+    be meant as points."""
+    lower = typed.strip().lower()
+    if lower.endswith(suffix := f"({username})"):  # as the bot shows people
+        return Fit.EXACT if fit(lower.removesuffix(suffix), name) else Fit.NONE
+    found = fit(typed, name)
+    if titles := _TITLES_AT_START.match(typed):
+        found = max(found, fit(typed[titles.end() :], name))
+    if _INITIAL.fullmatch(lower) or lower.isdecimal():
+        found = min(found, Fit.BEGINNING)
+    if lower == username:
+        return max(found, Fit.PHRASE)
+    ids = [username, *map(str.lower, other_ids)]
+    if lower.isdecimal():
+        return Fit.BEGINNING if lower in ids else found
+    if found < Fit.BEGINNING and lower and any(lower in each for each in ids):
+        return Fit.BEGINNING if any(each.startswith(lower) for each in ids) else Fit.INSIDE
+    return found
 
-    def has_all_words(name: str) -> bool:
-        words = spellings(name)
-        with_initials = words | {word[0] for word in words}
-        return all(word & with_initials for word in wanted)
 
-    return [username for username, name in names.items() if wanted and has_all_words(name)]
+def people_called(
+    typed: str, names: Mapping[str, str], other_ids: Mapping[str, Sequence[str]] | None = None
+) -> Match:
+    """Both mappings are by username. A username means its owner, but "Ben" with a capital is any Ben."""
+    if typed in names:
+        return Match([typed], Fit.EXACT)
+    ids = other_ids or {}
+    fits = {each: person_fit(typed, each, name, ids.get(each, ())) for each, name in names.items()}
+    top = max(fits.values(), default=Fit.NONE)
+    full = [username for username, each in fits.items() if each >= Fit.ALL_WORDS]
+    if top is Fit.EXACT and has_accents(typed):
+        # Lê Hà is not Lê Hạ. But "Jose" may be José, and "Li Wei" may be Wei Li.
+        full = [username for username in full if fits[username] is not Fit.WHOLE]
+    if not full:
+        return Match(best(fits), top)
+    return Match(full, top, [username for username, each in fits.items() if Fit.WORDS <= each <= Fit.PHRASE])

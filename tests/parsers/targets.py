@@ -13,7 +13,7 @@ from bot.adapters.web.viewer.formats import show
 from bot.adapters.web.viewer.jobs import Job, Place
 from bot.client import AssignmentRules, RubricLine
 from bot.commands.assignments import assignment_rules
-from bot.commands.common import csv_files, people, workbooks
+from bot.commands.common import csv_files, workbooks
 from bot.commands.common.archives import NamesInFolder, portable_name
 from bot.commands.common.days import read_days
 from bot.commands.common.doubtful_parts import doubt_inside
@@ -46,6 +46,7 @@ from protos.material_formats import Format
 from protos.shared import names, words
 from protos.shared.hidden_parts import CannotCheck, student_file
 from protos.shared.latex_formulas import formula_as_text
+from protos.shared.person_names import people_called
 from tests.bot.commands.gradebook.test_gradebook import BOOK, NOW
 from tests.bot.commands.quizzes import test_quiz_files as quizzes
 from tests.lms_cluster.course_files import repacked, zipped
@@ -163,7 +164,7 @@ PARSERS = (
     ),
     _typed("past-date", CALENDAR.parse_since, "2026-01-01 0:30", "fri 18:00", "-7d"),
     _typed("days", partial(read_days, CALENDAR), "next week", "friday", "2026-12-31"),
-    _typed("person", partial(people.find_student, {"ada": "Ada Lovelace", "linus": "Linus"}), "Ada Lovelace"),
+    _typed("person", partial(people_called, names={"ada": "Ada Lovelace", "linus": "Linus"}), "Ada Lovelace"),
     _typed("items", _name_items, "is hw2 or the second quiz, A1 and my last Lamport homework due in week 3?"),
     _typed("file-names", _name_files, "Essay. final.pdf\ncon.txt\nZoë"),
     _typed("marks", parse_marks, "17.5", "20+2", "clarity:8,proof:9", "15/20"),

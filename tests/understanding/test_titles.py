@@ -45,7 +45,8 @@ def test_text_of_a_user_is_never_a_reference() -> None:
         ("amara", ["/materials time and clocks"], "Time and clocks"),
         ("amara", ["Raft: leader election"], "Raft: leader election"),
         ("amara", ["/grades „Clocks on paper“"], "Clocks on paper, 16 / 20"),
-        ("amara", ["/grades Clocks", "Clocks on paper"], "Clocks on paper, 16 / 20"),
+        ("amara", ["/grades Clocks"], "Clocks on paper, 16 / 20"),
+        ("amara", ["/grades Watches", "Clocks on paper"], "Clocks on paper, 16 / 20"),
         ("okonkwo", ["/grade Clocks on paper dmitri 9"], "Graded Dmitri Sokolov's Clocks on paper: 9 / 20"),
         ("okonkwo", ["/grade", "Clocks on paper dmitri", "9"], "Graded Dmitri Sokolov's Clocks on paper"),
         ("okonkwo", ['/submissions assignment="Clocks on paper"'], "4 submissions Clocks on paper"),
@@ -93,4 +94,4 @@ async def test_a_title_that_two_assignments_have_names_neither(course: Course) -
     await okonkwo.say('/newassignment "Five logs" 5 +7d Again.')
     await okonkwo.press("Confirm")
     question = await okonkwo.say('/withdrawassignment "Five logs"')
-    assert all(part in question for part in ("Which assignment", "[Five logs (A3)]", "[Five logs (A7)]"))
+    assert all(part in question for part in ("Which one?", "[Five logs (A3)]", "[Five logs (A7)]"))

@@ -41,6 +41,7 @@ from bot.core.richtext import Text, quote
 from protos.limits import FILES_MAX, TITLE_CHARACTERS_MAX
 from protos.shared.deadlines import has_passed
 from protos.shared.hidden_parts import student_text
+from protos.shared.name_search import fit
 
 CHANGES_SHOWN = 5
 
@@ -115,7 +116,7 @@ async def list_assignments(chat: Chat, values: Values) -> Reply:
         return card(_("There are no assignments yet."), buttons=[menu_button(command)])
     words = values["title"]
     if words:
-        found = [each for each in found if _title_contains(each, words)]
+        found = [each for each in found if fit(words, each.title)]
         if not found:
             return card(
                 _("No assignment has “{words}” in its title.", words=phrases.shorten(words)),
@@ -448,12 +449,6 @@ async def assignment_choices(chat: Chat, values: Values) -> list[Choice]:
     if not assignments:
         raise BadValue(_("There are no assignments yet."))
     return [Choice(each.id, phrases.item_label(each.id, each.title)) for each in assignments]
-
-
-def _title_contains(assignment: Assignment, words: str) -> bool:
-    """Whether the title contains all the words, in any order."""
-    title = assignment.title.casefold()
-    return all(word in title for word in words.casefold().split())
 
 
 def _by_urgency(assignments: Sequence[Assignment], now: datetime) -> list[Assignment]:

@@ -34,6 +34,7 @@ from bot.core.dates import continues_date
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
+from bot.core.naming import People
 from bot.core.phrases import names_together
 from bot.core.richtext import bold
 from protos.shared.deadlines import has_passed
@@ -83,11 +84,12 @@ async def _students_as_choices(chat: Chat, values: Values) -> list[Choice]:
 _ASSIGNMENT = replace(ASSIGNMENT, choices=assignment_choices, check=check_changeable)
 _STUDENT = Arg(
     "student",
-    N_("Which student? Their user name."),
+    N_("Which student?"),
     parse=people.person_name,
     choices=_students_as_choices,
     count_choices=_count_students,
     check=_require_student,
+    people=People("students"),
 )
 
 
@@ -167,8 +169,9 @@ def _before_everybodys(chat: Chat, assignment: Assignment, given: datetime) -> L
     _ASSIGNMENT,
     replace(
         _STUDENT,
-        prompt=N_("For whom? A student's user name, or a section."),
+        prompt=N_("For whom? A student or a section."),
         check=_require_student_or_section,
+        people=People("students", or_section=True),
     ),
     lambda calendar: Arg(
         "due",

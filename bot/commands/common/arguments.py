@@ -12,6 +12,7 @@ from bot.client import Recipient
 from bot.core import phrases
 from bot.core.command import Arg, BadValue, NotThisArgument
 from bot.core.i18n import N_, LazyText, _, words_in_all_languages
+from bot.core.naming import People
 from protos.limits import PASSWORD_CHARACTERS_MIN, POINTS_MAX
 from protos.shared.numbers import parse_hundredths
 
@@ -203,8 +204,14 @@ def yes_or_no(word: str) -> bool:
     raise BadValue(_("Type yes or no."))
 
 
-def list_arg(name: str, prompt: LazyText, parse: Callable[[str], Any]) -> Arg:
+def list_arg(name: str, prompt: LazyText, parse: Callable[[str], Any], people: People | None = None) -> Arg:
     """An option such as `add=ada, linus`, whose value continues after each comma."""
     return Arg(
-        name, prompt, parse, required=False, named=True, goes_on=lambda text, _next: text.endswith(",")
+        name,
+        prompt,
+        parse,
+        required=False,
+        named=True,
+        goes_on=lambda text, _next: text.endswith(","),
+        people=people,
     )

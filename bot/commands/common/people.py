@@ -1,4 +1,4 @@
-"""Looks up users by user name or by words of their name."""
+"""Arguments for people, and users by their user names. `name_lookup` has replaced typed names before."""
 
 from __future__ import annotations
 
@@ -13,11 +13,9 @@ from bot.core import phrases
 from bot.core.command import Arg, BadValue, too_many_words
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Role
+from bot.core.naming import People
 from protos.limits import DISPLAY_NAME_CHARACTERS_MAX
-from protos.shared.person_names import people_called, spellings
-
-SUGGESTIONS_MAX = 5
-
+from protos.shared.person_names import spellings
 
 _bounded_name = arguments.bounded(DISPLAY_NAME_CHARACTERS_MAX)
 
@@ -34,6 +32,7 @@ STUDENT = Arg(
     parse=person_name,
     required=False,
     rest=True,
+    people=People("students", harmless=True),
 )
 """The student whose work an instructor wants to see. Students see their own."""
 
@@ -45,6 +44,10 @@ def user_label(user: User | RosterRow) -> str:
 
 async def all_users(lms: LmsClient) -> list[User]:
     return await all_pages(lambda page: lms.users(page=page))
+
+
+async def users_of_all_terms(lms: LmsClient) -> list[User]:
+    return await all_pages(lambda page: lms.users_of_all_terms(page=page))
 
 
 async def named_users(lms: LmsClient, usernames: Collection[str]) -> dict[str, User]:
@@ -74,7 +77,13 @@ async def require_user(chat: Chat, username: str) -> User:
     raise BadValue(unknown_users([username]))
 
 
-USER = Arg("username", N_("Which user? Their user name."), parse=arguments.username, check=require_user)
+USER = Arg(
+    "username",
+    N_("Which user?"),
+    parse=arguments.username,
+    check=require_user,
+    people=People("everybody", all_terms=True),
+)
 
 
 async def student_names(lms: LmsClient, wanted: Collection[str] = ()) -> dict[str, str]:
@@ -91,21 +100,14 @@ def names_of_students(users: Iterable[User]) -> dict[str, str]:
 
 def unknown_student(names: Mapping[str, str], words: str) -> BadValue:
     """The error, with suggestions."""
-    called = people_called(words, names)
-    if len(called) > 1:
-        listed = [phrases.name_and_username(names[each], each) for each in called[:SUGGESTIONS_MAX]]
-        students = ", ".join([*listed, *phrases.and_more(len(called) - SUGGESTIONS_MAX)])
-        return BadValue(_("Which one? Type the user name: {students}", students=students))
-    return BadValue(_no_such_student(words, called or _similar(names, words)))
+    return BadValue(_no_such_student(words, _similar(names, words)))
 
 
-def find_student(names: Mapping[str, str], words: str) -> str:
-    """The user name of the only student that matches. Raises BadValue for none or several."""
-    username = words.partition("@")[0]
-    called = [username] if username in names else people_called(words, names)
-    if len(called) != 1:
-        raise unknown_student(names, words)
-    return called[0]
+def require_student(names: Mapping[str, str], username: str) -> str:
+    """Returns the user name. Raises BadValue if it is not among `names`."""
+    if username not in names:
+        raise unknown_student(names, username)
+    return username
 
 
 def require_instructor(chat: Chat, words: str, example: str) -> None:

@@ -19,7 +19,7 @@ from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import lines
 from protos.limits import SECTION_CHARACTERS_MAX, SECTIONS_MAX
 from protos.shared.context_values import ContextValue
-from protos.texts import search_words
+from protos.shared.name_search import Fit, called, plain_words
 
 Result = TypeVar("Result")
 Step = Callable[[Chat, Values], Awaitable[Result]]
@@ -58,16 +58,8 @@ def handle(name: str) -> str:
 def sections_called(words: str, names: Collection[str]) -> list[str]:
     """The section with this name, or else those whose name ends with the words, or else has them all."""
     exact = [name for name in names if words.strip().casefold() in {name.casefold(), handle(name)}]
-    wanted = _words(words)
-    if exact or not wanted:
-        return exact
-    ending = [name for name in names if _words(name)[-len(wanted) :] == wanted]
-    return ending or [name for name in names if set(wanted) <= set(_words(name))]
-
-
-def _words(name: str) -> list[str]:
-    """The words of a name, without the leading zeros of numbers."""
-    return [word.lstrip("0") or "0" for word in search_words(name)]
+    found, wanted = exact or called(words, {name: name for name in names}, Fit.WORDS), plain_words(words)
+    return [name for name in found if plain_words(name)[-len(wanted) :] == wanted] or found
 
 
 def find_section(words: str, names: Collection[str]) -> str:

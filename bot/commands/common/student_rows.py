@@ -12,7 +12,8 @@ from bot.commands.common.people import all_users
 from bot.core import phrases
 from bot.core.command import BadValue
 from bot.core.i18n import N_, _
-from protos.texts import search_words
+from protos.shared.name_search import Fit, fit, plain_words, whole_forms
+from protos.shared.person_names import people_called
 
 LOST_ZEROS = N_(
     "Spreadsheets drop the leading zeros of student numbers. Format the column as text, and restore them."
@@ -37,11 +38,10 @@ class StudentRows:
         self._by_email = {
             each.email.lower(): each.username for each in students if owners[each.email.lower()] == 1
         }
-        self._by_name: dict[tuple[str, ...], list[str]] = {}
-        for each in sorted(students, key=lambda student: student.disabled):
-            called = self._by_name.setdefault(name_key(each.display_name), [])
-            if not (each.disabled and called):
-                called.append(each.username)
+        self._by_name: dict[str, list[User]] = {}
+        for each in students:
+            for form in whole_forms(each.display_name):
+                self._by_name.setdefault(form, []).append(each)
 
     def cell(self, row: Row, meaning: str) -> str:
         """The cell, or an empty text without such a column. Brightspace writes "#" before user names."""
@@ -59,7 +59,11 @@ class StudentRows:
 
     def called(self, name: str) -> Sequence[str]:
         """The user names of the students with this name. "Diallo, Amara" is the same as "Amara Diallo"."""
-        return self._by_name.get(name_key(name), [])
+        forms = sorted(whole_forms(name[:NAME_CHARACTERS_READ]))
+        alike = [each for form in forms for each in self._by_name.get(form, ())]
+        alike = [each for each in alike if fit(name, each.display_name) >= Fit.ALL_WORDS]
+        alike = [each for each in alike if not each.disabled] or alike
+        return people_called(name, {each.username: each.display_name for each in alike}).usernames
 
     def username(self, row: Row) -> str:
         """A user name from the table may belong to nobody. Raises BadValue if the student is not found."""
@@ -107,4 +111,4 @@ async def users_in_rows(lms: LmsClient, rows: Sequence[Row], columns: Mapping[st
 
 
 def name_key(name: str) -> tuple[str, ...]:
-    return tuple(sorted(search_words(name)))
+    return tuple(sorted(plain_words(name)))

@@ -32,6 +32,7 @@ from bot.core.errors import BadArgument
 from bot.core.i18n import N_, AnyText, LazyText, _, ngettext, words_in_all_languages
 from bot.core.messages import Reply, Role
 from protos.limits import TITLE_CHARACTERS_MAX
+from protos.shared.name_search import called
 
 ASSIGNMENTS_SHOWN = 15
 CURRENT = "current"
@@ -263,9 +264,10 @@ def term_label(term: Term) -> str:
 async def past_term_named(chat: Chat, words: str) -> Term:
     """Finds a past term by its number or a part of its name. Raises BadValue."""
     terms = [term for term in await _terms(chat) if term.ended_at is not None]
-    wanted = words.casefold()
-    found = [term for term in terms if wanted in {term.id, term_label(term).casefold()}]
-    found = found or [term for term in terms if wanted in term_label(term).casefold()]
+    ids = [term.id for term in terms if term.id == words] or called(
+        words, {term.id: term_label(term) for term in terms}
+    )
+    found = [term for term in terms if term.id in ids]
     if len(found) != 1:
         raise BadValue(_("There is no past term {term}. /term lists them.", term=phrases.shorten(words)))
     return found[0]

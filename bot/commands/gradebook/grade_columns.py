@@ -22,11 +22,12 @@ from bot.commands.common.columns import (
     unknown_column,
 )
 from bot.commands.common.csv_files import Row, Sheet
+from bot.commands.common.student_rows import StudentRows
 from bot.commands.common.titles import id_of
 from bot.core import phrases
 from bot.core.command import BadValue, Part
 from bot.core.i18n import N_, _
-from protos.texts import search_words
+from protos.shared.name_search import plain_words
 
 STUDENT = "student"
 """The meaning of the column with the students. The others are ids of assignments."""
@@ -243,13 +244,7 @@ def _id_in(name: str, assignments: Sequence[Assignment]) -> str:
     if _COMPUTED.fullmatch(name) or is_about_students(name):
         return leading_id
     title = _AFTER_TITLE.sub("", name)
-    for words in (search_words(title), search_words(_BEFORE_TITLE.sub("", title))):
-        named = [each for each in assignments if words and search_words(each.title) == words]
-        # An export has no withdrawn assignments.
-        named = [each for each in named if not each.withdrawn] or named
-        if len(named) == 1:
-            return named[0].id
-    return leading_id
+    return id_of(title, assignments) or id_of(_BEFORE_TITLE.sub("", title), assignments) or leading_id
 
 
 def _shortened(name: str) -> str:
@@ -258,10 +253,10 @@ def _shortened(name: str) -> str:
 
 def _most_similar(name: str, assignments: Sequence[Assignment], *, by_number: bool) -> Assignment | None:
     """The likeliest assignment for a column, by words of its title or by a number: "HW 2" may be A2."""
-    words = set(search_words(_AFTER_TITLE.sub("", _shortened(name))))
-    shared = {each.id: len(words & set(search_words(each.title))) for each in assignments}
+    words = set(plain_words(_AFTER_TITLE.sub("", _shortened(name))))
+    shared = {each.id: len(words & set(plain_words(each.title))) for each in assignments}
     best = max(assignments, key=lambda each: shared[each.id], default=None)
-    if best is not None and 2 * shared[best.id] >= len(search_words(best.title)):
+    if best is not None and 2 * shared[best.id] >= len(plain_words(best.title)):
         return best
     id_ = _id_by_number(name) if by_number else ""
     return next((each for each in assignments if each.id == id_), None)
@@ -281,12 +276,12 @@ def _student_identifier(rows: Sequence[Row], place: int, students: Sequence[User
     """What identifies the students in a column, by its meaning in PERSON_COLUMNS. Empty if nothing does."""
     usernames = {each.username for each in students}
     sourced_ids = {each.sourced_id.lstrip("0") for each in students if each.sourced_id}
-    people = {tuple(sorted(search_words(each.display_name))) for each in students}
+    people = StudentRows({}, students)
     cells = [row.cells[place] for row in rows if row.cells[place]]
     matches = {
         "username": sum(cell.lower().partition("@")[0] in usernames for cell in cells),
         "sourced_id": sum(cell.lstrip("0") in sourced_ids for cell in cells),
-        "name": sum(tuple(sorted(search_words(cell))) in people for cell in cells),
+        "name": sum(bool(people.called(cell)) for cell in cells),
     }
     best = max(matches, key=lambda meaning: matches[meaning])
     return best if 2 * matches[best] >= len(cells) > 0 else ""

@@ -13,7 +13,6 @@ from bot.commands.common.grade_lines import grade_points
 from bot.commands.common.people import (
     STUDENT,
     all_users,
-    find_student,
     names_of_students,
     require_instructor,
     unknown_student,
@@ -187,13 +186,11 @@ async def show_progress(chat: Chat, values: Values) -> Reply:
 
 
 async def _progress_of(chat: Chat, words: str) -> Progress:
-    """`words`: a user name, or a name. Raises BadValue."""
+    """`words`: a user name. Raises BadValue."""
     if found := (await chat.lms.progress(words)).items:
         return found[0]
     names = names_of_students([user for user in await all_users(chat.lms) if not user.disabled])
-    if found := (await chat.lms.progress(find_student(names, words))).items:
-        return found[0]
-    raise unknown_student({}, words)  # disabled just now
+    raise unknown_student(names, words)
 
 
 async def _student_card(chat: Chat, progress: Progress, assignment_id: str | None) -> Reply:

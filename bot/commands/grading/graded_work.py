@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from bot.client import Grade, Submission
 from bot.client import Part as ListPart
 from bot.commands.common import arguments
-from bot.commands.common.people import all_users, find_student, person_name, student_names
+from bot.commands.common.people import all_users, person_name, require_student, student_names, unknown_student
 from bot.commands.common.replies import all_pages
 from bot.commands.common.titles import submission_label
 from bot.commands.routing import Chat
@@ -16,6 +16,8 @@ from bot.commands.submissions.submissions import SUBMISSION_ID, grade_of, newest
 from bot.core.command import Arg, BadValue, Choice, Choices, Part, Subject, Values
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
+from bot.core.naming import People
+from protos.shared.person_names import people_called
 
 _ASSIGNMENT = re.compile(r"A[1-9]\d{0,8}", re.ASCII | re.IGNORECASE)
 
@@ -49,25 +51,26 @@ def work_arg(submissions: Choices) -> Arg:
         choices=choices,
         count_choices=_count_ungraded,
         parts=_next_question,
-        check=_with_username,
+        check=_check_student,
+        people=People("students", after_item=True),
     )
 
 
 async def resolve_work(chat: Chat, work: str) -> str:
-    """Replaces the student's name in "A3 ben" with the username. Raises BadArgument."""
+    """Returns the work. Raises BadArgument if there is no such student as in "A3 ben"."""
     try:
-        return await _with_username(chat, work)
+        return await _check_student(chat, work)
     except BadValue as bad:
         raise BadArgument("submission", str(bad)) from bad
 
 
-async def _with_username(chat: Chat, work: str) -> str:
+async def _check_student(chat: Chat, work: str) -> str:
     """Raises BadValue."""
     assignment_id, _space, student = work.partition(" ")
     if not student:
         return work
     names = await student_names(chat.lms, [student])
-    return f"{assignment_id} {find_student(names, student)}"
+    return f"{assignment_id} {require_student(names, student)}"
 
 
 async def grade_of_work(chat: Chat, work: str | None) -> Grade | None:
@@ -118,7 +121,13 @@ async def _next_question(chat: Chat, values: Values) -> Part | None:
     if _is_complete(work):
         return None
     names = await student_names(chat.lms)
-    return Part(_("Which student?"), lambda answer: f"{work} {find_student(names, person_name(answer))}")
+
+    def keep(answer: str) -> str:
+        if not people_called(answer.partition("@")[0], names).usernames:
+            raise unknown_student(names, answer)
+        return f"{work} {answer}"
+
+    return Part(_("Which student?"), keep)
 
 
 async def _without_submission(chat: Chat, assignment_id: str) -> list[Choice]:

@@ -14,10 +14,15 @@ from bot.core import phrases
 from bot.core.command import Arg, BadValue
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Reply
-from protos.shared.person_names import people_called
+from bot.core.naming import People
 
 _EVENLY = words_in_all_languages(N_("evenly even"))
 _BY_SECTION = words_in_all_languages(N_("sections section"))
+
+
+async def _is_method(chat: Chat, how: str) -> bool:
+    return how.lower() in _EVENLY | _BY_SECTION
+
 
 DIVIDE = Arg(
     "divide",
@@ -26,6 +31,7 @@ DIVIDE = Arg(
     required=False,
     named=True,
     goes_on=lambda so_far, word: so_far.endswith(",") or word.startswith(","),
+    people=People("staff", several=True, unless=_is_method),
 )
 
 
@@ -33,7 +39,7 @@ async def divide(chat: Chat, assignment_id: str, how: str) -> Reply:
     if not assignment_id:
         raise BadValue(_("Name the assignment, as in /pending “Clocks” divide=evenly."))
     graders = []
-    if how.lower() not in _EVENLY | _BY_SECTION:
+    if not await _is_method(chat, how):
         staff = [user for user in await all_users(chat.lms) if user.role != "student" and not user.disabled]
         graders = [_grader(name.strip(), staff) for name in re.split(r"[,;]", how) if name.strip()]
     evenly = how.lower() not in _BY_SECTION
@@ -46,9 +52,7 @@ async def divide(chat: Chat, assignment_id: str, how: str) -> Reply:
 
 def _grader(name: str, staff: Sequence[User]) -> str:
     """The username. Raises BadValue."""
-    names = {user.username: user.display_name for user in staff}
-    found = [name.lower()] if name.lower() in names else people_called(name, names)
-    if len(found) != 1:
+    if all(user.username != name for user in staff):
         raise BadValue(
             _(
                 "Who is “{name}”? Type sections, evenly, or some of these with commas: {usernames}",
@@ -56,7 +60,7 @@ def _grader(name: str, staff: Sequence[User]) -> str:
                 usernames=", ".join(user.username for user in staff if user.role == "instructor"),
             )
         )
-    return found[0]
+    return name
 
 
 async def shares_of(chat: Chat, assignment_id: str) -> list[str]:

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from bot.client import Decisions, JoinMatch, JoinRequest, Receipt, current_term
 from bot.commands.common import arguments
-from bot.commands.common.people import find_student, person_name, student_names, user_label
+from bot.commands.common.people import person_name, require_student, student_names, user_label
 from bot.commands.common.replies import PAGE, as_saved, card
 from bot.commands.invitations import router
 from bot.commands.invitations.requests import (
@@ -31,6 +31,7 @@ from bot.core import phrases
 from bot.core.command import ADMINISTRATORS, BASIS, STAFF, Arg, BadValue, Card, NoCard, Values
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Reply
+from bot.core.naming import People
 from bot.core.richtext import bold, lines, plain
 
 LISTED_MAX = 10
@@ -70,7 +71,7 @@ async def _approval_card(chat: Chat, values: Values) -> Card | NoCard | None:
         names = await student_names(chat.lms, [values["student"]])
         # Students of past terms are in no list of the class.
         names |= {each.username: each.name for each in request.candidates}
-        username = find_student(names, values["student"])
+        username = require_student(names, values["student"])
         student = await chat.lms.user(username)
     if student.unused:
         return NoCard(_basis([(request.id, username)]))
@@ -146,6 +147,7 @@ def _bulk_card(chat: Chat, requests: Sequence[JoinRequest]) -> Card | None:
         "student",
         N_("Which student is it? A user name, or a name."),
         parse=person_name,
+        people=People("students", all_terms=True),
         required=False,
         rest=True,
     ),

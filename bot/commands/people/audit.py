@@ -17,6 +17,7 @@ from bot.core import phrases
 from bot.core.command import ADMINISTRATORS, Arg, BadValue, Values
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
+from bot.core.naming import People
 from protos.texts import ACTIONS
 
 _NAME = re.compile(r"[A-Za-z0-9._-]{1,32}")
@@ -32,10 +33,18 @@ def _person_or_id(word: str) -> str:
     return found
 
 
+async def _needs_no_person(chat: Chat, words: str) -> bool:
+    """Whether the word is an id, the operator, or a name that the log knows, such as that of a node."""
+    if words.lower() == _OPERATOR or re.fullmatch(r"[A-Za-z]\d+", words):
+        return True
+    return bool(_NAME.fullmatch(words) and await _newest(chat, words, None, 1))
+
+
 _OF = Arg(
     "of",
-    N_("Which user or item? A user name, an id such as S17, or operator."),
+    N_("Which user or item? A name, an id such as S17, or operator."),
     parse=_person_or_id,
+    people=People("everybody", all_terms=True, harmless=True, unless=_needs_no_person),
     required=False,
 )
 

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from bot.client import Erasure
 from bot.commands.common import arguments
-from bot.commands.common.people import require_user, user_label
+from bot.commands.common.people import USER, require_user, user_label
 from bot.commands.common.replies import card, menu_button, saved_card
 from bot.commands.course.terms import past_term_named, term_label
 from bot.commands.people import router
@@ -113,7 +115,7 @@ def _in_materials(erasure: Erasure) -> list[AnyText]:
     N_("erase a person, or the students of a past term"),
     "/erase barbara",
     ADMINISTRATORS,
-    Arg("username", N_("Which user? Their user name."), parse=arguments.username, required=False),
+    replace(USER, required=False, check=None),
     Arg(
         "term",
         N_("Which past term? Its number or name."),

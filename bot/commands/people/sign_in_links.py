@@ -17,10 +17,11 @@ from bot.core import phrases
 from bot.core.command import ADMINISTRATORS, BASIS, Arg, BadValue, Choice, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply
+from bot.core.naming import People
 from bot.core.richtext import Text
 from protos.limits import LINK_CODES_MAX
 
-_WHO_PROMPT = N_("For whom? User names, or newcomers for everyone who cannot sign in yet.")
+_WHO_PROMPT = N_("For whom? Names with commas, or newcomers for everyone who cannot sign in yet.")
 ENDS_ACCESS = N_("Opening a link ends the account's other sessions and removes its password.")
 _LINKS_FILE = "sign-in-links.csv"
 _LINK_COLUMNS = ("username", "name", "link", "expires", "email", "browser_link")
@@ -53,7 +54,19 @@ async def _newcomers(chat: Chat, values: Values) -> list[Choice]:
     return [Choice(NEWCOMERS, _("Everyone who cannot sign in yet"))]
 
 
-WHO = Arg("who", _WHO_PROMPT, parse=_usernames, rest=True, choices=_newcomers, check=_require_enabled)
+async def _means_newcomers(chat: Chat, words: str) -> bool:
+    return words.strip().lower() == NEWCOMERS
+
+
+WHO = Arg(
+    "who",
+    _WHO_PROMPT,
+    parse=_usernames,
+    rest=True,
+    choices=_newcomers,
+    check=_require_enabled,
+    people=People("everybody", all_terms=True, several=True, unless=_means_newcomers),
+)
 
 
 @router.command(

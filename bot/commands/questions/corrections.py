@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 
@@ -32,6 +31,7 @@ from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply
 from bot.core.richtext import Text, bold, quote
 from protos.limits import ANSWERS_MAX, QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
+from protos.shared.person_names import spellings
 
 CHOICES_MAX = 8
 NAMES_MAX = 5
@@ -267,5 +267,5 @@ async def names_card(chat: Chat, query_id: str) -> Reply | None:
 
 def _still_named(students: Sequence[str], text: str) -> list[str]:
     """The students with a part of their name in the text."""
-    words = set(re.findall(r"\w+", text.casefold()))
-    return [student for student in students if words & set(re.findall(r"\w+", student.casefold()))]
+    words = {spelling for word in text.split() for spelling in spellings(word)}
+    return [student for student in students if words & spellings(student)]

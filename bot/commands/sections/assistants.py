@@ -16,6 +16,7 @@ from bot.core import phrases
 from bot.core.command import ADMINISTRATORS, INSTRUCTORS, Arg, BadValue, Values
 from bot.core.i18n import N_, LazyText, _, ngettext
 from bot.core.messages import Button, Reply, Role
+from bot.core.naming import People
 
 MEANINGS: Mapping[str, LazyText] = {
     Role.MAY_ASSIGN.value: N_("create, change and withdraw assignments; set teams and weights"),
@@ -52,7 +53,7 @@ def _permissions(words: str) -> list[str]:
     "/assistants barbara allow=release",
     INSTRUCTORS | ADMINISTRATORS,
     PAGE,
-    Arg("username", N_("Which assistant? Their user name."), arguments.username, required=False),
+    Arg("username", N_("Which assistant?"), arguments.username, required=False, people=People("everybody")),
     arguments.list_arg(
         "allow", N_("What may they do from now on? Permissions with commas, or all."), _permissions
     ),

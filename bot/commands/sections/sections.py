@@ -32,12 +32,14 @@ from bot.core import phrases
 from bot.core.command import ADMINISTRATORS, STAFF, Arg, BadValue, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply, Role
+from bot.core.naming import People
 from bot.core.score_changes import asking_first
 from protos.limits import SECTION_CHARACTERS_MAX
 
 MEMBERS_SHOWN = 30
 PEOPLE_MAX = 50
 """The most user names in one argument."""
+_PEOPLE = People("everybody", several=True)
 _CHANGES = ("add", "move", "remove")
 
 
@@ -57,9 +59,9 @@ def _usernames(words: str) -> list[str]:
     Arg(
         "section", N_("Which section?"), arguments.bounded(SECTION_CHARACTERS_MAX), required=False, rest=True
     ),
-    arguments.list_arg("add", N_("Who joins it? User names, with commas."), _usernames),
-    arguments.list_arg("move", N_("Who joins it and leaves their other sections?"), _usernames),
-    arguments.list_arg("remove", N_("Who leaves it?"), _usernames),
+    arguments.list_arg("add", N_("Who joins it? Names, with commas."), _usernames, _PEOPLE),
+    arguments.list_arg("move", N_("Who joins it and leaves their other sections?"), _usernames, _PEOPLE),
+    arguments.list_arg("remove", N_("Who leaves it?"), _usernames, _PEOPLE),
     aside=True,
     label=N_("Sections"),
 )

@@ -20,7 +20,7 @@ from bot.commands.common.grade_lines import (
     release_one_button,
 )
 from bot.commands.common.late_day_lines import late_days_spent
-from bot.commands.common.people import STUDENT, find_student, require_instructor, student_names
+from bot.commands.common.people import STUDENT, require_instructor, require_student, student_names
 from bot.commands.common.replies import (
     PAGE,
     all_pages,
@@ -145,7 +145,7 @@ async def _list(chat: Chat, values: Values, assignment: Assignment | None) -> Re
     if student:
         require_instructor(chat, student, EXAMPLE)
         names = await student_names(chat.lms, [student])
-        student = find_student(names, student)
+        student = require_student(names, student)
         if values["about"] and assignment:
             return await arrival.arrival_of(chat, values["about"], assignment, student, names[student])
     instructor = chat.role is Role.INSTRUCTOR
@@ -261,7 +261,7 @@ async def _latest_tested(chat: Chat, assignment_id: str, student: str) -> str:
     """The id of the newest submission to an assignment with tests."""
     if student:
         require_instructor(chat, student, EXAMPLE)
-        student = find_student(await student_names(chat.lms, [student]), student)
+        student = require_student(await student_names(chat.lms, [student]), student)
     tested = {
         each.id
         for each in await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))

@@ -41,6 +41,7 @@ from bot.core.messages import FileRef, FileUnavailable, Reply
 from bot.core.richtext import Text, quote
 from protos.limits import TEXT_CHARACTERS_MAX, TITLE_CHARACTERS_MAX
 from protos.shared.deadlines import has_passed, overdue
+from protos.shared.name_search import Fit, fit
 
 SHOWN_CHARACTERS = 2_000
 
@@ -202,7 +203,7 @@ async def _check_not_title(chat: Chat, words: str) -> None:
     if len(" ".join(words.split())) > TITLE_CHARACTERS_MAX:
         return
     for assignment in await _assignments(chat):
-        if assignment.title.casefold().split() == words.casefold().split():
+        if fit(words, assignment.title) is Fit.EXACT:
             raise BadValue(
                 _(
                     "“{words}” is the title of an assignment. Please send your work.",

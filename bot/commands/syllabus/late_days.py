@@ -9,8 +9,8 @@ from bot.commands.common import arguments
 from bot.commands.common.late_day_lines import budget_lines, left_line
 from bot.commands.common.people import (
     STUDENT,
-    find_student,
     require_instructor,
+    require_student,
     student_names,
     unknown_student,
 )
@@ -141,7 +141,7 @@ async def _preview_extra(chat: Chat, values: Values) -> Reply:
 
 
 async def _student(chat: Chat, values: Values) -> str:
-    return find_student(await student_names(chat.lms, [values["student"]]), values["student"])
+    return require_student(await student_names(chat.lms, [values["student"]]), values["student"])
 
 
 async def _days_of_student(chat: Chat, values: Values) -> LateDays:

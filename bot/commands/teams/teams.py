@@ -21,11 +21,11 @@ from bot.commands.assignments.assignments import (
 from bot.commands.common import arguments, csv_files
 from bot.commands.common.columns import PERSON_COLUMNS, find_columns
 from bot.commands.common.csv_files import BadSheet, Problem, Sheet
-from bot.commands.common.people import find_student, student_names
+from bot.commands.common.people import require_student, student_names
 from bot.commands.common.replies import PAGE, all_pages, button, card, menu_button, read_page, saved_card
 from bot.commands.common.sections import SECTION, by_section
 from bot.commands.common.student_rows import StudentRows, users_in_rows
-from bot.commands.common.titles import id_of
+from bot.commands.common.titles import id_of, items_of
 from bot.commands.routing import Chat
 from bot.commands.teams import router
 from bot.core import phrases
@@ -33,6 +33,7 @@ from bot.core.command import BASIS, MAY_ASSIGN, STAFF, STUDENTS, Arg, BadFiles, 
 from bot.core.errors import BadArgument, asking_again
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Button, Reply, Role
+from bot.core.naming import People
 from protos.limits import QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 
 JOIN = "join"
@@ -136,6 +137,13 @@ async def change_team(chat: Chat, values: Values) -> Reply:
     raise BadArgument("partners", why)
 
 
+async def _names_nobody(chat: Chat, words: str) -> bool:
+    """Whether the words are a size, or another assignment."""
+    if words.lower() in _ALONE_WORDS or _SIZE.fullmatch(words) or ASSIGNMENT.takes(words):
+        return True
+    return bool(id_of(words, await items_of(chat, "A")))
+
+
 async def preview_teams(chat: Chat, values: Values) -> Card:
     assignment = await find_assignment(chat, values["assignment"])
     require_not_withdrawn(assignment)
@@ -170,6 +178,7 @@ async def preview_teams(chat: Chat, values: Values) -> Card:
     Arg(
         "teams",
         N_("Who are the teams?"),
+        people=People("students", several=True, unless=_names_nobody),
         parse=arguments.bounded(TEXT_CHARACTERS_MAX),
         required=False,
         rest=True,
@@ -230,8 +239,7 @@ async def _read_teams(chat: Chat, values: Values) -> tuple[Sequence[Sequence[str
     teams = [_members(team) for team in _SEPARATOR.split(words) if team]
     names = await student_names(chat.lms, [each for team in teams for each in team])
     try:
-        # Both words of a full name lead to the same student.
-        return [list(dict.fromkeys(find_student(names, each) for each in team)) for team in teams], None
+        return [list(dict.fromkeys(require_student(names, each) for each in team)) for team in teams], None
     except BadValue as bad:
         raise BadArgument("teams", str(bad)) from bad
 
@@ -302,9 +310,8 @@ async def own_teams(chat: Chat, assignment_id: str) -> list[Team]:
 
 
 def _members(words: str) -> list[str]:
-    """Splits "ada linus" and "Ada Lovelace + Linus Torvalds"."""
-    called = words.split("+") if "+" in words else words.split()
-    return [each.strip().lower() for each in called if each.strip()]
+    """Splits "ada linus" and "ada + linus"."""
+    return words.replace("+", " ").lower().split()
 
 
 def _teams_from_file(sheet: Sheet, students: StudentRows) -> list[list[str]]:

@@ -89,13 +89,24 @@ async def find_search(source: Source) -> str:
 
 @value
 def find_person(source: Source) -> str:
-    return source.take_likeliest(source.mentions(Kind.PERSON))
+    return _username_or_name(source, source.mentions(Kind.PERSON))
 
 
 @value
 def find_student(source: Source) -> str:
     students = {each.username for each in source.course.users if each.role == "student"}
-    return source.take_likeliest([each for each in source.mentions(Kind.PERSON) if each.value in students])
+    return _username_or_name(
+        source, [each for each in source.mentions(Kind.PERSON) if each.value in students]
+    )
+
+
+def _username_or_name(source: Source, mentions: list[Mention]) -> str:
+    """If several people have the name, the command gets it as typed, and asks."""
+    if (username := source.take_likeliest(mentions)) or len({each.start for each in mentions}) != 1:
+        return username
+    source.take(*mentions)
+    place = source.sentence.place(mentions[0])
+    return re.sub("['’]s$", "", source.sentence.text[place.start : place.stop])
 
 
 @value

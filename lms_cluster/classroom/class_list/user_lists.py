@@ -29,7 +29,7 @@ from lms_cluster.classroom.standing.missing_work import is_settled
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
-from protos.texts import search_words, without_umlauts
+from protos.shared.person_names import person_fit
 from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
 from storage.state.models.people import FormerUsername, User
@@ -90,7 +90,7 @@ def find_users(search: Search) -> list[lms.Item]:
     if search.after is not None:
         query = query.where(User.username > search.after)
     query = _of_people(query, search)
-    words = search.filter.words.casefold().split()
+    words = search.filter.words.lower().split()
     past_term = search.filter.past_term
     if assignment_id := search.filter.without_team:
         COLLECTIONS[lms.KIND_TEAM].require_role(search.principal)
@@ -214,25 +214,13 @@ def _page(query: ModelSelect[User], words: list[str], search: Search) -> Iterabl
 
 
 def _matching(users: Sequence[User], words: list[str]) -> Iterator[User]:
-    """Users for whom every word is one of their roles, or occurs in a current or former username, the name or
-    the school's id."""
+    """The users whom the words fit. A word can also be a role, or a part of a current or former username or
+    of the school's id."""
     former = former_usernames(user.username for user in users)
     for user in users:
-        plain_name = " ".join(search_words(user.display_name))
-        names = [
-            user.username,
-            user.display_name,
-            plain_name,
-            without_umlauts(user.display_name),
-            user.sourced_id,
-            *former.get(user.username, ()),
-        ]
-        text = "\n".join(names).casefold()
         roles = frozenset() if user.left_term else roles_of(user.role, user.teaching_since)
-        if all(_is_in(word, text) or _ROLE_WORDS.get(word) in roles for word in words):
+        known = " ".join([user.username, user.sourced_id.lower(), *former.get(user.username, ())])
+        of_name = [word for word in words if _ROLE_WORDS.get(word) not in roles and word not in known]
+        readings = {" ".join(words), " ".join(of_name)}
+        if not of_name or any(person_fit(each, user.username, user.display_name) for each in readings):
             yield user
-
-
-def _is_in(word: str, text: str) -> bool:
-    plain = " ".join(search_words(word))
-    return word in text or (plain != "" and plain in text)

@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from functools import reduce
 from itertools import groupby, islice
-from operator import and_
 
 from peewee import Expression
 
@@ -29,6 +27,7 @@ from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import PublishMaterial, ReextractMaterial
 from protos.limits import TITLE_CHARACTERS_MAX
+from protos.shared.name_search import fit
 from storage.state.events import Audience
 from storage.state.models.files import StoredFile
 from storage.state.models.materials import Material, MaterialText, MaterialVersion, Reading
@@ -42,6 +41,7 @@ from storage.state.search import (
     question_terms,
     stored_passages,
 )
+from storage.state.sets import tuples
 
 TEXT_BYTES_MAX = 2 * 1024 * 1024
 SEARCH_TERMS_MAX = 32
@@ -205,13 +205,17 @@ def _earlier_files(material: Material) -> list[lms.EarlierFile]:
 
 
 def _about(words: str) -> Expression:
-    """Materials that have all significant words in the title, the topic or one passage. Without significant
-    words, the title must contain the search text."""
+    """Materials whose title and topic fit the words, or that have all significant words in one passage."""
     terms = question_terms(words)[:SEARCH_TERMS_MAX]
-    if not terms:
-        return Material.title.contains(words.strip())
-    named = reduce(and_, ((Material.title.contains(term) | Material.topic.contains(term)) for term in terms))
-    return named | Material.number.in_(materials_containing(terms, also_bold=True))
+    rows = tuples(Material.select(Material.number, Material.title, Material.topic))
+    named: Expression = Material.number.in_(
+        [
+            number
+            for number, title, topic in rows
+            if fit(words, title) or fit(" ".join(terms), f"{title} {topic}")
+        ]
+    )
+    return named | Material.number.in_(materials_containing(terms, also_bold=True)) if terms else named
 
 
 def _text(material: int) -> str:

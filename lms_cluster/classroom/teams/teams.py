@@ -10,6 +10,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from functools import lru_cache
 from types import MappingProxyType
+from zoneinfo import ZoneInfo
 
 from peewee import ModelSelect, fn
 
@@ -36,6 +37,8 @@ from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import QUESTION_CHARACTERS_MAX, TEAM_SIZE_MAX
 from protos.shared import fixed_unicode
+from protos.shared.name_search import Fit
+from protos.shared.person_names import people_called
 from protos.texts import search_words
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.events import Audience
@@ -51,12 +54,33 @@ TEAMS_MAX = 500
 """The limit for one request."""
 
 
+def _resolve_names(data: lms.NewTeamMembership, zone: ZoneInfo) -> lms.PostResponse:
+    """Puts usernames in the place of names that the fixed rules of apply would not find. Only whole words
+    count, so that a student cannot search the class."""
+    if not 1 <= len(data.invited) <= 2 * TEAM_SIZE_MAX:
+        return lms.PostResponse()
+    students, left, invited = _names_in_class(), list(data.invited), []
+    while left:
+        words = left.pop(0)
+        if not all(username in students for username in words.lower().split()):
+            # The comma of "Lee, Ann" also separates people.
+            if left and people_called(f"{words}, {left[0]}", students).fit >= Fit.ALL_WORDS:
+                words = f"{words}, {left.pop(0)}"
+            found = people_called(words, students)
+            if found.is_sure and found.usernames != _with_name(words, students):
+                words = found.usernames[0]
+        invited.append(words)
+    data.invited[:] = invited
+    return lms.PostResponse()
+
+
 @command(
     "change_team_membership",
     posted="team_membership",
     roles=STUDENT,
     action="change their team",
     label="a student changes a team",
+    prepare=_resolve_names,
     since=8,
 )
 def change_membership(data: lms.NewTeamMembership, context: ApplyContext) -> lms.PostResponse:
@@ -294,8 +318,7 @@ def _students_called(called: Sequence[str], author: str, version: int) -> list[s
     if not 1 <= len(called) <= TEAM_SIZE_MAX:
         fields.wrong("invited", "OUT_OF_RANGE", min=1, max=TEAM_SIZE_MAX, sent=len(called))
         fields.done()
-    names = User.select(User.username, User.display_name).where(is_in_class()).order_by(User.username)
-    students: Mapping[str, str] = dict(names.tuples().iterator())
+    students = _names_in_class()
     usernames: dict[str, None] = {}
     for words in called:
         fields.line("invited", words, QUESTION_CHARACTERS_MAX)
@@ -313,6 +336,11 @@ def _students_called(called: Sequence[str], author: str, version: int) -> list[s
         fields.wrong("invited", "OWN_USERNAME")
     fields.done()
     return list(usernames)
+
+
+def _names_in_class() -> Mapping[str, str]:
+    names = User.select(User.username, User.display_name).where(is_in_class()).order_by(User.username)
+    return dict(names.tuples().iterator())
 
 
 def _with_name(words: str, students: Mapping[str, str]) -> list[str]:

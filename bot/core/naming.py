@@ -1,0 +1,43 @@
+"""How an argument says that it takes people, and the question about a name that is not clear."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable
+from dataclasses import dataclass, field
+from typing import Any, Literal
+
+
+@dataclass(frozen=True, slots=True)
+class People:
+    """The user types names, and the argument's parser gets usernames."""
+
+    among: Literal["students", "staff", "everybody"]
+    all_terms: bool = False
+    several: bool = False
+    after_item: bool = False
+    """The value is an assignment and a person: "A1 ada"."""
+    or_section: bool = False
+    harmless: bool = False
+    """The command saves nothing for the person without a card, so a loose fit needs no question."""
+    unless: Callable[[Any, str], Awaitable[bool]] | None = None
+    """Gets the chat and the value. Returns whether that means something else, as "newcomers" does."""
+
+
+@dataclass(frozen=True, slots=True)
+class NameQuestion:
+    """The answer goes between `before` and `after`, which are the other parts of the argument's value."""
+
+    arg: str
+    text: str
+    labels: dict[str, str] = field(default_factory=dict)
+    """The labels of the buttons, by username or id."""
+    before: str = ""
+    after: str = ""
+
+
+class UnclearName(Exception):
+    """A name fits several people or items, or one only loosely."""
+
+    def __init__(self, question: NameQuestion) -> None:
+        super().__init__(question.arg)
+        self.question = question

@@ -1,0 +1,1 @@
+"""One way to find a person or an item."""

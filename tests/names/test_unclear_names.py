@@ -1,0 +1,115 @@
+"""The bot asks where a wrong guess would reach another person, or take a word from a text."""
+
+from __future__ import annotations
+
+import pytest
+
+from bot.client import User
+from bot.commands.common.student_rows import StudentRows
+from protos.shared.name_search import Fit, fit
+from tests.names.roster import NAMES, USERNAMES, completions
+from tests.understanding.course import Course, Person
+
+ZOE = USERNAMES["Zoë Brûlé"]
+
+
+async def grades(person: Person) -> dict[str, str]:
+    """The feedback for A1, by student."""
+    lms = person.course.classroom.client.as_user(person.state.session.token)
+    return {each.student: each.feedback for each in (await lms.grades("A1")).items}
+
+
+@pytest.mark.parametrize(
+    ("typed", "name"),
+    [
+        ("Lab 1", "Lab 12"),
+        ("Lab 1.2", "Lab 12"),
+        ("Yang Yang", "Yang Li"),
+        ("ana", "Ivan Adams"),
+        ("이", "임수"),
+    ],
+)
+def test_another_name_does_not_fit(typed: str, name: str) -> None:
+    assert fit(typed, name) is Fit.NONE
+
+
+def test_a_row_of_a_table_needs_the_whole_name() -> None:
+    rows = StudentRows(
+        {}, [User(username=username, display_name=name) for name, username in USERNAMES.items()]
+    )
+    assert all(rows.called(name) == [USERNAMES[name]] for name in NAMES)
+    assert rows.called("小明, 王") == [USERNAMES["王小明"]]
+    assert rows.called("Zoë") == []
+    assert len(rows.called("Le Ha")) == 2
+
+
+async def test_a_grade_waits_until_the_student_is_certain_also_over_a_restart(course: Course) -> None:
+    grace, saved = await course.sign_in("grace"), {}
+    for typed, name, username in (
+        ("Ann Lee", "Mary Ann Lee", "mlee"),
+        ("Ben", "Ben Stone", "bstone"),
+        ("Li Wei", "Wei Li", "weili"),
+        ("Tom Ford", "Tom Ford", "tom2"),
+        ("Le Ha", "Lê Hạ", USERNAMES["Lê Hạ"]),
+        ("brul", "Zoë Brûlé", ZOE),
+        ("小明", "王小明", USERNAMES["王小明"]),
+    ):
+        await grace.say(f"/grade clocks {typed} 12 {name} did well")
+        assert await grades(grace) == saved
+        course.restart()
+        await grace.press(f"{name} ({username})")
+        saved[username] = f"{name} did well"
+        assert await grades(grace) == saved
+
+
+async def test_a_grade_does_not_go_to_somebody_with_a_part_of_the_name(course: Course) -> None:
+    grace = await course.sign_in("grace")
+    for line in ("/grade A1 Zoe Smith 12", "/grade A1 Zoe Smith", "/grade A1 ben Smith 12", "/grade A1 O 12"):
+        for each in (line, "12", "/cancel"):
+            await grace.say(each)
+    assert await grades(grace) == {}
+    await grace.say("/grade A1 ben stone 12")
+    await grace.say("/grade A1 Will 12 Good work")
+    assert await grades(grace) == {"bstone": "", USERNAMES["Will Good"]: "Good work"}
+
+
+async def test_a_name_takes_no_word_of_what_follows(course: Course) -> None:
+    anna, june = USERNAMES["Anna May"], USERNAMES["June Carter"]
+    chats = {name: await course.sign_in(name) for name in ("grace", "root", "ben")}
+    for user, line, expected in (
+        ("grace", "/extend A1 Anna May 5", {"student": anna, "due": "2027-05-05 23:59"}),
+        ("grace", "/extend A1 Anna May June 5", {"student": anna, "due": "2027-06-05 23:59"}),
+        ("grace", "/extend A1 June May 5", {"student": june, "due": "2027-05-05 23:59"}),
+        ("grace", "give May until June 5 for clocks", {"student": anna, "due": "2027-06-05 23:59"}),
+        ("grace", "/extend A1 Li Sun", {"student": "lisun", "due": None}),
+        ("root", "/rename Zoe Brule Zoe Smith", {"username": ZOE, "name": "Zoe Smith"}),
+        ("root", "/rename Brule Zoe Smith", {"username": ZOE, "name": None}),
+        ("root", "/rename ben Stone Age", {"username": "ben", "name": "Stone Age"}),
+        ("ben", "/submit Clocks are hard", {"assignment": None, "text": "Clocks are hard"}),
+    ):
+        await chats[user].say(line)
+        words = chats[user].state.dialog.words
+        assert {arg: words.get(arg) and words[arg][:16] for arg in expected} == expected, line
+        await chats[user].say("/cancel")
+
+
+async def test_a_question_about_one_name_keeps_the_rest_of_the_list(course: Course) -> None:
+    grace = await course.sign_in("grace")
+    await grace.say("/setteams A1 Zoe Brule Tom Ford, Lee + ben")
+    await grace.press("Tom Ford (tom2)")
+    await grace.say("Mary")
+    assert grace.state.dialog.words["teams"] == f"{ZOE} tom2, mlee + ben"
+
+
+async def test_students_cannot_search_the_class_but_name_a_partner_in_any_spelling(course: Course) -> None:
+    grace, ben = await course.sign_in("grace"), await course.sign_in("ben")
+    await grace.say("/setteams A1 up to 3")
+    await grace.press("Confirm")
+    with_people = [
+        name for name, each in course.registry.commands.items() if any(arg.people for arg in each.args)
+    ]
+    for line in (f"/{name} {item}brul" for name in (*with_people, "team", "users") for item in ("", "A1 ")):
+        shown = f"{await completions(ben, line)} {await ben.say(line)}"
+        assert not any(each in shown for each in ("Zoë", ZOE)), line
+        await ben.say("/cancel")
+    assert "Invited 王小明 and Jürgen Weiß" in await ben.say("/team A1 王 小明, Weiss, Juergen")
