@@ -18,7 +18,7 @@ from bot.commands.assignments.submission_drafts import (
 from bot.commands.common.drafts import assignment_of
 from bot.core.chat_state import Dialog, Session, using_locale
 from bot.core.dates import Calendar
-from bot.core.drafts import LIFETIME_SECONDS
+from bot.core.drafts import LIFETIME_SECONDS, part_keys
 from bot.core.engine import Engine
 from bot.core.messages import ChatGone
 from bot.store import BotStore
@@ -70,9 +70,16 @@ class DraftReminders:
                     return
                 if state.settings.are_quiet_hours(now, calendar.course_zone):
                     return
+                if await self._has_changed_elsewhere(chat, draft):
+                    return
                 await self._engine.send(chat, reminder(draft, assignment, due, calendar))
             state = self._store.load(chat)  # the notification may have changed it
             drafts = tuple(
                 replace(each, reminded=True) if each.origin == draft.origin else each for each in state.drafts
             )
             self._store.save(chat, replace(state, drafts=drafts))
+
+    async def _has_changed_elsewhere(self, chat: str, draft: Dialog) -> bool:
+        if self._engine.refresh_drafts:
+            await self._engine.refresh_drafts(chat)
+        return all(part_keys(each) != part_keys(draft) for each in self._store.load(chat).drafts)

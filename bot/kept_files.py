@@ -66,6 +66,9 @@ class KeptFiles:
         """Raises FileNotFoundError if the file is no longer kept."""
         return (self._folder / key).read_bytes()
 
+    def has(self, key: str) -> bool:
+        return (self._folder / key).exists()
+
     def temporary(self, content: bytes) -> IO[bytes]:
         """A file with the content, which has no name and is gone when it is closed."""
         file = SpooledTemporaryFile(IN_MEMORY_BYTES_MAX, dir=str(self._folder.parent))  # noqa: SIM115

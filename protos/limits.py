@@ -142,6 +142,8 @@ CHATS_AT_ONCE: Final = 200
 """The records that one call saves or finds."""
 CHAT_KEY_BYTES: Final = 32
 CURSORS_AHEAD_MAX: Final = 50
+DRAFTS_BYTES_MAX: Final = 200_000
+"""The document with all drafts of a student."""
 
 MAILED_LINK_MINUTES: Final = 60
 """How long a sign-in link is valid that somebody has requested by mail."""

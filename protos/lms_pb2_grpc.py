@@ -109,6 +109,16 @@ class LmsServiceStub:
                 request_serializer=protos_dot_lms__pb2.FindChatsRequest.SerializeToString,
                 response_deserializer=protos_dot_lms__pb2.FindChatsResponse.FromString,
                 _registered_method=True)
+        self.SaveDrafts = channel.unary_unary(
+                '/lms.v1.LmsService/SaveDrafts',
+                request_serializer=protos_dot_lms__pb2.SaveDraftsRequest.SerializeToString,
+                response_deserializer=protos_dot_lms__pb2.SaveDraftsResponse.FromString,
+                _registered_method=True)
+        self.GetDrafts = channel.unary_unary(
+                '/lms.v1.LmsService/GetDrafts',
+                request_serializer=protos_dot_lms__pb2.GetDraftsRequest.SerializeToString,
+                response_deserializer=protos_dot_lms__pb2.GetDraftsResponse.FromString,
+                _registered_method=True)
         self.HoldLease = channel.unary_unary(
                 '/lms.v1.LmsService/HoldLease',
                 request_serializer=protos_dot_lms__pb2.HoldLeaseRequest.SerializeToString,
@@ -231,6 +241,20 @@ class LmsServiceServicer:
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def SaveDrafts(self, request, context):
+        """Replaces the caller's drafts if the version is the next one, and returns what is stored then. For students. Idempotent.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def GetDrafts(self, request, context):
+        """Returns the caller's own drafts.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
     def HoldLease(self, request, context):
         """Decides which of several bots with one key may act. Needs no session.
         """
@@ -329,6 +353,16 @@ def add_LmsServiceServicer_to_server(servicer, server):
                     servicer.FindChats,
                     request_deserializer=protos_dot_lms__pb2.FindChatsRequest.FromString,
                     response_serializer=protos_dot_lms__pb2.FindChatsResponse.SerializeToString,
+            ),
+            'SaveDrafts': grpc.unary_unary_rpc_method_handler(
+                    servicer.SaveDrafts,
+                    request_deserializer=protos_dot_lms__pb2.SaveDraftsRequest.FromString,
+                    response_serializer=protos_dot_lms__pb2.SaveDraftsResponse.SerializeToString,
+            ),
+            'GetDrafts': grpc.unary_unary_rpc_method_handler(
+                    servicer.GetDrafts,
+                    request_deserializer=protos_dot_lms__pb2.GetDraftsRequest.FromString,
+                    response_serializer=protos_dot_lms__pb2.GetDraftsResponse.SerializeToString,
             ),
             'HoldLease': grpc.unary_unary_rpc_method_handler(
                     servicer.HoldLease,
@@ -751,6 +785,60 @@ class LmsService:
             '/lms.v1.LmsService/FindChats',
             protos_dot_lms__pb2.FindChatsRequest.SerializeToString,
             protos_dot_lms__pb2.FindChatsResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def SaveDrafts(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/lms.v1.LmsService/SaveDrafts',
+            protos_dot_lms__pb2.SaveDraftsRequest.SerializeToString,
+            protos_dot_lms__pb2.SaveDraftsResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def GetDrafts(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/lms.v1.LmsService/GetDrafts',
+            protos_dot_lms__pb2.GetDraftsRequest.SerializeToString,
+            protos_dot_lms__pb2.GetDraftsResponse.FromString,
             options,
             channel_credentials,
             insecure,

@@ -62,6 +62,10 @@ class LmsServiceStub:
     """Keeps what a bot needs to continue its chats after the loss of its disk. Each record has its own token. Idempotent."""
     FindChats: _grpc.UnaryUnaryMultiCallable[_lms_pb2.FindChatsRequest, _lms_pb2.FindChatsResponse]
     """Returns the records that were saved with a key. Needs a session only for `ended_in`."""
+    SaveDrafts: _grpc.UnaryUnaryMultiCallable[_lms_pb2.SaveDraftsRequest, _lms_pb2.SaveDraftsResponse]
+    """Replaces the caller's drafts if the version is the next one, and returns what is stored then. For students. Idempotent."""
+    GetDrafts: _grpc.UnaryUnaryMultiCallable[_lms_pb2.GetDraftsRequest, _lms_pb2.GetDraftsResponse]
+    """Returns the caller's own drafts."""
     HoldLease: _grpc.UnaryUnaryMultiCallable[_lms_pb2.HoldLeaseRequest, _lms_pb2.HoldLeaseResponse]
     """Decides which of several bots with one key may act. Needs no session."""
     MailSignInLink: _grpc.UnaryUnaryMultiCallable[_lms_pb2.MailSignInLinkRequest, _lms_pb2.MailSignInLinkResponse]
@@ -100,6 +104,10 @@ class LmsServiceAsyncStub(LmsServiceStub):
     """Keeps what a bot needs to continue its chats after the loss of its disk. Each record has its own token. Idempotent."""
     FindChats: _aio.UnaryUnaryMultiCallable[_lms_pb2.FindChatsRequest, _lms_pb2.FindChatsResponse]  # type: ignore[assignment]
     """Returns the records that were saved with a key. Needs a session only for `ended_in`."""
+    SaveDrafts: _aio.UnaryUnaryMultiCallable[_lms_pb2.SaveDraftsRequest, _lms_pb2.SaveDraftsResponse]  # type: ignore[assignment]
+    """Replaces the caller's drafts if the version is the next one, and returns what is stored then. For students. Idempotent."""
+    GetDrafts: _aio.UnaryUnaryMultiCallable[_lms_pb2.GetDraftsRequest, _lms_pb2.GetDraftsResponse]  # type: ignore[assignment]
+    """Returns the caller's own drafts."""
     HoldLease: _aio.UnaryUnaryMultiCallable[_lms_pb2.HoldLeaseRequest, _lms_pb2.HoldLeaseResponse]  # type: ignore[assignment]
     """Decides which of several bots with one key may act. Needs no session."""
     MailSignInLink: _aio.UnaryUnaryMultiCallable[_lms_pb2.MailSignInLinkRequest, _lms_pb2.MailSignInLinkResponse]  # type: ignore[assignment]
@@ -225,6 +233,22 @@ class LmsServiceServicer(metaclass=_abc_1.ABCMeta):
         context: _ServicerContext,
     ) -> _typing.Union[_lms_pb2.FindChatsResponse, _abc.Awaitable[_lms_pb2.FindChatsResponse]]:
         """Returns the records that were saved with a key. Needs a session only for `ended_in`."""
+
+    @_abc_1.abstractmethod
+    def SaveDrafts(
+        self,
+        request: _lms_pb2.SaveDraftsRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lms_pb2.SaveDraftsResponse, _abc.Awaitable[_lms_pb2.SaveDraftsResponse]]:
+        """Replaces the caller's drafts if the version is the next one, and returns what is stored then. For students. Idempotent."""
+
+    @_abc_1.abstractmethod
+    def GetDrafts(
+        self,
+        request: _lms_pb2.GetDraftsRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lms_pb2.GetDraftsResponse, _abc.Awaitable[_lms_pb2.GetDraftsResponse]]:
+        """Returns the caller's own drafts."""
 
     @_abc_1.abstractmethod
     def HoldLease(

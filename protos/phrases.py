@@ -109,6 +109,7 @@ ACTIONS = {
     "review_totals": "report corrected course totals",
     "reword_question": "reword questions in the FAQ",
     "save_chats": "save chats",
+    "save_drafts": "save drafts",
     "schedule_announcement": "schedule announcements",
     "schedule_material": "schedule materials",
     "send_personal_message": "send personal messages",

@@ -1,7 +1,8 @@
-"""What a bot keeps in the cluster: the records of its chats, and its lease."""
+"""What a bot keeps in the cluster: the records of its chats, drafts, and its lease."""
 
 from __future__ import annotations
 
+import time
 from collections.abc import Sequence
 from dataclasses import dataclass
 
@@ -67,6 +68,32 @@ class ChatCalls(Calls):
             request.page_token = response.next_page_token
             if not request.page_token:
                 return found
+
+    async def saved_drafts(self) -> lms_pb2.SavedDrafts:
+        """The user's own. Nodes of an earlier release have none."""
+        request = lms_pb2.GetDraftsRequest()
+        try:
+            response: lms_pb2.GetDraftsResponse = await self._nodes.call(
+                lambda stub, seconds: stub.GetDrafts(request, timeout=seconds, metadata=self._bearer),
+                CHATS_SECONDS,
+            )
+        except LmsError as error:
+            if error.code == "UNIMPLEMENTED":
+                return lms_pb2.SavedDrafts()
+            raise
+        self._nodes.draft_files.keep(str(self._bearer), frozenset(response.drafts.files), time.monotonic())
+        return response.drafts
+
+    async def save_drafts(self, drafts: lms_pb2.SavedDrafts) -> lms_pb2.SavedDrafts:
+        """Returns what the nodes have afterwards."""
+        request = lms_pb2.SaveDraftsRequest(drafts=drafts)
+        response: lms_pb2.SaveDraftsResponse = await self._nodes.call(
+            lambda stub, seconds: stub.SaveDrafts(request, timeout=seconds, metadata=self._bearer),
+            CHATS_SECONDS,
+            writes=True,
+        )
+        self._nodes.draft_files.keep(str(self._bearer), frozenset(response.drafts.files), time.monotonic())
+        return response.drafts
 
     async def hold_lease(self, request: lms_pb2.HoldLeaseRequest) -> lms_pb2.HoldLeaseResponse:
         """Asks a few nodes once each, because a late answer is worth nothing."""

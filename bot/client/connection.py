@@ -25,6 +25,7 @@ from bot.client.types import FETCHED_PAGES_MAX, Page, Part, Receipt, Window, fro
 from bot.core.command import FIRST_SENT, MADE_AT, PAST_TERM, SECTIONS, SHARED_READS
 from bot.core.errors import UNKNOWN_FIELD, LmsError
 from bot.core.i18n import _
+from bot.core.last_message import RecentValues
 from bot.core.score_changes import KEEP_SCORES, ScoreChanges, asking_first, collect
 from protos import lms_pb2
 from protos.errors import ERRORS, FIELD_ERRORS
@@ -193,6 +194,8 @@ class Nodes:
         self.certificate = certificate
         self.streams = 0
         """The number of open event streams."""
+        self.draft_files = RecentValues[frozenset[str]]()
+        """By session: the digests of the files that the nodes keep for its drafts. They need no upload."""
         self.unended: set[str] = set()
         """The tokens of sessions that are still to be ended."""
         self._uploads = asyncio.Semaphore(UPLOADS_AT_ONCE)

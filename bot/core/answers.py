@@ -148,7 +148,7 @@ class AnswerHandler:
         if kind == "pick" and dialog.doubtful:
             await self._answer_about_options(dialog, rest)
         elif kind == "pick" and draft_questions.is_answer(rest):
-            await self._runner.advance(draft_questions.answered(Drafts(self._conversation), dialog, rest))
+            await self._runner.advance(*draft_questions.answered(Drafts(self._conversation), dialog, rest))
         elif kind == "pick":
             place, _colon, value = rest.partition(":")
             await self.pick(dialog, place, value)

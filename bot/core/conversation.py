@@ -53,6 +53,8 @@ from bot.core.understanding import Reading
 log = logging.getLogger(__name__)
 
 T = TypeVar("T")
+FetchCopy = Callable[[str, ChatState, FileRef], Awaitable[bytes | None]]
+"""Returns the cluster's copy of a file in a draft of this chat, if there is one."""
 
 _KEPT_FOR = "kept_for"
 """The only word of an offer that holds files for `keep_files`. Its value is the item id."""
@@ -136,6 +138,7 @@ class ChatConversation:
         """Changes each reply for the chat."""
         self.history_of: Callable[[Sequence[str]], list[dict[str, object]]] = lambda usernames: []
         """ChatStore.history_of."""
+        self.fetch_copy: FetchCopy | None = None
         self.before_reply: Callable[[], Awaitable[str]] | None = None
         """Returns a line for the reply, or nothing."""
         self._before = state
@@ -310,6 +313,8 @@ class ChatConversation:
         try:
             return await self.adapter.fetch(file)
         except FileUnavailable as unavailable:
+            if self.fetch_copy and (content := await self.fetch_copy(self.incoming.chat, self.state, file)):
+                return content
             raise FileUnavailable(str(unavailable), file) from unavailable
 
     @property

@@ -14,7 +14,7 @@ from bot.core.messages import Button, Reply
 from bot.core.phrases import excerpt, file_line, item_label
 from bot.core.richtext import Text, bold, lines, quote
 
-JOIN, DELETE = "join", "delete"
+JOIN, DELETE, CHECK = "join", "delete", "check"
 SHOWN_CHARACTERS = 300
 
 
@@ -35,18 +35,22 @@ def whether_to_join(command: Command, dialog: Dialog, other: Dialog) -> Reply:
 
 def is_answer(data: str) -> bool:
     """`data` is that of a button, after its kind and tag."""
-    return data.partition(":")[0] in {JOIN, DELETE}
+    return data.partition(":")[0] in {JOIN, DELETE, CHECK}
 
 
-def answered(drafts: Drafts, dialog: Dialog, data: str) -> Dialog:
+def check_again(tag: str) -> str:
+    """The press that stands in for one on an outdated card of the draft."""
+    return f"pick:{tag}:{CHECK}"
+
+
+def answered(drafts: Drafts, dialog: Dialog, data: str) -> tuple[Dialog, str]:
+    """Returns also a line for the next card."""
     answer, _colon, tag = data.partition(":")
-    other = drafts.find(tag)
-    if other is None:
-        return dialog
-    if answer == JOIN:
-        return replace(dialog, joins=other.origin)
-    drafts.discard(other)
-    return dialog
+    if answer == CHECK:
+        return dialog, _("Not handed in yet. Please check that this is all of your work.")
+    if (other := drafts.find(tag)) and answer == DELETE:
+        drafts.discard(other)
+    return replace(dialog, joins=other.origin if other and answer == JOIN else ""), ""
 
 
 def whether_work(conversation: ChatConversation, line: str, now: float, *others: Button) -> Reply:

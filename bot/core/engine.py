@@ -29,7 +29,7 @@ from bot.core.chat_state import (
 )
 from bot.core.command import PAST_TERM, SHARED_READS, Registry
 from bot.core.context import using
-from bot.core.conversation import ChatConversation
+from bot.core.conversation import ChatConversation, FetchCopy
 from bot.core.dialog import is_on_card
 from bot.core.dialog_runner import DialogRunner
 from bot.core.dispatcher import Dispatcher
@@ -81,6 +81,7 @@ class Engine:
         """Called before a reply confirms a new session or setting. Returns False if it has failed."""
         self.refresh_drafts: Callable[[str], Awaitable[None]] | None = None
         """Called in the chat's turn. Brings its drafts up to date with what has happened elsewhere."""
+        self.fetch_copy: FetchCopy | None = None
         self._queues: dict[str, _Queue] = {}
         self._answering: dict[str, ChatConversation] = {}
         self._secrets: dict[str, dict[str, str]] = {}
@@ -137,6 +138,7 @@ class Engine:
         conversation = ChatConversation(
             self._registry, self._adapter, incoming, before, partial(self._chats.save, chat), self.passwords
         )
+        conversation.fetch_copy = self.fetch_copy
         conversation.history_of = self._chats.history_of
         on_reply = self._chats.on_reply(chat, incoming.reply_to) if incoming.reply_to else ""
         next_message = self._chats.on_reply(chat, NEXT_MESSAGE)
@@ -173,6 +175,7 @@ class Engine:
             return
         incoming = Incoming(self._adapter.name, chat, "")
         conversation = ChatConversation(self._registry, self._adapter, incoming, state)
+        conversation.fetch_copy = self.fetch_copy
         with using_locale(state), using(SHARED_READS, {}):
             runner = DialogRunner(conversation, {}, self._clock())
             await runner.advance(replace(draft, resumed=True, below=OUT_OF_SIGHT))

@@ -21,11 +21,8 @@ MOVED = N_(
 
 
 def after_move(state: ChatState, now: float) -> ChatState:
-    """An open question of this state is not the one that the user has seen last. Its drafts are outdated too:
-    the other bot has asked for that work again, and it may have been handed in or cancelled there. Those
-    of users who have signed out stay, because nobody could tell them."""
-    drafts = tuple(each for each in state.drafts if each.username != state.username)
-    return replace(state, dialog=None, waiting=None, drafts=drafts, open_question=(), moved_at=now)
+    """An open question of this state is not the one that the user has seen last."""
+    return replace(state, dialog=None, waiting=None, open_question=(), moved_at=now)
 
 
 async def holds(conversation: ChatConversation, now: float, *, may_be_answer: bool) -> bool:

@@ -125,7 +125,12 @@ class SealedChats:
             # The nodes may never have heard of a draft in this store, so that no bot has asked for it again.
             has_own = any(each.username == state.username for each in state.drafts)
             has_lost_draft = (content.has_draft or has_own or state.has_lost_draft) and not found.has_ended
-            note_move(self._store, chat, replace(state, has_lost_draft=has_lost_draft), time.time())
+            # The user may have handed in their drafts with the other bot. Those of users who have signed out
+            # stay, because nobody could tell them.
+            drafts = tuple(each for each in state.drafts if each.username != state.username)
+            note_move(
+                self._store, chat, replace(state, drafts=drafts, has_lost_draft=has_lost_draft), time.time()
+            )
 
     def _advance(self, chat: str, found: FoundChat) -> bool:
         """Moves the position in the notifications to that of the record. Returns whether it was behind."""

@@ -1,6 +1,6 @@
-"""SaveChats, FindChats and HoldLease: the calls by which one bot can continue for another.
+"""The calls by which one bot can continue for another: for chats, drafts and the lease.
 
-Only what changes a row reaches the log.
+Of chats and leases, only what changes a row reaches the log.
 """
 
 from __future__ import annotations
@@ -12,6 +12,7 @@ from hashlib import sha256
 
 from lms_cluster.api.auth import Caller, digest
 from lms_cluster.api.limits import Deadline, HourlyUse
+from lms_cluster.classroom.chats.drafts import saved_drafts
 from lms_cluster.classroom.chats.leases import lease_changes, lease_state, stored_lease
 from lms_cluster.classroom.chats.records import changed_rows, chats_with_key, ended_chats
 from lms_cluster.classroom.operations import COMMANDS
@@ -27,6 +28,9 @@ from storage.state.history import applied_index
 NEW_LEASES_PER_ADDRESS_MAX = 20
 LEASE_WRITES_PER_ADDRESS_MAX = 2_000
 """Both limits count the last hour. A bot with a standby needs about 200 writes."""
+DRAFT_BYTES_PER_USER_MAX = 32 * 1024 * 1024
+"""In the last hour. Each write counts as at least DRAFT_BYTES_MIN."""
+DRAFT_BYTES_MIN = 16 * 1024
 AHEAD_MS_MAX = 24 * 3_600_000
 """How far a bot's clock is believed to be ahead."""
 
@@ -40,6 +44,7 @@ class Chats:
         self._reader = reader
         self._new_leases = HourlyUse(NEW_LEASES_PER_ADDRESS_MAX)
         self._lease_writes = HourlyUse(LEASE_WRITES_PER_ADDRESS_MAX)
+        self._draft_bytes = HourlyUse(DRAFT_BYTES_PER_USER_MAX)
 
     async def save(self, request: lms.SaveChatsRequest, deadline: Deadline) -> lms.SaveChatsResponse:
         """Raises LmsError."""
@@ -69,6 +74,26 @@ class Chats:
             )
         return await self._reader.read(partial(chats_with_key, _key_sha256(request.key), after))
 
+    async def save_drafts(
+        self, request: lms.SaveDraftsRequest, token_sha256: bytes, deadline: Deadline
+    ) -> lms.SaveDraftsResponse:
+        """Raises LmsError."""
+        declared, command = COMMANDS["save_drafts"], Command(save_drafts=request.drafts)
+        author = await self._reader.principal(token_sha256, deadline)
+        declared.require_role(author)
+        await self._proposer.require_nodes_for(declared, command)
+        _count(self._draft_bytes, author.username, max(request.ByteSize(), DRAFT_BYTES_MIN))
+        await self._proposer.propose_new(command, token_sha256, deadline)
+        return lms.SaveDraftsResponse(drafts=self._drafts_of(token_sha256))
+
+    async def drafts(self, token_sha256: bytes, deadline: Deadline) -> lms.GetDraftsResponse:
+        """Raises LmsError."""
+        await self._reader.barrier(deadline)
+        return lms.GetDraftsResponse(drafts=self._drafts_of(token_sha256))
+
+    def _drafts_of(self, token_sha256: bytes) -> lms.SavedDrafts:
+        return self._reader.read_now(lambda: saved_drafts(principal_of(token_sha256).username))
+
     async def hold_lease(
         self, request: lms.HoldLeaseRequest, caller: Caller, deadline: Deadline
     ) -> lms.HoldLeaseResponse:
@@ -84,17 +109,17 @@ class Chats:
         if lease is None or lease_changes(lease, data, 1, 0):
             command = Command(hold_lease=data)
             await self._proposer.require_nodes_for(COMMANDS["hold_lease"], command)
-            _count(self._lease_writes if lease else self._new_leases, caller)
+            _count(self._lease_writes if lease else self._new_leases, caller.address)
             await self._proposer.propose_new(command, b"", deadline)
             lease = self._reader.read_now(partial(stored_lease, data))
         return lease_state(lease, data, self._reader.now_ms()) if lease else lms.HoldLeaseResponse()
 
 
-def _count(limit: HourlyUse, caller: Caller) -> None:
-    """The call needs no session, so the log has to be protected. Raises LmsError NODE_BUSY."""
-    if seconds := limit.seconds_until(caller.address, 1):
+def _count(limit: HourlyUse, key: str, amount: int = 1) -> None:
+    """Protects the log. Raises LmsError NODE_BUSY."""
+    if seconds := limit.seconds_until(key, amount):
         raise lms_error("NODE_BUSY", retry_seconds=max(1.0, seconds))
-    limit.add(caller.address, 1)
+    limit.add(key, amount)
 
 
 def _saved_chat(record: lms.ChatRecord, now_ms: int) -> SavedChat:

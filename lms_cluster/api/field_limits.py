@@ -93,6 +93,8 @@ LENGTHS: Mapping[str, int] = {
     "QuizQuestion.items": limits.QUIZ_CHOICE_CHARACTERS_MAX,
     "QuizQuestion.text": limits.QUIZ_QUESTION_CHARACTERS_MAX,
     "RunFinding.text": NAME,
+    "SavedDrafts.document": limits.DRAFTS_BYTES_MAX,
+    "SavedDrafts.files": NAME,
     "TestCase.message": limits.TEST_MESSAGE_CHARACTERS_MAX,
     "TestCase.name": limits.TEST_NAME_CHARACTERS_MAX,
 }

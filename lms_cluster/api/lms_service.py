@@ -151,6 +151,17 @@ class LmsService(LmsServiceServicer):
             return await self._chats.save(request, _call_deadline(context, POST_SECONDS))
 
     @unary
+    async def SaveDrafts(self, request: lms.SaveDraftsRequest, context: Context) -> lms.SaveDraftsResponse:  # noqa: N802
+        with self._admission.admitted():
+            deadline = _call_deadline(context, POST_SECONDS)
+            return await self._chats.save_drafts(request, _token_sha256(context), deadline)
+
+    @unary
+    async def GetDrafts(self, request: lms.GetDraftsRequest, context: Context) -> lms.GetDraftsResponse:  # noqa: N802
+        with self._admission.admitted():
+            return await self._chats.drafts(_token_sha256(context), _call_deadline(context, READ_SECONDS))
+
+    @unary
     async def FindChats(self, request: lms.FindChatsRequest, context: Context) -> lms.FindChatsResponse:  # noqa: N802
         with self._admission.admitted():
             token_sha256 = _token_sha256(context) if request.ended_in else b""

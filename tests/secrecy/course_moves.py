@@ -167,6 +167,13 @@ def request_mail_link(story: Story) -> None:
 
 
 @move()
+def save_drafts(story: Story) -> None:
+    owner = story.pick(story.students)
+    document = story.mark(lambda reader: reader is owner)
+    story.send("save_drafts", owner, version=1, document=document, files=[story.mark()])
+
+
+@move()
 def save_chats(story: Story) -> None:
     owner = story.pick(story.students)
 

@@ -15,6 +15,7 @@ from bot.adapters.web.arrivals import Arrivals
 from bot.adapters.web.browsers import ADAPTER, Browsers
 from bot.adapters.web.records import Records
 from bot.adapters.web.settings import WebSettings
+from bot.adapters.web.shared_drafts import SharedDrafts
 from bot.adapters.web.timelines import NEWEST, Timelines
 from bot.client import LmsClient
 from bot.core import command as commands
@@ -42,11 +43,15 @@ from bot.core.progress import ONCE_BUTTONS, works_once
 from bot.core.richtext import Text, plain
 from bot.history import Json, Message
 from bot.kept_files import NoRoom
+from bot.standby.draft_keeper import DraftKeeper
 from bot.store import BotStore
 
 QUOTED_CHARACTERS_MAX = 100
 PIECE_SECONDS = 0.15
 """A reply that is being written is sent at most so often."""
+BUSY_MESSAGES = 8
+"""With so many unanswered messages, the copies of drafts wait."""
+STOP_SECONDS = 8.0
 PICTURE_TYPES = frozenset({"image/png", "image/jpeg", "image/gif", "image/webp"})
 
 
@@ -92,12 +97,19 @@ class WebAdapter:
         self.timelines = Timelines(store, clock)
         self.browsers = Browsers(store, self.timelines, clock)
         self.records = Records(client, store, self.browsers, self.timelines, clock)
+        keeper = DraftKeeper(client, store, registry.commands, lambda: len(self._running) >= BUSY_MESSAGES)
+        self.drafts = self.records.drafts = SharedDrafts(
+            client, store, registry, self.timelines, keeper, clock
+        )
+        self.is_stopping = False
         self.arrivals = Arrivals()
         self._serve = serve
         self._running: dict[str, asyncio.Task[None]] = {}
 
     def attach(self, engine: Engine) -> None:
-        self.engine = self.records.engine = engine
+        self.engine = self.records.engine = self.drafts.engine = engine
+        engine.refresh_drafts = self.drafts.refresh
+        engine.fetch_copy = self.drafts.keeper.download
         engine.on_reader = self._follow
 
     def _follow(self, chat: str, session: Session | None) -> None:
@@ -116,6 +128,15 @@ class WebAdapter:
             for task in tasks:
                 task.cancel()
             await asyncio.gather(*tasks, return_exceptions=True)
+
+    async def prepare_stop(self) -> None:
+        """Call it while the server still listens: after that, browsers look for their drafts elsewhere."""
+        self.is_stopping = True
+        with suppress(TimeoutError):
+            async with asyncio.timeout(STOP_SECONDS):
+                if self._running:
+                    await asyncio.wait(self._running.values(), timeout=STOP_SECONDS / 4)
+                await self.drafts.keeper.save_now()
 
     # --- from the page ---
 
@@ -162,13 +183,17 @@ class WebAdapter:
         chat = incoming.chat
         _turn.set(turn)
         try:
-            await self._handle(incoming)
+            async with self.engine.turn(chat):
+                checked = await self.drafts.before(incoming, before)
+            await self._handle(checked)
+            after = self.store.load(chat)
+            self.drafts.keeper.note(chat, after)
             own = self._find(chat, incoming.message)
             if own and not turn.is_transient:
                 self.timelines.add(chat, own)
             if works_once(incoming.press) and incoming.pressed_on not in turn.edited:
                 self.remove_buttons(chat, incoming.pressed_on, ONCE_BUTTONS)
-            if self.store.load(chat).settings.language != before.settings.language:
+            if after.settings.language != before.settings.language:
                 self.timelines.reset(chat)
         finally:
             del self._running[chat]

@@ -16,6 +16,7 @@ from bot.adapters.web.limits import SESSION_SECONDS_MAX, UNUSED_SECONDS_MAX, VIS
 from bot.adapters.web.timelines import NEWEST, Timelines
 from bot.core.chat_state import ChatState, Dialog, Session, Settings, with_username
 from bot.core.conversation import REPEATABLE_MAX
+from bot.core.drafts import DROPPED_PARTS_MAX
 from bot.store import BotStore
 
 ADAPTER = "web"
@@ -63,10 +64,12 @@ def _with_dialogs(state: ChatState, is_kept: Callable[[Dialog], bool]) -> ChatSt
 def _merged(state: ChatState, added: ChatState) -> ChatState:
     """The state with the drafts and the buttons of another, and with its settings unless those are older. An
     open question is not taken over: the user would not expect it."""
+    drafts = sorted((*state.drafts, *added.drafts), key=lambda each: each.expires_at)
     newer = max(added.settings, state.settings, key=lambda each: each.changed_ms)
     return replace(
         state,
-        drafts=(*state.drafts, *added.drafts),
+        drafts=tuple({each.origin: each for each in drafts}.values()),
+        dropped_parts=tuple(dict.fromkeys((*state.dropped_parts, *added.dropped_parts)))[-DROPPED_PARTS_MAX:],
         repeatable=(*state.repeatable, *added.repeatable)[-REPEATABLE_MAX:],
         settings=replace(newer, language=newer.language or state.settings.language),
         pages_read=state.pages_read | added.pages_read,

@@ -205,6 +205,8 @@ class ChatRoutes:
     ) -> asyncio.Task[None]:
         """Raises Refusal."""
         adapter, chat = self._adapter, browser_of(request).chat
+        if adapter.is_stopping:
+            raise limits.too_busy()
         self._refuse_copy(request, state, body["id"])
         if field_of(body, "owner", "") != _owner(chat, state):
             raise Refusal(409, _("Somebody has signed in or out here meanwhile, so I did not send that."))

@@ -11,6 +11,7 @@ from typing import Any
 
 from bot.adapters.web.browsers import ADAPTER, WITH_RECORD, Browser, Browsers, access_of
 from bot.adapters.web.limits import SESSION_SECONDS_MAX, UNUSED_SECONDS_MAX
+from bot.adapters.web.shared_drafts import SharedDrafts
 from bot.adapters.web.timelines import NEWEST, Timelines
 from bot.client import FoundChat, LmsClient, LmsError
 from bot.core.chat_state import ChatState, using_locale
@@ -36,6 +37,7 @@ class Records:
     """The position in a record is what a visible page has shown, not what is in this process's history."""
 
     engine: Engine
+    drafts: SharedDrafts
 
     def __init__(
         self,
@@ -180,12 +182,22 @@ class Records:
         is that of the record, by the other process's clock."""
         self._browsers.set_last_use(chat, max(self._clock(), used_at))
         self._came_from.keep(chat, page_cursor.partition("-")[0], self._clock())
-        state = replace(self._store.load(chat), has_lost_draft=False)  # the notice below covers it
-        note_move(self._store, chat, state, self._clock() if page_cursor else 0.0)
+        state = self._store.load(chat)
+        note_move(
+            self._store, chat, replace(state, has_lost_draft=False), self._clock() if page_cursor else 0.0
+        )
         with using_locale(state):
-            text = lines(str(MOVED), _("Earlier messages of this chat may be missing."))
+            moved = [
+                _("I have moved to another server."),
+                _("If you had not finished a command, please start it again."),
+            ]
+            text = lines(
+                str(MOVED) if state.has_lost_draft else " ".join(moved),
+                _("Earlier messages of this chat may be missing."),
+            )
             await self.engine.send(chat, Reply(text))
         self._timelines.reset(chat)
+        await self.drafts.after_move(chat)
 
     async def _refresh_settings(self, chat: str) -> FoundChat | None:
         """They may have been changed with another process. Returns the record. Raises LmsError."""

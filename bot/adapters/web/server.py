@@ -70,6 +70,7 @@ async def serving(adapter: WebAdapter) -> None:
         keepalive_timeout=IDLE_SECONDS,
         shutdown_timeout=SHUTDOWN_SECONDS,
     )
+    adapter.drafts.keeper.note_all()
     await runner.setup()
     try:
         site = web.TCPSite(
@@ -83,11 +84,13 @@ async def serving(adapter: WebAdapter) -> None:
         log.info("the web chat is at %s", settings.url)
         async with asyncio.TaskGroup() as tasks:
             tasks.create_task(adapter.arrivals.keep_ticking())
+            tasks.create_task(adapter.drafts.keeper.run())
             tasks.create_task(retention.keep_sweeping(adapter))
             tasks.create_task(retention.follow_erasures(adapter))
             if tls is not None:
                 tasks.create_task(tls.keep_current())
     finally:
+        await adapter.prepare_stop()
         adapter.timelines.reset_all()
         await runner.cleanup()
 

@@ -11,11 +11,13 @@ import pytest_asyncio
 
 from bot.adapters.web import retention
 from bot.adapters.web.limits import DAY_SECONDS
+from bot.client import LmsClient
 from tests.bot.web.client import Page
 from tests.bot.web.serving import Served, serving
 from tests.markers import markers_below
 from tests.solo.classroom import SoloClassroom, seated
 from tests.transcripts.quoting_tutor import quoting_tutor
+from tests.world import sign_in
 
 
 class Room:
@@ -68,3 +70,12 @@ async def announce(page: Page, text: str) -> None:
 async def set_assignment(page: Page, title: str = "Essay") -> None:
     await page.say(f'/newassignment {title} 10 "2037-11-06 18:00" Write about it.')
     await page.press("Confirm")
+
+
+async def handed_in(client: LmsClient) -> list[tuple[str, list[bytes]]]:
+    """The text and the files of each submission of Ada."""
+    ada = client.as_user(await sign_in(client, "ada"))
+    return [
+        (work.text, [(await ada.download(work.id, file.sha256))[1] for file in work.files])
+        for work in (await ada.submissions()).items
+    ]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import json
 import time
 from collections.abc import AsyncIterator
 from datetime import UTC, datetime
@@ -12,14 +13,14 @@ from unittest.mock import AsyncMock
 import pytest
 import pytest_asyncio
 
-from bot.adapters.web import retention
+from bot.adapters.web import retention, shared_drafts
 from bot.adapters.web.limits import DAY_SECONDS
-from bot.client import Admission, LmsClient
+from bot.client import Admission, LmsClient, LmsError
 from bot.client.connection import exhausted
 from bot.standby import keeper
 from lms_cluster.classroom.chats.recipients import Recipient, recipients
 from tests.bot.web.client import PATIENCE_SECONDS, Page, Refused, text_of
-from tests.bot.web.room import Room, announce, set_assignment
+from tests.bot.web.room import Room, announce, handed_in, set_assignment
 from tests.bot.web.serving import Served, serving
 from tests.solo.classroom import seated
 from tests.world import sign_in
@@ -31,6 +32,7 @@ MOVED = "I have moved to another server"
 async def other(room: Room, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Served]:
     """A second process for the same address."""
     monkeypatch.setattr(keeper, "WAIT_SECONDS_MAX", PATIENCE_SECONDS)
+    monkeypatch.setattr(shared_drafts, "WAIT_SECONDS", PATIENCE_SECONDS)
     now = room.served.adapter.clock
     async with serving(room.classroom.client, tmp_path / "other", url=room.served.url, clock=now) as served:
         yield served
@@ -109,6 +111,7 @@ async def test_a_draft_that_was_handed_in_with_another_process_does_not_come_bac
     await set_assignment(await room.open("grace"))
     ada = await room.open("ada")
     await ada.say("/submit Essay First text.")
+    await room.served.adapter.drafts.keeper.save_now()
     ada.url = other.url
     await ada.load()
     await ada.say("/submit Essay First text.")
@@ -251,3 +254,140 @@ async def test_a_session_expires_by_its_last_use_in_any_process(
         ada.url = first.url
         await ada.load()
         assert ada.chat["user"] == ""
+
+
+ONE, TWO, THREE = "My answer has two parts.", "A leader needs a majority of votes.", "Two majorities overlap."
+
+
+@pytest_asyncio.fixture
+async def writer(room: Room, other: Served, monkeypatch: pytest.MonkeyPatch) -> Page:
+    """Ada, whose draft with a text and a file is in the cluster. Later changes get there only by `save`."""
+    monkeypatch.setattr("bot.standby.draft_keeper._Backlog._due", lambda *_arguments: [])
+    await set_assignment(await room.open("grace"))
+    ada = await room.open("ada")
+    await ada.say(f"/submit Essay {ONE}", files=[await ada.upload("proof.txt", b"By induction.")])
+    await save(room.served)
+    return ada
+
+
+async def save(served: Served) -> None:
+    await served.adapter.drafts.keeper.save_now()
+
+
+async def move(page: Page, served: Served) -> None:
+    page.url = served.url
+    await page.load()
+
+
+async def test_what_a_crashed_process_had_not_saved_joins_the_draft_when_the_browser_returns(
+    room: Room, other: Served, writer: Page
+) -> None:
+    await writer.say(TWO)
+    await move(writer, other)
+    await writer.press("Remove “My answer")
+    await writer.say(THREE)
+    await save(other)
+    await move(writer, room.served)
+    await writer.press("Hand in")
+    assert await handed_in(room.classroom.client) == [(f"{TWO}\n\n{THREE}", [b"By induction."])]
+    assert room.classroom.kinds["put_file"] == 1
+
+
+@pytest.mark.parametrize("is_saved", [True, False])
+async def test_a_press_that_reaches_another_process_hands_in_only_what_its_card_showed(
+    room: Room, other: Served, writer: Page, is_saved: bool
+) -> None:
+    await writer.say(TWO)
+    if is_saved:
+        await save(room.served)
+    writer.url = other.url
+    await writer.press("Hand in")
+    assert await handed_in(room.classroom.client) == [(f"{ONE}\n\n{TWO}", [b"By induction."])] * is_saved
+
+
+@pytest.mark.parametrize(("button", "is_saved"), [("Hand in", True), ("Hand in", False), ("Cancel", True)])
+async def test_a_draft_that_has_ended_elsewhere_stays_ended(
+    room: Room, other: Served, writer: Page, button: str, is_saved: bool
+) -> None:
+    await move(writer, other)
+    await writer.press(button)
+    if is_saved:
+        await save(other)
+    await room.restart()
+    await save(room.served)
+    await move(writer, room.served)
+    for page in (writer, await room.open("ada")):
+        assert "Draft for" not in text_of(await page.say("/submissions"))
+
+
+async def test_a_draft_follows_its_author_to_another_browser_and_is_handed_in_once(
+    room: Room, writer: Page
+) -> None:
+    phone = await room.open("ada")
+    await phone.say(TWO)
+    await phone.press("Hand in")
+    await save(room.served)
+    await writer.press("Hand in")
+    assert count(writer, "was handed in or deleted meanwhile") == 1
+    assert await handed_in(room.classroom.client) == [(f"{ONE}\n\n{TWO}", [b"By induction."])]
+
+
+async def test_after_a_sign_out_only_the_author_gets_the_draft_from_another_process(
+    room: Room, other: Served, writer: Page
+) -> None:
+    await writer.say(TWO)
+    await writer.say("/logout")
+    await move(writer, other)
+    await writer.sign_in("linus")
+    assert "Draft for" not in text_of(await writer.say("/submissions"))
+    await writer.say("/logout")
+    await writer.sign_in("ada")
+    await writer.press("Hand in")
+    assert await handed_in(room.classroom.client) == [(f"{ONE}\n\n{TWO}", [b"By induction."])]
+
+
+async def test_a_text_for_a_draft_that_is_not_open_does_not_go_to_the_tutor(room: Room, writer: Page) -> None:
+    for line in ("/password", "/cancel", TWO):
+        await writer.say(line)
+    await writer.press("Add to the draft")
+    await writer.press("Hand in")
+    assert await handed_in(room.classroom.client) == [(f"{ONE}\n\n{TWO}", [b"By induction."])]
+    assert not room.classroom.kinds["ask"]
+
+
+async def test_no_reply_waits_for_a_copy_and_work_that_is_handed_in_first_needs_none(
+    room: Room, writer: Page
+) -> None:
+    linus, before = await room.open("linus"), room.classroom.kinds["save_drafts"]
+    await linus.say(f"/submit Essay {ONE}")
+    await linus.press("Hand in")
+    await save(room.served)
+    assert room.classroom.kinds["save_drafts"] == before
+
+
+async def test_a_saved_draft_opens_no_file_of_somebody_else_or_of_the_server(
+    room: Room, writer: Page
+) -> None:
+    client = room.classroom.client
+    ada, linus, grace = [client.as_user(await sign_in(client, name)) for name in ("ada", "linus", "grace")]
+    assert (await linus.saved_drafts()).document == (await grace.saved_drafts()).document == ""
+    drafts = await ada.saved_drafts()
+    content = json.loads(drafts.document)
+    content["drafts"][0]["files"][0]["handle"] = "../bot.db"
+    drafts.version, drafts.document = 1, json.dumps(content)
+    assert (await ada.save_drafts(drafts)).document != drafts.document  # not the next version
+    assert not (await linus.save_drafts(drafts)).files
+    with pytest.raises(LmsError):
+        await linus.own_file(drafts.files[0])
+    assert "Draft for" not in text_of(await (await room.open("linus")).say("/submissions"))
+
+
+async def test_a_draft_that_is_saved_only_after_the_move_still_arrives(
+    room: Room, other: Served, writer: Page
+) -> None:
+    linus = await room.open("linus")
+    await linus.say(f"/submit Essay {ONE}")
+    await move(linus, other)
+    assert "I have not used it" in text_of(await linus.say(TWO))
+    await save(room.served)
+    assert ONE in text_of(await linus.say("/submit Essay"))

@@ -25,6 +25,11 @@ export class RequestError extends Error {
   }
 }
 
+/** crypto.randomUUID() needs HTTPS. */
+export function randomId() {
+  return crypto.getRandomValues(new Uint32Array(4)).join("-").padEnd(16, "-");
+}
+
 export function noConnection() {
   return new RequestError(_("There is no connection to the server."), 0);
 }

@@ -1,6 +1,6 @@
 // Sends messages and presses in order, and repeats each until the server has handled or refused it.
 
-import { exchange, RequestError } from "./api.js";
+import { exchange, RequestError, randomId } from "./api.js";
 import { backOff, chat, refresh, wake } from "./chat.js";
 import { draft, EMPTY, isEmpty } from "./draft.js";
 import { Store } from "./store.js";
@@ -10,6 +10,7 @@ import { beginView, endView, noteRequest } from "./view.js";
 /** @import { Content } from "./draft.js" */
 
 const ITEMS_MAX = 50;
+const UPLOADS_MAX = 3;
 /** A refusal with a longer Retry-After is shown. */
 const SILENT_WAIT_SECONDS_MAX = 5;
 const WITH_CREDENTIALS = /^\s*\/((login\s+\S+|password|start)\s+\S|(login|adduser)\s.*password=)/i;
@@ -27,6 +28,7 @@ const WITH_CREDENTIALS = /^\s*\/((login\s+\S+|password|start)\s+\S|(login|adduse
  * @property {boolean} [secret] from the password field
  * @property {boolean} [hidden] never shown, stored or given back
  * @property {boolean} [signsIn] it may change the owner at the user's wish
+ * @property {number} [uploads] how often its files were uploaded, if more than once
  * @property {boolean} [posted] the server may have it
  *
  * @typedef {Content & Sending} Item
@@ -152,8 +154,7 @@ function add(fields) {
     draft.set({ problem: _("Too many messages are waiting. Try again when they are sent.") });
     return false;
   }
-  // crypto.randomUUID() needs HTTPS.
-  const id = crypto.getRandomValues(new Uint32Array(4)).join("-").padEnd(16, "-");
+  const id = randomId();
   noteRequest(id);
   draft.set({ problem: "" });
   outbox.set({ actions: actions + 1 });
@@ -239,6 +240,11 @@ async function deliver(item) {
         if (error.isOutage) update(item, { status: "waiting" });
         await backOff(failures++, error);
         continue;
+      }
+      if (error.status === 410 && (item.uploads ?? 1) < UPLOADS_MAX) {
+        // Another process of the server has got the files.
+        for (const file of item.files) file.start();
+        return update(item, { uploads: (item.uploads ?? 1) + 1, posted: false });
       }
       if (error.status === 401 || error.status === 409) await refresh();
       if (chat.state.owner === owner) refuse(item, error.message);

@@ -1,19 +1,27 @@
-// Keeps the draft and the outbox over a reload, and deletes them when the chat gets another owner.
-// If a session ends without a sign-out, their text waits for the same user.
+// Keeps the draft and the outbox over a reload and a closed tab, and deletes them when the chat gets another
+// owner. If a session ends without a sign-out, they wait in this tab for the same user.
 
+import { randomId } from "./api.js";
 import { chat } from "./chat.js";
+import { copies, deleteCopies, goneTabs, saveCopy, TAB } from "./closed_tabs.js";
 import { discardDraft, draft, EMPTY, isEmpty } from "./draft.js";
 import { isSignOut, mayHoldCredentials, outbox, replaceItems } from "./outbox.js";
+import { _ } from "./texts.js";
 import { Upload } from "./uploads.js";
 
+/** @import { Copy } from "./closed_tabs.js" */
 /** @import { Content } from "./draft.js" */
+/** @import { Item } from "./outbox.js" */
 
 const KEY = `homeroom:${location.pathname}`;
+/** After this time, the user decides whether the messages of a closed tab are still to be sent. */
+const RESEND_MS_MAX = 600_000;
 
 /** Whether the draft was begun before the user's last action, which can have been in another tab. */
 let draftIsOlder = false;
 let isSaved = true;
-/** @type {{user: string, text: string} | null} */
+let isClosed = false;
+/** @type {(Content & {user: string}) | null} */
 let interrupted = null;
 
 export function keepUnsent() {
@@ -21,8 +29,10 @@ export function keepUnsent() {
     const { loaded, user, owner, secret } = chat.state;
     if (loaded && !before.loaded) restore();
     else if (owner !== before.owner || (before.user && !user)) {
-      keepInterrupted(before, [...outbox.state.items, draft.state]);
-      changeOwner(before.user);
+      const closed = copies().filter((copy) => copy.isClosed && copy.user === before.user);
+      const left = [...closed.flatMap(contentsOf), ...changeOwner(before.user)];
+      if (user === before.user || !wasSignedOut(before)) keepInterrupted(before.user, left);
+      deleteCopies((copy) => !isCurrent(copy));
     } else if (secret && !before.secret) hideEarlyPassword();
     else return;
     resumeInterrupted();
@@ -30,6 +40,7 @@ export function keepUnsent() {
   });
   outbox.subscribe((before) => {
     if (outbox.state.actions !== before.actions) draftIsOlder = !isEmpty(draft.state);
+    if (outbox.state.items.some(isSignOut)) deleteCopies(() => true); // the tab may be closed before the reply
     save();
   });
   draft.subscribe(() => {
@@ -39,12 +50,17 @@ export function keepUnsent() {
   addEventListener("blur", () => {
     if (outbox.state.items.length === 0) draftIsOlder = !isEmpty(draft.state);
   });
-  addEventListener("pagehide", save); // with the ids of the uploads that have ended meanwhile
+  for (const type of ["pagehide", "pageshow"]) {
+    addEventListener(type, () => {
+      isClosed = type === "pagehide";
+      save(); // with the ids of the uploads that have ended meanwhile
+    });
+  }
   addEventListener("beforeunload", (event) => {
     const files = [draft.state, ...outbox.state.items].flatMap((content) => content.files);
     const isWaiting = outbox.state.items.some((item) => !item.hidden && !isSignOut(item));
-    const wouldBeLost = isWaiting || (!isSaved && !isEmpty(draft.state));
-    if (wouldBeLost || files.some(({ state }) => !state.id && !state.error)) event.preventDefault();
+    const isAtRisk = isWaiting || (!isSaved && !isEmpty(draft.state));
+    if (isAtRisk || files.some(({ state }) => !state.id && !state.error)) event.preventDefault();
   });
 }
 
@@ -65,7 +81,8 @@ function hideEarlyPassword() {
 }
 
 /**
- * Only what the user has written after their own request to sign in is meant for the new owner.
+ * Only what the user has written after their own request to sign in is meant for the new owner. Returns
+ * the rest.
  * @param {string} previousUser
  */
 function changeOwner(previousUser) {
@@ -75,29 +92,58 @@ function changeOwner(previousUser) {
   const kept = later.filter((item) => !item.hidden && !item.pressedOn && item.files.length === 0);
   for (const file of items.flatMap((item) => item.files)) file.cancel();
   const text = signIn < 0 || (previousUser && draftIsOlder) ? "" : draft.state.text;
+  const rest = [
+    ...items.filter((item) => !kept.includes(item)),
+    { ...draft.state, ...(text && { text: "" }) },
+  ];
   discardDraft();
   draft.set({ text });
   replaceItems(kept.map((item) => ({ ...item, replyTo: null })));
+  return rest;
 }
 
 /**
  * A sign-out gives the same browser another owner. A lost cookie changes both, an ended session neither.
- * @param {{user: string, owner: string, browser: string}} before
- * @param {{text: string, hidden?: boolean}[]} unsent
+ * @param {{owner: string, browser: string}} before
  */
-function keepInterrupted({ user, owner, browser }, unsent) {
-  if (!user || (browser === chat.state.browser && owner !== chat.state.owner)) return;
-  const kept = unsent.filter(({ text, hidden }) => text && !hidden && !mayHoldCredentials(text));
-  if (kept.length > 0) interrupted = { user, text: kept.map(({ text }) => text).join("\n") };
+function wasSignedOut({ owner, browser }) {
+  return browser === chat.state.browser && owner !== chat.state.owner;
 }
 
-/** The text is not sent, because the question that it answered is no longer open. */
+/** @param {{owner: string}} saved */
+function isCurrent({ owner }) {
+  return Boolean(chat.state.user) && owner === chat.state.owner;
+}
+
+/** @param {Copy} copy */
+function contentsOf(copy) {
+  return [...copy.items, copy.draft];
+}
+
+/**
+ * @param {string} user
+ * @param {(Content & {hidden?: boolean})[]} unsent
+ */
+function keepInterrupted(user, unsent) {
+  const all = [...(interrupted?.user === user ? [{ ...interrupted, hidden: false }] : []), ...unsent];
+  const kept = all.filter((each) => !isEmpty(each) && !each.hidden && !mayHoldCredentials(each.text));
+  if (user && kept.length > 0) interrupted = { ...joined(kept), user };
+}
+
+/** @param {Content[]} contents */
+function joined(contents) {
+  const texts = contents.map(({ text }) => text).filter(Boolean);
+  const files = contents.flatMap((content) => content.files);
+  return { text: texts.join("\n"), files, replyTo: null, view: contents[0].view };
+}
+
+/** The text is not sent, because the question that it answered may no longer be open. */
 function resumeInterrupted() {
   if (!interrupted || !chat.state.user) return;
-  const { user, text } = interrupted;
+  const content = interrupted;
   interrupted = null;
-  if (user !== chat.state.user) return;
-  draft.set({ text: [text, draft.state.text].filter(Boolean).join("\n") });
+  if (content.user !== chat.state.user) return;
+  draft.set(joined([withUploads(content), draft.state]));
   draftIsOlder = true;
 }
 
@@ -106,39 +152,72 @@ function save() {
   if (!loaded) return;
   const { text, files, replyTo, view } = mayHoldCredentials(draft.state.text) ? EMPTY : draft.state;
   const items = outbox.state.items.filter((item) => !item.hidden && !item.account);
+  const hasUnsent = user && (text || files.length > 0 || items.length > 0);
+  const unsent = hasUnsent ? { user, owner, browser, draft: { text, files, replyTo, view }, items } : null;
+  isSaved = saveCopy(items.some(isSignOut) ? null : unsent, isClosed);
   try {
-    if (user && (text || files.length > 0 || items.length > 0)) {
-      sessionStorage.setItem(
-        KEY,
-        JSON.stringify({ user, owner, browser, draft: { text, files, replyTo, view }, items }),
-      );
-    } else if (interrupted) {
-      sessionStorage.setItem(KEY, JSON.stringify({ interrupted }));
-    } else {
-      sessionStorage.removeItem(KEY);
-    }
-    isSaved = true;
+    if (unsent || interrupted)
+      sessionStorage.setItem(KEY, JSON.stringify({ ...unsent, interrupted, tab: TAB }));
+    else sessionStorage.removeItem(KEY);
   } catch {
     isSaved = false; // the browser's storage is turned off or full
   }
 }
 
+/**
+ * @template {Content} Saved
+ * @param {Saved} content
+ */
+function withUploads(content) {
+  const files = content.files.map(
+    (each) => new Upload(each.file ?? JSON.parse(JSON.stringify(each)), each.photo),
+  );
+  return { ...content, files };
+}
+
 function restore() {
-  const withUploads = (/** @type {Content} */ content) => ({
-    ...content,
-    files: content.files.map((file) => new Upload(/** @type {any} */ (file))),
-  });
-  try {
-    const saved = JSON.parse(sessionStorage.getItem(KEY) ?? "null");
-    interrupted = saved?.interrupted ?? null;
-    if (!saved?.draft) return;
-    if (saved.owner !== chat.state.owner || !chat.state.user) {
-      return keepInterrupted(saved, [...saved.items, saved.draft]);
-    }
-    draft.set(withUploads(saved.draft));
-    draftIsOlder = !isEmpty(draft.state);
-    replaceItems(saved.items.map(withUploads));
-  } catch {
-    // The chat works without the browser's storage.
+  const reloaded = restoreOwn();
+  // A sign-out would have deleted these.
+  for (const copy of copies().filter((each) => !isCurrent(each) && each.tab !== reloaded)) {
+    keepInterrupted(copy.user, contentsOf(copy));
   }
+  deleteCopies((copy) => !isCurrent(copy));
+  void goneTabs().then((isGone) => {
+    const gone = copies().filter((copy) => isGone(copy) && isCurrent(copy));
+    for (const copy of gone) if (copy.tab !== reloaded) takeOver(copy);
+    deleteCopies(({ tab }) => gone.some((copy) => copy.tab === tab));
+  });
+}
+
+/** Returns the key that this tab's copy had before a reload. */
+function restoreOwn() {
+  try {
+    const saved = JSON.parse(sessionStorage.getItem(KEY) ?? "{}");
+    interrupted = saved.interrupted ? { ...EMPTY, ...saved.interrupted } : null;
+    if (saved.draft && isCurrent(saved)) {
+      draft.set(withUploads(saved.draft));
+      draftIsOlder = !isEmpty(draft.state);
+      replaceItems(saved.items.map(withUploads));
+    } else if (saved.draft && !wasSignedOut(saved)) keepInterrupted(saved.user, contentsOf(saved));
+    return saved.tab;
+  } catch {
+    return ""; // The chat works without the browser's storage.
+  }
+}
+
+/**
+ * Texts of several tabs are never joined, because each may answer another question.
+ * @param {Copy} copy
+ */
+function takeOver(copy) {
+  /** @type {(item: Content & {id: string}) => Item} */
+  const held = (item) => ({ ...item, status: "refused", reason: _("Its tab was closed."), posted: false });
+  const arrived = chat.state.messages.map(({ request }) => request);
+  let items = copy.items.filter(({ id }) => !arrived.includes(id)).map(withUploads);
+  if (Date.now() > copy.savedAt + RESEND_MS_MAX) items = items.filter((item) => !isEmpty(item)).map(held);
+  if (isEmpty(draft.state)) {
+    draft.set(withUploads(copy.draft));
+    draftIsOlder = !isEmpty(draft.state);
+  } else if (!isEmpty(copy.draft)) items.push(held({ ...withUploads(copy.draft), id: randomId() }));
+  replaceItems([...outbox.state.items, ...items]);
 }

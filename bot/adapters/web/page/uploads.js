@@ -1,7 +1,8 @@
 // Uploads files one after another, and repeats an upload after a lost connection.
 
-import { noConnection, RequestError, readResponse } from "./api.js";
+import { noConnection, RequestError, randomId, readResponse } from "./api.js";
 import { backOff, chat } from "./chat.js";
+import { keptFile } from "./kept_files.js";
 import { Store } from "./store.js";
 import { _ } from "./texts.js";
 
@@ -9,7 +10,7 @@ const STALLED_SECONDS = 45;
 /** While the rest of the chat works. A proxy may cut off every upload of this size. */
 const FAILURES_MAX = 4;
 
-/** @typedef {{name: string, size: number, id: string}} SavedUpload */
+/** @typedef {{name: string, size: number, id: string, key?: string, photo?: boolean}} SavedUpload */
 
 /** @type {Promise<unknown>} */
 let queue = Promise.resolve();
@@ -31,18 +32,22 @@ export class Upload extends Store {
     super({ id: "", sent: 0, waiting: false, error: "" });
     this.name = source.name;
     this.size = source.size;
-    this.photo = photo;
+    const saved = source instanceof File ? null : source;
+    this.photo = saved?.photo ?? photo;
+    /** Finds the content in the browser's storage. */
+    this.key = saved?.key ?? randomId();
     this.file = source instanceof File ? source : null;
-    if (source instanceof File) this.start();
-    else if (source.id) this.set({ id: source.id });
-    else this.set({ error: _("The upload was interrupted. Attach the file again.") });
+    if (saved?.id) this.set({ id: saved.id });
+    else this.start();
   }
 
   start() {
-    const { file } = this;
-    if (!file) return;
     this.set({ id: "", sent: 0, error: "" });
-    this.settled = queue.then(() => this.#upload(file));
+    this.settled = queue.then(async () => {
+      this.file ??= await keptFile(this.key);
+      if (this.file) await this.#upload(this.file);
+      else this.set({ error: _("The upload was interrupted. Attach the file again.") });
+    });
     queue = this.settled;
   }
 
@@ -52,7 +57,7 @@ export class Upload extends Store {
 
   /** @returns {SavedUpload} */
   toJSON() {
-    return { name: this.name, size: this.size, id: this.state.id };
+    return { name: this.name, size: this.size, id: this.state.id, key: this.key, photo: this.photo };
   }
 
   /** @param {File} file */

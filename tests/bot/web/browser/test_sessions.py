@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
+import asyncio
 import re
+import time
 
 import pytest
 from playwright.async_api import Route, expect
 
 from bot.erased_people import ErasedPeople
-from tests.bot.web.browser.tabs import PHONE, Tab
+from tests.bot.web.browser.tabs import PHONE, SECONDS_MAX, Tab
 from tests.bot.web.client import text_of
+from tests.bot.web.room import handed_in, set_assignment
 from tests.world import PEOPLE
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -257,3 +260,86 @@ async def test_the_keyboard_alone_completes_sends_presses_and_changes_the_langua
     await expect(focused).to_have_count(1)
     await keyboard.type("/whoami\n")
     await expect(page.get_by_role("log")).to_contain_text("Angemeldet als ada")
+
+
+async def next_tab(tab: Tab) -> Tab:
+    new = Tab(await tab.page.context.new_page(), tab.url)
+    new.problems, new.failures_allowed = tab.problems, tab.failures_allowed
+    await new.page.goto(tab.url)
+    await expect(new.box).to_be_visible()
+    return new
+
+
+async def until_stored_files(tab: Tab, count: int) -> None:
+    script = """() => new Promise((resolve) => {
+        indexedDB.open(`homeroom:${location.pathname}`).onsuccess = ({target: {result}}) => {
+            const files = result.transaction("files").objectStore("files");
+            files.count().onsuccess = ({target}) => resolve(target.result);
+        }})"""
+    async with asyncio.timeout(SECONDS_MAX):
+        while await tab.page.evaluate(script) != count:
+            pass
+
+
+async def test_the_next_tab_continues_what_a_closed_one_had_not_sent(site) -> None:
+    await set_assignment(await site.other("grace"))
+    ada = await site.open("ada")
+    ada.failures_allowed = "ERR_"
+    await ada.say("/submit Essay One.", "Hand in Essay")
+    await site.stop()
+    await ada.attach("proof.txt", b"By induction.")
+    await ada.send("The second part.")
+    await ada.box.fill("The third part.")
+    await until_stored_files(ada, 1)
+    await ada.page.close()
+    await site.start()
+
+    tab = await next_tab(ada)
+    await tab.shows("proof.txt")
+    await expect(tab.box).to_have_value("The third part.")
+    await tab.box.press("Enter")
+    await tab.shows("The third part.")
+    await tab.press("Hand in", "Handed in Essay")
+    await until_stored_files(tab, 0)
+    assert await handed_in(site.client) == [
+        ("One.\n\nThe second part.\n\nThe third part.", [b"By induction."])
+    ]
+
+
+async def test_old_messages_of_closed_tabs_wait_for_the_user_and_a_sign_out_deletes_them(site) -> None:
+    first = await site.open("ada", **PHONE)
+    first.failures_allowed = "ERR_"
+    await first.box.fill("A private thought")
+    second, idle = await next_tab(first), await next_tab(first)
+    await expect(second.box).to_have_value("")
+    await site.stop()
+    await second.attach("private.txt", b"private")
+    await second.send("/ask instructor A private question")
+    await second.box.fill("Another private thought")
+    await until_stored_files(second, 1)
+    for each in (first, second):
+        await each.page.close()
+    await site.start()
+
+    await idle.page.context.clock.set_system_time(time.time() + 3600)
+    tab = await next_tab(idle)
+    await expect(tab.own("Its tab was closed.")).to_have_count(2)
+    await expect(tab.box).to_have_value(re.compile(r"^\w+ private thought$"))
+    await tab.screenshot("closed-tabs")
+    await tab.page.close()
+    await idle.page.locator(".header").get_by_role("button", name="Sign out").click()
+    await expect(idle.page.locator(".titles")).to_contain_text("Not signed in")
+    await until_stored_files(idle, 0)
+    assert await idle.page.evaluate("localStorage.length + sessionStorage.length") == 0
+
+
+async def test_the_text_of_a_closed_tab_returns_after_a_new_sign_in(site) -> None:
+    ada = await site.open("ada")
+    await ada.box.fill("A long answer")
+    await ada.page.close()
+    await ada.page.context.clear_cookies()
+    tab = await next_tab(ada)
+    await tab.shows("Welcome")
+    assert (await tab.box.input_value(), await tab.page.evaluate("localStorage.length")) == ("", 0)
+    await tab.sign_in("ada")
+    await expect(tab.box).to_have_value("A long answer")

@@ -111,6 +111,8 @@ def _work(course: Course) -> None:
     essay = {"assignment_id": "A3", "attempt": 1, "question": 1, "text": "zqxopening\nzqxending"}
     course.accepted(HER, answer_quiz=essay)
     course.upload(HER, b"zqxunattached")
+    drafted = course.upload(HER, b"zqxdraftfile")
+    course.accepted(HER, save_drafts={"version": 1, "document": "zqxcollected", "files": [drafted.sha256]})
     course.upload("grace", b"zqxuser,15", "staged import")
     course.accepted("", put_chunk=PutChunk(data=b"zqxunfinished"))
 

@@ -1,0 +1,200 @@
+"""The copy of a user's drafts that the cluster keeps: its format, and how it is merged with a chat's drafts.
+
+A draft is a set of parts: texts and files. A merge keeps each part that either side has, unless either side
+has dropped it. So no order of merges loses work, or brings back what was handed in or deleted.
+"""
+
+from __future__ import annotations
+
+import json
+import math
+import re
+from collections.abc import Container, Mapping
+from dataclasses import asdict, dataclass, field, replace
+from typing import Any
+
+from bot.core import dialog as steps
+from bot.core.chat_state import ChatState, Dialog, TextPart, fingerprint
+from bot.core.command import BadValue, Command
+from bot.core.drafts import DRAFTS_MAX, item_of, paragraphs, part_key, part_keys
+from bot.core.messages import FileRef
+from bot.core.parser import safe_file
+from protos import lms_pb2
+from protos.limits import DRAFTS_BYTES_MAX
+
+DROPPED_MAX = 500
+
+Commands = Mapping[str, Command]
+
+_KEY = re.compile(r"[0-9a-f]{32}")
+_MESSAGE = re.compile(r"[0-9]{0,18}")
+_TIMES = ("expires_at", "first_sent", "made_at")
+
+
+@dataclass(frozen=True, slots=True)
+class Opened:
+    """The draft that gets the next message of a chat."""
+
+    chat: str = ""
+    """A fingerprint."""
+    origin: str = ""
+    at: float = 0.0
+
+
+@dataclass(frozen=True, slots=True)
+class DraftCopy:
+    version: int = 0
+    drafts: tuple[Dialog, ...] = ()
+    """The newest last."""
+    dropped: tuple[str, ...] = ()
+    """As ChatState.dropped_parts."""
+    digests: Mapping[str, str] = field(default_factory=dict)
+    """Of the files that the cluster has, by their handle."""
+    opened: Opened = field(default_factory=Opened)
+
+    @property
+    def files(self) -> list[FileRef]:
+        return [file for draft in self.drafts for file in draft.files]
+
+
+def own_drafts(state: ChatState) -> list[Dialog]:
+    return [each for each in state.drafts if each.username == state.username]
+
+
+def merged(commands: Commands, copy: DraftCopy, state: ChatState) -> DraftCopy:
+    newly_dropped = [key for key in part_keys(*copy.drafts) if key in state.dropped_parts]
+    dropped = {*copy.dropped, *newly_dropped}
+    versions: dict[str, list[Dialog]] = {}
+    for each in sorted((*copy.drafts, *own_drafts(state)), key=lambda each: each.expires_at):
+        versions[each.origin] = [*versions.pop(each.origin, ()), each]
+    united = (_united(commands[each[-1].command], each, dropped) for each in versions.values())
+    return replace(
+        copy,
+        drafts=tuple(each for each in united if each.files or each.texts),
+        dropped=(*copy.dropped, *newly_dropped)[-DROPPED_MAX:],
+    )
+
+
+def with_open_draft(copy: DraftCopy, chat: str, state: ChatState) -> DraftCopy:
+    """Notes which draft the chat has open, unless the copy knows something later."""
+    opened = Opened(fingerprint(chat)[:16], state.dialog.origin if state.dialog else "", state.active_at)
+    has_changed = opened.origin != copy.opened.origin if opened.chat == copy.opened.chat else opened.origin
+    return replace(copy, opened=opened) if has_changed and opened.at > copy.opened.at else copy
+
+
+def was_open(copy: DraftCopy, chat: str, draft: Dialog) -> bool:
+    return (copy.opened.chat, copy.opened.origin) == (fingerprint(chat)[:16], draft.origin)
+
+
+def _united(command: Command, versions: list[Dialog], dropped: Container[str]) -> Dialog:
+    """The newest version, which is the last, with the parts of all."""
+    newest = versions[-1]
+    if {key for key in part_keys(*versions) if key not in dropped} == set(part_keys(newest)):
+        return newest
+    texts = {part_key(each, part[0]): part for each in versions for part in _texts(command, each)}
+    files = {part_key(each, file.message, file): file for each in versions for file in each.files}
+    # The ids of messages grow with the time.
+    kept = sorted((file for key, file in files.items() if key not in dropped), key=lambda file: file.message)
+    sent = {message: at for each in versions for message, at in each.sent.items()}
+    united = replace(steps.new_request(newest), files=tuple(kept), sent=sent, card="")
+    return _with_texts(command, united, sorted(part for key, part in texts.items() if key not in dropped))
+
+
+def _texts(command: Command, draft: Dialog) -> list[tuple[str, str]]:
+    arg = steps.text_arg(command)
+    return list(paragraphs(draft, arg)) if arg else []
+
+
+def _with_texts(command: Command, draft: Dialog, texts: list[tuple[str, str]]) -> Dialog:
+    whole, parts, arg = "", [], steps.text_arg(command)
+    for message, text in texts:
+        whole = f"{whole}\n\n{text}" if whole else text
+        parts.append(TextPart(message, len(whole)))
+    words = item_of(command, draft) | ({arg.name: whole} if arg and parts else {})
+    return replace(draft, words=words, texts=tuple(parts))
+
+
+def written(commands: Commands, copy: DraftCopy) -> lms_pb2.SavedDrafts:
+    """Leaves out the oldest drafts if there is no room for all. Their chats keep them."""
+    digests = {file.handle: copy.digests[file.handle] for file in copy.files if file.handle in copy.digests}
+    content = {
+        "drafts": [_written_draft(commands[each.command], each) for each in copy.drafts],
+        "dropped": copy.dropped,
+        "digests": digests,
+        "opened": asdict(copy.opened if copy.drafts else Opened()),
+    }
+    document = json.dumps(content, ensure_ascii=False, sort_keys=True).encode(errors="replace")
+    if copy.drafts and (len(document) > DRAFTS_BYTES_MAX or len(copy.drafts) > DRAFTS_MAX):
+        return written(commands, replace(copy, drafts=copy.drafts[1:]))
+    return lms_pb2.SavedDrafts(
+        version=copy.version, document=document.decode(), files=sorted({*digests.values()})
+    )
+
+
+def _written_draft(command: Command, draft: Dialog) -> dict[str, object]:
+    return {
+        **{
+            name: getattr(draft, name)
+            for name in ("command", "origin", "request_id", "card", "sent", *_TIMES)
+        },
+        "item": draft.words.get(command.args[0].name, ""),
+        "texts": _texts(command, draft),
+        "files": [asdict(file) for file in draft.files],
+    }
+
+
+def read(commands: Commands, saved: lms_pb2.SavedDrafts, username: str) -> DraftCopy:
+    """The user can store any document with a client of their own. An invalid one counts as empty."""
+    try:
+        content = json.loads(saved.document)
+        opened = content["opened"]
+        return DraftCopy(
+            saved.version,
+            tuple(_read_draft(commands, each, username) for each in content["drafts"][-DRAFTS_MAX:]),
+            tuple(map(str, content["dropped"][-DROPPED_MAX:])),
+            {handle: digest for handle, digest in content["digests"].items() if digest in saved.files},
+            Opened(str(opened["chat"]), str(opened["origin"]), _seconds(opened["at"])),
+        )
+    except (ValueError, TypeError, LookupError, AttributeError, OverflowError, RecursionError, BadValue):
+        return DraftCopy(saved.version)
+
+
+def _read_draft(commands: Commands, content: dict[str, Any], username: str) -> Dialog:
+    command, item = commands[content["command"]], str(content["item"])
+    if not command.collects or (item and not command.args[0].takes(item)):
+        raise ValueError("not a draft")
+    draft = Dialog(
+        command.name,
+        _matching(_KEY, content["request_id"]),
+        username,
+        _seconds(content["expires_at"]),
+        {command.args[0].name: item} if item else {},
+        tuple(map(_read_file, content["files"])),
+        first_sent=_seconds(content["first_sent"]),
+        made_at=_seconds(content["made_at"]),
+        origin=_matching(_KEY, content["origin"]),
+        card=_matching(_MESSAGE, content["card"]),
+        sent={message: _seconds(at) for message, at in content["sent"].items()},
+    )
+    return _with_texts(
+        command, draft, [(_matching(_MESSAGE, at), str(text)) for at, text in content["texts"]]
+    )
+
+
+def _read_file(content: dict[str, Any]) -> FileRef:
+    """The handle becomes the name of a file on the bot's disk."""
+    handle, message = _matching(_KEY, content["handle"]), _matching(_MESSAGE, content["message"])
+    described = str(content["name"]), str(content["media_type"]), max(0, int(content["size"]))
+    return safe_file(FileRef(*described, handle, message, bool(content["photo"])))
+
+
+def _matching(pattern: re.Pattern[str], text: str) -> str:
+    if not pattern.fullmatch(text):
+        raise ValueError("not an id")
+    return text
+
+
+def _seconds(value: float) -> float:
+    if not math.isfinite(value):
+        raise ValueError("not a time")
+    return float(value)

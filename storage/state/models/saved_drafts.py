@@ -1,0 +1,37 @@
+"""The work that a student has collected in the web chat and not handed in."""
+
+from __future__ import annotations
+
+from peewee import BigIntegerField, CompositeKey, ForeignKeyField, TextField
+
+from storage.state.connection import BaseModel
+from storage.state.models.files import StoredFile
+from storage.state.models.people import User
+from storage.state.personal import Fate, Owned, verbatim
+
+
+class SavedDrafts(BaseModel):
+    """lms.v1.SavedDrafts describes the columns."""
+
+    user = ForeignKeyField(User, column_name="username", object_id_name="user_id", primary_key=True)
+    user_id: str
+    version = BigIntegerField()
+    document = verbatim(TextField())
+
+    class Meta:
+        table_name = "saved_drafts"
+        since = 11
+        personal = Owned("user", Fate.DELETED)
+
+
+class DraftFile(BaseModel):
+    user = ForeignKeyField(User, column_name="username", object_id_name="user_id")
+    user_id: str
+    file = ForeignKeyField(StoredFile, column_name="file_sha256", object_id_name="file_id")
+    file_id: str
+
+    class Meta:
+        table_name = "draft_file"
+        primary_key = CompositeKey("user", "file")
+        since = 11
+        personal = Owned("user", Fate.DELETED)
