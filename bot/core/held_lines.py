@@ -12,7 +12,7 @@ from dataclasses import replace
 from bot.core import dialog as steps
 from bot.core import prompts
 from bot.core.chat_state import Dialog, Prompt
-from bot.core.command import BadValue, Command
+from bot.core.command import KEEPS_TEXT, BadValue, Command
 from bot.core.conversation import ChatConversation
 from bot.core.dialog_runner import DialogRunner
 from bot.core.drafts import Drafts, item_of
@@ -67,8 +67,18 @@ async def prompt_for(conversation: ChatConversation, runner: DialogRunner) -> Pr
     if other is None or (incoming.chosen_prompt is not None and _can_take(conversation, other)):
         conversation.prompts = (*known[:-1], replace(known[-1], rival=""))
         return other or known[-1]
+    if not (incoming.files or incoming.reply_to) and (keeper := _keeping_text(other, known[-1])):
+        return keeper
     await _ask(conversation, runner, other)
     return None
+
+
+def _keeping_text(earlier: Prompt, current: Prompt) -> Prompt | None:
+    """A text for a quiz must not wait for a button, because the quiz can close. The user can remove it."""
+    if earlier.call.endswith(KEEPS_TEXT):
+        is_same_quiz = earlier.call.split(":")[:2] == current.call.split(":")[:2]
+        return None if is_same_quiz else earlier
+    return current if current.call.endswith(KEEPS_TEXT) and not earlier.key else None
 
 
 def draft_of(conversation: ChatConversation, prompt: Prompt) -> Dialog | None:

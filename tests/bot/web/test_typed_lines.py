@@ -162,3 +162,16 @@ async def test_back_leads_to_the_piece_before(room: Room, grace: Page, line: str
     if line == "5":
         await grace.press("Overwrite")
     assert await points(room.classroom.client) == {"ada": 7}
+
+
+@pytest.mark.parametrize(
+    ("seen", "other_tab"), [("/quiz Why", "/submit A1"), ("/quiz Why", "/cancel"), ("/whoami", "/quiz Why")]
+)
+async def test_an_essay_waits_for_no_button(room: Room, grace: Page, seen: str, other_tab: str) -> None:
+    await grace.say("/newquiz Why +7d\nWhy a majority?\n[essay]")
+    await grace.press("Confirm")
+    ada = await room.open("ada")
+    await ada.say(seen)
+    writer = Writer(ada)
+    await ada.say(other_tab)
+    assert "I have your answer to question 1" in text_of(await writer.send("Any two majorities overlap."))
