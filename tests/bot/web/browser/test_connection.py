@@ -261,7 +261,6 @@ async def test_work_is_not_handed_in_without_a_file_that_is_unsent_or_refused(si
 
 async def test_a_double_click_or_a_repeated_text_answers_only_one_question(site) -> None:
     grace, ada = await site.other("grace"), await site.open("ada")
-    ada.failures_allowed = "409"
     quiz = "".join(f"{question}\n* yes\n- no\n\n" for question in ("One $x^2$?", "Two?", "Three?"))
     await grace.say("/newquiz Sums +7d", files=[await grace.upload("q.txt", quiz.encode())])
     await grace.press("Confirm")
@@ -278,8 +277,7 @@ async def test_a_double_click_or_a_repeated_text_answers_only_one_question(site)
     await ada.send("b")
     await ada.send("b")
     await (await held.get()).continue_()
-    await expect(ada.page.locator(".problem")).to_contain_text("moved on")
-    await expect(ada.box).to_have_value("b")
+    await ada.shows("I have not used “b”")
     await ada.press("a", "2 / 3")
 
 
