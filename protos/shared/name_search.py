@@ -105,8 +105,13 @@ def plain_words(name: str) -> tuple[str, ...]:
 
 
 def word_spellings(name: str) -> list[frozenset[str]]:
-    """The spellings of each word, such as "muller" and "mueller"."""
-    return [*map(frozenset, zip(*(each.words for each in _spellings(name)), strict=False))]
+    """The spellings of each word, such as "muller" and "mueller". Digits stay in their words, and Korean
+    syllables become letters."""
+    forms = (unicodedata.normalize("NFD", each) for each in _plain_forms(name))
+    spaced = (
+        "".join(each if is_letter(each) or each.isdecimal() else " " for each in form) for form in forms
+    )
+    return [*map(frozenset, zip(*map(str.split, spaced), strict=False))]
 
 
 def whole_forms(name: str) -> set[str]:
@@ -131,14 +136,18 @@ def _lower(text: str) -> str:
 
 @text_cache(32_768)
 def _spellings(name: str) -> tuple[_Spelling, ...]:
-    lower = _lower(name)
-    forms = (tuple(_words(each)) for each in dict.fromkeys((lower, lower.translate(_WRITTEN_OUT))))
+    forms = (tuple(_words(each)) for each in _plain_forms(name))
     return tuple(_Spelling(words, "".join(words), (0, *accumulate(map(len, words)))) for words in forms)
 
 
-def _words(text: str) -> Iterable[str]:
-    bare = _ACCENTS.sub("", unicodedata.normalize("NFKD", text)).casefold()
-    plain = unicodedata.normalize("NFC", bare).translate(_PLAIN_LETTERS)
+def _plain_forms(name: str) -> Iterable[str]:
+    lower = _lower(name)
+    for form in dict.fromkeys((lower, lower.translate(_WRITTEN_OUT))):
+        bare = _ACCENTS.sub("", unicodedata.normalize("NFKD", form)).casefold()
+        yield unicodedata.normalize("NFC", bare).translate(_PLAIN_LETTERS)
+
+
+def _words(plain: str) -> Iterable[str]:
     for (are_letters, are_digits), run in groupby(plain, lambda each: (is_letter(each), each.isdecimal())):
         if are_letters:
             yield "".join(run)

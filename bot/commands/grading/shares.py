@@ -52,7 +52,7 @@ async def divide(chat: Chat, assignment_id: str, how: str) -> Reply:
 
 def _grader(name: str, staff: Sequence[User]) -> str:
     """The username. Raises BadValue."""
-    if all(user.username != name for user in staff):
+    if all(user.username != name.lower() for user in staff):
         raise BadValue(
             _(
                 "Who is “{name}”? Type sections, evenly, or some of these with commas: {usernames}",
@@ -60,7 +60,7 @@ def _grader(name: str, staff: Sequence[User]) -> str:
                 usernames=", ".join(user.username for user in staff if user.role == "instructor"),
             )
         )
-    return name
+    return name.lower()
 
 
 async def shares_of(chat: Chat, assignment_id: str) -> list[str]:

@@ -144,6 +144,11 @@ class Chat:
         self._request_id = secrets.token_hex(16)
         return await self.run_again(name, **values)
 
+    async def typed(self, name: str, arg: str, words: str) -> str:
+        """The value with usernames in the place of names, as the core passes it on."""
+        command = self.command(name)
+        return await self.registry.titles.value(self, command, command.arg(arg), words)
+
     async def run_again(self, name: str, **values: Any) -> Reply:
         """Run a command with the request id of the one before."""
         async with self._errors_as_shown():

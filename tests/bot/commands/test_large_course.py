@@ -8,7 +8,7 @@ from datetime import timedelta
 import pytest
 
 from bot.client import LmsClient, connection
-from bot.core.command import BadValue
+from bot.core.naming import UnclearName
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
 from tests.solo.classroom import SoloClassroom
@@ -39,10 +39,9 @@ async def test_an_instructor_who_knows_a_name_alone_is_told_the_user_names_that_
             f"s{number:02}", f"{'Mira' if number % 20 == 7 else 'Student'} Sen", "student", "correct"
         )
     grace = await chat("grace")
-    student = next(arg for arg in grace.command("extend").args if arg.name == "student")
-    assert student.check is not None
-    with pytest.raises(BadValue, match=r"Which one\? .*\(s07\), .*\(s27\), .*\(s47\)"):
-        await student.check(grace, student.parse("Mira  Sen"))
+    with pytest.raises(UnclearName) as unclear:
+        await grace.typed("extend", "student", "Mira  Sen")
+    assert [*unclear.value.question.labels] == ["s07", "s27", "s47"]
 
 
 @pytest.mark.parametrize("command", ["submissions", "progress"])
@@ -52,12 +51,13 @@ async def test_the_work_of_one_among_many_is_found_by_a_name_that_nobody_else_ha
     for number, name in enumerate(["Amara Okafor", "Mira Sen", "Mira Roth", "Björn Müller"]):
         classroom.seat(f"s{number:02}", name, "student", "correct horse")
     grace = await chat("grace")
-    await grace.run(command, student="amara")
+    assert await grace.typed(command, "student", "amara") == "s00"
     for typed in ("muller", "mueller", "b. müller", "herr müller", "bjorn mueller"):
-        await grace.run(command, student=typed)
+        assert await grace.typed(command, "student", typed) == "s03"
     await grace.run(command, student="s02")
-    with pytest.raises(BadValue, match=r"Which one\? .*\(s01\), .*\(s02\)"):
-        await grace.run(command, student="mira")
+    with pytest.raises(UnclearName) as unclear:
+        await grace.typed(command, "student", "mira")
+    assert [*unclear.value.question.labels] == ["s01", "s02"]
 
 
 async def test_an_announcement_says_beforehand_to_how_many_it_goes(
