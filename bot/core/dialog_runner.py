@@ -285,7 +285,7 @@ class DialogRunner:
             await self.refuse(f"{error}\n{hint}" if error else hint)
             return
         if command.aside and self.suspended.dialog is not None:
-            await self.refuse(unclear.text if unclear else error)
+            await self.refuse(unclear.as_refusal() if unclear else error)
             return
         invalid = (dialog.refusals if dialog.asking == arg.name else 0) + 1 if error else 0
         if invalid >= steps.INVALID_ANSWERS_MAX and not (dialog.files or dialog.origin):

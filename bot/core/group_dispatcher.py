@@ -130,7 +130,7 @@ class GroupDispatcher:
                     word = await self._conversation.with_ids(command, arg, given.words[arg.name])
                     dialog = steps.fill(dialog, arg, word, self._secrets)
         except UnclearName as unclear:
-            await self._runner.refuse(unclear.question.text)
+            await self._runner.refuse(unclear.question.as_refusal())
             return
         except BadValue as bad:
             # An unlinked group knows no titles, so even a correct one is invalid there.

@@ -6,6 +6,8 @@ from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
 from typing import Any, Literal
 
+from bot.core.i18n import _
+
 
 @dataclass(frozen=True, slots=True)
 class People:
@@ -33,6 +35,10 @@ class NameQuestion:
     """The labels of the buttons, by username or id."""
     before: str = ""
     after: str = ""
+
+    def as_refusal(self) -> str:
+        """For a command that cannot wait for the answer, which would reach another dialog."""
+        return "\n".join([_("That name is not clear. Enter the whole command again."), *self.labels.values()])
 
 
 class UnclearName(Exception):

@@ -102,7 +102,10 @@ class Questions:
         if unclear := steps.name_question(dialog, arg):
             if len(unclear.labels) == 1 and confirms(line, command):
                 line = min(unclear.labels)
-            return arg, await self._conversation.with_ids(command, arg, unclear.before + line + unclear.after)
+            value = await self._conversation.with_ids(command, arg, unclear.before + line + unclear.after)
+            if arg.check is not None:  # After a mistyped answer, the question stays open.
+                await arg.check(self._conversation, arg.parse(value))
+            return arg, value
         # The choices are not everybody: the only Lee among them may not be the one who is meant.
         if arg.people and await self.part(command, dialog, arg):
             return arg, line

@@ -11,7 +11,7 @@ import unicodedata
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from enum import IntEnum
-from itertools import accumulate, groupby
+from itertools import accumulate, groupby, islice, product
 from typing import TypeVar
 
 from protos.shared.text_caches import text_cache
@@ -20,6 +20,7 @@ Key = TypeVar("Key")
 
 CHARACTERS_MAX = 600
 """A longer text is no name, even if its accents are separate characters."""
+_MIXED_SPELLINGS_MAX = 4
 
 _ACCENTS = re.compile(
     "[\u0300-\u036f"  # Latin, Greek and Cyrillic
@@ -136,7 +137,9 @@ def _lower(text: str) -> str:
 
 @text_cache(32_768)
 def _spellings(name: str) -> tuple[_Spelling, ...]:
-    forms = (tuple(_words(each)) for each in _plain_forms(name))
+    forms = [tuple(_words(each)) for each in _plain_forms(name)]
+    mixed = product(*map(dict.fromkeys, zip(*forms, strict=False)))  # "Bjorn Mueller"
+    forms += [each for each in islice(mixed, _MIXED_SPELLINGS_MAX) if each not in forms]
     return tuple(_Spelling(words, "".join(words), (0, *accumulate(map(len, words)))) for words in forms)
 
 

@@ -73,6 +73,15 @@ async def test_a_grade_does_not_go_to_somebody_with_a_part_of_the_name(course: C
     assert await grades(grace) == {"bstone": "", USERNAMES["Will Good"]: "Good work"}
 
 
+async def test_a_question_survives_a_typo_and_no_other_command_asks_beside_it(course: Course) -> None:
+    grace = await course.sign_in("grace")
+    await grace.say("/grade A1 Ben 12 Well done")
+    assert "Which one?" in await grace.say("Sotne")
+    assert "Enter the whole command again" in await grace.say("/progress Tom")
+    await grace.say("Stone")
+    assert await grades(grace) == {"bstone": "Well done"}
+
+
 async def test_a_name_takes_no_word_of_what_follows(course: Course) -> None:
     anna, june = USERNAMES["Anna May"], USERNAMES["June Carter"]
     chats = {name: await course.sign_in(name) for name in ("grace", "root", "ben")}
