@@ -197,8 +197,8 @@ class _Line:
             return cut if is_title and not await self._is_person(other, given.words[other.name]) else None
         if len(text) > TITLE_CHARACTERS_MAX or not any(map(str.isalpha, text)):
             return None
-        is_title = not QUOTED.match(text) and items_called(text, items, Fit.PHRASE)
-        whole = _Cut(text, len(self._body)) if is_title else None
+        is_phrase = not QUOTED.match(text) and items_called(text, items, Fit.PHRASE)
+        whole = _Cut(text, len(self._body)) if is_phrase else None
         if not arg.required:  # A search lists all that fit.
             return whole if sum(bool(fit(text, each.title)) for each in items) == 1 else None
         words, current = split(text), [Item(each.id, each.title) for each in items if not each.withdrawn]
