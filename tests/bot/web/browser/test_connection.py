@@ -175,7 +175,7 @@ async def test_a_reply_is_shown_while_it_is_written_and_counted_while_the_tab_is
     await expect(page).to_have_title("Distributed systems")
 
 
-async def test_files_are_dropped_pasted_cancelled_and_refused(site) -> None:
+async def test_files_are_dropped_pasted_cancelled_and_refused(site, monkeypatch) -> None:
     ada = await site.open()
     page, attached, alert = ada.page, ada.page.locator(".attachments .file"), ada.page.locator(".problem")
 
@@ -214,10 +214,9 @@ async def test_files_are_dropped_pasted_cancelled_and_refused(site) -> None:
     await expect(ada.box).to_have_value("With this file.")
     await ada.button("Remove slow.bin").click()
 
-    # The server no longer has the file when the message arrives.
-    async with page.expect_response("**/api/uploads?name=gone.txt") as upload:
-        await give("drop", "gone.txt", 10)
-    site.served.adapter.store.files.remove((await (await upload.value).json())["id"])
+    # However often the page uploads the file, the server no longer has it when the message arrives.
+    monkeypatch.setattr(site.served.adapter.store.files, "find", lambda key, username: None)
+    await give("drop", "gone.txt", 10)
     ada.failures_allowed = "410"
     await ada.button("Send").click()
     await expect(alert).to_contain_text("Not sent: I no longer have a file")
