@@ -48,6 +48,7 @@ from bot.core.score_changes import (
     with_score_changes,
 )
 from bot.core.suspended_dialog import SuspendedDialog
+from bot.core.unused_words import not_acted_on
 
 log = logging.getLogger(__name__)
 
@@ -83,6 +84,8 @@ class DialogRunner:
         self.suspended = SuspendedDialog(conversation, secrets)
         self.reports_bad_values = True
         """Whether a BadValue that ends the command is shown to the user. Otherwise it is raised."""
+        self._without_card = ""
+        """The request id of the dialog that counts as confirmed because it has no card."""
         self.offers: Sequence[Button] = ()
         """The other meanings of a plain message. They are shown below whatever its command replies."""
 
@@ -353,6 +356,7 @@ class DialogRunner:
         if isinstance(card, NoCard):
             self._conversation.save_repeatable(replace(self._with_send_times(dialog), confirmed=True))
         if card is None or isinstance(card, NoCard):
+            self._without_card = dialog.request_id
             await self.advance(replace(dialog, confirmed=True), error)
         else:
             reply = with_score_changes(card.reply if isinstance(card, Card) else card, changes)
@@ -461,6 +465,12 @@ class DialogRunner:
             await self.suspended.drop()
         reply = with_term(reply, self._conversation.state)
         self._drafts.discard(dialog)
+        had_card = dialog.confirmed and dialog.request_id != self._without_card
+        for line in () if had_card else not_acted_on(dialog.unused):
+            if isinstance(reply, Reply) and not reply.poll:
+                reply = reply.with_line(line)
+            else:
+                await self._conversation.send(Reply(plain(line)))
         if isinstance(reply, Reply):
             await self._show(
                 dialog, with_score_changes(reply, changes, for_staff=bool(self._conversation.roles & STAFF))

@@ -79,9 +79,10 @@ class GroupDispatcher:
         elif reading.sense is Sense.SECRET:
             await self._remove_secret(line)
         elif reading.command:
-            others = (*reading.others, *filter(None, [reading.rest]))
-            self._runner.offers = [self._offer(each) for each in others]
-            await self._start(parser.call_with(self._commands[reading.command], reading.words))
+            self._runner.offers = [self._offer(each) for each in (*reading.others, *reading.later_parts)]
+            await self._start(
+                parser.call_with(self._commands[reading.command], reading.words), reading.unused
+            )
 
     def _offer(self, reading: Reading) -> Button:
         """A button for another meaning of the message."""
@@ -90,7 +91,9 @@ class GroupDispatcher:
             private = self._continue_in_private(parser.call_with(command, reading.words))
             return replace(private, label=reading.label)
         dialog = self._conversation.new_dialog(command, self._now, reading.intent, f"/{reading.intent}")
-        return self._conversation.repeat_button(reading.label, replace(dialog, words=dict(reading.words)))
+        return self._conversation.repeat_button(
+            reading.label, replace(dialog, words=dict(reading.words), unused=reading.unused)
+        )
 
     async def _press(self, data: str) -> None:
         """A button contains a command line, or the request id of a command to run again."""
@@ -103,7 +106,7 @@ class GroupDispatcher:
         else:
             await self._runner.refuse_press(OLD_BUTTON)
 
-    async def _start(self, call: Call) -> None:
+    async def _start(self, call: Call, unused: tuple[str, ...] = ()) -> None:
         command = self._commands.get(call.name)
         if command is None:
             if self._incoming.addressed:  # other bots of the group have commands too
@@ -123,7 +126,7 @@ class GroupDispatcher:
         if given.surplus:
             await self._runner.refuse(commands.too_many_words(given.surplus, command.example))
             return
-        dialog = self._conversation.new_dialog(command, self._now)
+        dialog = steps.with_unused(self._conversation.new_dialog(command, self._now), unused)
         try:
             for arg in command.args:
                 if arg.name in given.words:

@@ -17,6 +17,7 @@ from bot.core.messages import PERMISSIONS, Button
 from bot.core.phrases import shorten
 from bot.core.starter import CommandStarter
 from bot.core.understanding import Reading, Sense
+from bot.core.unused_words import not_acted_on
 
 NOT_UNDERSTOOD = N_("I did not understand that. Type /help for a list of commands.")
 LOOKS_LIKE_PASSWORD = N_(
@@ -40,7 +41,10 @@ class Guesses:
             await self.refuse_password()
         elif reading.sense is Sense.REMARK:
             first_steps = self.first_steps() if reading.intent == "greeting" else ()
-            await self._runner.send(reading.label, *first_steps, *map(self.button, reading.others))
+            text = "\n".join([reading.label, *not_acted_on(reading.unused)])
+            await self._runner.send(text, *first_steps, *map(self.button, reading.others))
+            if reading.rest is not None:
+                await self._offer_rest(reading.rest, "/rest")
         elif reading.sense is Sense.UNCLEAR:
             await self._runner.send(reading.label, *map(self.button, reading.others))
         elif reading.sense is Sense.QUESTION and (error := self._error_in(reading)):
@@ -48,10 +52,8 @@ class Guesses:
             await self._runner.refuse(error)
         else:
             has_dialog = await self._start(reading, expired)
-            rest, suffix = reading.rest, "/rest"
-            while rest is not None:
-                has_dialog = await self._continue_with(rest, suffix, has_dialog)
-                rest, suffix = rest.rest, f"{suffix}/rest"
+            for number, rest in enumerate(reading.later_parts, 1):
+                has_dialog = await self._continue_with(rest, "/rest" * number, has_dialog)
 
     async def follow_after_command(self, reading: Reading) -> None:
         self._conversation.running = None
@@ -77,11 +79,14 @@ class Guesses:
         self._conversation.running = None
         if rest.sense is Sense.COMMAND and not has_dialog:
             return await self._start(rest, None, suffix)
+        await self._offer_rest(rest, suffix)
+        return has_dialog
+
+    async def _offer_rest(self, rest: Reading, suffix: str) -> None:
         text = _("You also wrote “{words}”. For that, tap the button.", words=shorten(rest.part))
         await self._runner.send(
             text, self._conversation.repeat_button(rest.label, self._dialog(rest, suffix))
         )
-        return has_dialog
 
     def offer_help(self, reading: Reading | None) -> None:
         """Adds a button to the next reply that sends the message to the tutor."""

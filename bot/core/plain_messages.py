@@ -149,9 +149,8 @@ class PlainMessages:
             return reading
         if reading.sense is Sense.WRONG_COMMAND:
             return last.question
-        return replace(
-            last, words={name: word for name, word in {**last.words, **reading.words}.items() if word}
-        )
+        words = {name: word for name, word in {**last.words, **reading.words}.items() if word}
+        return replace(last, words=words, unused=(*last.unused, *reading.unused))
 
     async def _ask_whether_answer(self, doubt: MayBeAnswer, line: str) -> None:
         """Asks whether the line is an answer. A second button offers it as a request or a question."""
@@ -326,7 +325,8 @@ class PlainMessages:
             is_likely = reading.probability >= 0.5 and len(line.split()) > 2 and not takes_text
             return self._incoming.ends_with_question_mark or is_likely
         if reading.sense is Sense.COMMAND:
-            return bool(reading.intent) and reading.probability >= SURE and (" " in line or line.isalpha())
+            is_sure = reading.probability >= SURE or self._incoming.ends_with_question_mark
+            return bool(reading.intent) and is_sure and (" " in line or line.isalpha())
         return reading.sense not in {Sense.ANSWER, *_CORRECTIONS} and reading.probability >= SURE
 
     def _commands_with_files(self) -> list[Command]:

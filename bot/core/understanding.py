@@ -48,7 +48,7 @@ class Reading:
     """The values of the command's arguments, by name."""
     unused: tuple[str, ...] = ()
     """The parts of the message that are neither values nor the wording of the request. Empty if the command
-    only reads, or takes a password."""
+    takes a password."""
     others: Sequence[Reading] = ()
     """Other meanings of the same words, which the reply offers as buttons."""
     rest: Reading | None = None
@@ -57,6 +57,10 @@ class Reading:
     """The words of the message that a `rest` was read from."""
     is_code: bool = False
     """The message has source code, which may be work."""
+
+    @property
+    def later_parts(self) -> tuple[Reading, ...]:
+        return (self.rest, *self.rest.later_parts) if self.rest else ()
 
     @property
     def question(self) -> Reading | None:

@@ -134,6 +134,12 @@ def latest_start_of_comment(sentence: Sentence, *, has_points: bool) -> int:
     return 0
 
 
+def has_no_comment(sentence: Sentence) -> bool:
+    """Whether the sentence has a submission and its points, and no word for the student."""
+    tokens = list(dropwhile(_BEFORE_VERB.__contains__, (each.text for each in sentence.tokens)))
+    return _is_complete(tokens, True) and (_NO_COMMENT | _ASSIGNMENTS).issuperset(tokens)
+
+
 def _is_complete(tokens: Sequence[str], has_points: bool) -> bool:
     """Whether the tokens identify a submission, and have the points if the command takes any."""
     names_work = "<submission>" in tokens or ("<person>" in tokens and not _ASSIGNMENTS.isdisjoint(tokens))

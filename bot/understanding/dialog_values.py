@@ -8,9 +8,10 @@ from dataclasses import replace
 from bot.core.chat_state import Dialog
 from bot.understanding.intents import Intent, intents, value_names
 from bot.understanding.sentence import Sentence
-from bot.understanding.unused import Values, with_unused, wording
+from bot.understanding.unused import Values, with_unused
 from bot.understanding.values import find_values
 from bot.understanding.values.source import Source
+from bot.understanding.wording import wording
 from protos.shared.words import words_of
 
 _AROUND_VALUES = words_of(

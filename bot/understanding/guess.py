@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from itertools import islice
 
 from bot.core.i18n import _
 from bot.understanding.address import end_of_address
@@ -14,7 +15,12 @@ from protos.shared.words import split
 
 FLOOR = 0.77
 """A less likely command is only offered. `python -m tests.understanding.floor` calibrates it."""
+LOOK_UP_FLOOR = 0.5
+"""The floor for a command of the staff that only reads. `FLOOR` protects the questions of students."""
+RESPELLINGS_MAX = 8
 FOR_INSTRUCTORS = "ask_instructor"
+_NO_LOOK_UPS = frozenset({QUESTION, "cancel", "login", "draftquiz"})
+"""These save nothing, but they begin or end something."""
 _TO_PEOPLE = frozenset({FOR_INSTRUCTORS, "announce"})
 
 
@@ -40,6 +46,14 @@ class Guess:
             return True  # "tell the professor:" is no guess, whatever follows
         return family(self.intent) not in {QUESTION, NONE} and self.probability >= FLOOR
 
+    @property
+    def is_likely_look_up(self) -> bool:
+        """Whether it probably asks for a command that only reads, and nothing else is half as likely."""
+        intent = intents()[self.intent]
+        only_reads = bool(intent.templates) and not intent.saves and family(intent.name) not in _NO_LOOK_UPS
+        rival = max((share for _name, share in self.ranked[1:]), default=0.0)
+        return only_reads and self.probability >= max(LOOK_UP_FLOOR, 2 * rival)
+
     def probability_of(self, name: str) -> float:
         return next((share for each, share in self.ranked if family(each) == name), 0.0)
 
@@ -53,6 +67,26 @@ def guess(model: Model, sentence: Sentence, allowed: Collection[str]) -> Guess:
         best, share = families.get(family(name), (name, 0.0))
         families[family(name)] = best, share + probability
     return Guess(sentence, sorted(families.values(), key=lambda each: -each[1]))
+
+
+def respelled(model: Model, first: Guess, allowed: Collection[str]) -> Guess:
+    """The surest request that correcting one more typo makes of an unclear message, or else `first`."""
+    if first.is_request or first.probability_of(QUESTION) >= FLOOR:
+        return first
+    tokens = first.sentence.tokens
+    sentences = (
+        replace(first.sentence, tokens=[*tokens[:at], replace(token, text=word), *tokens[at + 1 :]])
+        for at, token in enumerate(tokens)
+        for word in model.vocabulary.respellings(token.text)
+    )
+    guesses = (guess(model, each, allowed) for each in islice(sentences, RESPELLINGS_MAX))
+    requests = (each for each in guesses if each.is_request or each.is_likely_look_up)
+    commands = (
+        each
+        for each in requests
+        if intents()[each.intent].templates and family(each.intent) not in _NO_LOOK_UPS
+    )
+    return max(commands, key=lambda each: each.probability, default=first)
 
 
 def _is_label(sentence: Sentence, intent: str) -> bool:

@@ -14,12 +14,13 @@ from bot.core.command import STUDENTS
 from bot.core.i18n import _
 from bot.core.messages import Reply, Role
 from bot.core.understanding import Reading, Sense
-from bot.understanding.address import end_of_address
+from bot.understanding.address import end_of_address, has_no_comment
 from bot.understanding.cards import plain_card
 from bot.understanding.course import Course, read_course
 from bot.understanding.current_model import load_model
 from bot.understanding.dialog_values import answered_values, corrected_values
-from bot.understanding.guess import FLOOR, FOR_INSTRUCTORS, Guess, guess
+from bot.understanding.guess import FLOOR, FOR_INSTRUCTORS, Guess, guess, respelled
+from bot.understanding.ignored import orders_an_action
 from bot.understanding.intents import QUESTION, family, intents
 from bot.understanding.model import Model
 from bot.understanding.passwords import has_form_of_password, may_be_passphrase
@@ -34,6 +35,7 @@ SECRET = "secret"  # noqa: S105
 ASSIGNMENTS = "assignments"
 WHEN_DUE = "assignments.due"
 MATERIALS = "materials"
+REGRADE = "regrade"
 CORRECTION = "correction"
 ANONYMOUSLY = "ask_instructor.private"
 WITH_PASSWORDS = ("login", "password")
@@ -54,6 +56,11 @@ _BETWEEN_REQUESTS = re.compile(
     r"(?:(?<=[.?!;,\n])\s*|\s)(?:(?:and|then|also|plus|oh|und|dann|außerdem|auch|&),?\s)+|(?<=[.?!;,])\s+|\n",
     re.IGNORECASE,
 )
+_AFTER_GRADING = frozenset({"release", "gradenext", "pending", "gradebook", "inbox"})
+"""Other requests can sound like feedback: "add tests"."""
+_AND_THEN = re.compile(r"\s*(?:(?:and|then|und|dann) )+", re.IGNORECASE)
+_THEM = re.compile(r"^(?:\S+ ){1,3}(?:them|him|her|sie|ihnen)\b", re.IGNORECASE)
+_YOU = re.compile(r"\b(?:your?|du|dir|dich|dein\w*|ihre?\w?)\b", re.IGNORECASE)
 _WITHOUT_NAME = re.compile(r"\banonym|\bwithout my name|\bohne (meinen )?namen", re.IGNORECASE)
 _SENSES = {QUESTION: Sense.QUESTION, "cancel": Sense.CANCEL}
 
@@ -104,7 +111,10 @@ class _Message:
         if _LATE_ANSWER.fullmatch(line):
             return None
         material = "" if whole.is_request else id_of(line, self._course.materials)
-        return await (self._opening(material, whole) if material else self._request(whole))
+        if material:
+            return await self._opening(material, whole)
+        # In a student's message, an unknown word is more often a term of the subject than a typo.
+        return await self._request(whole if self._has_tutor else respelled(self._model, whole, self._allowed))
 
     async def _request(self, whole: Guess) -> Reading | None:
         parts = self._parts(whole)
@@ -115,7 +125,9 @@ class _Message:
         # One part alone starts its command only if the whole message asks for it too.
         if len(requests) > 1 or (whole.is_request and family(whole.intent) in requests):
             reading = await self._chained(parts, whole)
-        elif is_remark or (whole.is_request and not self._asks_about_missing_work(whole)):
+        elif is_remark:
+            reading = await self._remark(whole)
+        elif self._is_sure(whole, parts):
             reading = await self._reading(whole, whole.intent, whole.probability)
         elif last := self._request_after_weak_signs(whole):
             reading = await self._reading(last, last.intent, last.probability)
@@ -127,6 +139,23 @@ class _Message:
         offers_search = whole.probability_of(QUESTION) >= OFFERED_MIN
         question = await self._question(whole) if self._has_tutor or offers_search else None
         return replace(reading, others=(*offers, *([question] if question and question.intent else [])))
+
+    def _is_sure(self, whole: Guess, parts: Sequence[Guess]) -> bool:
+        if whole.is_request:
+            return not self._asks_about_missing_work(whole)
+        return whole.is_likely_look_up and not (self._has_tutor or parts or _may_have_password(whole))
+
+    async def _remark(self, whole: Guess) -> Reading | None:
+        """The reply to thanks or a greeting would hide a request in a later clause, so it offers that one."""
+        remark = await self._reading(whole, whole.intent, whole.probability)
+        _first, *later = _BETWEEN_REQUESTS.split(whole.sentence.text, maxsplit=CUTS_MAX)
+        clauses = [self._guess(each) for each in later if each.strip()]
+        request = next(
+            (each for each in clauses if _asks_for_something(each) and len(each.sentence.words) > 1), None
+        )
+        rest = request and await self._part(request, whole)
+        orders = (each for each in clauses if each is not request and orders_an_action(each.sentence.tokens))
+        return remark and replace(remark, rest=rest, unused=tuple(each.sentence.text for each in orders))
 
     def _question_at_end(self, whole: Guess) -> Guess | None:
         """The last of several clauses, if it is a question and no small talk."""
@@ -208,10 +237,11 @@ class _Message:
             if is_list or min(len(half.split()) for half in halves) < 2:
                 continue
             first, second = map(self._guess, halves)
-            if _sends_text(whole) and not _stands_before_text(first, second, whole):
+            is_next_step = _AND_THEN.fullmatch(cut[0]) and _follows_grade(first, second)
+            if _sends_text(whole) and not (is_next_step or _stands_before_text(first, second, whole)):
                 continue
             is_one_value = len(second.sentence.tokens) == 1  # "a week and two days"
-            if is_one_value or not _asks_for_something(first):
+            if is_one_value or _is_for_those_listed(first, second) or not _asks_for_something(first):
                 continue
             rest = self._parts(second, count_max - 1) or (second,)
             is_different = family(first.intent) != family(rest[0].intent) or (
@@ -254,13 +284,13 @@ class _Message:
         question = await self._question(whole)
         choices = (*offers, *([question] if question else []))
         is_letter = bool(opening) and family(whole.intent) != QUESTION
-        may_be_personal = is_letter or whole.probability_of(FOR_INSTRUCTORS) >= PERSONAL_MIN
+        for_staff = whole.probability_of(FOR_INSTRUCTORS) + whole.probability_of(REGRADE)
+        may_be_personal = is_letter or for_staff >= PERSONAL_MIN
         if self._chat.role is Role.STUDENT and may_be_personal:
-            likelihood = whole.probability_of(FOR_INSTRUCTORS) + whole.probability_of(QUESTION)
+            likelihood = for_staff + whole.probability_of(QUESTION)
             return Reading(Sense.UNCLEAR, likelihood, label=_("Who is this for?"), others=choices)
-        may_have_password = max(map(whole.probability_of, WITH_PASSWORDS)) >= PERSONAL_MIN
         is_question = self._has_tutor or (question and family(whole.intent) == QUESTION)
-        if offers and (may_have_password or not is_question):
+        if offers and (_may_have_password(whole) or not is_question):
             return Reading(Sense.UNCLEAR, whole.probability, label=_("What do you mean?"), others=choices)
         return question and replace(question, others=offers, is_code=has_code(whole.sentence.text))
 
@@ -289,7 +319,7 @@ class _Message:
     def _with_other_parts(self, offer: Reading, part: Guess, whole: Guess) -> Reading:
         """An offer for one part of a message does not use the others. Beside a password they may be one."""
         has_secret = any(arg.secret for arg in self._chat.registry.commands[offer.command].args)
-        if has_secret or not intents()[offer.intent].saves:
+        if has_secret:
             return offer
         before, _part, after = whole.sentence.text.partition(part.sentence.text)
         unused = (before.strip(",; "), *offer.unused, after.strip(",; "))
@@ -335,6 +365,10 @@ class _Message:
         )
 
 
+def _may_have_password(guessed: Guess) -> bool:
+    return max(map(guessed.probability_of, WITH_PASSWORDS)) >= PERSONAL_MIN
+
+
 def _sends_text(guessed: Guess, intent: str = "") -> bool:
     """Whether the command of `intent`, by default the guessed one, passes words of the message on."""
     templates = intents()[intent or guessed.intent].templates
@@ -346,6 +380,20 @@ def _stands_before_text(first: Guess, second: Guess, whole: Guess) -> bool:
     """Whether the first half is a request of its own, and no part of the text for a person."""
     is_letter = family(whole.intent) == FOR_INSTRUCTORS and not end_of_address(second.sentence)
     return first.is_request and not (_sends_text(first) or is_letter)
+
+
+def _is_for_those_listed(first: Guess, second: Guess) -> bool:
+    """In "who is missing? Remind them", an announcement would reach the whole class instead."""
+    is_for_them = second.intent == "announce" and bool(_THEM.search(second.sentence.text))
+    return is_for_them and not intents()[first.intent].saves
+
+
+def _follows_grade(first: Guess, second: Guess) -> bool:
+    """Whether a request follows a grade without feedback: "give Ada 12 for hw1", "release it". A sentence
+    that addresses the student is feedback."""
+    is_bare = first.intent == "grade" and has_no_comment(first.sentence)
+    is_next_step = second.is_request and family(second.intent) in _AFTER_GRADING
+    return is_bare and is_next_step and not _YOU.search(second.sentence.text)
 
 
 def _asks_for_something(half: Guess) -> bool:

@@ -8,30 +8,22 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from functools import cache
 from itertools import groupby
 
-from bot.understanding.intents import Intent, family, intents, value_names
+from bot.understanding.ignored import ignored_words
+from bot.understanding.intents import QUESTION, Intent, family, value_names
 from bot.understanding.mentions import Kind
 from bot.understanding.values.source import REMARK, Source
-from bot.understanding.variation import AFTER, BEFORE, FILLINGS, PLACEHOLDER, TEXT
 from bot.understanding.vocabulary import synonyms
-from protos.shared.words import Word, split, words_of
+from bot.understanding.wording import FILLERS, MARKS, wording
+from protos.shared.words import Word, words_of
 
 REMARK_WORDS_MIN = 3
-_FILLERS = words_of("""
-    a an the my our his her their me us him them i im id ive we you u it its this that is are be to for of on
-    in at by with and can could would will like want wanna need just do does have has let lets go ahead yes
-    thank thanks der die das den dem ein eine einen mein meine meinen ich mir mich du es ist fuer von zu auf
-    bei mit und kann kannst moechte mal ja doch noch
-""") | {word.text for word in split(f"{BEFORE} {AFTER}".replace("|", " "))}
-"""These say nothing without other words."""
 _RESTRICTIONS = words_of("""
     not no never dont doesnt except without unless but only if nicht kein keine ausser ohne aber nur wenn
     falls
 """)
 """Behind a value they change the request, even if an example has them."""
-_MARKS = words_of(", . ; : ! ? - ( )") | {"\n"}
 _EVERYDAY_KINDS = frozenset({Kind.TITLE, Kind.TOPIC})
 """A word of a title may be meant as an ordinary word."""
 
@@ -49,8 +41,11 @@ def with_unused(
     """Adds the unused words to the values that `source` has found. Those at the end of the message are the
     intent's `{remark}`, if it has one. Words beside a password may be one, so they are not kept."""
     template, text = intent.templates[0], source.sentence.text
-    if not intent.saves or any(arg.secret for arg in source.chat.registry.commands[template.command].args):
+    if any(arg.secret for arg in source.chat.registry.commands[template.command].args):
         return Values(words)
+    if not intent.saves:
+        is_question = family(intent.name) == QUESTION
+        return Values(words, () if is_question else ignored_words(source, intent, more_wording))
     places, ends_with_prose = _find(source, wording(family(intent.name)), more_wording)
     unused = tuple(text[place.start : place.stop].strip() for place in places)
     for arg, word in template.words.items():
@@ -81,7 +76,7 @@ def _find(source: Source, own: frozenset[str], more_wording: frozenset[str]) -> 
         is_restriction = (
             word.text in _RESTRICTIONS - more_wording and bool(taken) and word.start > taken[0].start
         )
-        is_filler = not _forms(source, word).isdisjoint(_FILLERS)
+        is_filler = not _forms(source, word).isdisjoint(FILLERS)
         return word.text[0].isalnum() and (is_restriction or not (is_filler or is_wording(word)))
 
     places: list[range] = []
@@ -89,14 +84,14 @@ def _find(source: Source, own: frozenset[str], more_wording: frozenset[str]) -> 
     for clause in _clauses(sentence.words, taken):
         unused = [word for word in clause if is_unused(word)]
         is_request = request_at > clause[0].start and any(
-            is_wording(word) and word.text not in _FILLERS for word in clause
+            is_wording(word) and word.text not in FILLERS for word in clause
         )
         if taken and clause[0].start > taken[-1].start:
             is_request = is_request and not unused
             # A further clause is a remark, even if an example has the same one.
-            follows_mark = sentence.text[: clause[0].start].rstrip()[-1:] in _MARKS
+            follows_mark = sentence.text[: clause[0].start].rstrip()[-1:] in MARKS
             if follows_mark and request_at < taken[0].start and len(clause) >= REMARK_WORDS_MIN:
-                unused = [word for word in clause if word.text not in _FILLERS | more_wording]
+                unused = [word for word in clause if word.text not in FILLERS | more_wording]
         request_at = clause[0].start if is_request else request_at
         if shown := unused if is_request or not unused else clause:
             places.append(range(shown[0].start, shown[-1].end))
@@ -118,7 +113,7 @@ def _find(source: Source, own: frozenset[str], more_wording: frozenset[str]) -> 
 
 def _clauses(words: Sequence[Word], taken: Sequence[Word]) -> Iterator[list[Word]]:
     """The runs of words between marks and values."""
-    for is_between, run in groupby(words, lambda word: word.text in _MARKS or word in taken):
+    for is_between, run in groupby(words, lambda word: word.text in MARKS or word in taken):
         if not is_between:
             yield list(run)
 
@@ -136,19 +131,5 @@ def _joined(places: Sequence[range], taken: Sequence[Word]) -> list[range]:
 
 def _forms(source: Source, word: Word) -> set[str]:
     spellings = {word.text, source.vocabulary.corrected(word.text)}
+    spellings |= {each.text for each in source.sentence.tokens if each.start == word.start}
     return spellings | {synonyms().get(each, each) for each in spellings}
-
-
-@cache
-def wording(name: str) -> frozenset[str]:
-    """The words of the examples of this family of intents, and the groups of their synonyms."""
-    lines = [
-        TEXT.sub(" ", line)
-        for each in intents().values()
-        if family(each.name) == name
-        for line in each.examples
-    ]
-    used = {placeholder for line in lines for placeholder in PLACEHOLDER.findall(line)}
-    lines += [filling for placeholder in used for filling in FILLINGS.get(placeholder, ())]
-    words = {word.text for line in lines for word in split(PLACEHOLDER.sub(" ", line)) if word.text.isalpha()}
-    return frozenset(words | {synonyms()[word] for word in words if word in synonyms()})

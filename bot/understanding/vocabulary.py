@@ -7,16 +7,18 @@ from collections import defaultdict
 from collections.abc import Iterable
 from functools import cache, lru_cache
 from pathlib import Path
+from string import ascii_lowercase
 
 import numpy as np
 
 from bot.understanding.word_vectors import word_vectors
-from protos.shared.words import folded, is_typo
+from protos.shared.words import folded, is_typo, one_edit_away
 
 SIMILARITY_MIN = 0.6
 SIMILAR_MAX = 3
 WORDS_CACHED = 20_000
 PART_LETTERS_MIN = 4
+RESPELLED_LETTERS = range(3, 20)
 
 
 @cache
@@ -60,6 +62,14 @@ class Vocabulary:
         if (short := re.sub(r"(.)\1+$|(.)\2\2+", r"\1\2", word)) in self._known:  # "heyyy"
             return short
         return next((each for each in self._by_initial.get(word[0], ()) if is_typo(word, each)), word)
+
+    def respellings(self, word: str) -> list[str]:
+        """The known words that are one edit away, the most frequent first. Unlike `corrected`, it includes
+        short words ("quzi") and those that look like a stem with an ending ("graes")."""
+        if not word.isalpha() or len(word) not in RESPELLED_LETTERS or word in self._known:
+            return []
+        near = set() if word_vectors().has_exactly(word) else set(one_edit_away(word, ascii_lowercase))
+        return [each for each in self._by_initial.get(word[0], ()) if each in near and len(each) >= len(word)]
 
     def _similar(self, word: str) -> list[tuple[str, float]]:
         """The nearest other words, with weights of at most 1."""

@@ -24,6 +24,10 @@ class WordVectors:
     def __contains__(self, word: str) -> bool:
         return self._row(word) is not None
 
+    def has_exactly(self, word: str) -> bool:
+        """Whether the table has the word itself, not only a stem of it."""
+        return word in self._rows
+
     def of(self, word: str) -> NDArray[np.float32]:
         """Returns a vector of unit length, or zeros for an unknown word."""
         row = self._row(word)

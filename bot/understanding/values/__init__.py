@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 import logging
-import re
 from dataclasses import replace
 from inspect import isawaitable
 
 from bot.client import LmsError
 from bot.understanding.intents import Template, value_names
-from bot.understanding.values import goals, numbers, scope, settings, texts, things  # noqa: F401  (they declare the values)
+from bot.understanding.values import exports, goals, numbers, scope, settings, texts, things  # noqa: F401  (they declare the values)
 from bot.understanding.values.source import REMARK, TEXTS, VALUES, Source
 
 log = logging.getLogger(__name__)
@@ -26,18 +25,11 @@ async def find_values(template: Template, source: Source, *, with_texts: bool = 
             attempt = replace(source, taken=[])
             if (with_texts or name not in TEXTS) and (value := await _find(name, attempt)):
                 found[arg] = source.words[arg] = value
-                source.taken += attempt.taken or _literal_places(value, source.sentence.text)
+                if not attempt.taken:
+                    attempt.take_literally(value)
+                source.taken += attempt.taken
                 break
     return found
-
-
-def _literal_places(value: str, text: str) -> list[range]:
-    """The place of the whole value in the text, or else those of its words."""
-    for pieces in [value], value.replace(",", " ").split():
-        matches = (re.search(rf"(?<!\w){re.escape(each)}(?!\w)", text, re.IGNORECASE) for each in pieces)
-        if places := [range(*each.span()) for each in matches if each]:
-            return places
-    return []
 
 
 async def _find(name: str, source: Source) -> str:

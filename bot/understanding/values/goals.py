@@ -54,6 +54,7 @@ def find_goal(source: Source) -> str:
         if not _BEFORE_CURRENT_GRADE.search(text[: found.start()])
         and not _ON_WORK.match(text, found.end() + 1)
     }
+    source.taken += (range(*found.span()) for found in _GOAL.finditer(text) if _goal(found) in goals)
     if not goals:
         return PASS if _PASS.search(text) else ""
     return goals.pop() if len(goals) == 1 else ""
@@ -77,6 +78,8 @@ def find_work_for_goal(source: Source) -> str:
     spans = [range(*found.span()) for each in (_GOAL, _FINAL_GRADE) for found in each.finditer(text)]
     ignored = {word for word in source.sentence.words if any(word.start in span for span in spans)}
     named = source.assignments_named(ignored)
+    for each in named:
+        source.take_words(each.start, each.end)
     words = ["|" if word in ignored else word.text for word in source.sentence.words]
     ids = {id_ for each in named for id_ in each.ids}
     if "final" in words:

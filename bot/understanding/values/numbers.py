@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime, timedelta
-from itertools import dropwhile
+from itertools import dropwhile, takewhile
 
 from bot.commands.assignments.assignments import with_dates_of
 from bot.core.command import BadValue
@@ -18,8 +18,10 @@ from bot.core.vocabulary import corrects_number
 from bot.understanding.mentions import Kind, Mention
 from bot.understanding.times import TIME_TOKENS, UNTIL, period, time_words
 from bot.understanding.values.source import Source, value
+from bot.understanding.wording import MARKS
 from protos.shared.words import Word, number, split, words_of
 
+YESTERDAY = words_of("yesterday gestern")
 _POINTS = words_of("point points pt pts p marks punkt punkte punkten pkt out of von /")
 _OF = words_of("of von /")
 _EARLIER = words_of("earlier sooner forward frueher vor vorziehen vorverlegen")
@@ -34,11 +36,22 @@ _LINKS_AFTER = _LINKS_BEFORE | words_of(", ( - + @ at in by around until till pl
 _OTHER_NUMBER = re.compile(r"(?:section|gruppe|worth) \w+|\b\w{1,9} ?(?:points?|pts?|marks|punkt|pkt)", re.I)
 _SIGN = re.compile(r"(?:^[-+−–] ?|[ (][-+−–])$")
 _PERCENT = words_of("% percent prozent")
+_GERMAN_CHANGES = words_of("abziehen abgezogen verloren gutschreiben")
+"""These verbs follow their number."""
+_CHANGES = words_of("""
+    lost lose loses deduct deducted deduction dock docked subtract remove off away minus plus penalty penalize
+    penalise bonus another extra verliert zieh ziehe abzug punktabzug weitere
+""")
+_AFTER_DIFFERENCE = words_of("""
+    away more less fewer extra additional bonus back higher lower ab mehr weniger dazu zurueck
+    bonuspunkt bonuspunkte zusatzpunkte extrapunkte
+""")
+_BEFORE_RESULT = (MARKS - {":"}) | words_of("to so gets and but auf also bekommt und aber")
 
 
 @value
 def find_points(source: Source) -> str:
-    """A number that is no part of a name, a date or a deduction. Of several, the one before "points"
+    """A number that is no part of a name, a date or a difference. Of several, the one before "points"
     counts."""
     in_mentions = {
         at
@@ -46,7 +59,6 @@ def find_points(source: Source) -> str:
         if not each.hidden and (each.end - each.start > 1 or each.kind is Kind.TIME)
         for at in range(each.start, each.end)
     }
-    deductions = [range(*each.span()) for each in DEDUCTION.finditer(source.sentence.text)]
     candidates = []
     for at, word in enumerate(source.sentence.words):
         digits = re.fullmatch(r"(\d{1,4}(?:[.,]\d\d?)?)(?:/\d+)?", word.text, re.ASCII)
@@ -60,7 +72,8 @@ def find_points(source: Source) -> str:
         if (
             count
             and at not in in_mentions
-            and not any(word.start in each for each in (source.text, *deductions))
+            and word.start not in source.text
+            and not _is_difference(source, at)
         ):
             is_signed = _SIGN.search(source.sentence.text, 0, word.start)
             if is_signed or source.word(at + 1) in _PERCENT:
@@ -76,6 +89,26 @@ def find_points(source: Source) -> str:
         end += 1
     source.take_words(at, end)
     return points
+
+
+def _is_difference(source: Source, at: int) -> bool:
+    """Whether the number says by how much the points change: "lost 3 points", "2 more"."""
+    start = source.sentence.words[at].start
+    if any(start in range(*each.span()) for each in DEDUCTION.finditer(source.sentence.text)):
+        return True
+    words = [source.vocabulary.corrected(each.text) for each in source.sentence.words]
+    before = list(takewhile(lambda word: word not in _BEFORE_RESULT, reversed(words[:at])))
+    after = list(takewhile(lambda word: word not in MARKS, words[at + 1 :]))
+    beside = next(dropwhile(_POINTS.__contains__, after), "")
+    if beside in _AFTER_DIFFERENCE or source.word(at - 1) in {"by", "um", "add", "take"}:
+        return True
+    # A title may have such a word: "Lost updates".
+    titles = {
+        words[at]
+        for each in source.mentions(Kind.ASSIGNMENT, Kind.QUIZ)
+        for at in range(each.start, each.end)
+    }
+    return bool((_CHANGES - titles).intersection(before) or _GERMAN_CHANGES.intersection(after))
 
 
 def _is_maximum(source: Source, at: int) -> bool:
@@ -220,9 +253,15 @@ async def find_wanted_due(source: Source) -> str:
 @value
 def find_since(source: Source) -> str:
     """A date in the past."""
+    if source.says(YESTERDAY):
+        source.take_literally(" ".join(YESTERDAY))
+        calendar = source.chat.calendar
+        return str(calendar.now().astimezone(calendar.zone).date() - timedelta(days=1))
     if periods := source.mentions(Kind.PERIOD):
+        source.take(periods[0])
         return f"-{max(1, period(periods[0]).days)}d"
     with suppress(BadValue):
         for each in source.mentions(Kind.DATE):
+            source.take(each)
             return source.chat.calendar.canonical(source.chat.calendar.parse_since(each.value))
     return ""

@@ -39,14 +39,18 @@ def find_days(source: Source) -> str:
             continue  # not the German abbreviation of Thursday
         with suppress(BadValue):
             last = days.read_days(calendar, date.value).last
+            source.take(date)
             named = {0: days.TODAY, 1: days.TOMORROW}.get((last - today).days, str(last))
             return f"{days.BY}{last}" if (by and last > today) or date.value.startswith("in ") else named
     words = " ".join(source.vocabulary.corrected(word) for word in typed)
     for pattern, name in _NAMED_DAYS.items():
         if re.search(rf"\b(?:{pattern})\b", words):
+            source.take(*source.mentions(Kind.DATE, Kind.PERIOD)[:1])
             is_later = by and name in {days.NEXT_WEEK, days.WEEKEND}
             return f"{by}{days.read_days(calendar, name).last}" if is_later else name
-    return next((f"{days.BY}{today + period(each)}" for each in source.mentions(Kind.PERIOD)), "")
+    periods = source.mentions(Kind.PERIOD)[:1]
+    source.take(*periods)
+    return f"{days.BY}{today + period(periods[0])}" if periods else ""
 
 
 @value

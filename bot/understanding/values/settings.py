@@ -50,10 +50,3 @@ def find_topics(source: Source) -> str:
 def find_zone(source: Source) -> str:
     found = re.search(r"\b\w+/\w+", source.sentence.text)
     return found[0] if found else " ".join(source.unknown_words())
-
-
-@value
-def find_file_form(source: Source) -> str:
-    if source.says(words_of("moodle")):
-        return "moodle"
-    return "csv" if source.says(words_of("csv canvas")) else "xlsx"

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from collections.abc import Awaitable, Callable, Container
 from dataclasses import dataclass, field, replace
@@ -40,6 +41,15 @@ class Source:
 
     def take_words(self, start: int, end: int) -> None:
         self.taken += (range(word.start, word.end) for word in self.sentence.words[start:end])
+
+    def take_literally(self, words: str) -> None:
+        """Takes the place at which all these words stand together, or else the place of each."""
+        for pieces in [words], words.replace(",", " ").split():
+            patterns = (rf"(?<!\w){re.escape(each)}(?!\w)" for each in pieces)
+            matches = (re.search(each, self.sentence.text, re.IGNORECASE) for each in patterns)
+            if places := [range(*each.span()) for each in matches if each]:
+                self.taken += places
+                return
 
     def take_likeliest(self, mentions: list[Mention]) -> str:
         """Returns `likeliest`, and takes the mentions of that value."""

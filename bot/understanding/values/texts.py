@@ -89,6 +89,7 @@ def find_work(source: Source) -> str:
 def find_subject(source: Source) -> str:
     anywhere = replace(source, text=range(0))
     if found := likeliest(source.mentions(Kind.MATERIAL)) or likeliest(anywhere.mentions(Kind.MATERIAL)):
+        source.take(*(each for each in anywhere.mentions(Kind.MATERIAL) if each.value == found))
         return next((each.title for each in source.course.materials if each.id == found), "")
     return find_title(source).rstrip("?!. ")
 

@@ -81,8 +81,11 @@ def find_material(source: Source) -> str:
 async def find_search(source: Source) -> str:
     """The sentence's week, the only material with its terms, or the terms if several have them."""
     if (week := week_in(PurePosixPath(source.sentence.text))) is not None:
+        source.take(*source.mentions(Kind.MATERIAL, Kind.PERIOD))
+        source.take_literally(str(week))
         return f"week {week}"
     terms = " ".join(source.unknown_words())
+    source.take_literally(terms)
     found = (await source.chat.lms.materials(terms)).items if terms else ()
     return found[0].id if len(found) == 1 else terms if found else ""
 

@@ -1,0 +1,16 @@
+"""The line that lists the words of a message which its command did not get."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from bot.core.i18n import _
+from bot.core.phrases import excerpt
+
+CHARACTERS_MAX = 200
+
+
+def not_acted_on(unused: Sequence[str]) -> list[str]:
+    """The line for a reply that had no card before it. No line if all words were used."""
+    quoted = ", ".join(_("“{text}”", text=excerpt(part, CHARACTERS_MAX)) for part in unused)
+    return [_("I did not act on these words: {words}", words=quoted)] if unused else []

@@ -1,0 +1,166 @@
+"""A request is done whole, or the reply says what was not done."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+
+from bot.understanding.intents import QUESTION, family, intents
+from tests.bot.place import as_shown
+from tests.understanding.course import Course
+from tests.understanding.test_every_word import USERS
+
+NOT_DONE = "I did not act on these words: "
+
+
+@pytest.mark.parametrize(
+    ("message", "form"),
+    [
+        ("export grades for canvas", "canvas"),
+        ("export the grades as csv for canvs", "canvas"),
+        ("noten für moodle exportieren", "moodle"),
+        ("export the grades as csv", "csv"),
+        ("export the grades, one row per grade", "long"),
+        ("export the grades to excel", "xlsx"),
+    ],
+)
+async def test_an_export_has_the_form_that_was_asked_for(course: Course, message: str, form: str) -> None:
+    staff = await course.sign_in("okonkwo")
+    assert NOT_DONE not in await staff.say(message)
+    assert course.begun[-1].words == {"form": form}
+
+
+@pytest.mark.parametrize(
+    ("user", "message", "words"),
+    [
+        ("okonkwo", "remind those who have not handed in A1", "remind those who have not handed in A1"),
+        ("okonkwo", "erinnere alle, die hw2 noch nicht abgegeben haben", "erinnere alle"),
+        ("okonkwo", "who hasn't handed in hw1? remind them", "remind them"),
+        ("okonkwo", "who hasn't handed in hw1 except freya", "except freya"),
+        ("okonkwo", "export grades as pdf", "as pdf"),
+        ("okonkwo", "export anonymized grades", "anonymized"),
+        ("okonkwo", "export grades for canvas and moodle", "moodle"),
+        ("okonkwo", "export grades without drafts", "without drafts"),
+        ("okonkwo", "download bilal's hw1", "bilal's"),
+        ("okonkwo", "who submitted hw1 yesterday", "yesterday"),
+        ("okonkwo", "thanks a lot, that was great. print it", "print it"),
+        ("amara", "send me the slides in french", "in french"),
+        ("amara", "remind me tomorrow when hw2 is due", "remind me tomorrow when hw2 is due"),
+    ],
+)
+async def test_a_reply_says_what_was_not_done(course: Course, user: str, message: str, words: str) -> None:
+    person = await course.sign_in(user)
+    assert f"{NOT_DONE}“{words}”" in await person.say(message)
+    assert person.state.dialog is None
+
+
+async def test_it_says_so_after_a_question_too(course: Course) -> None:
+    staff = await course.sign_in("okonkwo")
+    await staff.say("remind those who have not handed in")
+    assert f"{NOT_DONE}“remind" in await staff.say("A1")
+
+
+@pytest.mark.parametrize("addition", [" except quokkas", " and print quokkas", " for quokkas"])
+async def test_no_intent_that_only_reads_drops_an_addition(course: Course, addition: str) -> None:
+    people, checked = {role: await course.sign_in(user) for role, user in USERS.items()}, 0
+    reading = {
+        name: each
+        for name, each in intents().items()
+        if each.templates and not each.saves and family(name) not in {QUESTION, "login"}
+    }
+    for intent in reading.values():
+        person = next(people[role] for role in USERS if role in intent.roles)
+        course.begun.clear()
+        shown = await person.say(intent.label + addition)
+        if intent.name in {each.intent for each in person.state.repeatable}:
+            course.begun.clear()
+            shown = await person.press(intent.label)
+        if course.begun and course.begun[0].intent in reading and not person.replies[-1].refused:
+            assert "quokkas" in f"{shown} {course.begun[0].words}", (intent.label, shown)
+            checked += 1
+        course.store.save(person.chat, replace(person.state, dialog=None, repeatable=()))
+        await person.say("/cancel")
+    assert checked >= 20
+
+
+async def test_a_group_is_told_too(course: Course) -> None:
+    staff = await course.sign_in("okonkwo")
+    group = {"private": False, "addressed": True, "sender": staff.chat, "group": "Class"}
+    await course.hear("class", text="/linkgroup", **group)
+    replies = await course.hear("class", text="remind me tomorrow when hw2 is due", **group)
+    assert NOT_DONE in "".join(as_shown(replies))
+
+
+async def test_an_ordinary_reply_has_no_such_line(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    for message in (
+        "hey, what's due this week please",
+        "remind me when hw2 is due",
+        "when is hw2 due? i am on the train",
+        "what do we have to do for a2",
+        "what happened since yesterday",
+        "show my grades, thanks",
+    ):
+        assert NOT_DONE not in await amara.say(message), message
+    assert course.asked == []
+
+
+@pytest.mark.parametrize(
+    ("message", "points"),
+    [
+        ("dmitri lost 3 points on hw1", None),
+        ("take 3 points off bilal's hw1", None),
+        ("give bilal 2 more points on hw1", None),
+        ("give bilal 2 bonus points for hw1", None),
+        ("raise bilal's hw1 grade by 2", None),
+        ("zieh dmitri 3 punkte bei hw1 ab", None),
+        ("make hw3 worth 5 more points", None),
+        ("raise bilal's hw1 grade to 16", "16"),
+        ("dmitri lost 3 points on hw1, so 17", "17"),
+        ("dmitri gets 17 on hw1, lost 3 points for the proof", "17"),
+    ],
+)
+async def test_a_difference_is_not_the_points(course: Course, message: str, points: str | None) -> None:
+    staff = await course.sign_in("okonkwo")
+    await staff.say(message)
+    dialog = staff.state.dialog
+    assert dialog.words.get("points", dialog.words.get("value")) == points
+    assert bool(dialog.asking) == (points is None)
+
+
+async def test_a_request_after_a_grade_is_no_feedback(course: Course) -> None:
+    staff = await course.sign_in("okonkwo")
+    assert "You also wrote “release it”" in await staff.say("give dmitri 12 for hw1 and release it")
+    assert "feedback" not in staff.state.dialog.words
+    for feedback in "and add tests", "then show your results":
+        await staff.say("/cancel")
+        await staff.say(f"give dmitri 12 for hw1, {feedback}")
+        assert staff.state.dialog.words["feedback"] == feedback
+
+
+@pytest.mark.parametrize(
+    "message",
+    [
+        "i got 0 on exercise 2 although i solved it",
+        "the TA cut 5 marks for formatting, thats ridiculous",
+        "my proof is valid and you gave me nothing for it",
+        "meine skizze wurde nicht gewertet",
+        "wieso krieg ich für nummer 4 nichts, das ergebnis passt",
+    ],
+)
+async def test_a_dispute_is_offered_a_regrade_and_not_sent_to_the_tutor(course: Course, message: str) -> None:
+    amara = await course.sign_in("amara")
+    await amara.say(message)
+    assert "regrade" in {each.command for each in (amara.state.dialog, *amara.state.repeatable) if each}
+    assert course.asked == []
+
+
+@pytest.mark.parametrize(
+    ("message", "command"),
+    [("hw1 summary", "stats"), ("all my assignments", "assignments"), ("new quzi", "newquiz")],
+)
+async def test_staff_may_write_loosely(course: Course, message: str, command: str) -> None:
+    staff = await course.sign_in("okonkwo")
+    await staff.say(message)
+    assert (staff.state.dialog or course.begun[-1]).command == command
