@@ -466,7 +466,7 @@ class DialogRunner:
         reply = with_term(reply, self._conversation.state)
         self._drafts.discard(dialog)
         had_card = dialog.confirmed and dialog.request_id != self._without_card
-        for line in () if had_card else not_acted_on(dialog.unused):
+        for line in () if had_card and self._conversation.incoming.private else not_acted_on(dialog.unused):
             if isinstance(reply, Reply) and not reply.poll:
                 reply = reply.with_line(line)
             else:

@@ -1,4 +1,4 @@
-"""`python -m bot.understanding` trains `model.npz` on all example sentences, which takes about two minutes.
+"""`python -m bot.understanding` trains `model.npz` on all example sentences, which takes about five minutes.
 Run it before a release, and after a change of the features or the synonyms."""
 
 from __future__ import annotations

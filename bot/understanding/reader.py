@@ -153,7 +153,7 @@ class _Message:
         request = next(
             (each for each in clauses if _asks_for_something(each) and len(each.sentence.words) > 1), None
         )
-        rest = request and await self._part(request, whole)
+        rest = await self._part(request, whole) if request else None
         orders = (each for each in clauses if each is not request and orders_an_action(each.sentence.tokens))
         return remark and replace(remark, rest=rest, unused=tuple(each.sentence.text for each in orders))
 

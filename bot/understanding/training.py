@@ -24,7 +24,7 @@ from bot.understanding.variation import PLACEHOLDER, TEXT, Variation
 from bot.understanding.vocabulary import Vocabulary, synonyms
 from protos.shared.words import split
 
-VERSION = 2
+VERSION = 3
 """Raise it after a change of the features or of the training, so that the stored model counts as stale."""
 COPIES = 2
 """Each example gives so many messages, and one more for each alternative in it."""
@@ -33,6 +33,9 @@ MESSAGES_MIN = 200
 """The examples are repeated to reach about so many messages for each intent, except variants such as
 "gradebook.export"."""
 QUESTION_WORDS = 100
+RUNS = 3
+"""The weights for intents are the mean of so many runs, each with its own random messages. With one run, any
+new example changes by chance which loosely worded messages reach the floor."""
 EPOCHS = 3
 BATCH = 32
 RATE = 0.7
@@ -73,10 +76,14 @@ def checksums(intents: Mapping[str, Intent]) -> NDArray[np.uint32]:
 def train(intents: Mapping[str, Intent]) -> Model:
     random = Random(0)  # noqa: S311
     vocabulary = _vocabulary(intents)
-    messages = list(_messages(Variation(intents, vocabulary, random), _copies(intents)))
+    variation = Variation(intents, vocabulary, random)
     intent_weights = np.zeros((ROWS, len(intents)), np.float32)
     text_weights = np.zeros(ROWS, np.float32)
-    _learn_intents(intent_weights, messages, intents, intents, vocabulary, random)
+    for _run in range(RUNS):
+        messages = list(_messages(variation, _copies(intents)))
+        weights = np.zeros_like(intent_weights)
+        _learn_intents(weights, messages, intents, intents, vocabulary, random)
+        intent_weights += weights / RUNS
     _learn_texts(text_weights, messages, vocabulary, random)
     return _model(intents, vocabulary, intent_weights, text_weights)
 
