@@ -75,7 +75,11 @@ class PlainMessages:
         reading = await self._read_after_last(line)
         if (expired or not expected) and (doubt := await self._awaited_elsewhere(reading, line)):
             await self._ask_whether_answer(doubt, line)
-            return
+        else:
+            await self._follow(reading, line, expired, refusal)
+
+    async def _follow(self, reading: Reading | None, line: str, expired: Dialog | None, refusal: str) -> None:
+        """Handles a line as a request, a question or work. The refusal says why it was no answer."""
         takes_text = expired is not None and self._now < expired.expires_at + LATE_ANSWER_SECONDS
         collector = next((each for each in self._commands_with_files() if each.collects), None)
         is_long = len(line) >= WORK_CHARACTERS_MIN and not self._is_for_a_command(reading, line)
