@@ -34,7 +34,7 @@ if TYPE_CHECKING:
 '''
 _MESSAGES: Any = lms_pb2.DESCRIPTOR.message_types_by_name
 _ONLY_SENT = ("RosterRow",)
-_USED_AS_THEY_ARE = ("EventKind", "FoundChat")
+_USED_AS_THEY_ARE = ("EventKind", "FoundChat", "Preview")
 _OTHER_TYPES = {
     "Timestamp": "datetime",
     "Text": "LazyText",

@@ -26,8 +26,9 @@ from bot.commands.sync.summary import summarize
 from bot.config import Config, ConfigError
 from bot.core.command import BadValue
 from bot.core.dates import Calendar
+from bot.core.effects import Preview, collecting_previews
 from bot.core.references import plain_titles
-from bot.core.score_changes import collecting, describe_score_changes
+from bot.core.score_changes import collecting_scores, describe_score_changes
 
 _YES = frozenset({"y", "yes"})
 
@@ -106,9 +107,10 @@ class _Review:
         self._scores: list[str] = []
 
     async def update(self, answers: Sequence[Answer] = ()) -> None:
-        with collecting(previews=True) as scores:
+        with collecting_previews() as previews:
             self.plan = await self._plan_for(answers)
-        self._targets, self._scores = targets_of(self.plan, self._targets), describe_score_changes(scores)
+        self._targets = targets_of(self.plan, self._targets)
+        self._scores = describe_score_changes(Preview.sum_of(previews).scores)
 
     async def answer(self, line: str) -> None:
         """Raises BadValue."""
@@ -172,8 +174,10 @@ async def _sync(folder: Folder, arguments: argparse.Namespace, lms: LmsClient, c
         _show(warning if has_work else ["Nothing to change."])
         return 0
     try:
-        with collecting(previews=False) as scores:
-            refusals = await carry_out(plan, steps, secrets.token_hex(16), Progress(_tell))
+        with collecting_scores() as scores:
+            refusals = await carry_out(
+                plan, steps, secrets.token_hex(16), Progress(_tell), as_shown=not arguments.yes
+            )
     except LmsError:
         print("Some changes were not made. The same command continues with what is left.", file=sys.stderr)
         raise

@@ -54,6 +54,10 @@ SENT_AGO_MAX: Final = timedelta(days=7)
 """An earlier time of sending is ignored."""
 SUBMISSION_DELAY_MAX_MS: Final = 300_000
 """So much of the time from a student's press to the node does not make work late."""
+SECOND_LOOK_MAX_MS: Final = 86_400_000
+"""For so long after its effects were refused, the same work counts from its first press."""
+EFFECTS_DESCRIBED_MAX: Final = 1_000
+"""A preview has only the digests of further effects."""
 ANSWER_DELAY_MAX_MS: Final = 60_000
 """The delay that an answer to a quiz may have, without files to wait for. Right answers are hidden as
 long."""

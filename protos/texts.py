@@ -8,10 +8,12 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Mapping
 
-from protos import phrases
+from protos import effects, phrases
 from protos.shared import fixed_unicode
 
 TEXTS: Mapping[str, str] = {
+    **effects.LISTED,
+    **effects.DESCRIBED,
     # Alarms of a node
     "DISK_STALLED": "the disk does not answer: nothing is acknowledged here",
     "UNSYNCED": (

@@ -10,8 +10,9 @@ from __future__ import annotations
 import asyncio
 import copy
 import time
-from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager
+from datetime import UTC
 from random import Random
 from typing import TYPE_CHECKING, Self, TypeVar
 from uuid import uuid4
@@ -21,13 +22,26 @@ from google.protobuf.message import DecodeError
 from google.rpc import error_details_pb2, status_pb2
 
 from bot.client.memory_budget import MemoryBudget
-from bot.client.types import FETCHED_PAGES_MAX, Page, Part, Receipt, Window, from_message, translation
+from bot.client.types import (
+    FETCHED_PAGES_MAX,
+    Page,
+    Part,
+    Receipt,
+    Window,
+    from_message,
+    text_from,
+    translation,
+)
 from bot.core.command import FIRST_SENT, MADE_AT, PAST_TERM, SECTIONS, SHARED_READS
+from bot.core.context import using
+from bot.core.effects import CONSENT, Consent, Effect, EffectsChanged, Preview, report
 from bot.core.errors import UNKNOWN_FIELD, LmsError
 from bot.core.i18n import _
 from bot.core.last_message import RecentValues
-from bot.core.score_changes import KEEP_SCORES, ScoreChanges, asking_first, collect
+from bot.core.rehearsal import REHEARSING, EndOfRehearsal
+from bot.core.score_changes import ScoreChanges, collect
 from protos import lms_pb2
+from protos.effects import digest_of
 from protos.errors import ERRORS, FIELD_ERRORS
 from protos.limits import FILTER_PEOPLE_MAX, PAGE_SIZE_MAX, UPLOADS_MAX
 from protos.lms_pb2_grpc import AdminServiceStub, LmsServiceStub
@@ -294,6 +308,8 @@ class Nodes:
         return AdminServiceStub(self._channel(node_id))
 
     def _channel(self, node_id: str) -> grpc.aio.Channel:
+        if REHEARSING.get():
+            raise EndOfRehearsal
         # Not in __init__: a channel binds to the running event loop.
         if node_id not in self._channels:
             self._channels[node_id] = open_channel(
@@ -356,10 +372,11 @@ class Calls:
         shared, key = SHARED_READS.get(), (self._token, request.SerializeToString())
         response: lms_pb2.GetResponse | None = shared.get(key) if shared else None
         if response is None:
-            response = await self._nodes.call(
-                lambda stub, seconds: stub.Get(request, timeout=seconds, metadata=self._bearer),
-                try_seconds or READ_SECONDS,
-            )
+            with using(REHEARSING, False):
+                response = await self._nodes.call(
+                    lambda stub, seconds: stub.Get(request, timeout=seconds, metadata=self._bearer),
+                    try_seconds or READ_SECONDS,
+                )
             if shared is not None:
                 shared[key] = response
         return response
@@ -429,40 +446,93 @@ class Calls:
     async def _post(
         self, request: lms_pb2.PostRequest, try_seconds: float | None = None
     ) -> lms_pb2.PostResponse:
-        if shared := SHARED_READS.get():
-            shared.clear()
+        """Raises EffectsChanged if the write would do what the user has not agreed to."""
+        if self._previews or _is_dry_run(request):
+            response = await self._preview(request, try_seconds)
+            report(_preview_in(response))
+            return response
+        if REHEARSING.get():
+            try:
+                report(_preview_in(await self._preview(request, try_seconds)))
+            except LmsError as error:
+                # For example, its files are not uploaded yet.
+                if error.code != "UNAVAILABLE":
+                    await self._effects(request)
+            raise EndOfRehearsal
+        consent = CONSENT.get() or Consent()
+        try:
+            response = await self._save(request, consent, try_seconds)
+        except LmsError as error:
+            if error.reason not in {"EFFECTS_CHANGED", "SCORES_WOULD_CHANGE"}:
+                raise
+            consent.refused_request = request.request_id
+            raise EffectsChanged(_preview_in(await self._preview(request, try_seconds))) from error
+        consent.digest, consent.keeps_scores = None, False
+        if response.HasField("score_changes"):
+            collect(from_message(ScoreChanges, response.score_changes))
+        return response
+
+    async def _save(
+        self, request: lms_pb2.PostRequest, consent: Consent, try_seconds: float | None
+    ) -> lms_pb2.PostResponse:
+        _forget_reads()
         if first_sent := FIRST_SENT.get():
             request.first_sent.FromSeconds(int(first_sent))
-        extended = copy.deepcopy(request)
-        extended.keep_scores = KEEP_SCORES.get()
+        digest = consent.digest if consent.effects is None else 0
+        older = lms_pb2.PostRequest(keep_scores=consent.keeps_scores and digest is None)
         if request.WhichOneof("data") in _WITH_DEADLINE and (made_at := MADE_AT.get()):
-            extended.made_at.FromMilliseconds(int(1000 * made_at))
-        try:
-            return await self._send(extended, try_seconds)
-        except LmsError as error:
-            if error.reason == "SCORES_WOULD_CHANGE":
-                # The refusal is stored under the request id.
-                extended.request_id = uuid4().hex
-                with asking_first():
-                    await self.previewing._send(extended, try_seconds)
-            # A node of an earlier release refuses these fields.
-            if error.reason != UNKNOWN_FIELD or not (extended.keep_scores or extended.HasField("made_at")):
-                raise
-        return await self._send(request, try_seconds)
+            older.made_at.FromMilliseconds(int(1000 * made_at))
+        if consent.effects:
+            preview = _preview_in(await self._preview(request, try_seconds))
+            digest = digest_of(preview.digests & consent.effects)
+        newer = lms_pb2.PostRequest(effects_digest=digest, refused_request_id=consent.refused_request)
+        return await self._send(request, [older, newer], try_seconds)
 
-    async def _send(self, request: lms_pb2.PostRequest, try_seconds: float | None) -> lms_pb2.PostResponse:
-        request.preview = self._previews
-        response: lms_pb2.PostResponse = await self._nodes.call(
-            lambda stub, seconds: stub.Post(request, timeout=seconds, metadata=self._bearer),
-            try_seconds or WRITE_SECONDS,
-            writes=not self._previews,
-        )
-        data = getattr(request, str(request.WhichOneof("data")))
-        is_preview = self._previews or getattr(data, "dry_run", False)
-        if not is_preview:
-            KEEP_SCORES.set(False)
-        if response.HasField("score_changes"):
-            collect(from_message(ScoreChanges, response.score_changes), is_preview=is_preview)
+    async def _preview(self, request: lms_pb2.PostRequest, try_seconds: float | None) -> lms_pb2.PostResponse:
+        """The whole response if the post has a preview, and otherwise only its effects."""
+        request = _with_new_id(request)
+        request.preview = not _is_dry_run(request)
+        _forget_reads()
+        return await self._send(request, [_asking_for_effects()], try_seconds)
+
+    async def _effects(self, request: lms_pb2.PostRequest) -> Preview | None:
+        """The effects without the scores that change, for the cost of a read. None from a node of an earlier
+        release."""
+        request = _with_new_id(request)
+        request.MergeFrom(_asking_for_effects())
+        try:
+            preview = _preview_in(await self._send(request, [], None))
+        except LmsError as error:
+            if error.reason != UNKNOWN_FIELD:
+                raise
+            return None
+        if preview.digests:
+            _forget_reads()
+        report(preview)
+        return preview
+
+    async def _send(
+        self,
+        request: lms_pb2.PostRequest,
+        additions: Sequence[lms_pb2.PostRequest],
+        try_seconds: float | None,
+    ) -> lms_pb2.PostResponse:
+        """`additions` have further fields. While a node of an earlier release refuses them, the last one is
+        left out."""
+        sent, additions = copy.deepcopy(request), [each for each in additions if each.ListFields()]
+        for each in additions:
+            sent.MergeFrom(each)
+        try:
+            with using(REHEARSING, False):
+                response: lms_pb2.PostResponse = await self._nodes.call(
+                    lambda stub, seconds: stub.Post(sent, timeout=seconds, metadata=self._bearer),
+                    try_seconds or WRITE_SECONDS,
+                    writes=not (sent.preview or sent.preview_effects),
+                )
+        except LmsError as error:
+            if error.reason != UNKNOWN_FIELD or not additions:
+                raise
+            return await self._send(request, additions[:-1], try_seconds)
         return response
 
     async def _post_with_optional(self, request: lms_pb2.PostRequest, *fields: str) -> lms_pb2.PostResponse:
@@ -489,6 +559,41 @@ class Calls:
         fault = "" if why.reason in {"NO_TEXT", "PICTURE", "UNKNOWN_FORMAT"} else unread
         item = item_of(value, response.item)
         return Receipt(item, response.index, response.term, *skipped, bool(why.reason), fault)
+
+
+def _is_dry_run(request: lms_pb2.PostRequest) -> bool:
+    return getattr(getattr(request, str(request.WhichOneof("data"))), "dry_run", False)
+
+
+def _forget_reads() -> None:
+    if shared := SHARED_READS.get():
+        shared.clear()
+
+
+def _with_new_id(request: lms_pb2.PostRequest) -> lms_pb2.PostRequest:
+    """A preview must not get the outcome that is stored for a write."""
+    request = copy.deepcopy(request)
+    request.request_id = uuid4().hex
+    return request
+
+
+def _asking_for_effects() -> lms_pb2.PostRequest:
+    consent = CONSENT.get() or Consent()
+    return lms_pb2.PostRequest(preview_effects=True, refused_request_id=consent.refused_request)
+
+
+def _preview_in(response: lms_pb2.PostResponse) -> Preview:
+    preview = response.preview
+    effects = tuple(
+        Effect(each.text.reason, dict(each.text.metadata), text_from(each.text), each.digest, each.listed)
+        for each in preview.effects
+    )
+    return Preview(
+        effects,
+        frozenset({*(each.digest for each in effects), *preview.further_digests}),
+        (from_message(ScoreChanges, response.score_changes),) if response.HasField("score_changes") else (),
+        preview.pressed_at.ToDatetime(UTC) if preview.HasField("pressed_at") else None,
+    )
 
 
 def _limit_to_shown(wanted: lms_pb2.Filter, kind: lms_pb2.Kind.ValueType) -> None:

@@ -30,14 +30,15 @@ from bot.client.values import (
     AssignmentRules,
     Extension,
     File,
-    Lateness,
     Material,
     Submission,
     TestRun,
 )
+from bot.core.effects import Preview
 from bot.core.errors import LmsError
 from bot.core.i18n import _
 from bot.core.messages import file_too_large
+from bot.core.rehearsal import REHEARSING
 from protos import lms_pb2
 from protos.limits import FILE_BYTES_MAX
 from protos.lms_pb2 import PostRequest
@@ -92,6 +93,8 @@ class CourseworkCalls(Calls):
         return self._nodes.room_for(size)
 
     async def upload(self, name: str, media_type: str, content: bytes) -> File:
+        if REHEARSING.get():
+            return File(name=name, media_type=media_type)
         # Needs no request id: files are stored by their digest.
         file = _described(name, media_type, content)
 
@@ -255,6 +258,16 @@ class CourseworkCalls(Calls):
         new = new_assignment(title, instructions, points, due, rules)
         return await self._write(Assignment, PostRequest(request_id=request_id, assignment=new))
 
+    async def add_copy(self, request_id: str, template_id: str, encoded: str) -> Receipt[Assignment]:
+        """`encoded` comes from `encoded_assignment`, and has files of the template."""
+        new = lms_pb2.NewAssignment.FromString(base64.b64decode(encoded))
+        # The files belong to whoever uploaded them, perhaps another instructor.
+        for file in new.files:
+            await self.upload(file.name, file.media_type, (await self.download(template_id, file.sha256))[1])
+        request = PostRequest(quiz=new) if new.HasField("quiz") else PostRequest(assignment=new)
+        request.request_id = request_id
+        return await self._write(Assignment, request)
+
     async def change_assignment(
         self, request_id: str, change: str, *, dry_run: bool = False
     ) -> Receipt[ChangedAssignment]:
@@ -296,26 +309,15 @@ class CourseworkCalls(Calls):
         assignment_id: str,
         text: str,
         files: tuple[File, ...],
-        shown: Lateness | None = None,
-        members: Sequence[str] = (),
         sent_at: datetime | None = None,
     ) -> Receipt[Submission]:
-        """`members`: the user names of the team's members who get the work. Raises LmsError ABORTED if these
-        have changed, or if the late penalty is now higher than the one `shown` to the student."""
-        new = lms_pb2.NewSubmission(
-            assignment_id=assignment_id,
-            text=text,
-            files=[to_file(file) for file in files],
-            shown=None if shown is None else to_message(lms_pb2.Lateness, shown),
-            members=members,
-            sent_at=to_timestamp(sent_at),
-        )
-        request = PostRequest(request_id=request_id, submission=new)
-        if members:
-            request = PostRequest(request_id=request_id, team_submission=new)
+        request = _submission(request_id, assignment_id, text, files, sent_at)
         response = await self._post_with_optional(request, "sent_at")
         run = from_message(TestRun, response.test_run) if response.HasField("test_run") else None
         return Receipt(item_of(Submission, response.item), response.index, response.term, test_run=run)
+
+    async def effects_of_submission(self, assignment_id: str, sent_at: datetime | None) -> Preview | None:
+        return await self._effects(_submission("", assignment_id, "", (), sent_at))
 
     async def accept_sent_time(self, request_id: str, submission_id: str) -> Receipt[Submission]:
         """Accepts the time for the whole team. Returns the submission that counts, which has a new id if the
@@ -323,6 +325,15 @@ class CourseworkCalls(Calls):
         new = lms_pb2.NewSentTimeAcceptance(submission_id=submission_id)
         request = PostRequest(request_id=request_id, sent_time_acceptance=new)
         return await self._write(Submission, request)
+
+
+def _submission(
+    request_id: str, assignment_id: str, text: str, files: Sequence[File], sent_at: datetime | None
+) -> PostRequest:
+    new = lms_pb2.NewSubmission(
+        assignment_id=assignment_id, text=text, files=map(to_file, files), sent_at=to_timestamp(sent_at)
+    )
+    return PostRequest(request_id=request_id, submission=new)
 
 
 def _new_material(

@@ -10,6 +10,7 @@ from bot.client.derived import Grade, GradeChange, RubricScore, Statistics
 from bot.client.types import ImportCounts, Page, Part, Receipt, Window, from_message, to_file, to_message
 from bot.client.values import File, Regrade
 from bot.core.command import SECTIONS
+from bot.core.effects import Preview
 from bot.core.errors import LmsError
 from protos import lms_pb2
 from protos.lms_pb2 import PostRequest
@@ -20,13 +21,6 @@ STAGED_SECONDS = 60.0
 
 def to_scores(scores: Iterable[RubricScore]) -> list[lms_pb2.RubricScore]:
     return [to_message(lms_pb2.RubricScore, each) for each in scores]
-
-
-@dataclass(frozen=True, slots=True)
-class Released:
-    count: int
-    digest: int
-    """Identifies these grades; 0 if the nodes do not know it yet."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -190,12 +184,15 @@ class GradingCalls(Calls):
         )
         return await self._write(Grade, request)
 
-    async def release(self, request_id: str, assignment_id: str, digest: int = 0) -> Receipt[Released]:
-        """Releases the drafts of the sections that the chat shows. With the `digest` of a preview, raises
-        LmsError ABORTED if the drafts have changed."""
-        new = lms_pb2.NewRelease(assignment_id=assignment_id, sections=SECTIONS.get(), drafts_digest=digest)
+    async def release(self, request_id: str, assignment_id: str) -> Receipt[int]:
+        """Releases the drafts of the sections that the chat shows, and returns their number."""
+        new = lms_pb2.NewRelease(assignment_id=assignment_id, sections=SECTIONS.get())
         response = await self._post(PostRequest(request_id=request_id, release=new))
-        return Receipt(Released(response.released, response.drafts_digest), response.index, response.term)
+        return Receipt(response.released, response.index, response.term)
+
+    async def effects_of_release(self, assignment_id: str) -> Preview | None:
+        new = lms_pb2.NewRelease(assignment_id=assignment_id, sections=SECTIONS.get())
+        return await self._effects(PostRequest(release=new))
 
     async def correct_grades(self, request_id: str) -> Receipt[int]:
         """Recalculates the late penalties of earlier releases. Returns the number of scores that change plus

@@ -7,8 +7,8 @@ from datetime import datetime
 
 from bot.client.connection import Calls, item_of
 from bot.client.coursework import encoded_change, new_assignment
-from bot.client.derived import Assignment, Quiz, QuizQuestion
-from bot.client.types import Receipt, to_message
+from bot.client.derived import Assignment, AssignmentContent, Quiz, QuizQuestion
+from bot.client.types import Receipt, to_message, to_text
 from bot.client.values import AssignmentRules, Submission
 from protos import lms_pb2
 from protos.lms_pb2 import PostRequest
@@ -68,6 +68,14 @@ class QuizCalls(Calls):
         response = await self._post_with_optional(request, "version")
         submission = item_of(Submission, response.item) if response.HasField("item") else None
         return Receipt(submission, response.index, response.term)
+
+
+def encoded_assignment(content: AssignmentContent, quiz: Quiz | None) -> str:
+    """A request for `add_copy`, as a text that a dialog can store."""
+    task = content.title, content.instructions
+    if quiz is None:
+        return to_text(new_assignment(*task, content.points, content.due, content.rules))
+    return to_text(_quiz_assignment(*task, content.due, content.rules, quiz.questions, quiz.practice))
 
 
 def quiz_change(assignment: Assignment, questions: Sequence[QuizQuestion], *, practice: bool) -> str:

@@ -98,6 +98,7 @@ __all__ = [
     "RunFindingKind",
     "RunLimit",
     "RunLimits",
+    "SavedDrafts",
     "Scheduled",
     "Section",
     "SectionDue",
@@ -743,6 +744,7 @@ class Piece:
     left: int = 0
     left_of_others: int = 0
     claimed: int = 0
+    effects_digest: int = 0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -976,6 +978,13 @@ class RunLimits:
     memory_megabytes: int = 0
     processes: int = 0
     disk_megabytes: int = 0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class SavedDrafts:
+    version: int = 0
+    document: str = ""
+    files: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

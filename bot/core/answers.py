@@ -12,6 +12,7 @@ from bot.core.command import AMEND, AMENDMENTS, Arg, BadValue, Command
 from bot.core.conversation import ChatConversation
 from bot.core.dialog_runner import DialogRunner
 from bot.core.drafts import Drafts, without_last
+from bot.core.effects import digest_in
 from bot.core.grader_words import DEDUCTION, is_for_bot
 from bot.core.i18n import N_, _
 from bot.core.naming import UnclearName
@@ -163,7 +164,8 @@ class AnswerHandler:
             # Something was added after the card was shown: there will be a new card.
             await self._runner.refuse_press(OLD_BUTTON)
         else:
-            await self._runner.advance(replace(dialog, confirmed=True))
+            # The press can be on an earlier version of the card.
+            await self._runner.advance(replace(dialog, confirmed=True, effects=digest_in(f":{rest}")))
 
     async def files_done(self, dialog: Dialog) -> None:
         arg = steps.files_arg(self._commands[dialog.command])

@@ -111,6 +111,12 @@ class Dialog:
     refusals: int = 0
     """The number of invalid answers in a row."""
     confirmed: bool = False
+    effects: int | None = 0
+    """The digest of the effects that its card or button has shown. None if it was typed and has no card."""
+    asks_about_effects: bool = False
+    """The command has no card of its own, but got one because of its effects."""
+    refused: str = ""
+    """The request that was refused because its effects had changed, and a digest of its input."""
     first_sent: float = 0.0
     """When the request was first sent, if it may have to be sent again. In seconds since the epoch."""
     made_at: float = 0.0
@@ -200,7 +206,7 @@ class ChatState:
     """The keys of the latest texts and files that have left a draft. No copy of it may bring them back."""
     repeatable: tuple[Dialog, ...] = ()
     """Commands that a button can run again, the newest last: after an unknown outcome, without a quorum, or
-    with another `basis`. Also the other meanings of plain messages."""
+    with other prepared input. Also the other meanings of plain messages."""
     wrong_passwords: int = 0
     locked_until: float = 0.0
     """Nobody can sign in before this time, in seconds since the epoch."""

@@ -103,27 +103,25 @@ class Part:
 
 @dataclass(frozen=True, slots=True)
 class Card:
-    """A card to confirm, and the data that it shows: `run` gets it as values[BASIS].
-
-    So the command does exactly what the card shows. If the classroom answers ABORTED, because the data has
-    changed, the user gets a new card.
-    """
+    """A card to confirm, and the input that was worked out for it: `run` gets it as values[PREPARED], so that
+    the press and every retry send the same request."""
 
     reply: Reply
-    basis: str
+    prepared: str
 
 
 @dataclass(frozen=True, slots=True)
 class NoCard:
     """No confirmation is needed; `run` follows at once.
 
-    `basis` is stored before, so that a message that is delivered again has the same effect.
+    `prepared` is stored before, so that a message that is delivered again has the same effect.
     """
 
-    basis: str
+    prepared: str
 
 
-BASIS = "basis"
+PREPARED = "basis"
+"""The key is stored with open dialogs."""
 AMENDMENTS = "amendments"
 """The key of the value that Command.amend has returned last."""
 AMEND = "amend"
@@ -209,7 +207,7 @@ class Conversation(Protocol[Client_co]):
 
     @property
     def dry_run(self) -> bool:
-        """True while the card is prepared: a write then only shows what it would do."""
+        """True while the card is drawn."""
         ...
 
     @property
@@ -281,9 +279,9 @@ class Conversation(Protocol[Client_co]):
 
     async def fetch(self, file: FileRef) -> bytes: ...
 
-    def again(self, label: AnyText, basis: str) -> Button:
-        """A button that runs this command again with the same arguments and another `basis`, as a new
-        request. With an empty `basis`, it shows the command's card again.
+    def again(self, label: AnyText, prepared: str) -> Button:
+        """A button that runs this command again with the same arguments and other `prepared` input, as a
+        new request. If that is empty, it shows the command's card again.
 
         It works for the chat's latest commands only."""
         ...
@@ -482,7 +480,7 @@ class Command:
     args: tuple[Arg, ...] = ()
     confirm: Confirm | None = None
     """Returns a card, which the user confirms or cancels before `run`; None if there is nothing to
-    confirm."""
+    confirm. The core adds the effects of the previews that it makes, or else of a rehearsal of `run`."""
     amend: Amend | None = None
     """Reads a line that is typed below the card, which is then shown again. Returns the new AMENDMENTS, or
     None if the line means something else. Raises BadValue."""

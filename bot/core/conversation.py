@@ -26,6 +26,7 @@ from bot.core.chat_state import (
 )
 from bot.core.command import Arg, Command, Registry, Services
 from bot.core.dates import Calendar
+from bot.core.effects import digest_in
 from bot.core.errors import NotSignedIn
 from bot.core.i18n import AnyText, _
 from bot.core.known_passwords import KnownPasswords
@@ -327,12 +328,14 @@ class ChatConversation:
         """Each further dialog of one message needs a `suffix`."""
         request_id = steps.request_id_of(replace(self.incoming, request_id=self.incoming.request_id + suffix))
         dialog = Dialog(command.name, request_id, "", now + steps.LIFETIME_SECONDS, intent=intent)
+        effects = digest_in(self.incoming.press) if self.incoming.press else None
+        dialog = replace(dialog, effects=effects, confirmed=bool(effects))
         if not self.incoming.private:
             return replace(dialog, files_done=True, confirmed=True)  # the bot asks nothing in a group
         return replace(dialog, username=self.state.username, origin=request_id if command.collects else "")
 
-    def again(self, label: AnyText, basis: str) -> Button:
-        dialog = steps.with_basis(self._running, basis)
+    def again(self, label: AnyText, prepared: str) -> Button:
+        dialog = steps.with_prepared(self._running, prepared)
         if self.dry_run:  # the button is on a card, which it answers
             return self.instead_button(label, self._running, dialog)
         return self.repeat_button(label, dialog)

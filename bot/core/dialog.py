@@ -12,7 +12,7 @@ from dataclasses import replace
 from typing import Any
 
 from bot.core.chat_state import Dialog, TextPart
-from bot.core.command import AMENDMENTS, BASIS, SENT_AT, Arg, BadValue, Command
+from bot.core.command import AMENDMENTS, PREPARED, SENT_AT, Arg, BadValue, Command
 from bot.core.i18n import ngettext
 from bot.core.messages import FileRef, Incoming, file_too_large
 from bot.core.naming import NameQuestion
@@ -24,7 +24,6 @@ UNUSED_MAX = 50
 INSTEAD = "instead"
 """The kind of a button that replaces a dialog, and the intent of the new one."""
 
-_SCORES_LISTED = "scores_listed"
 _MARKERS = "*_|~`"
 _UNFORMATTED = " unformatted"
 
@@ -43,18 +42,20 @@ def ask_again(dialog: Dialog, arg: Arg) -> Dialog:
     return replace(new_request(without(dialog, arg)), confirmed=False)
 
 
-def without_basis(dialog: Dialog) -> Dialog:
+def without_prepared(dialog: Dialog) -> Dialog:
     """Asks for a new card, because the data on the old one has changed."""
-    words = {name: word for name, word in dialog.words.items() if name != BASIS}
+    words = {name: word for name, word in dialog.words.items() if name != PREPARED}
     return replace(new_request(dialog), words=words, confirmed=False)
 
 
-def with_basis(dialog: Dialog, basis: str) -> Dialog:
-    """The same command with another basis, and without a card. An empty basis asks for a new card."""
-    words = {**dialog.words, BASIS: basis}
-    # A button finds its dialog by the request id, so each basis needs its own.
-    request_id = _digest(f"{dialog.request_id} basis {basis}")
-    return replace(new_request(dialog), request_id=request_id, words=words, confirmed=bool(basis))
+def with_prepared(dialog: Dialog, prepared: str) -> Dialog:
+    """The same command with other prepared input, and without a card. Empty input asks for a new card."""
+    words = {**dialog.words, PREPARED: prepared}
+    # A button finds its dialog by the request id, so each input needs its own.
+    request_id = _digest(f"{dialog.request_id} basis {prepared}")
+    return replace(
+        new_request(dialog), request_id=request_id, words=words, confirmed=bool(prepared), effects=0
+    )
 
 
 def draft_after(dialog: Dialog, command: str, text: str) -> Dialog:
@@ -121,14 +122,19 @@ def with_unused(dialog: Dialog, unused: Iterable[str]) -> Dialog:
     return replace(dialog, unused=tuple(dict.fromkeys((*dialog.unused, *unused)))[-UNUSED_MAX:])
 
 
-def with_scores_listed(dialog: Dialog, listed: bool) -> Dialog:
-    """Records whether the dialog's card lists scores that will change."""
-    words = {name: word for name, word in dialog.words.items() if name != _SCORES_LISTED}
-    return replace(dialog, words={**words, _SCORES_LISTED: "yes"} if listed else words)
+def after_refusal(dialog: Dialog) -> Dialog:
+    """Asks for a new card, because the effects have changed."""
+    return replace(without_prepared(dialog), refused=f"{dialog.request_id} {_input_digest(dialog)}")
 
 
-def lists_scores(dialog: Dialog) -> bool:
-    return _SCORES_LISTED in dialog.words
+def refused_request(dialog: Dialog) -> str:
+    """The id of the request before `after_refusal`; empty if the user has changed the input since."""
+    request_id, _space, digest = dialog.refused.partition(" ")
+    return request_id if digest and digest == _input_digest(dialog) else ""
+
+
+def _input_digest(dialog: Dialog) -> str:
+    return _digest(repr((sorted(without_prepared(dialog).words.items()), dialog.files)))
 
 
 def fill(dialog: Dialog, arg: Arg, word: str, secrets: dict[str, str], message: str = "") -> Dialog:
@@ -286,8 +292,8 @@ def earliest(command: Command, *args: Arg | None) -> Arg | None:
 
 
 def values(command: Command, dialog: Dialog, secrets: Mapping[str, str]) -> dict[str, Any]:
-    """The value of every argument: None if it is missing, a tuple of FileRef for files. Also the BASIS of a
-    Card, AMENDMENTS, and SENT_AT.
+    """The value of every argument: None if it is missing, a tuple of FileRef for files. Also PREPARED,
+    AMENDMENTS, and SENT_AT.
 
     Raises BadValue.
     """
@@ -298,7 +304,7 @@ def values(command: Command, dialog: Dialog, secrets: Mapping[str, str]) -> dict
             continue
         word = (secrets if arg.secret else dialog.words).get(arg.name)
         found[arg.name] = None if word is None else arg.parse(word)
-    found |= {name: dialog.words[name] for name in (BASIS, AMENDMENTS) if name in dialog.words}
+    found |= {name: dialog.words[name] for name in (PREPARED, AMENDMENTS) if name in dialog.words}
     if command.collects and sent_at(dialog):
         found[SENT_AT] = sent_at(dialog)
     return found

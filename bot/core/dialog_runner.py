@@ -10,20 +10,19 @@ from dataclasses import replace
 
 from bot.core import dialog as steps
 from bot.core import draft_questions, unknown_options
+from bot.core.cards import Cards, Refusal
 from bot.core.chat_state import Dialog, count_wrong_password
 from bot.core.command import (
     AMEND,
-    BASIS,
     FIRST_SENT,
     MADE_AT,
+    PREPARED,
     SHARED_READS,
     STAFF,
     Arg,
     BadFiles,
     BadValue,
-    Card,
     Command,
-    NoCard,
     Registry,
     sign_in_first,
     signs_in,
@@ -33,6 +32,7 @@ from bot.core.context import using
 from bot.core.conversation import ChatConversation, with_term
 from bot.core.drafts import DRAFTS_MAX, OUT_OF_SIGHT, Drafts, item_of, removal_buttons
 from bot.core.drafts import LIFETIME_SECONDS as DRAFT_SECONDS
+from bot.core.effects import CONSENT, Consent, EffectsChanged, with_digest
 from bot.core.errors import LmsError, NotSignedIn
 from bot.core.i18n import N_, AnyText, LazyText, _, duration, ngettext
 from bot.core.messages import Button, FileUnavailable, Reply, Role, StreamedReply
@@ -41,10 +41,7 @@ from bot.core.phrases import excerpt, shorten
 from bot.core.questions import Questions, keep_part
 from bot.core.richtext import Text, lines, plain
 from bot.core.score_changes import (
-    KEEP_SCORES,
-    ScoreChanges,
-    UnconfirmedScoreChanges,
-    collecting,
+    collecting_scores,
     with_score_changes,
 )
 from bot.core.suspended_dialog import SuspendedDialog
@@ -127,7 +124,13 @@ class DialogRunner:
         await self._show(dialog, Reply(plain(cancelled)))
 
     async def advance(
-        self, dialog: Dialog, error: AnyText = "", arg: Arg | None = None, given: Sequence[Arg] = ()
+        self,
+        dialog: Dialog,
+        error: AnyText = "",
+        arg: Arg | None = None,
+        given: Sequence[Arg] = (),
+        *,
+        refusal: Refusal | None = None,
     ) -> None:
         """Continue until the next question, the card, or the end of the command.
 
@@ -158,8 +161,8 @@ class DialogRunner:
             arg = await self._questions.incomplete(command, dialog, arg) or arg
             if arg is not None:
                 await self._ask(command, dialog, arg, error, given)
-            elif (command.confirm is not None or dialog.intent) and not dialog.confirmed:
-                await self._confirm(command, dialog, error)
+            elif refusal or (_has_card(command, dialog) and not dialog.confirmed):
+                await self._confirm(command, dialog, error, refusal)
             elif error:
                 await self._ask_for_files(command, dialog, error)
             else:
@@ -181,14 +184,8 @@ class DialogRunner:
 
     async def show_again(self, dialog: Dialog, why: str) -> None:
         """Shows the open card below the reason. The command does not run."""
-        if steps.lists_scores(dialog):
-            # Not every command can show this card again. Its buttons still work.
-            await self.refuse(why)
-            self._conversation.state = replace(
-                self._conversation.state, dialog=replace(dialog, below=0, pushed_at=0.0)
-            )
-        else:
-            await self.advance(dialog, why)
+        is_listed = not _has_card(self._registry.commands[dialog.command], dialog)  # by an earlier release
+        await self.advance(replace(dialog, asks_about_effects=True) if is_listed else dialog, why)
 
     async def answer(self, dialog: Dialog, arg: Arg, word: str) -> None:
         """Fill `arg` and continue, or ask for it again."""
@@ -298,7 +295,7 @@ class DialogRunner:
             )
             await self.refuse(f"{error}\n{cancelled}")
             return
-        dialog = replace(dialog, asking=arg.name, refusals=invalid)
+        dialog = replace(dialog, asking=arg.name, refusals=invalid, effects=None)
         buttons = await self._questions.buttons(command, dialog, arg)
         prompt = await self._questions.prompt(command, dialog, arg, given)
         question = plain(prompt)
@@ -330,59 +327,33 @@ class DialogRunner:
             dialog = replace(dialog, files_done=False)
             await self._ask(command, dialog, files, error, repeats_question=repeats_question)
 
-    async def _confirm(self, command: Command, dialog: Dialog, error: AnyText) -> None:
+    async def _confirm(
+        self, command: Command, dialog: Dialog, error: AnyText, refusal: Refusal | None
+    ) -> None:
         saved = [each for each in self._conversation.state.repeatable if each.request_id == dialog.request_id]
         if saved:
             # The bot stopped while it ran the command, and the message was delivered again.
             await self.advance(saved[0], error)
             return
-        with collecting(previews=True) as changes:
-            card, label = await self._own_card(command, dialog), command.confirm_label
-        # A plain message saves nothing without a card.
-        reader = self._registry.understanding if dialog.intent else None
-        if (
-            reader
-            and not isinstance(card, Card | Reply)
-            and (shown := await reader.card(self._conversation, dialog))
-        ):
-            card, label = Card(shown, card.basis) if card else shown, None
-        if self._conversation.incoming.absence and not isinstance(card, Card | Reply):
+        drawn = await Cards(self._conversation, self._secrets).draw(command, dialog, refusal)
+        if drawn.card is not None:
+            await self._show_card(command, drawn.card, drawn.dialog, error, drawn.label)
+        elif self._conversation.incoming.absence:
             # Nobody has confirmed the earlier card. Its buttons work again.
             self._store(dialog)
-            return
-        dialog = steps.with_scores_listed(dialog, bool(changes) and isinstance(card, Card | Reply))
-        if isinstance(card, Card | NoCard):
-            dialog = replace(dialog, words={**dialog.words, BASIS: card.basis})
-        if isinstance(card, NoCard):
-            self._conversation.save_repeatable(replace(self._with_send_times(dialog), confirmed=True))
-        if card is None or isinstance(card, NoCard):
-            self._without_card = dialog.request_id
-            await self.advance(replace(dialog, confirmed=True), error)
         else:
-            reply = with_score_changes(card.reply if isinstance(card, Card) else card, changes)
-            await self._show_card(command, reply, dialog, error, label)
-
-    async def _ask_about_scores(
-        self, command: Command, dialog: Dialog, changes: Sequence[ScoreChanges]
-    ) -> None:
-        question = _("{command} also changes scores. Continue?", command=f"/{command.name}")
-        dialog = steps.with_scores_listed(replace(steps.new_request(dialog), confirmed=False), True)
-        await self._show_card(command, with_score_changes(Reply(plain(question)), changes), dialog, "", None)
-
-    async def _own_card(self, command: Command, dialog: Dialog) -> Reply | Card | NoCard | None:
-        if command.confirm is None:
-            return None
-        self._conversation.dry_run = True
-        try:
-            return await command.confirm(self._conversation, steps.values(command, dialog, self._secrets))
-        finally:
-            self._conversation.dry_run = False
+            dialog = replace(drawn.dialog, confirmed=True)
+            if PREPARED in dialog.words:
+                self._conversation.save_repeatable(self._with_send_times(dialog))
+            self._without_card = dialog.request_id
+            await self.advance(dialog, error or (refusal.why if refusal else ""))
 
     async def _show_card(
         self, command: Command, card: Reply, dialog: Dialog, error: AnyText, confirm_label: LazyText | None
     ) -> None:
+        confirm = Button(str(confirm_label or _("Confirm")), f"confirm:{steps.tag(dialog)}")
         answers = (
-            Button(str(confirm_label or _("Confirm")), f"confirm:{steps.tag(dialog)}"),
+            with_digest(confirm, dialog.effects or 0),
             Button(_("Cancel"), f"cancel:{steps.tag(dialog)}"),
         )
         removals = removal_buttons(command, dialog) if command.collects else ()
@@ -442,17 +413,20 @@ class DialogRunner:
         was_signed_in = self._conversation.state.session is not None
         self._drafts.keep(self._with_send_times(dialog))
         SHARED_READS.set(None)
-        has_agreed = dialog.confirmed and steps.lists_scores(dialog)
+        is_staff = bool(self._conversation.roles & STAFF)
+        consent = Consent(
+            dialog.effects, keeps_scores=is_staff, refused_request=steps.refused_request(dialog)
+        )
         try:
             with (
                 using(FIRST_SENT, dialog.first_sent),
                 using(MADE_AT, self._with_send_times(dialog).made_at),
-                using(KEEP_SCORES, bool(self._conversation.roles & STAFF) and not has_agreed),
-                collecting(previews=False) as changes,
+                using(CONSENT, consent),
+                collecting_scores() as changes,
             ):
                 reply = await command.run(self._conversation, values)
-        except UnconfirmedScoreChanges as unconfirmed:
-            await self._ask_about_scores(command, dialog, unconfirmed.found)
+        except EffectsChanged as changed:
+            await self.advance(steps.after_refusal(dialog), refusal=Refusal(changed.preview))
             return
         # Without the user's name: the log must not reveal who asked a question.
         log.info("/%s done (ref %s)", command.name, _reference(dialog))
@@ -472,9 +446,7 @@ class DialogRunner:
             else:
                 await self._conversation.send(Reply(plain(line)))
         if isinstance(reply, Reply):
-            await self._show(
-                dialog, with_score_changes(reply, changes, for_staff=bool(self._conversation.roles & STAFF))
-            )
+            await self._show(dialog, with_score_changes(reply, changes, for_staff=is_staff))
         else:
             await self._conversation.send(self._stream_with_offers(reply) if self.offers else reply)
         if not was_signed_in:
@@ -541,8 +513,8 @@ class DialogRunner:
                     "I could not confirm that it was saved. Choose “Check now”: it is never saved twice."
                 )
                 await self.refuse(message, self._repeat_button(_("Check now"), dialog))
-            case "ABORTED" if BASIS in dialog.words:
-                await self.advance(steps.without_basis(dialog), str(error.message))
+            case "ABORTED" if PREPARED in dialog.words:
+                await self.advance(steps.without_prepared(dialog), refusal=Refusal(None, error.message))
             case "NOT_FOUND" if str(error.message):
                 lists = buttons_for(self._registry, command.lists, self._conversation.roles)
                 await self.refuse(error.message, *lists)
@@ -645,6 +617,10 @@ def buttons_for(registry: Registry, names: Iterable[str], roles: frozenset[Role]
     """A button for each of these commands that one of the roles may use."""
     offered = [registry.commands[name] for name in names]
     return [Button(str(each.label or f"/{each.name}"), each.name) for each in offered if roles & each.roles]
+
+
+def _has_card(command: Command, dialog: Dialog) -> bool:
+    return bool(command.confirm or dialog.intent or dialog.asks_about_effects)
 
 
 def _with_unused(reply: Reply, dialog: Dialog) -> Reply:

@@ -19,6 +19,8 @@ GRADEBOOK = "gradebook"
 ATTACHED = "attached"
 """Document.item of the reply's first file."""
 
+BUTTON_BYTES_MAX = 64
+"""Telegram's limit for the data of a button."""
 FILE_BYTES_MAX = 20 * 1024 * 1024
 """The classroom stores no larger files."""
 

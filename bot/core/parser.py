@@ -14,6 +14,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from bot.core.command import Arg, BadValue, Command, NotThisArgument
+from bot.core.effects import STAMP
 from bot.core.i18n import _
 from bot.core.messages import FileRef
 from bot.core.richtext import changes_direction
@@ -103,7 +104,7 @@ def parse_call(line: str) -> Call | None:
 
 def parse_button(data: str, names: Collection[str] = ()) -> Call:
     """`grade:S17` is `/grade "S17"`, and `x:page=2` is `/x page="2"` if `names` has "page"."""
-    name, *words = data.split(":")
+    name, *words = STAMP.sub("", data).split(":")
     return Call(name.lower(), " ".join(_quote_value(word, names) for word in words))
 
 

@@ -192,7 +192,7 @@ class PlainMessages:
             if is_short(line) and confirms(line.partition(" ")[0].rstrip(","), command):  # "yes, send it"
                 await self._answers.handle(dialog, line)
             else:
-                await self._answers.add_paragraph(steps.without_basis(dialog), text, line)
+                await self._answers.add_paragraph(steps.without_prepared(dialog), text, line)
         else:
             await self._follow_during(dialog, line, best)
 
@@ -232,7 +232,7 @@ class PlainMessages:
         elif command.collects and (asked is None or asked.files or len(line) >= WORK_CHARACTERS_MIN):
             await self._while_collecting(dialog, line, best)
         elif best.sense is Sense.ANSWER and asked is None and best.words:
-            changed = steps.with_unused(steps.without_basis(dialog), best.unused)
+            changed = steps.with_unused(steps.without_prepared(dialog), best.unused)
             await self._answers.fill(command, changed, dict(best.words))
         elif best.sense is Sense.ANSWER and asked and asked.name in best.words and may_interpret:
             await self._answer_as_read(dialog, asked, line, best)
@@ -290,7 +290,7 @@ class PlainMessages:
                     dialog = steps.without(dialog, arg)
             right = {name: word for name, word in correction.words.items() if word}
             await self._answers.fill(
-                command, steps.with_unused(steps.without_basis(dialog), correction.unused), right
+                command, steps.with_unused(steps.without_prepared(dialog), correction.unused), right
             )
         elif correction.command:
             self._conversation.state = replace(self._conversation.state, dialog=None)

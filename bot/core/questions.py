@@ -10,7 +10,7 @@ from bot.core.chat_state import Dialog
 from bot.core.command import Arg, BadValue, Choice, Command, NotThisArgument, Part
 from bot.core.conversation import ChatConversation
 from bot.core.i18n import AnyText, _
-from bot.core.messages import Button
+from bot.core.messages import BUTTON_BYTES_MAX, Button
 from bot.core.naming import UnclearName
 from bot.core.parser import split_answer
 from bot.core.references import plain_titles
@@ -18,7 +18,6 @@ from bot.core.richtext import label
 from bot.core.vocabulary import confirms, is_short
 from protos.shared.name_search import Fit, called
 
-BUTTON_BYTES_MAX = 64
 CHOICES_MAX = 8
 
 

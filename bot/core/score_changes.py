@@ -1,5 +1,5 @@
 """The scores that a command changes. The client collects them from every response, and they are added to the
-card and the reply of any command. If no card has listed them, the bot asks before it saves."""
+card and the reply of any command."""
 
 from __future__ import annotations
 
@@ -50,41 +50,19 @@ class ScoreChanges:
         return self.released + self.drafts
 
 
-class UnconfirmedScoreChanges(Exception):
-    """The command would change scores that no card has listed. Nothing was saved."""
-
-    def __init__(self, found: Sequence[ScoreChanges]) -> None:
-        super().__init__()
-        self.found = found
-
-
-KEEP_SCORES: ContextVar[bool] = ContextVar("keep_scores", default=False)
-"""Whether the next write must not change a score. The first saved write of a command ends this, because
-the command cannot be cancelled afterwards."""
-_previewed: ContextVar[list[ScoreChanges] | None] = ContextVar("previewed_score_changes", default=None)
 _saved: ContextVar[list[ScoreChanges] | None] = ContextVar("saved_score_changes", default=None)
 
 
 @contextmanager
-def collecting(*, previews: bool) -> Iterator[list[ScoreChanges]]:
-    """The list gets the changes of either the previews or the writes inside."""
+def collecting_scores() -> Iterator[list[ScoreChanges]]:
+    """The list gets the changes that the writes inside have saved."""
     found: list[ScoreChanges] = []
-    with using(_previewed if previews else _saved, found):
+    with using(_saved, found):
         yield found
 
 
-@contextmanager
-def asking_first() -> Iterator[None]:
-    """Raises UnconfirmedScoreChanges if the previews inside change scores and the user has not confirmed
-    that. A command with several writes and no card previews them all in here."""
-    with collecting(previews=True) as found:
-        yield
-    if found and KEEP_SCORES.get():
-        raise UnconfirmedScoreChanges(found)
-
-
-def collect(changes: ScoreChanges, *, is_preview: bool) -> None:
-    if (found := (_previewed if is_preview else _saved).get()) is not None:
+def collect(changes: ScoreChanges) -> None:
+    if (found := _saved.get()) is not None:
         found.append(changes)
 
 

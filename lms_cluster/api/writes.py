@@ -61,7 +61,10 @@ class Writes:
     ) -> lms.PostResponse:
         """Returns when the command is durable on a majority and applied here. Raises LmsError."""
         kind = _checked_kind(request)
-        if request.preview and not self._has_preview(kind):
+        is_dry_run = getattr(getattr(request, kind), "dry_run", False)
+        if request.preview_effects and not (is_dry_run or (request.preview and self._has_preview(kind))):
+            return await self._previews.effects(self._bare_command(kind, request, token_sha256), deadline)
+        if request.preview and not (request.preview_effects or self._has_preview(kind)):
             raise invalid_field("preview", "NO_PREVIEW")
         if kind in self._accounts.kinds:
             return await self._accounts.kinds[kind](request, token_sha256, deadline)
@@ -80,12 +83,22 @@ class Writes:
         return response
 
     def _has_preview(self, kind: str) -> bool:
-        """Only posts of the staff have one. A preview leaves no trace, so it must tell nothing that its
-        author cannot read anyway, such as who asked a question or what a quiz answer would earn."""
-        if kind in self._accounts.kinds or kind in _WITH_TEXT:
-            return False
-        roles = POSTS[kind].roles or frozenset()
-        return lms.ROLE_INSTRUCTOR in roles and lms.ROLE_STUDENT not in roles
+        return POSTS[kind].is_for_staff and not (kind in self._accounts.kinds or kind in _WITH_TEXT)
+
+    def _bare_command(self, kind: str, request: lms.PostRequest, token_sha256: bytes) -> Command:
+        """The command without texts, hashes and codes, on which no effect depends."""
+        command = self._proposer.command_for(request, token_sha256)
+        part, data = getattr(command, POSTS[kind].name), getattr(request, kind)
+        part.SetInParent()
+        if kind in _WITH_TEXT:
+            _fill_material(request, command)
+        elif kind in _WITH_TESTS:
+            part.request.CopyFrom(data)
+        elif kind == "password_reset":
+            part.code.username = data.username
+        elif isinstance(data, type(part)):
+            part.CopyFrom(data)
+        return command
 
     async def _propose(
         self, declared: CommandType, request: lms.PostRequest, command: Command, deadline: Deadline
@@ -101,12 +114,20 @@ class Writes:
         getattr(command, declared.name).CopyFrom(data)
         if request.preview or getattr(data, "dry_run", False):
             return await self._previews.run(command, deadline)
+        if request.HasField("effects_digest") and not command.HasField("effects_digest"):
+            await self._compare_here(command, request.effects_digest, deadline)
         if request.keep_scores and self._has_preview(kind):
             command.keep_scores = self._proposer.rules_version() >= STANDING_VERSION
         if self._has_hourly_limit(kind, request):
             with self._below_limit(request.request_id, command.token_sha256):
                 return await self._proposer.propose(command, deadline)
         return await self._proposer.propose(command, deadline)
+
+    async def _compare_here(self, command: Command, digest: int, deadline: Deadline) -> None:
+        """Until all nodes can compare effects, this one does it just before the write. Raises LmsError."""
+        compared = Command(effects_digest=digest)
+        compared.MergeFrom(command)
+        await self._previews.run(compared, deadline)
 
     def _has_hourly_limit(self, kind: str, request: lms.PostRequest) -> bool:
         """A quiz with a limited number of attempts must not wait for the end of the hour."""

@@ -38,6 +38,8 @@ class ApplyContext:
     """The version of the rules, from the command."""
     made_ms: int = 0
     """When the user made the request, as the client says; 0 if unknown."""
+    pressed_ms: int = 0
+    """The time of the same request that was refused because its effects had changed; 0 if there is none."""
     detail: str = ""
     """Details for the audit record."""
     object: str = ""

@@ -70,6 +70,13 @@ class CommandType:
     new_fields: Mapping[str, int]
     optional: tuple[str, ...]
 
+    @property
+    def is_for_staff(self) -> bool:
+        """Only such a command runs in a preview. That leaves no trace, so it must tell nothing that its
+        author cannot read anyway, such as who asked a question or what a quiz answer would earn."""
+        roles = self.roles or frozenset()
+        return lms.ROLE_INSTRUCTOR in roles and lms.ROLE_STUDENT not in roles
+
     def require_role(self, author: Principal) -> None:
         """Raises LmsError WRONG_ROLE, NOT_ALLOWED."""
         if self.assistants is not None and author.role in ASSISTANT:

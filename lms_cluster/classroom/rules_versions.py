@@ -98,5 +98,7 @@ material that loses more parts is reported again."""
 WHOLE_MINUTES_VERSION: Final = 11
 """A deadline ends with its minute, and lateness is counted in whole minutes."""
 
+EFFECTS_VERSION: Final = 12
+"""A command can require a digest of its effects, and a piece has the digest for saving it."""
 QUIZ_DRAFTS_VERSION: Final = 12
 """Unconfirmed texts count when a quiz closes, the close discards no essay, and essays can be longer."""

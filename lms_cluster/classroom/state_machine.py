@@ -3,12 +3,18 @@
 from __future__ import annotations
 
 import hashlib
+from collections.abc import Callable, Iterable
+from dataclasses import replace
 
 from google.protobuf.message import Message
 
 from lms_cluster.classroom.audit import record_action
 from lms_cluster.classroom.autograding.queue import queue_new_work
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.effect import Effect, preview_message
+from lms_cluster.classroom.effects.grades import score_effect
+from lms_cluster.classroom.effects.registry import find_effects
+from lms_cluster.classroom.effects.work import AFTER_CUTOFF
 from lms_cluster.classroom.grading.draft_guard import require_no_draft
 from lms_cluster.classroom.names import names_by_rules
 from lms_cluster.classroom.operations import COMMANDS, AuditPolicy, CommandType
@@ -23,40 +29,87 @@ from lms_cluster.classroom.rules_versions import (
 from lms_cluster.classroom.standing.before_rules_10 import run_by_earlier_rules
 from lms_cluster.classroom.standing.earlier_work import exact_until_ms
 from lms_cluster.classroom.standing.kept_grades import review_grades, reviewed_rules
-from lms_cluster.classroom.standing.recalculation import recalculate_grades
-from lms_cluster.classroom.submissions.counted_time import quiz_disclosures, require_no_new_disclosure
+from lms_cluster.classroom.standing.recalculation import ScoreChange, recalculate_grades
+from lms_cluster.classroom.submissions.counted_time import (
+    quiz_disclosures,
+    require_no_new_disclosure,
+    time_of_press,
+)
 from lms_cluster.classroom.times import utc_offset_changes
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import LmsError, lms_error
 from protos.command_pb2 import Command, Outcome
+from protos.effects import digest_of
+from protos.limits import SECOND_LOOK_MAX_MS
 from protos.lms_pb2 import PostResponse
 from protos.shared import fixed_unicode
 from protos.shared.deadlines import FOREVER_MS, exact_until
 from storage.state.connection import undo_entry_changes
+from storage.state.history import applied_index
 from storage.state.idempotency import find_outcome, last_expired_ms, store_outcome
 from storage.state.touched import recording
 
 
 def apply_command(command: Command, index: int, term: int) -> Outcome:
     """Applies one entry, inside Classroom.apply. An error is an outcome too, and leaves no rows behind."""
-    kind = command.WhichOneof("data")
     try:
-        if kind is None:
-            raise lms_error("UNKNOWN_COMMAND")
-        declared = COMMANDS[kind]
-        signed_in = None if declared.roles is None else principal_of(command.token_sha256)
-        context = ApplyContext(
-            index, term, command.time_ms, signed_in, command.token_sha256, command.version, command.made_ms
-        )
-        with (
-            utc_offset_changes(command.utc_offset_changes),
-            names_by_rules(command.version),
-            fixed_unicode.enabled(command.version >= FIXED_UNICODE_VERSION),
-            exact_until(exact_until_ms() if command.version >= WHOLE_MINUTES_VERSION else FOREVER_MS),
-        ):
-            return _run_once(command, declared, context)
+        return _in_context(command, index, term, _run_once)
     except LmsError as error:
         return error.outcome()
+
+
+def read_effects(command: Command) -> PostResponse:
+    """Previews a command without running it, so a reading of the classroom is enough. Raises LmsError."""
+    return _in_context(command, applied_index() + 1, 0, _only_effects).accepted
+
+
+def _in_context(
+    command: Command, index: int, term: int, run: Callable[[Command, CommandType, ApplyContext], Outcome]
+) -> Outcome:
+    kind = command.WhichOneof("data")
+    if kind is None:
+        raise lms_error("UNKNOWN_COMMAND")
+    declared = COMMANDS[kind]
+    signed_in = None if declared.roles is None else principal_of(command.token_sha256)
+    context = ApplyContext(
+        index, term, command.time_ms, signed_in, command.token_sha256, command.version, command.made_ms
+    )
+    if command.refused_request_id:
+        context.pressed_ms = _first_press_ms(command, declared, context)
+    with (
+        utc_offset_changes(command.utc_offset_changes),
+        names_by_rules(command.version),
+        fixed_unicode.enabled(command.version >= FIXED_UNICODE_VERSION),
+        exact_until(exact_until_ms() if command.version >= WHOLE_MINUTES_VERSION else FOREVER_MS),
+    ):
+        return run(command, declared, context)
+
+
+def _first_press_ms(command: Command, declared: CommandType, context: ApplyContext) -> int:
+    """The time of the refused request, or 0. Its fingerprint proves that the work existed then. A preview
+    needs no proof, and has none without its files."""
+    refused = find_outcome(_username(context), command.refused_request_id, context.index)
+    data = getattr(command, declared.name)
+    if refused is None or not (
+        command.preview_effects or refused.fingerprint == _fingerprint(declared, data)
+    ):
+        return 0
+    pressed_ms = Outcome.FromString(refused.outcome).refused.pressed_ms
+    return pressed_ms if context.now_ms - pressed_ms <= SECOND_LOOK_MAX_MS else 0
+
+
+def _only_effects(command: Command, declared: CommandType, context: ApplyContext) -> Outcome:
+    _require_permission(declared, context)
+    preview = preview_message(find_effects(declared.name, getattr(command, declared.name), context))
+    if context.pressed_ms:
+        preview.pressed_at.FromMilliseconds(context.pressed_ms)
+    return Outcome(accepted=PostResponse(preview=preview))
+
+
+def _require_permission(declared: CommandType, context: ApplyContext) -> None:
+    if context.signed_in is not None:
+        declared.require_role(context.signed_in)
+        declared.require_in_class(context.signed_in)
 
 
 def _run_once(command: Command, declared: CommandType, context: ApplyContext) -> Outcome:
@@ -80,7 +133,10 @@ def _run_once(command: Command, declared: CommandType, context: ApplyContext) ->
             outcome = _run(command, declared, context)
         except LmsError as error:
             is_short = context.version >= SHORT_REFUSALS_VERSION
-            store(Outcome(refused=error.stored_short() if is_short else error.stored()))
+            refusal = error.stored_short() if is_short else error.stored()
+            if error.reason == "EFFECTS_CHANGED":
+                refusal.pressed_ms = time_of_press(context)
+            store(Outcome(refused=refusal))
             raise
         store(outcome)
         return outcome
@@ -96,15 +152,13 @@ def _username(context: ApplyContext) -> str:
 
 def _run(command: Command, declared: CommandType, context: ApplyContext) -> Outcome:
     """Raises LmsError, and leaves no rows behind then."""
-    if context.signed_in is not None:
-        declared.require_role(context.signed_in)
-        declared.require_in_class(context.signed_in)
+    _require_permission(declared, context)
     data = getattr(command, declared.name)
     try:
         if context.version < STANDING_VERSION:
             accepted = run_by_earlier_rules(declared, data, context)
         else:
-            accepted = _run_by_current_rules(declared, data, context)
+            accepted = _run_as_shown(command, declared, data, context)
             if command.keep_scores and accepted.HasField("score_changes"):
                 raise lms_error("SCORES_WOULD_CHANGE")
     except LmsError:
@@ -117,7 +171,35 @@ def _run(command: Command, declared: CommandType, context: ApplyContext) -> Outc
     return Outcome(accepted=accepted)
 
 
-def _run_by_current_rules(declared: CommandType, data: Message, context: ApplyContext) -> PostResponse:
+def _run_as_shown(
+    command: Command, declared: CommandType, data: Message, context: ApplyContext
+) -> PostResponse:
+    """Raises LmsError EFFECTS_CHANGED if the command does not do what its author has seen, unless it is
+    refused anyway."""
+    if not (command.preview_effects or command.HasField("effects_digest")):
+        return _run_by_current_rules(declared, data, context)[0]
+    effects = find_effects(declared.name, data, context)
+    if context.made_ms and _digest(effects) != command.effects_digest and AFTER_CUTOFF not in effects:
+        # A press can count from before its card was drawn. Work that is less late needs no second look.
+        on_arrival = find_effects(declared.name, data, replace(context, made_ms=0))
+        effects = on_arrival if on_arrival and _digest(on_arrival) == command.effects_digest else effects
+    accepted, scores = _run_by_current_rules(declared, data, context)
+    if declared.is_for_staff or hasattr(data, "dry_run"):  # no other preview knows the scores
+        effects += map(score_effect, scores)
+    if command.preview_effects:
+        accepted.preview.CopyFrom(preview_message(effects))
+    elif _digest(effects) != command.effects_digest and AFTER_CUTOFF not in effects:
+        raise lms_error("EFFECTS_CHANGED")
+    return accepted
+
+
+def _digest(effects: Iterable[Effect]) -> int:
+    return digest_of(each.digest for each in effects)
+
+
+def _run_by_current_rules(
+    declared: CommandType, data: Message, context: ApplyContext
+) -> tuple[PostResponse, list[ScoreChange]]:
     """Runs the handler with the rules that hold for every command. Raises LmsError."""
     reviewed = reviewed_rules()
     if reviewed != context.version:
@@ -134,8 +216,7 @@ def _run_by_current_rules(declared: CommandType, data: Message, context: ApplyCo
         require_no_new_disclosure(disclosures, context.now_ms)
     if touched.released and not context.releases_drafts:
         require_no_draft(touched.released)
-    recalculate_grades(touched, accepted, context)
-    return accepted
+    return accepted, recalculate_grades(touched, accepted, context)
 
 
 def _fingerprint(declared: CommandType, data: Message) -> bytes:

@@ -5,8 +5,11 @@ from __future__ import annotations
 
 import asyncio
 from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 
 from lms_cluster.api.limits import Admission, Deadline
+from lms_cluster.classroom.state_machine import read_effects
+from lms_cluster.classroom.times import changes_in
 from lms_cluster.errors import lms_error
 from lms_cluster.node.replication import Proposer, Reader, accepted
 from protos import lms_pb2 as lms
@@ -43,6 +46,13 @@ class Previews:
             except StorageFailed as failure:
                 raise lms_error("NO_QUORUM") from failure
         return accepted(outcome)
+
+    async def effects(self, command: Command, deadline: Deadline) -> lms.PostResponse:
+        """Finds only the effects. That is a read, so it waits neither for apply nor for other previews."""
+        await self._reader.barrier(deadline)
+        command.time_ms, command.version = self._reader.now_ms(), self._proposer.rules_version()
+        command.utc_offset_changes.extend(changes_in(self._reader.time_zone, command.time_ms))
+        return await self._reader.read(partial(read_effects, command))
 
     def close(self) -> None:
         self._thread.shutdown(wait=True, cancel_futures=True)

@@ -22,6 +22,7 @@ from lms_cluster.api.limits import Deadline
 from lms_cluster.classroom.operations import COMMANDS, CommandType
 from lms_cluster.classroom.permissions import Principal, principal_of
 from lms_cluster.classroom.rules_versions import (
+    EFFECTS_VERSION,
     FIRST_RULES_VERSION,
     MADE_TIME_VERSION,
     RULES_VERSION,
@@ -120,6 +121,11 @@ class Proposer:
             command.first_sent_ms = instant_ms(request.first_sent) or 0
         if request.HasField("made_at") and self.rules_version() >= MADE_TIME_VERSION:
             command.made_ms = instant_ms(request.made_at) or 0
+        command.preview_effects = request.preview_effects
+        if request.HasField("effects_digest") and self.rules_version() >= EFFECTS_VERSION:
+            command.effects_digest = request.effects_digest
+        if request.refused_request_id and self.rules_version() >= EFFECTS_VERSION:
+            command.refused_request_id = request.refused_request_id
         return command
 
     async def check(self, command: Command, deadline: Deadline) -> None:

@@ -3,6 +3,7 @@
 from protos.errors.codes import Code
 
 ERRORS = {
+    "EFFECTS_CHANGED": (Code.ABORTED, "Something has changed meanwhile, so nothing was saved."),
     "WRONG_ROLE": (Code.PERMISSION_DENIED, "Only {roles} can {action}."),
     "NOT_ALLOWED": (
         Code.PERMISSION_DENIED,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from bot.core.command import BASIS, Arg, BadValue, Card, Command, Conversation, Part, Values
+from bot.core.command import PREPARED, Arg, BadValue, Card, Command, Conversation, Part, Values
 from bot.core.engine import Engine
 from bot.core.errors import LmsError
 from bot.core.i18n import N_
@@ -51,7 +51,7 @@ async def grading(chatting: Chatting) -> Chatting:
         return Card(Reply(plain(f"Move {basis}?")), basis)
 
     async def move(conversation: Conversation, values: Values) -> Reply:
-        return classroom.act(conversation, f"move {values[BASIS]}")
+        return classroom.act(conversation, f"move {values[PREPARED]}")
 
     scores = Arg("scores", N_("Which scores?"), parse=numbers, parts=next_line)
     known.add(

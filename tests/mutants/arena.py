@@ -18,11 +18,22 @@ from typing import Final
 from tests.mutants.mutant import Mutant
 
 ROOT: Final = Path(__file__).parents[2]
-COPIED: Final = ("raft", "storage", "protos", "lms_cluster", "tests", "pyproject.toml")
+COPIED: Final = (
+    "raft",
+    "storage",
+    "protos",
+    "lms_cluster",
+    "bot",
+    "demo",
+    "tutor",
+    "tests",
+    "pyproject.toml",
+)
 SECONDS_MAX: Final = 600
 TEST_SECONDS_MAX: Final = 60
 
 PROFILES: Final = {
+    "lms_cluster/classroom/": ("tests/cards",),
     "storage/": ("tests/storage", "tests/raft/core"),
     "raft/runtime/": ("tests/raft/runtime", "tests/raft/core", "tests/simulation"),
     "raft/core/": ("tests/raft/core", "tests/raft/interaction", "tests/simulation"),

@@ -7,6 +7,7 @@ from datetime import timedelta
 import pytest
 
 from bot.client import LmsError, Recipient
+from protos import lms_pb2 as lms
 from tests.solo.classroom import seated, time_of_day
 from tests.world import sign_in
 
@@ -27,11 +28,14 @@ async def test_nobody_learns_who_asked_or_tries_a_quiz_answer_without_a_trace() 
         client = classroom.client
         ada, root = [client.as_user(await sign_in(client, name)) for name in ("ada", "root")]
         question = (await ada.ask("the-question", "Who votes?", Recipient.INSTRUCTOR)).item
-        for preview in (
-            lambda: root.previewing.reveal("the-preview", question.id, "The dean asked."),
-            lambda: ada.previewing.answer_quiz("the-preview", "A1", 1, 0, [0]),
-            lambda: ada.previewing.submit("the-preview", "A1", "Text", ()),
+        for user, data in (
+            (root, {"reveal": {"query_id": question.id, "reason": "The dean asked."}}),
+            (ada, {"quiz_answer": {"assignment_id": "A1", "attempt": 1}}),
+            (ada, {"submission": {"assignment_id": "A1", "text": "Text"}}),
         ):
+            request = lms.PostRequest(request_id="the-preview", preview=True, **data)
             with pytest.raises(LmsError) as refused:
-                await preview()
+                await user._send(request, [], None)
             assert list(refused.value.violations) == ["preview"]
+            request.preview_effects = True
+            assert await user._send(request, [], None) == lms.PostResponse(preview={})

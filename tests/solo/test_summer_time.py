@@ -42,7 +42,7 @@ async def test_a_day_late_costs_a_day_when_the_clocks_are_changed(
         time = submitted_at
         shown = (await client.as_user(ada).assignment("A1")).lateness
         assert (shown.late, shown.percent) == (True, percent)
-        submission = (await client.as_user(ada).submit("the-work", "A1", "Text", (), shown)).item
+        submission = (await client.as_user(ada).submit("the-work", "A1", "Text", ())).item
         assert submission.late_percent == percent
         assert (await client.as_user(grace).submission(submission.id)).late_percent == percent
         grade = (await client.as_user(grace).put_grade("the-grade", submission.id, 10, "", 0)).item

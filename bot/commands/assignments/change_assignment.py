@@ -40,12 +40,12 @@ from bot.commands.assignments.section_dates import reopening_warnings
 from bot.commands.common import arguments
 from bot.commands.common.doubtful_parts import doubts_about_new
 from bot.commands.common.hidden_parts import removed_from_assignment
-from bot.commands.common.replies import card, menu_button, previewed, saved_card, upload_files
+from bot.commands.common.replies import card, menu_button, saved_card, upload_files
 from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
-    BASIS,
     MAY_ASSIGN,
+    PREPARED,
     Arg,
     BadFiles,
     BadValue,
@@ -103,8 +103,8 @@ async def preview_change(chat: Chat, values: Values) -> Card:
     except BadValue as bad:
         raise BadArgument("value", str(bad)) from bad  # The bot asks for the value again.
     moves = values["field"] == "due" and assignment.rules.cutoff is not None
-    basis = assignment_change(assignment.id, assignment.version, content, move_cutoff=moves)
-    changed = (await _send_change(chat, basis)).item
+    prepared = assignment_change(assignment.id, assignment.version, content, move_cutoff=moves)
+    changed = (await _send_change(chat, prepared)).item
     instructions = content.instructions if values["field"] == "instructions" else ""
     reply = card(
         _("Change {assignment}?", assignment=phrases.item_label(assignment.id, assignment.title)),
@@ -112,7 +112,7 @@ async def preview_change(chat: Chat, values: Values) -> Card:
         *await reopening_warnings(chat, assignment, changed.assignment.rules.cutoff),
         *await doubts_about_new(chat, values["files"], instructions),
     )
-    return Card(reply, basis)
+    return Card(reply, prepared)
 
 
 async def _ask_for_value(chat: Chat, values: Values) -> Part | None:
@@ -182,7 +182,7 @@ async def _values_as_choices(chat: Chat, values: Values) -> list[Choice]:
     confirm=preview_change,
 )
 async def change_assignment(chat: Chat, values: Values) -> Reply:
-    receipt = await _send_change(chat, values[BASIS])
+    receipt = await _send_change(chat, values[PREPARED])
     assignment = receipt.item.assignment
     return saved_card(
         receipt,
@@ -196,7 +196,6 @@ async def change_assignment(chat: Chat, values: Values) -> Reply:
 async def preview_withdrawal(chat: Chat, values: Values) -> Reply:
     assignment = await find_assignment(chat, values["assignment"])
     opens = assignment_rules.opens_later(assignment.rules, chat.calendar.now())
-    await previewed(chat.lms.previewing.withdraw_assignment(chat.request_id, assignment.id))
     return card(
         _("Withdraw {assignment}?", assignment=phrases.item_label(assignment.id, assignment.title)),
         _("Students no longer see it in their list and cannot hand in work."),

@@ -26,7 +26,7 @@ from bot.commands.assignments.section_dates import (
     section_called,
 )
 from bot.commands.common import arguments, people
-from bot.commands.common.replies import card, previewed, saved_card
+from bot.commands.common.replies import card, saved_card
 from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import MAY_EXTEND, Arg, BadValue, Choice, Part, Values
@@ -112,9 +112,6 @@ async def preview_extension(chat: Chat, values: Values) -> Reply:
     if section := await section_called(chat, values["student"]):
         return await preview_for(chat, assignment, section, values["due"])
     student = await _student_name(chat, values["student"])
-    await previewed(
-        chat.lms.previewing.extend(chat.request_id, assignment.id, values["student"], values["due"])
-    )
     active = await active_extensions(chat, assignment)
     earlier = active.get(values["student"])
     team = await _with_team(chat, assignment.id, values["student"], student)
@@ -129,11 +126,6 @@ async def preview_extension(chat: Chat, values: Values) -> Reply:
     return card(
         f"{question} {new_date_line(chat, values['due'])}",
         _("Due date for everyone else: {when}", when=everybodys),
-        *(
-            [_("Current due date for this student: {when}", when=chat.calendar.absolute(earlier.due))]
-            if earlier
-            else []
-        ),
         *([_("They are a team, so the extension applies to all of them.")] if len(names) > 1 else []),
         *(
             _(
@@ -236,9 +228,6 @@ async def preview_attempt(chat: Chat, values: Values) -> Reply:
     if due and due < assignment.everybodys_due:
         raise _before_everybodys(chat, assignment, values["due"])
     names = [*(await _with_team(chat, assignment.id, values["student"], student)).values()]
-    await previewed(
-        chat.lms.previewing.allow_attempt(chat.request_id, assignment.id, values["student"], due or None)
-    )
     is_late = not due and has_passed(standing.due, now)
     when = chat.calendar.due(due or standing.due)
     return card(

@@ -16,6 +16,7 @@ from bot.client import (
     LmsError,
     Receipt,
 )
+from bot.client.quizzes import encoded_assignment
 from bot.commands.assignments import assignment_rules, router
 from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignment_rules import due_question
@@ -26,7 +27,7 @@ from bot.commands.common.hidden_parts import removed_from_assignment
 from bot.commands.common.replies import card, menu_button, saved_card, upload_files
 from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import MAY_ASSIGN, Arg, BadValue, Values
+from bot.core.command import MAY_ASSIGN, PREPARED, Arg, BadValue, Card, Values
 from bot.core.dates import Calendar, date_arg
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, AnyText, _
@@ -130,13 +131,19 @@ async def preview_assignment(chat: Chat, values: Values) -> Reply:
 )
 async def create_assignment(chat: Chat, values: Values) -> Reply:
     files = await upload_files(chat, values["files"])
-    return await _publish(chat, _content(values), files)
+    content = _content(values)
+    task = content.title, content.instructions, content.points, content.due
+    return await _published(
+        chat, await chat.lms.add_assignment(chat.request_id, *task, replace(content.rules, files=files))
+    )
 
 
-async def preview_copy(chat: Chat, values: Values) -> Reply:
+async def preview_copy(chat: Chat, values: Values) -> Card:
     template = await find_assignment(chat, values["assignment"])
     content = _copied(chat, template, values)
-    return _publication_card(chat, content, template.rules.files, template.questions)
+    quiz = await chat.lms.quiz(template.id) if template.questions else None
+    shown = _publication_card(chat, content, template.rules.files, template.questions)
+    return Card(shown, encoded_assignment(content, quiz))
 
 
 @router.command(
@@ -157,25 +164,14 @@ async def preview_copy(chat: Chat, values: Values) -> Reply:
 )
 async def copy_assignment(chat: Chat, values: Values) -> Reply:
     template = await find_assignment(chat, values["assignment"])
-    # The files belong to whoever uploaded them, perhaps another instructor.
-    files = []
-    for file in template.rules.files:
-        _file, data = await chat.lms.download(template.id, file.sha256)
-        files.append(await chat.lms.upload(file.name, file.media_type, data))
-    content = _copied(chat, template, values)
-    if not template.questions:
-        return await _publish(chat, content, files, await _copied_tests(chat, template))
-    quiz = await chat.lms.quiz(template.id)
-    receipt = await chat.lms.add_quiz(
-        chat.request_id,
-        content.title,
-        content.instructions,
-        content.due,
-        replace(content.rules, files=tuple(files)),
-        quiz.questions,
-        practice=quiz.practice,
-    )
-    return await _published(chat, receipt)
+    tests = await _copied_tests(chat, template)
+    # The card of an earlier release has prepared nothing.
+    copy = values.get(PREPARED) or (await preview_copy(chat, values)).prepared
+    receipt = await chat.lms.add_copy(chat.request_id, template.id, copy)
+    if tests is None:
+        return await _published(chat, receipt)
+    await chat.lms.set_autograder(f"{chat.request_id}-tests", receipt.item.id, tests)
+    return (await _published(chat, receipt)).with_line(_("It has the same tests."))
 
 
 async def _copied_tests(chat: Chat, template: Assignment) -> AutograderSettings | None:
@@ -188,7 +184,7 @@ async def _copied_tests(chat: Chat, template: Assignment) -> AutograderSettings 
 
 
 def _copied(chat: Chat, template: Assignment, values: Values) -> AssignmentContent:
-    """Returns the copy without its files. Raises LmsError if it would open after its due date."""
+    """Raises LmsError if the copy would open after its due date."""
     due = values["due"]
     # A copy that opened at once would show students the task of a template that has not opened.
     opens = values["opens"] or assignment_rules.opens_later(template.rules, chat.calendar.now())
@@ -196,7 +192,7 @@ def _copied(chat: Chat, template: Assignment, values: Values) -> AssignmentConte
     cutoff = template.rules.cutoff
     if cutoff is not None:
         cutoff = moved_cutoff(cutoff, template.everybodys_due, due, chat.calendar.course_zone)
-    rules = replace(template.rules, opens=opens, cutoff=cutoff, files=())
+    rules = replace(template.rules, opens=opens, cutoff=cutoff)
     return AssignmentContent(
         values["title"], template.instructions, template.points, due, rules, template.hundredths
     )
@@ -222,23 +218,6 @@ def _publication_card(
         *task,
         *doubts,
     )
-
-
-async def _publish(
-    chat: Chat, content: AssignmentContent, files: Sequence[File], tests: AutograderSettings | None = None
-) -> Reply:
-    receipt = await chat.lms.add_assignment(
-        chat.request_id,
-        content.title,
-        content.instructions,
-        content.points,
-        content.due,
-        replace(content.rules, files=tuple(files)),
-    )
-    if tests is None:
-        return await _published(chat, receipt)
-    await chat.lms.set_autograder(f"{chat.request_id}-tests", receipt.item.id, tests)
-    return (await _published(chat, receipt)).with_line(_("It has the same tests."))
 
 
 async def _published(chat: Chat, receipt: Receipt[Assignment]) -> Reply:

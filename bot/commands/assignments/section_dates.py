@@ -6,7 +6,7 @@ from datetime import datetime
 
 from bot.client import Assignment, Section
 from bot.commands.common import people
-from bot.commands.common.replies import button, card, previewed, saved_card
+from bot.commands.common.replies import button, card, saved_card
 from bot.commands.common.sections import all_sections, find_section, sections_called
 from bot.commands.routing import Chat
 from bot.core import phrases
@@ -55,7 +55,6 @@ def new_date_line(chat: Chat, due: datetime) -> str:
 
 
 async def preview_for(chat: Chat, assignment: Assignment, section: Section, due: datetime) -> Reply:
-    await previewed(chat.lms.previewing.set_section_due(chat.request_id, assignment.id, section.id, due))
     title = phrases.item_label(assignment.id, assignment.title)
     question = _("Give {section} its own due date for {assignment}?", section=section.id, assignment=title)
     return card(

@@ -22,11 +22,11 @@ from bot.core import phrases
 from bot.core.command import (
     ADMINISTRATORS,
     ASSISTANTS,
-    BASIS,
     EVERYONE,
     GROUP,
     INSTRUCTORS,
     NOT_SIGNED_IN,
+    PREPARED,
     SIGNED_IN,
     STUDENTS,
     Arg,
@@ -151,7 +151,7 @@ async def start(chat: Chat, values: Values) -> Reply:
         return await _sign_in_by_provider(chat, values["code"])
     if values["code"] is not None:
         return await _sign_in_by_link(chat, values["code"])
-    if values.get(BASIS):  # The code was only in the memory of the bot that asked.
+    if values.get(PREPARED):  # The code was only in the memory of the bot that asked.
         raise BadValue(_("The link was not used. Please open it again."))
     roles, welcome = chat.roles, _("Welcome to {course}", course=chat.course_title)
     if roles == GROUP and not chat.signed_in:

@@ -13,6 +13,7 @@ from bot.core import phrases
 from bot.core.command import Arg, BadValue
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import (
+    BUTTON_BYTES_MAX,
     Button,
     Document,
     FileRef,
@@ -22,11 +23,11 @@ from bot.core.messages import (
     Role,
     StoredFile,
 )
+from bot.core.rehearsal import REHEARSING
 from bot.core.richtext import Text, bold, lines
 from bot.core.richtext import label as as_label
 from protos.material_formats import DOUBTFUL
 
-BUTTON_BYTES_MAX = 64
 T = TypeVar("T")
 
 PAGE_ITEMS = 8
@@ -66,8 +67,8 @@ def saved_card(
 
 
 async def previewed(write: Awaitable[T]) -> T | None:
-    """Awaits a write of `chat.lms.previewing`, so that the card lists the scores that will change. None if it
-    is refused: the write itself reports why, and nodes of earlier releases have no previews."""
+    """Awaits a write of `chat.lms.previewing`. None if it is refused: the write itself reports why, and
+    nodes of earlier releases have no previews."""
     try:
         return await write
     except LmsError as error:
@@ -180,9 +181,9 @@ async def upload_files(chat: Chat, references: Sequence[FileRef]) -> tuple[File,
     for reference in references:
         try:
             async with chat.lms.room_for(reference.size):
-                stored = await chat.lms.upload(
-                    reference.name, reference.media_type, await chat.fetch(reference)
-                )
+                # No effect depends on the content of a file.
+                content = b"" if REHEARSING.get() else await chat.fetch(reference)
+                stored = await chat.lms.upload(reference.name, reference.media_type, content)
         except LmsError as error:
             if error.code != "INVALID_ARGUMENT":
                 raise

@@ -10,12 +10,12 @@ from typing import TypeVar, cast
 
 from bot.client import LmsError, Section, User
 from bot.commands.common import arguments
-from bot.commands.common.replies import BUTTON_BYTES_MAX, all_pages
+from bot.commands.common.replies import all_pages
 from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import SECTIONS, Arg, BadValue, Card, Values
 from bot.core.i18n import N_, _, ngettext
-from bot.core.messages import Button, Reply, Role
+from bot.core.messages import BUTTON_BYTES_MAX, Button, Reply, Role
 from bot.core.richtext import lines
 from protos.limits import SECTION_CHARACTERS_MAX, SECTIONS_MAX
 from protos.shared.context_values import ContextValue

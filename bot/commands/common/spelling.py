@@ -11,7 +11,7 @@ from typing import Generic, TypeVar
 
 from bot.client import CorrectedWord, LmsClient, LmsError, Spelling
 from bot.commands.routing import Chat
-from bot.core.command import BASIS, Values
+from bot.core.command import PREPARED, Values
 from bot.core.i18n import N_, _
 from bot.core.messages import Button
 from bot.core.richtext import Text, bold, join
@@ -38,13 +38,13 @@ async def corrected(lms: LmsClient, text: str) -> Spelling:
     return Spelling(text)
 
 
-def as_basis(spelling: Spelling) -> str:
-    """The correction as a Card.basis, so that it stays the same until the user confirms."""
+def as_prepared(spelling: Spelling) -> str:
+    """The correction as a Card.prepared, so that it stays the same until the user confirms."""
     return json.dumps([spelling.text, [(word.start, word.end, word.typed) for word in spelling.words]])
 
 
-def from_basis(basis: str) -> Spelling:
-    text, words = json.loads(basis)
+def from_prepared(prepared: str) -> Spelling:
+    text, words = json.loads(prepared)
     return Spelling(
         text, tuple(CorrectedWord(start=start, end=end, typed=typed) for start, end, typed in words)
     )
@@ -77,11 +77,11 @@ async def search(
 ) -> Found[T]:
     """The results for the words as typed, or for the corrected words if there are none."""
     items = await find(words)
-    if items or not words or BASIS in values:
+    if items or not words or PREPARED in values:
         return Found(items, words, [], [])
     spelling = await corrected(chat.lms, words)
     items = await find(spelling.text) if spelling.words else []
     if not items:
         return Found(items, words, [], [])
-    button = chat.again(_("Search as typed"), as_basis(Spelling(words)))
+    button = chat.again(_("Search as typed"), as_prepared(Spelling(words)))
     return Found(items, spelling.text, read_as(spelling), [button])

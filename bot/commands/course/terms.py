@@ -19,8 +19,8 @@ from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
     ADMINISTRATORS,
-    BASIS,
     MAY_END_TERM,
+    PREPARED,
     SIGNED_IN,
     Arg,
     BadValue,
@@ -112,7 +112,7 @@ async def preview_term(chat: Chat, values: Values) -> Card:
     confirm=preview_term,
 )
 async def start_term(chat: Chat, values: Values) -> Reply:
-    receipt = await chat.lms.start_term(chat.request_id, values[BASIS], dry_run=chat.dry_run)
+    receipt = await chat.lms.start_term(chat.request_id, values[PREPARED], dry_run=chat.dry_run)
     chat.show_term(0, "")
     imports = Role.ADMINISTRATOR in chat.roles
     return saved_card(

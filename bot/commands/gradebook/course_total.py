@@ -21,7 +21,7 @@ from bot.commands.common.titles import with_ids
 from bot.commands.gradebook import router
 from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import BASIS, MAY_ASSIGN, Arg, BadValue, Card, Values
+from bot.core.command import MAY_ASSIGN, PREPARED, Arg, BadValue, Card, Values
 from bot.core.errors import asking_again
 from bot.core.i18n import N_, _, ngettext, percentage, words_in_all_languages
 from bot.core.messages import Reply
@@ -248,7 +248,7 @@ async def preview_weights(chat: Chat, values: Values) -> Card | None:
 async def set_weights(chat: Chat, values: Values) -> Reply:
     if values["groups"] is None:
         return await _show_weights(chat)
-    receipt = await _send_weights(chat, values[BASIS])
+    receipt = await _send_weights(chat, values[PREPARED])
     weights, gradebook = receipt.item, button(_("Gradebook"), "gradebook")
     headline = _("Saved the course total") if weights.groups else _("Removed the course total")
     return saved_card(

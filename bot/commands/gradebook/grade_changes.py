@@ -20,7 +20,7 @@ _CHOSEN = re.compile(r"(\d+)-(S\d+|)-(\d+)(f?)(s?)", re.ASCII)
 class SelectedGrade:
     """The grade at `place` in the file, which replaces `version` of `submission`.
 
-    Stored as the basis of the card, so that confirming imports what the card has shown.
+    Stored as the prepared input of the card, so that confirming imports what the card has shown.
     """
 
     place: int

@@ -38,7 +38,7 @@ from bot.commands.gradebook.grade_requests import dry_run, import_all
 from bot.commands.gradebook.gradebook import Gradebook, empty_gradebook, with_grades
 from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import BASIS, STAFF, Arg, BadValue, Card, Choice, Part, Values
+from bot.core.command import PREPARED, STAFF, Arg, BadValue, Card, Choice, Part, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply
 
@@ -60,7 +60,7 @@ class CheckedSheet:
     """The submissions whose grades change."""
     details: Sequence[str] = ()
     """The lines of the card."""
-    basis: str = ""
+    prepared: str = ""
     nothing: BadValue | None = None
     """Why there is nothing to import."""
 
@@ -102,7 +102,7 @@ async def preview_import(chat: Chat, values: Values) -> Card:
         len(checked.graded),
         name=file.name,
     )
-    return Card(card(headline, *checked.details), checked.basis)
+    return Card(card(headline, *checked.details), checked.prepared)
 
 
 @router.command(
@@ -137,7 +137,7 @@ async def preview_import(chat: Chat, values: Values) -> Card:
 async def import_grades(chat: Chat, values: Values) -> Reply:
     (file,) = values["file"]
     receipt, assignments = await run_import(
-        chat, await chat.fetch(file), values[BASIS], values.get("columns") or {}
+        chat, await chat.fetch(file), values[PREPARED], values.get("columns") or {}
     )
     counts = receipt.item.counts
     return saved_card(
@@ -214,20 +214,20 @@ async def check_sheet(
         *([sheet.remark] if sheet.remark else []),
         str(_THEY_BECOME_DRAFTS),
     ]
-    basis = f"{_fingerprint(content, found.grades)}:{','.join(str(each.chosen) for each in changed)}"
-    return CheckedSheet(tuple(each.chosen.submission for each in changed), details, basis)
+    prepared = f"{_fingerprint(content, found.grades)}:{','.join(str(each.chosen) for each in changed)}"
+    return CheckedSheet(tuple(each.chosen.submission for each in changed), details, prepared)
 
 
 async def run_import(
     chat: Chat,
     content: bytes,
-    basis: str,
+    prepared: str,
     columns: Mapping[str, str] = MappingProxyType({}),
     send: Sending | None = None,
 ) -> tuple[Receipt[GradeImportOutcome], list[str]]:
     """Imports what `check_sheet` has found, and also returns the ids of the assignments. `send` replaces the
     request, to import more with it."""
-    fingerprint, places = basis.split(":", 1)
+    fingerprint, places = prepared.split(":", 1)
     sheet = await asyncio.to_thread(csv_files.read, content)
     book = await _gradebook_for(chat, sheet, columns)
     found = read_grades(sheet, book, columns).grades

@@ -9,16 +9,17 @@ from bot.commands.gradebook import router
 from bot.commands.routing import Chat, Notice
 from bot.core.command import INSTRUCTORS, Arg, Values
 from bot.core.dates import Calendar
+from bot.core.effects import CONSENT
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
 from bot.core.richtext import lines
-from bot.core.score_changes import KEEP_SCORES, ScoreChanges, change_lines
+from bot.core.score_changes import ScoreChanges, change_lines
 from protos import lms_pb2 as lms
 
 
 @router.notification(ScoreChanges, lms.EVENT_KIND_GRADES_OUTDATED)
 def grades_outdated(event: Event, outdated: ScoreChanges, calendar: Calendar) -> Notice | None:
-    correct = button(_("Correct all"), "correctgrades", f"count={outdated.count + outdated.earlier_work}")
+    correct = button(_("Correct all"), "correctgrades")
     less_late = ngettext(
         "{count} submission from before the upgrade is less late once you correct it, because a deadline now "
         "lasts for its whole minute.",
@@ -42,7 +43,7 @@ def grades_outdated(event: Event, outdated: ScoreChanges, calendar: Calendar) ->
 
 
 async def preview_correction(chat: Chat, values: Values) -> Reply | None:
-    """Asks for confirmation, unless nothing changes or the user has seen the list."""
+    """Asks for confirmation, unless nothing changes or the user has typed the number of changes."""
     count = (await chat.lms.previewing.correct_grades(chat.request_id)).item
     return None if count in {0, values["count"]} else card(_("Correct the scores?"))
 
@@ -64,9 +65,8 @@ async def preview_correction(chat: Chat, values: Values) -> Reply | None:
     confirm_label=N_("Correct all"),
 )
 async def correct_grades(chat: Chat, values: Values) -> Reply:
-    if values["count"]:
-        # The notification with this count has listed the scores.
-        KEEP_SCORES.set(False)
+    if values["count"] and (consent := CONSENT.get()):
+        consent.keeps_scores = False  # the user has typed how many change
     receipt = await chat.lms.correct_grades(chat.request_id)
     headline = _("Corrected the scores") if receipt.item else _("All scores follow the rules.")
     return saved_card(receipt, headline, buttons=[button(_("Gradebook"), "gradebook")])

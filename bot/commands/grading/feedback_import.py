@@ -22,7 +22,7 @@ from bot.commands.grading.returned_feedback import Contents, FeedbackFile, Match
 from bot.commands.routing import Chat
 from bot.commands.submissions.submission_folders import Work
 from bot.core import phrases
-from bot.core.command import BASIS, STAFF, Arg, BadFiles, BadValue, Card, Values
+from bot.core.command import PREPARED, STAFF, Arg, BadFiles, BadValue, Card, Values
 from bot.core.i18n import N_, _, duration, ngettext
 from bot.core.messages import Reply
 
@@ -46,7 +46,7 @@ class _Chosen(NamedTuple):
 
 
 async def preview_feedback(chat: Chat, values: Values) -> Card:
-    """The basis has a digest of the archive, the place and the basis of the sheet with new grades, the
+    """It prepares a digest of the archive, the place and the rows of the sheet with new grades, the
     feedback, and its assignments."""
     archives = ReturnedArchives(chat, values["files"])
     contents = await archives.contents()
@@ -57,22 +57,22 @@ async def preview_feedback(chat: Chat, values: Values) -> Card:
         lines += [_("Grades:"), *sheet.details]
     if matched.feedback:
         headline = _("Attach {files}?", files=_files_of_students(matched.feedback))
-    elif sheet.basis:
+    elif sheet.prepared:
         headline = ngettext("Import {count} grade?", "Import {count} grades?", len(sheet.graded))
     else:
         raise BadFiles("\n".join([_("This archive contains no new feedback."), *lines]))
     assignments = sorted({work.newest.assignment_id for work, _files in matched.feedback.values()})
-    basis = json.dumps(
-        [archives.digest, place, sheet.basis, _chosen(matched.feedback, contents), assignments]
+    prepared = json.dumps(
+        [archives.digest, place, sheet.prepared, _chosen(matched.feedback, contents), assignments]
     )
-    return Card(card(headline, *lines), basis)
+    return Card(card(headline, *lines), prepared)
 
 
 async def _check_sheets(chat: Chat, contents: Contents) -> tuple[int, CheckedSheet]:
     """The position and the changes of the sheet with new grades. There can be several sheets, because
     somebody may have saved the CSV file as a workbook beside it."""
     sheets = [await check_sheet(chat, sheet) for sheet in contents.sheets]
-    changed = [place for place, sheet in enumerate(sheets) if sheet.basis]
+    changed = [place for place, sheet in enumerate(sheets) if sheet.prepared]
     if len(changed) > 1:
         return 0, CheckedSheet(
             details=[_("Several files have new grades. Please send them one by one with /importgrades.")]
@@ -105,7 +105,7 @@ async def import_feedback(chat: Chat, values: Values) -> Reply:
     """Imports what the card has shown, so that a retry sends the same request."""
     archives = ReturnedArchives(chat, values["files"])
     contents = await archives.contents()
-    digest, place, sheet_basis, shown, *rest = json.loads(values[BASIS])
+    digest, place, sheet_prepared, shown, *rest = json.loads(values[PREPARED])
     # A card of an earlier release has no `rest`.
     if archives.digest != digest or not rest:
         raise BadValue(_("The file has changed since I checked it. Please start again with /importfeedback."))
@@ -116,8 +116,8 @@ async def import_feedback(chat: Chat, values: Values) -> Reply:
     send = partial(_import, chat, archives, feedback) if feedback else None
     done = [_("Attached {files}", files=_files_of_students(feedback))] if feedback else []
     assignments = set(rest[0])
-    if sheet_basis:
-        receipt, graded = await run_import(chat, contents.sheets[place], sheet_basis, send=send)
+    if sheet_prepared:
+        receipt, graded = await run_import(chat, contents.sheets[place], sheet_prepared, send=send)
         counts = receipt.item.counts
         done.append(
             ngettext("Imported {count} grade", "Imported {count} grades", counts.added + counts.changed)

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import logging
-from collections.abc import Awaitable, Callable, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, replace
 
 from bot.client import Assignment, File, Grade, LmsError, Part, Receipt, Submission
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
+from bot.commands.autograder.overview import release_warnings
 from bot.commands.common import arguments
 from bot.commands.common.grade_lines import (
     grade_details,
@@ -53,7 +54,8 @@ from bot.commands.submissions.submissions import (
     submission_line,
 )
 from bot.core import phrases
-from bot.core.command import BASIS, SECTIONS, STAFF, Arg, BadFiles, BadValue, Choice, Values
+from bot.core.command import MAY_RELEASE, PREPARED, SECTIONS, STAFF, Arg, BadFiles, BadValue, Choice, Values
+from bot.core.effects import remember, with_digest
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyText, _, ngettext
 from bot.core.messages import Button, Reply
@@ -77,15 +79,15 @@ async def ungraded_submissions(chat: Chat, assignment_id: str = "") -> list[Subm
     return sorted(one_for_each_team(waiting), key=lambda each: each.submitted_at)
 
 
-async def _count_drafts(chat: Chat, assignment_id: str = "") -> dict[str, int]:
-    """The number of draft grades by assignment. Withdrawn ones are only counted if `assignment_id` names
-    them."""
+async def _count_drafts(chat: Chat, assignment_id: str = "") -> list[tuple[Assignment, int]]:
+    """The assignments with their numbers of draft grades. Withdrawn ones are only counted if `assignment_id`
+    names them."""
     if assignment_id:
         assignments = [await chat.lms.assignment(assignment_id)]
     else:
         listed = await all_pages(lambda page: chat.lms.assignments(page=page))
         assignments = [each for each in listed if not each.withdrawn]
-    return {each.id: count for each in assignments if (count := await drafts_of(chat, each))}
+    return [(each, count) for each in assignments if (count := await drafts_of(chat, each))]
 
 
 async def drafts_of(chat: Chat, assignment: Assignment) -> int:
@@ -109,36 +111,46 @@ async def after_grading(chat: Chat, grade: Grade, everybody: str) -> list[Button
         waiting, count = await next_ungraded(chat, grade.assignment_id)
         if not count:
             waiting, _count = await next_ungraded(chat)
-        unreleased = (await chat.lms.assignment(grade.assignment_id)).drafts
+        assignment = await chat.lms.assignment(grade.assignment_id)
+        releases = (
+            [await _release_button(chat, assignment, assignment.drafts)] if assignment.drafts > 1 else []
+        )
     except LmsError as error:
         log.info("cannot read the queue: %s %s", error.code, error.reason)
     else:
         if waiting is not None:
             buttons.append(button(_("Grade the next one"), "gradenext", waiting.assignment_id))
-        if unreleased > 1:
-            buttons.append(_release_button(grade.assignment_id, unreleased))
+        buttons += releases
     return [*buttons, menu_button("pending")]
 
 
 async def release_buttons(chat: Chat, assignment_ids: Sequence[str]) -> list[Button]:
     """A button for each of the assignments that has drafts."""
     assignments = [await chat.lms.assignment(each) for each in assignment_ids]
-    return [_release_button(each.id, count) for each in assignments if (count := await drafts_of(chat, each))]
+    return [
+        await _release_button(chat, each, count)
+        for each in assignments
+        if (count := await drafts_of(chat, each))
+    ]
 
 
-def _release_button(assignment_id: str, count: int) -> Button:
-    """The button contains the number of grades. If it has changed, a card asks for confirmation."""
-    return button(
-        ngettext(
-            "Release {count} grade of {assignment}",
-            "Release {count} grades of {assignment}",
-            count,
-            assignment=phrases.item_label(assignment_id),
-        ),
-        "release",
-        assignment_id,
-        f"count={count}",
+async def missing_test_runs(chat: Chat, assignment: Assignment) -> list[str]:
+    return release_warnings(await chat.lms.autograder(assignment.id)) if assignment.autograded else []
+
+
+async def _release_button(chat: Chat, assignment: Assignment, count: int) -> Button:
+    """It releases the drafts as they are now. If there is anything else to know, it leads to the card."""
+    label = ngettext(
+        "Release {count} grade of {assignment}",
+        "Release {count} grades of {assignment}",
+        count,
+        assignment=phrases.item_label(assignment.id),
     )
+    release = button(label, "release", assignment.id)
+    if not chat.roles & MAY_RELEASE or await missing_test_runs(chat, assignment):
+        return release
+    preview = await chat.lms.effects_of_release(assignment.id)
+    return with_digest(release, remember(preview)) if preview and len(preview.digests) == count else release
 
 
 async def _redirect_to_newest(error: LmsError, chat: Chat, submission_id: str) -> Reply | None:
@@ -355,7 +367,7 @@ async def pending(chat: Chat, values: Values) -> Reply:
         one_per_team=True,
     )
     unreleased = await _count_drafts(chat, wanted)
-    releases = [_release_button(each, count) for each, count in unreleased.items()]
+    releases = [await _release_button(chat, each, count) for each, count in unreleased]
     sent, sent_buttons = await sent_earlier.waiting(chat, wanted)
     if not shown.total:
         submissions = menu_button("submissions")
@@ -412,8 +424,8 @@ async def _ungraded(chat: Chat, values: Values) -> list[Choice]:
     lists=("pending",),
 )
 async def give_grade(chat: Chat, values: Values) -> Reply:
-    if values.get(BASIS):
-        return await _remove_deductions(chat, *values[BASIS].split())
+    if values.get(PREPARED):
+        return await _remove_deductions(chat, *values[PREPARED].split())
     work = await resolve_work(chat, values["submission"])
     given = await scored(chat, work, values["points"], values["feedback"] or "")
     files = await upload_files(chat, values["files"])
@@ -481,13 +493,13 @@ async def _remove_deductions(chat: Chat, submission_id: str, seen: str) -> Reply
     return await _feedback_card(chat, receipt, with_points=False)
 
 
-def _drafts_waiting(drafts: Mapping[str, int]) -> list[str]:
+def _drafts_waiting(drafts: Sequence[tuple[Assignment, int]]) -> list[str]:
     return [
         ngettext(
             "{count} draft grade for {assignment} is not released yet.",
             "{count} draft grades for {assignment} are not released yet.",
             count,
-            assignment=phrases.item_label(assignment_id),
+            assignment=phrases.item_label(assignment.id),
         )
-        for assignment_id, count in drafts.items()
+        for assignment, count in drafts
     ]

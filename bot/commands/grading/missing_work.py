@@ -21,7 +21,7 @@ from bot.commands.grading import router
 from bot.commands.grading.grading import release_buttons
 from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import BASIS, STAFF, BadValue, Card, Values
+from bot.core.command import PREPARED, STAFF, BadValue, Card, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
 from protos.shared.deadlines import has_passed
@@ -124,7 +124,7 @@ async def grade_missing_work(chat: Chat, values: Values) -> Reply:
     assignment_id: str = values["assignment"]
     zeros = [
         ImportedGrade(assignment_id, student, version=0, earned=0, recorded=True)
-        for student in values[BASIS].split(",")
+        for student in values[PREPARED].split(",")
     ]
     try:
         receipt = await import_all(chat, zeros, missing_work=True)

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from bot.client import Assignment, LmsError
+from bot.client import LmsError
 from bot.commands.assignments.assignments import find_assignment
-from bot.commands.autograder.overview import release_warnings
 from bot.commands.common import arguments
 from bot.commands.common.grade_lines import grade_details, grade_points
 from bot.commands.common.replies import all_pages, card, menu_button, previewed, saved_card
@@ -18,12 +17,13 @@ from bot.commands.grading.grading import (
     after_grading,
     drafts_of,
     graded_label,
+    missing_test_runs,
 )
 from bot.commands.grading.team_grades import recipients_in, team_grades
 from bot.commands.routing import Chat
 from bot.commands.submissions.submissions import grade_of
 from bot.core import phrases
-from bot.core.command import BASIS, MAY_RELEASE, Arg, BadValue, Card, Choice, Values
+from bot.core.command import MAY_RELEASE, Arg, BadValue, Choice, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
 
@@ -38,7 +38,7 @@ _VERSION = VersionArgument(
 
 
 @by_section("release")
-async def preview_release(chat: Chat, values: Values) -> Card | None:
+async def preview_release(chat: Chat, values: Values) -> Reply | None:
     """Asks for confirmation, except for a single grade or if the user has given the number of grades and
     no test run is missing."""
     item: str = values["item"]
@@ -47,15 +47,15 @@ async def preview_release(chat: Chat, values: Values) -> Card | None:
     assignment = await find_assignment(chat, item)
     preview = await previewed(chat.lms.previewing.release(chat.request_id, assignment.id))
     # Nodes of earlier releases have no previews.
-    count = preview.item.count if preview else await drafts_of(chat, assignment)
-    warnings = await _test_warnings(chat, assignment)
+    count = preview.item if preview else await drafts_of(chat, assignment)
+    warnings = await missing_test_runs(chat, assignment)
     if not count or (count == values["count"] and not warnings):
         return None
     _next, ungraded = await next_ungraded(chat, item)
     waiting = ngettext(
         "{count} submission is not graded yet.", "{count} submissions are not graded yet.", ungraded
     )
-    question = card(
+    return card(
         ngettext(
             "Release {count} grade of {assignment}?",
             "Release {count} grades of {assignment}?",
@@ -66,11 +66,6 @@ async def preview_release(chat: Chat, values: Values) -> Card | None:
         *([waiting] if ungraded else []),
         *warnings,
     )
-    return Card(question, str(preview.item.digest if preview else 0))
-
-
-async def _test_warnings(chat: Chat, assignment: Assignment) -> list[str]:
-    return release_warnings(await chat.lms.autograder(assignment.id)) if assignment.autograded else []
 
 
 async def _assignment_choices(chat: Chat, values: Values) -> list[Choice]:
@@ -125,11 +120,11 @@ async def release(chat: Chat, values: Values) -> Reply:
 async def _release_all(chat: Chat, values: Values) -> Reply:
     pending = menu_button("pending")
     assignment = await find_assignment(chat, values["item"])
-    receipt = await chat.lms.release(chat.request_id, assignment.id, int(values.get(BASIS) or 0))
-    title, count = phrases.item_label(assignment.id, assignment.title), receipt.item.count
+    receipt = await chat.lms.release(chat.request_id, assignment.id)
+    title, count = phrases.item_label(assignment.id, assignment.title), receipt.item
     if not count:
         headline = _("{assignment} has no draft grades; nothing was released", assignment=title)
-        return card(headline, *await _test_warnings(chat, assignment), buttons=[pending])
+        return card(headline, *await missing_test_runs(chat, assignment), buttons=[pending])
     headline = ngettext(
         "Released {count} grade of {assignment}",
         "Released {count} grades of {assignment}",

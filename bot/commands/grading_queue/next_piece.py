@@ -30,6 +30,8 @@ from bot.commands.submissions.submissions import SUBMISSION_ID
 from bot.core import phrases
 from bot.core.answers import OLD_BUTTON
 from bot.core.command import STAFF, Arg, BadValue, MayBeAnswer, Parse, Values
+from bot.core.context import using
+from bot.core.effects import CONSENT, EffectsChanged, digest_in
 from bot.core.grader_words import asks_to_go_back, is_for_bot
 from bot.core.i18n import N_, LazyText, _, words_in_all_languages
 from bot.core.messages import Reply
@@ -101,9 +103,22 @@ async def grade_next(chat: Chat, values: Values) -> Reply:
             return replace(reply, refused=True, next_message="")
         if error.reason != "COMMENTS_CHANGED":
             raise
+        return await _changed_piece(chat, submission, assignment)
+    except EffectsChanged as changed:
+        saved = changed.preview.effect("SAVES_COMMENTS")
+        if saved is None or digest_in(chat.incoming.press) in {0, saved.digest}:
+            raise  # The core lists what the piece's card does not show.
+        return await _changed_piece(chat, submission, assignment)
+
+
+async def _changed_piece(chat: Chat, submission: Submission, assignment: Assignment) -> Reply:
+    with using(CONSENT, None):
         piece = await chat.lms.claim(f"{chat.request_id}-again", submission.id)
-        reply = await points_card(chat, piece, submission, assignment, 1)
-        return replace(reply, text=lines(error.message, reply.text), refused=True)
+    reply = await points_card(chat, piece, submission, assignment, 1)
+    why = _(
+        "Nothing was saved, because the comments or points have changed. Please check them, and save again."
+    )
+    return replace(reply, text=lines(why, reply.text), refused=True)
 
 
 async def _begin(chat: Chat, values: Values) -> Reply:
@@ -239,7 +254,9 @@ async def _handle_unapplied_line(
     """Handles the choice of a meaning, and Save after a line that was not applied. None for other buttons."""
     line, key = unapplied_lines.unapplied_line(chat, submission), values["meaning"]
     if values["save"] is not None and line and key != unapplied_lines.WITHOUT_LINE:
-        return unapplied_lines.save_question(values["save"], line, submission, assignment)
+        return unapplied_lines.save_question(
+            values["save"], digest_in(chat.incoming.press), line, submission, assignment
+        )
     if values["save"] is not None or not key:
         return None
     doubt = _doubt_about(line, assignment)

@@ -17,6 +17,7 @@ from bot.commands.routing import Chat
 from bot.commands.submissions.previews import preview_of, work_document
 from bot.commands.submissions.submissions import circumstances, essays_wait, same_files
 from bot.core import phrases
+from bot.core.effects import with_digest
 from bot.core.i18n import AnyText, _, ngettext
 from bot.core.messages import Button, Reply
 from bot.core.richtext import italic
@@ -75,6 +76,7 @@ async def points_card(
         label = phrases.shorten(mark + _FOLDERS_OF_LINE.sub("", describe(comment)))
         return action(label, f"{change}={comment.id}", f"page={page}")
 
+    save = action(_("Save {points}", points=points), f"save={phrases.plain_points(piece.earned)}")
     reply = card(
         f"{await _piece_label(chat, submission)}: {points}",
         *(rubric_line(each.criterion, each.earned, most.get(each.criterion)) for each in piece.rubric),
@@ -85,7 +87,7 @@ async def points_card(
         buttons=[
             *map(toggle, pages[page - 1]),
             *([action(_("Other comments"), f"page={page % len(pages) + 1}")] if len(pages) > 1 else []),
-            action(_("Save {points}", points=points), f"save={phrases.plain_points(piece.earned)}"),
+            with_digest(save, piece.effects_digest),
         ],
         pager=[action(_("Skip"), "then=skip"), action(_("Stop"), "then=stop")],
         document=work_document(submission, grading=True),

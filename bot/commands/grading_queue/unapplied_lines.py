@@ -16,6 +16,7 @@ from bot.commands.grading_queue.piece_cards import COMMAND, describe, typed_call
 from bot.commands.grading_queue.typed_lines import Doubt, Meaning
 from bot.commands.routing import Chat
 from bot.core import phrases
+from bot.core.effects import with_digest
 from bot.core.i18n import AnyText, _
 from bot.core.messages import Reply
 from bot.core.richtext import plain
@@ -69,12 +70,14 @@ def _out_of(earned: int, assignment: Assignment) -> str:
     return f"{phrases.format_points(earned)} / {phrases.format_points(assignment.maximum)}"
 
 
-def save_question(earned: int, line: str, submission: Submission, assignment: Assignment) -> Reply:
+def save_question(
+    earned: int, digest: int, line: str, submission: Submission, assignment: Assignment
+) -> Reply:
     points = _out_of(earned, assignment)
     words = f"submission={submission.id}", f"save={phrases.plain_points(earned)}", f"meaning={WITHOUT_LINE}"
     reply = card(
         _("Your last line was not applied."),
         _("Type it again, or save {points} without it.", points=points),
-        buttons=[button(_("Give {points}", points=points), COMMAND, *words)],
+        buttons=[with_digest(button(_("Give {points}", points=points), COMMAND, *words), digest)],
     )
     return _remembering_line(reply, submission, line)

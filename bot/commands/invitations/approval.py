@@ -28,7 +28,7 @@ from bot.commands.invitations.requests import (
 )
 from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import ADMINISTRATORS, BASIS, STAFF, Arg, BadValue, Card, NoCard, Values
+from bot.core.command import ADMINISTRATORS, PREPARED, STAFF, Arg, BadValue, Card, NoCard, Values
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Reply
 from bot.core.naming import People
@@ -54,7 +54,9 @@ def _request_or_list(word: str) -> str:
     return LIST if word.strip().lower() in {LIST, "liste"} else _request_id(word)
 
 
-def _basis(approvals: Sequence[tuple[str, str]], *, take_over: bool = False, bring_back: bool = False) -> str:
+def _prepared(
+    approvals: Sequence[tuple[str, str]], *, take_over: bool = False, bring_back: bool = False
+) -> str:
     return json.dumps([approvals, take_over, bring_back])
 
 
@@ -66,7 +68,7 @@ async def _approval_card(chat: Chat, values: Values) -> Card | NoCard | None:
         return None
     request = await require_request(chat, values["request"])
     if values["new"]:
-        return NoCard(_basis([(request.id, "")]))
+        return NoCard(_prepared([(request.id, "")]))
     with current_term():
         names = await student_names(chat.lms, [values["student"]])
         # Students of past terms are in no list of the class.
@@ -74,7 +76,7 @@ async def _approval_card(chat: Chat, values: Values) -> Card | NoCard | None:
         username = require_student(names, values["student"])
         student = await chat.lms.user(username)
     if student.unused:
-        return NoCard(_basis([(request.id, username)]))
+        return NoCard(_prepared([(request.id, username)]))
     if not chat.roles & ADMINISTRATORS:
         raise BadValue(needs_administrator(student))
     if is_former(student):
@@ -85,7 +87,7 @@ async def _approval_card(chat: Chat, values: Values) -> Card | NoCard | None:
                 "asked sees all its work and grades, so make sure who that is."
             ),
         )
-        return Card(question, _basis([(request.id, username)], take_over=True, bring_back=True))
+        return Card(question, _prepared([(request.id, username)], take_over=True, bring_back=True))
     question = card(
         _("Give the account of {student} to {id}?", student=user_label(student), id=request.id),
         _(
@@ -93,7 +95,7 @@ async def _approval_card(chat: Chat, values: Values) -> Card | NoCard | None:
             "person who asked sees all its work and grades, so make sure who that is."
         ),
     )
-    return Card(question, _basis([(request.id, username)], take_over=True))
+    return Card(question, _prepared([(request.id, username)], take_over=True))
 
 
 def _bulk_card(chat: Chat, requests: Sequence[JoinRequest]) -> Card | None:
@@ -121,7 +123,7 @@ def _bulk_card(chat: Chat, requests: Sequence[JoinRequest]) -> Card | None:
         files=[as_file(chosen)] if len(exact) + len(new) > LISTED_MAX else [],
     )
     approvals = [(each.id, "" if each in new else each.candidates[0].username) for each in chosen]
-    return Card(question, _basis(approvals))
+    return Card(question, _prepared(approvals))
 
 
 @router.command(
@@ -156,9 +158,9 @@ def _bulk_card(chat: Chat, requests: Sequence[JoinRequest]) -> Card | None:
     label=N_("Approve requests"),
 )
 async def approve(chat: Chat, values: Values) -> Reply:
-    if values.get(BASIS):
+    if values.get(PREPARED):
         # A card from release 0.3.0 has only the first two values.
-        approvals, take_over, *bring_back = json.loads(values[BASIS])
+        approvals, take_over, *bring_back = json.loads(values[PREPARED])
         receipt = await chat.lms.approve(
             chat.request_id, approvals, take_over=take_over, bring_back=any(bring_back)
         )
@@ -203,7 +205,7 @@ async def _rejection_card(chat: Chat, values: Values) -> Card | NoCard:
     confirms=N_("Asks for confirmation for all."),
 )
 async def reject(chat: Chat, values: Values) -> Reply:
-    receipt = await chat.lms.reject(chat.request_id, values[BASIS].split())
+    receipt = await chat.lms.reject(chat.request_id, values[PREPARED].split())
     count = receipt.item.rejected
     return await _decided(
         chat, receipt, ngettext("Rejected {count} request", "Rejected {count} requests", count)

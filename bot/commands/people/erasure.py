@@ -12,7 +12,7 @@ from bot.commands.course.terms import past_term_named, term_label
 from bot.commands.people import router
 from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import ADMINISTRATORS, BASIS, Arg, BadValue, Card, Values
+from bot.core.command import ADMINISTRATORS, PREPARED, Arg, BadValue, Card, Values
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import Reply, Role
 from protos.limits import TITLE_CHARACTERS_MAX
@@ -127,7 +127,7 @@ def _in_materials(erasure: Erasure) -> list[AnyText]:
     confirm_label=N_("Erase"),
 )
 async def erase(chat: Chat, values: Values) -> Reply:
-    receipt = await chat.lms.erase(chat.request_id, values[BASIS])
+    receipt = await chat.lms.erase(chat.request_id, values[PREPARED])
     return saved_card(
         receipt,
         ngettext("Erased {count} person", "Erased {count} people", receipt.item),

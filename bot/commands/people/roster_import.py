@@ -30,7 +30,7 @@ from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
     ADMINISTRATORS,
-    BASIS,
+    PREPARED,
     Arg,
     BadValue,
     Card,
@@ -83,7 +83,7 @@ async def _unknown_column(chat: Chat, values: Values) -> UnknownColumn | None:
 
 
 async def preview_roster(chat: Chat, values: Values) -> Card:
-    """The basis has the old and the new user names of those who are renamed."""
+    """The prepared input has the old and the new user names of those who are renamed."""
     roster = await _roster(chat, values)
     people = [each for row in roster.rows for each in (row.username, row.sourced_id) if each]
     users = await chat.lms.users_among(people, all_terms=True)
@@ -150,7 +150,7 @@ async def preview_roster(chat: Chat, values: Values) -> Card:
     label=N_("Import a roster"),
 )
 async def import_roster(chat: Chat, values: Values) -> Reply:
-    renames = json.loads(values.get(BASIS) or "[]")
+    renames = json.loads(values.get(PREPARED) or "[]")
     roster = await _with_roles(chat, await _roster(chat, values), renames)
     receipt = await _import(chat, roster, renames)
     ways_in = [menu_button("invite"), *newcomer_buttons(chat)]

@@ -14,7 +14,7 @@ from bot.commands.common.replies import all_pages, as_saved, button, card
 from bot.commands.people import router
 from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import ADMINISTRATORS, BASIS, Arg, BadValue, Choice, Values
+from bot.core.command import ADMINISTRATORS, PREPARED, Arg, BadValue, Choice, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply
 from bot.core.naming import People
@@ -79,8 +79,8 @@ WHO = Arg(
 async def make_links(chat: Chat, values: Values) -> Reply:
     who: tuple[str, ...] = values["who"]
     users = await _users(chat, who)
-    if BASIS in values:
-        receipt = await _replace_links(chat, values[BASIS].split())
+    if PREPARED in values:
+        receipt = await _replace_links(chat, values[PREPARED].split())
     elif who == (NEWCOMERS,):
         try:
             receipt = await chat.lms.make_links_for_newcomers(chat.request_id)
@@ -115,7 +115,7 @@ async def _unused_links(chat: Chat) -> Reply:
         users = []
     if not users:
         raise BadValue(_("Everyone can already sign in."))
-    basis = " ".join(user.username for user in users)
+    prepared = " ".join(user.username for user in users)
     return card(
         ngettext(
             "{count} person has a sign-in link, but has not signed in yet",
@@ -125,7 +125,7 @@ async def _unused_links(chat: Chat) -> Reply:
         *(user_label(user) for user in users[:NAMES_SHOWN_MAX]),
         *phrases.and_more(len(users) - NAMES_SHOWN_MAX),
         _("If you create new links, the earlier ones no longer work."),
-        buttons=[chat.again(_("Create new links for them"), basis)],
+        buttons=[chat.again(_("Create new links for them"), prepared)],
     )
 
 

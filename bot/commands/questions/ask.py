@@ -27,8 +27,8 @@ from bot.commands.questions.attachments import FILES, anonymous_file_lines, file
 from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
-    BASIS,
     GROUP,
+    PREPARED,
     STUDENTS,
     Arg,
     BadValue,
@@ -69,10 +69,10 @@ PAUSE_SECONDS_MIN = 0.4
 PAUSE_SECONDS_MAX = 1.0
 ASKS_ON = "ask"
 """A reply to the tutor's answer starts another question."""
-_AS_TYPED = spelling.as_basis(Spelling(""))
-"""The basis of a question that the tutor gets unchanged. It is stored, so it has the form of the others."""
+_AS_TYPED = spelling.as_prepared(Spelling(""))
+"""Prepared for a question that the tutor gets unchanged. It is stored, so it has the form of the others."""
 _WITH_CODE = "with_code"
-"""The basis of a question into which the student has had the attached programs pasted."""
+"""The prepared input of a question into which the student has had the attached programs pasted."""
 _RECIPIENTS = {"tutor": N_("The tutor"), "instructor": N_("An instructor")}
 _ONESELF = re.compile(r"\b(?:i|im|my|me|ich|mein\w*|mir|mich)\b", re.IGNORECASE)
 _ANON_WORDS = words_in_all_languages(N_("anon"))
@@ -260,14 +260,14 @@ async def _is_off(chat: Chat) -> bool:
 async def preview_question(chat: Chat, values: Values) -> Card | NoCard:
     """A question to the instructors gets a card if it has files, if the student has not typed the command, if
     similar questions have answers, or if the matter sounds personal. A question to the tutor gets none,
-    because the tutor quotes the FAQ itself. The basis is the corrected question."""
+    because the tutor quotes the FAQ itself. The prepared input is the corrected question."""
     read = await spelling.corrected(chat.lms, values["question"])
-    basis = spelling.as_basis(read)
+    prepared = spelling.as_prepared(read)
     if values["to"] is Recipient.TUTOR:
-        return NoCard(basis)
+        return NoCard(prepared)
     found = await _similar_questions(chat, read.text)
     if not (found or values["files"] or chat.began_plainly or await _sounds_personal(chat, values)):
-        return NoCard(basis)
+        return NoCard(prepared)
     similar = [f"{phrases.shorten(each.question)}\n    {each.answer}" for each in found]
     buttons = [button(phrases.shorten(each.question), each.opened_by, each.query_id) for each in found]
     if chat.role is Role.STUDENT:
@@ -280,7 +280,7 @@ async def preview_question(chat: Chat, values: Values) -> Card | NoCard:
         *([lines("", bold(_("Similar questions have been answered:")), *similar)] if similar else []),
         buttons=buttons,
     )
-    return Card(shown, basis)
+    return Card(shown, prepared)
 
 
 async def _sounds_personal(chat: Chat, values: Values) -> bool:
@@ -363,17 +363,17 @@ async def ask(chat: Chat, values: Values) -> Reply | StreamedReply:
 
 async def _ask_tutor(chat: Chat, values: Values) -> StreamedReply:
     """The cluster does not get the files. The chat keeps them for a hand-over to the instructors."""
-    typed, private, basis = values["question"], bool(values["anon"]), values.get(BASIS)
+    typed, private, prepared = values["question"], bool(values["anon"]), values.get(PREPARED)
     programs = [file for file in values["files"] if is_python(file)]
     read, findings, error = Spelling(typed), [], ""
-    if basis != _AS_TYPED:
+    if prepared != _AS_TYPED:
         findings = (await check_code(chat, typed, programs))[:FAULTS_MAX]
         error = last_line_of_traceback(typed) or _error_to_search(findings)
-    if basis == _WITH_CODE:
+    if prepared == _WITH_CODE:
         contents = [(await chat.fetch(file)).decode("utf-8-sig", "replace") for file in programs]
         typed, private = _QUESTION(typed + "".join(map(_code_block, contents))), True
-    elif basis and basis != _AS_TYPED:
-        read = spelling.from_basis(basis)
+    elif prepared and prepared != _AS_TYPED:
+        read = spelling.from_prepared(prepared)
     receipt = await chat.lms.ask(
         chat.request_id,
         typed,
@@ -386,18 +386,18 @@ async def _ask_tutor(chat: Chat, values: Values) -> StreamedReply:
     read_as, as_typed = [], []
     if receipt.item.spelling_corrected:
         read_as = [italic(_("Searched for: {error}", error=error))] if error else spelling.read_as(read)
-        if basis != _WITH_CODE:  # the button would ask without the code, and not privately
+        if prepared != _WITH_CODE:  # the button would ask without the code, and not privately
             as_typed = [chat.again(_("Ask as typed"), _AS_TYPED)]
     is_student = chat.role is Role.STUDENT
     readers = [READERS] if is_student and not private and await _is_first(chat, receipt.item) else []
-    has_work = is_student and basis != _WITH_CODE and has_code(typed)
+    has_work = is_student and prepared != _WITH_CODE and has_code(typed)
     hand_in = [chat.begin(_("Hand in this code"), "submit", typed)] if has_work else []
     remarks: list[Text | AnyText] = [each.text for each in findings]
     if has_flattened_code(typed) and not (findings or programs):
         remarks.append(_("Code in one line is hard to read. Send it with its line breaks, or as a file."))
     chat.keep_files(receipt.item.id)
     paste = []
-    if values["files"] and basis != _WITH_CODE:
+    if values["files"] and prepared != _WITH_CODE:
         if not findings:
             remarks.append(_("The tutor answers only your text. An instructor can look at the attachments."))
         length = len(typed) + sum(file.size + len(_code_block("")) for file in programs)

@@ -18,7 +18,7 @@ from bot.commands.questions.questions import QUESTION_ID, WHICH_QUESTION, latest
 from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
-    BASIS,
+    PREPARED,
     STAFF,
     Arg,
     BadValue,
@@ -122,7 +122,7 @@ async def _announcement_choices(chat: Chat, values: Values) -> list[Choice]:
 )
 async def edit(chat: Chat, values: Values) -> Reply:
     item_id, silent = values["item"], values["notify"] is False
-    place, edits, text = json.loads(values[BASIS])
+    place, edits, text = json.loads(values[PREPARED])
     is_announcement = item_id.startswith("N")
     receipt = (
         await chat.lms.edit_announcement(chat.request_id, item_id, text, edits, silent=silent)
@@ -183,7 +183,7 @@ async def _ask_for_question(chat: Chat, values: Values) -> Part | None:
     lists=("questions",),
 )
 async def rephrase(chat: Chat, values: Values) -> Reply:
-    text, publishes = json.loads(values[BASIS])
+    text, publishes = json.loads(values[PREPARED])
     receipt = await chat.lms.reword(chat.request_id, values["question"], text, publish=publishes)
     query = receipt.item
     return saved_card(

@@ -25,7 +25,7 @@ from bot.commands.questions.questions import (
 )
 from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import BASIS, STUDENTS, Arg, BadValue, Card, Choice, Values
+from bot.core.command import PREPARED, STUDENTS, Arg, BadValue, Card, Choice, Values
 from bot.core.i18n import N_, _
 from bot.core.messages import FileRef, Reply
 from bot.core.richtext import quote
@@ -105,7 +105,7 @@ async def preview_follow_up(chat: Chat, values: Values) -> Card | Reply | None:
     lists=("questions", "faq"),
 )
 async def send_follow_up(chat: Chat, values: Values) -> Reply:
-    is_agreed = values.get(BASIS) == _WITH_EARLIER_FILES
+    is_agreed = values.get(PREPARED) == _WITH_EARLIER_FILES
     earlier_files = await _files_sent_to_tutor(chat, values) if is_agreed else []
     files = await upload_files(chat, [*earlier_files, *values["files"]])
     try:

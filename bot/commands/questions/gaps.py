@@ -17,7 +17,7 @@ from bot.commands.questions.threads import withdraw_button
 from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
-    BASIS,
+    PREPARED,
     STAFF,
     Arg,
     BadValue,
@@ -157,7 +157,7 @@ async def _faq_choices(chat: Chat, values: Values) -> list[Choice]:
     confirm=preview_answer,
 )
 async def answer_gap(chat: Chat, values: Values) -> Reply:
-    query_ids, wording = json.loads(values[BASIS])
+    query_ids, wording = json.loads(values[PREPARED])
     receipt = await chat.lms.answer_gap(chat.request_id, query_ids, values["text"], wording)
     in_faq = _("It is in the FAQ, and the tutor uses it for answers.")
     return saved_card(
@@ -188,7 +188,7 @@ async def preview_dismissal(chat: Chat, values: Values) -> Card:
     confirm=preview_dismissal,
 )
 async def dismiss_gap(chat: Chat, values: Values) -> Reply:
-    query_ids = json.loads(values[BASIS])
+    query_ids = json.loads(values[PREPARED])
     receipt = await chat.lms.dismiss_gap(chat.request_id, query_ids)
     dismissed = ngettext("Dismissed {count} question", "Dismissed {count} questions", len(query_ids))
     return saved_card(receipt, dismissed, buttons=[gaps_button()])

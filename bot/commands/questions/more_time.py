@@ -8,7 +8,7 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from functools import partial
 
-from bot.client import Assignment, TimeRequest
+from bot.client import Assignment
 from bot.commands.assignments.assignments import find_assignment
 from bot.commands.common import arguments
 from bot.commands.common.replies import all_pages, card
@@ -105,12 +105,6 @@ def _as_personal_message(chat: Chat, values: Values) -> Sequence[Button]:
     return [chat.instead(_("Just send a personal message"), "personal", words)]
 
 
-async def _waiting_request(chat: Chat, assignment_id: str) -> TimeRequest | None:
-    waiting = await all_pages(lambda page: chat.lms.queries(pending=True, page=page))
-    requests = (each.time_request for each in waiting if each.time_request and each.time_request.waits)
-    return next((each for each in requests if each.assignment_id == assignment_id), None)
-
-
 async def preview_request(chat: Chat, values: Values) -> Reply:
     assignment, due = await find_assignment(chat, values["assignment"]), values["due"]
     title, shown = phrases.quoted(assignment.title), chat.calendar.absolute
@@ -125,13 +119,11 @@ async def preview_request(chat: Chat, values: Values) -> Reply:
         raise BadArgument(
             "due", _("{when} is more than a year away. Please check the year.", when=shown(due))
         )
-    earlier = await _waiting_request(chat, assignment.id)
     return card(
         _("Ask for more time for {assignment}, under your name?", assignment=title),
         _("Current due date: {when}", when=shown(assignment.due)),
         _("Requested: {when}", when=shown(due)),
         *([quote(values["text"])] if values["text"] else []),
-        *([_("It replaces your request for {when}.", when=shown(earlier.requested_due))] if earlier else []),
         readers(asks_for_time=True),
     )
 

@@ -36,8 +36,8 @@ from bot.commands.quizzes.quiz_files import ALL, ReadQuiz, read_questions, read_
 from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
-    BASIS,
     MAY_ASSIGN,
+    PREPARED,
     Arg,
     BadFiles,
     BadValue,
@@ -172,8 +172,8 @@ async def preview_change(chat: Chat, values: Values) -> Card:
     assignment = await find_assignment(chat, values["assignment"])
     quiz = await chat.lms.quiz(assignment.id)
     read = await _read(chat, values)
-    basis = quiz_change(assignment, read.questions, practice=quiz.practice)
-    changed = await _change(chat, basis)
+    prepared = quiz_change(assignment, read.questions, practice=quiz.practice)
+    changed = await _change(chat, prepared)
     reply = card(
         _("Change {assignment}?", assignment=phrases.item_label(assignment.id, assignment.title)),
         *_effects(changed.item.effects),
@@ -181,7 +181,7 @@ async def preview_change(chat: Chat, values: Values) -> Card:
         *read.remarks,
         *describe(read.questions, before=quiz.questions),
     )
-    return Card(reply, basis)
+    return Card(reply, prepared)
 
 
 async def _quizzes(chat: Chat, values: Values) -> list[Choice]:
@@ -234,7 +234,7 @@ async def _current_questions(chat: Chat, values: Values) -> Part | None:
     confirm=preview_change,
 )
 async def change_quiz(chat: Chat, values: Values) -> Reply:
-    receipt = await _change(chat, values[BASIS])
+    receipt = await _change(chat, values[PREPARED])
     quiz = receipt.item.assignment
     return saved_card(
         receipt,

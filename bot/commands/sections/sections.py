@@ -30,10 +30,10 @@ from bot.commands.routing import Chat
 from bot.commands.sections import router
 from bot.core import phrases
 from bot.core.command import ADMINISTRATORS, STAFF, Arg, BadValue, Values
+from bot.core.effects import several_writes
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply, Role
 from bot.core.naming import People
-from bot.core.score_changes import asking_first
 from protos.limits import SECTION_CHARACTERS_MAX
 
 MEMBERS_SHOWN = 30
@@ -136,7 +136,7 @@ async def _change(chat: Chat, values: Values) -> Reply:
     for username, change in changes.items():
         kept = set() if change == "move" else {*users[username].sections} - {name}
         wanted[username] = sorted(kept if change == "remove" else {*kept, name})
-    with asking_first():
+    with several_writes():
         for username, new in wanted.items():
             await previewed(chat.lms.previewing.set_sections(chat.request_id, username, new))
     details = []

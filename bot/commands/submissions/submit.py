@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 import hashlib
 from collections import Counter
 from collections.abc import Sequence
@@ -26,7 +25,7 @@ from bot.commands.submissions.submissions import grade_of, receipt_line, when_ha
 from bot.commands.teams.teams import member_names, own_teams
 from bot.core import phrases
 from bot.core.command import (
-    BASIS,
+    PREPARED,
     SENT_AT,
     STUDENTS,
     Arg,
@@ -36,6 +35,8 @@ from bot.core.command import (
     Choice,
     Values,
 )
+from bot.core.dates import Calendar
+from bot.core.effects import Preview
 from bot.core.i18n import N_, AnyText, _, percentage
 from bot.core.messages import FileRef, FileUnavailable, Reply
 from bot.core.richtext import Text, quote
@@ -44,11 +45,6 @@ from protos.shared.deadlines import has_passed, overdue
 from protos.shared.name_search import Fit, fit
 
 SHOWN_CHARACTERS = 2_000
-
-IN_TIME = "timely"
-"""The first word of the basis of a card for work in time. For late work it is the penalty in percent and
-the late days, as in "10+2", or empty if the node does not tell them. The user names of the team's members
-follow, and on a second line the title for the receipt."""
 
 _CLOSED_REASONS = frozenset({"NOT_OPEN", "CLOSED", "ATTEMPTS_USED"})
 """Errors whose dates are in UTC."""
@@ -142,24 +138,32 @@ async def _earlier_work(chat: Chat, assignment: Assignment, files: Sequence[File
 
 
 async def preview_submission(chat: Chat, values: Values) -> Card:
-    """The basis is the late penalty, and who gets the work. If the penalty has increased or the team has
-    changed on confirmation, a new card is shown."""
+    """It previews the write itself, because a rehearsal would have to fetch the files. The receipt gets the
+    title from the card."""
     words, files = values["text"], values["files"]
     if not words and not files:
         raise BadFiles(_("Please send your work as text or files."))
-    assignment = await _open_assignment(chat, values["assignment"])
-    earlier, teams = await asyncio.gather(
-        _earlier_work(chat, assignment, files), own_teams(chat, assignment.id)
+    preview = await chat.lms.effects_of_submission(values["assignment"], _sent_at(chat, values))
+    now = (preview and preview.pressed_at) or chat.calendar.now()
+    calendar = replace(chat.calendar, now=lambda: now)
+    assignment = await _open_assignment(chat, values["assignment"], calendar)
+    earlier = await _earlier_work(chat, assignment, files)
+    may_have_team = preview is None or preview.effect("FOR_TEAM") or assignment.team_max > 1
+    teams = await own_teams(chat, assignment.id) if may_have_team else []
+    lateness = (
+        _lateness(preview)
+        if preview
+        else assignment.lateness or Lateness(late=has_passed(assignment.due, now))
     )
-    now = chat.calendar.now()
-    lateness = assignment.lateness or Lateness(late=has_passed(assignment.due, now))
     team = next((each for each in teams if not each.invited), None)
     if team is not None and assignment.closes is not None and has_passed(assignment.closes, now):
         # It is for those who could hand in when it was sent.
         team = replace(team, members=tuple(replace(each, closed=False) for each in team.members))
     headline = _hand_in_question(assignment)
     first = first_sent(chat, assignment.id)
-    advice = sent_earlier.advice(assignment, chat.calendar, first, _sent_at(chat, values))
+    advice = sent_earlier.advice(assignment, calendar, first, _sent_at(chat, values)) if lateness.late else ""
+    if preview and preview.pressed_at and not lateness.late:
+        advice = _("You pressed in time. If you hand this in unchanged, it counts from that press.")
     content: list[Text | AnyText] = [
         *describe_files(files),
         *_same_name_warnings(files),
@@ -179,13 +183,17 @@ async def preview_submission(chat: Chat, values: Values) -> Card:
         *content,
     )
     shown = replace(shown, brief=card(headline, *content).text)
-    penalty = "" if assignment.lateness is None else f"{lateness.percent}+{lateness.late_days}"
-    basis = " ".join([penalty if lateness.late else IN_TIME, *members])
-    return Card(shown, f"{basis}\n{assignment.title}")
+    return Card(shown, f"\n{assignment.title}")  # earlier releases have stored more before it
+
+
+def _lateness(preview: Preview) -> Lateness:
+    if (late := preview.effect("HANDS_IN_LATE")) is None:
+        return Lateness()
+    return Lateness(late=True, percent=int(late.values["percent"]), late_days=int(late.values["late_days"]))
 
 
 async def _check_open(chat: Chat, assignment_id: str) -> None:
-    await _open_assignment(chat, assignment_id)
+    await _open_assignment(chat, assignment_id, chat.calendar)
 
 
 def _indentation(words: str) -> str:
@@ -247,16 +255,12 @@ async def _open_choices(chat: Chat, values: Values) -> list[Choice]:
 )
 async def submit(chat: Chat, values: Values) -> Reply:
     files = await upload_work(chat, values["files"])
-    basis, _newline, title = (values.get(BASIS) or "").partition("\n")
-    shown, _space, members = basis.partition(" ")
     try:
         receipt = await chat.lms.submit(
             chat.request_id,
             values["assignment"],
             values["text"] or "",
             files,
-            _shown_lateness(shown),
-            members.split(),
             _sent_at(chat, values),
         )
     except LmsError as error:
@@ -264,7 +268,7 @@ async def submit(chat: Chat, values: Values) -> Reply:
             raise await _with_local_dates(chat, values["assignment"], error) from error
         raise
     submission = receipt.item
-    # The card of an earlier release has no title in its basis.
+    title = values.get(PREPARED, "").partition("\n")[2]
     label = phrases.item_label(submission.assignment_id, title)
     penalty = _("Late penalty: up to {percent} of the points", percent=percentage(submission.late_percent))
     handed_in = card(
@@ -322,7 +326,7 @@ async def _late_days(chat: Chat, assignment_id: str, needed: int) -> list[str]:
     return [*late_days_spent(needed), _("Afterwards: {days}", days=left_line(after))]
 
 
-async def _open_assignment(chat: Chat, assignment_id: str) -> Assignment:
+async def _open_assignment(chat: Chat, assignment_id: str, calendar: Calendar) -> Assignment:
     """Raises BadValue if this student cannot hand in work."""
     assignment = await find_assignment(chat, assignment_id)
     if assignment.questions:
@@ -332,7 +336,7 @@ async def _open_assignment(chat: Chat, assignment_id: str) -> Assignment:
                 assignment=phrases.quoted(assignment.title),
             )
         )
-    why_not = _refusal(chat, assignment)
+    why_not = sent_earlier.refusal(assignment, calendar, first_sent(chat, assignment.id))
     if why_not:
         raise BadValue(why_not)
     return assignment
@@ -394,16 +398,6 @@ def _late_for_teammates(assignment: Assignment, members: Sequence[str], now: dat
     if len(members) < 2 or not assignment.rules.late or not has_passed(assignment.everybodys_due, now):
         return []
     return [_("Each member's own due date and late days apply, so a teammate may lose points.")]
-
-
-def _shown_lateness(basis: str) -> Lateness | None:
-    """The late penalty that the card has shown; None if it has shown none."""
-    if not basis:
-        return None
-    if basis == IN_TIME:
-        return Lateness()
-    percent, _plus, late_days = basis.partition("+")
-    return Lateness(late=True, percent=int(percent), late_days=int(late_days or 0))
 
 
 def _hand_in_question(assignment: Assignment) -> str:

@@ -14,7 +14,7 @@ from bot.commands.common.people import (
     student_names,
     unknown_student,
 )
-from bot.commands.common.replies import PAGE, all_pages, card, menu_button, paginate, previewed, saved_card
+from bot.commands.common.replies import PAGE, all_pages, card, menu_button, paginate, saved_card
 from bot.commands.common.sections import SECTION, by_section
 from bot.commands.routing import Chat
 from bot.commands.syllabus import router
@@ -124,7 +124,6 @@ async def _preview_extra(chat: Chat, values: Values) -> Reply:
     if values["max"] is not None:
         raise BadValue(_("max= is the same for all students."))
     days = await _days_of_student(chat, values)
-    await previewed(chat.lms.previewing.grant_late_days(chat.request_id, days.student, values["days"]))
     return card(
         ngettext(
             "Give {student} {count} late day more than the others?",

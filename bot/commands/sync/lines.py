@@ -30,6 +30,12 @@ class Section(Enum):
     """A file that is unchanged, or goes with an assignment or a text."""
 
 
+class WorkSoFar(str):
+    """A detail that counts an item's submissions and grades. One more does not make it another step."""
+
+    __slots__ = ()
+
+
 @dataclass(frozen=True)
 class Line:
     section: Section
@@ -52,3 +58,5 @@ class Step(Line):
 
     run: Callable[[str], Awaitable[object]] = field(kw_only=True)
     """Makes the change. Its argument is a request id."""
+    effects: frozenset[int] = field(default=frozenset(), kw_only=True)
+    """The digests of the effects that it had when it was planned."""

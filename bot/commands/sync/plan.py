@@ -25,7 +25,9 @@ from bot.commands.sync.plan_tests import plan_tests
 from bot.commands.sync.progress import SILENT, Progress
 from bot.commands.sync.steps import Plan
 from bot.core.command import SHARED_READS
+from bot.core.context import using
 from bot.core.dates import Calendar
+from bot.core.effects import CONSENT, Consent, EffectsChanged
 from bot.core.i18n import _
 
 READINGS_MAX = 20
@@ -101,15 +103,20 @@ async def _read_course(lms: LmsClient) -> tuple[list[Scheduled], list[Material],
 
 
 async def carry_out(
-    plan: Plan, steps: Sequence[Step], request_id: str, progress: Progress = SILENT
+    plan: Plan, steps: Sequence[Step], request_id: str, progress: Progress = SILENT, *, as_shown: bool = True
 ) -> list[str]:
     """Stores the answers, and runs these steps of the plan. Returns why steps were refused; the others are
-    done. Raises LmsError if the nodes are down."""
-    await plan.lms.record_sync(plan.new_origins, plan.records())
+    done. `as_shown` refuses a step with effects that the plan lacks. Raises LmsError without the nodes."""
+    with using(CONSENT, None):
+        await plan.lms.record_sync(plan.new_origins, plan.records())
     refusals = []
     for place, step in enumerate(steps):
         try:
-            await step.run(hashlib.sha256(f"{request_id} {place} {step.key}".encode()).hexdigest())
+            with using(CONSENT, Consent(effects=step.effects) if as_shown else None):
+                await step.run(hashlib.sha256(f"{request_id} {place} {step.key}".encode()).hexdigest())
+        except EffectsChanged:
+            why = _("It would now do more than the list has shown. Sync again to see that.")
+            refusals.append(f"{step.name}: {why}")
         except LmsError as error:
             refusals.append(f"{step.name}: {plan.refusal(error)}")
         await progress.made(place + 1, len(steps))

@@ -28,12 +28,13 @@ from bot.commands.sync.answers import Verb
 from bot.commands.sync.embedding import Embedded
 from bot.commands.sync.folder_assignments import FolderAssignment
 from bot.commands.sync.identity import words_of
-from bot.commands.sync.lines import Section, Step
+from bot.commands.sync.lines import Section, Step, WorkSoFar
 from bot.commands.sync.origins import Entry, Item, Settings, digest, opening
 from bot.commands.sync.steps import Plan, overwritten
+from bot.core.effects import Preview, collecting_previews
 from bot.core.i18n import N_, _, ngettext
 from bot.core.phrases import title_among
-from bot.core.score_changes import change_lines, collecting
+from bot.core.score_changes import change_lines
 
 Existing = tuple[Assignment, Quiz | None]
 _RULES = tuple(each.name for each in fields(AssignmentRules))
@@ -139,7 +140,7 @@ async def plan_assignments(plan: Plan, wanted: Sequence[FolderAssignment]) -> di
         step = Step(
             Section.WITHDRAW,
             item.name,
-            [item.work] if item.work else [],
+            [WorkSoFar(item.work)] if item.work else [],
             item.id,
             run=withdraw,
             decides_points=True,
@@ -151,9 +152,9 @@ async def plan_assignments(plan: Plan, wanted: Sequence[FolderAssignment]) -> di
 async def _scores_after_withdrawal(plan: Plan, assignment_id: str, request_id: str) -> list[str]:
     """A withdrawal returns late days, which other work then spends. It is confirmed separately, so these
     scores are listed in its own line."""
-    with collecting(previews=True) as scores:
+    with collecting_previews() as previews:
         await previewed(plan.lms.previewing.withdraw_assignment(request_id, assignment_id))
-    return [line for each in scores for line in change_lines(each)]
+    return [line for each in Preview.sum_of(previews).scores for line in change_lines(each)]
 
 
 def _entry(plan: Plan, new: FolderAssignment) -> Entry[FolderAssignment]:
@@ -270,7 +271,7 @@ async def _change(plan: Plan, entry: Entry[FolderAssignment], item: Item[Existin
     details = _describe(plan, changed, before, after)
     details += embedded.details(old.placement)
     details += overwritten(_LABELS[name] for name in differences.from_both)
-    details += [_("has {work}", work=item.work)] if item.work else []
+    details += [WorkSoFar(_("has {work}", work=item.work))] if item.work else []
     details += new.remarks if "quiz" in changed else []
     now = plan.calendar.now()
     hides = (old.rules.opens or now) <= now < (after.content.rules.opens or now)

@@ -23,6 +23,7 @@ from bot.commands.sync.plan_schedule import cancellation, cancelled_items, descr
 from bot.commands.sync.steps import Plan, overwritten
 from bot.core.i18n import N_, _
 from bot.core.phrases import quoted, title_among
+from bot.core.rehearsal import REHEARSING
 from protos.material_formats import Format, format_of
 
 _LABELS = {
@@ -176,7 +177,8 @@ async def _change(
         if only_moves:
             await lms.change_schedule(request_id, old.id, later or now)
         else:
-            await lms.upload(content.file.name, content.file.media_type, await _read(lms, content, new, old))
+            data = b"" if REHEARSING.get() else await _read(lms, content, new, old)
+            await lms.upload(content.file.name, content.file.media_type, data)
             if old.at is not None:
                 await lms.schedule_material(request_id, later or now, content, scheduled_id=old.id)
             elif later:

@@ -20,14 +20,16 @@ from bot.commands.sync.lines import Line, Section, Step
 from bot.commands.sync.origins import Differences, Entry, Item, compare
 from bot.commands.sync.screening import Screening
 from bot.core.dates import Calendar
+from bot.core.effects import Preview, collecting_previews, report
 from bot.core.i18n import _
 from bot.core.phrases import quoted
+from bot.core.rehearsal import REHEARSING, rehearse
 
 _REFUSALS = frozenset(
     {"INVALID_ARGUMENT", "FAILED_PRECONDITION", "ABORTED", "NOT_FOUND", "PERMISSION_DENIED"}
 )
 
-Preview = Callable[[str], Awaitable[Sequence[str] | None]]
+StepPreview = Callable[[str], Awaitable[Sequence[str] | None]]
 """Gets a request id, and changes nothing. Returns further details. Raises LmsError as the step would."""
 
 
@@ -64,19 +66,28 @@ class Plan:
         """The changes of the stored answers about files and folders."""
         return [*self.choices.records(), *self.screening.records()]
 
-    async def add(self, step: Step, preview: Preview | None = None) -> bool:
+    async def add(self, step: Step, preview: StepPreview | None = None) -> bool:
         """Adds the step, unless the user skips it or the nodes would refuse it. Returns whether it did."""
         step = replace(step, verbs=(Verb.SKIP, *step.verbs))
         if any(answer.verb == Verb.SKIP and answer.key == step.key for answer in self.answers):
             self._drop(step, Section.LEFT_OUT, _("Skipped this time."))
             return False
         try:
-            effects = await preview(secrets.token_hex(16)) if preview else None
+            with collecting_previews() as previews:
+                details = await preview(secrets.token_hex(16)) if preview else None
         except LmsError as error:
             self._drop(step, Section.REFUSED, self.refusal(error))
             return False
-        steps = self.withdrawals if step.section is Section.WITHDRAW else self.changes
-        steps.append(replace(step, details=[*step.details, *(effects or ())]))
+        if not any(each.digests for each in previews):
+            previews = await rehearse(lambda: step.run(secrets.token_hex(16))) or previews
+        found = Preview.sum_of(previews)
+        step = replace(step, details=[*step.details, *(details or ())], effects=found.digests)
+        if step.section is Section.WITHDRAW:
+            self.withdrawals.append(step)
+        else:
+            self.changes.append(step)
+            # The step's line says what it replaces.
+            report(replace(found, effects=tuple(replace(each, listed=False) for each in found.effects)))
         return True
 
     def _drop(self, step: Step, section: Section, reason: str) -> None:
@@ -106,7 +117,7 @@ class Plan:
     async def upload(self, source: FolderFile) -> File:
         """Sends the same content only once, also if many items use it."""
         file = described(source)
-        if file.sha256 not in self._uploaded:
+        if file.sha256 not in self._uploaded and not REHEARSING.get():
             await self.lms.upload(file.name, file.media_type, source.read())
             self._uploaded.add(file.sha256)
         return file

@@ -18,13 +18,13 @@ from bot.commands.sync import router
 from bot.commands.sync.answers import LIST, SHOW, SUMMARY, Answer, Target, file_named, is_answer, with_answer
 from bot.commands.sync.cards import Row, file_card, list_card, rows_of, summary_card
 from bot.commands.sync.export import exported_files
-from bot.commands.sync.lines import Section, Step
+from bot.commands.sync.lines import Section, Step, WorkSoFar
 from bot.commands.sync.plan import carry_out, plan_for
 from bot.commands.sync.progress import Progress
 from bot.commands.sync.report import describe, describe_outcome, targets_of
 from bot.commands.sync.steps import Plan
 from bot.core import phrases
-from bot.core.command import AMENDMENTS, BASIS, INSTRUCTORS, Arg, BadFiles, BadValue, Card, NoCard, Values
+from bot.core.command import AMENDMENTS, INSTRUCTORS, PREPARED, Arg, BadFiles, BadValue, Card, NoCard, Values
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import OutgoingFile, Reply
 from bot.core.references import plain_titles
@@ -53,17 +53,17 @@ async def preview_sync(chat: Chat, values: Values) -> Card | NoCard | None:
     views = {verb: key for verb, key, _item_id in _amendments(values) if verb in {LIST, SHOW} and earlier}
     page = int(views.get(LIST, 1))
     if SHOW not in views and LIST in views:
-        return Card(list_card(_rows(values), earlier, page), values[BASIS])
+        return Card(list_card(_rows(values), earlier, page), values[PREPARED])
     folder = await _folder(chat, values)
     if SHOW in views:
-        return Card(await file_card(folder, earlier, views[SHOW], page), values[BASIS])
+        return Card(await file_card(folder, earlier, views[SHOW], page), values[PREPARED])
     plan = await _plan(chat, folder, values)
     asks = plan.lines(Section.QUESTION) or plan.choices.open
-    if not (plan.changes or asks or plan.answers or BASIS in values):
-        return NoCard(_basis(plan.changes))
+    if not (plan.changes or asks or plan.answers or PREPARED in values):
+        return NoCard(_name_of(plan.changes))
     targets = targets_of(plan, earlier)
     shown = f"{json.dumps(targets)}\n{json.dumps(rows_of(plan, targets))}"
-    return Card(summary_card(plan, targets), f"{_basis(plan.changes)} {shown}")
+    return Card(summary_card(plan, targets), f"{_name_of(plan.changes)} {shown}")
 
 
 def amend_sync(values: Values, line: str) -> str | None:
@@ -107,12 +107,12 @@ def amend_sync(values: Values, line: str) -> str | None:
     label=N_("Publish a week"),
 )
 async def sync(chat: Chat, values: Values) -> Reply:
-    """The basis tells whether the changes were confirmed, or the withdrawals."""
+    """The prepared input tells whether the changes were confirmed, or the withdrawals."""
     if values["export"]:
         return await _export(chat)
     plan = await _plan(chat, await _folder(chat, values), values)
-    confirmed = values[BASIS].partition(" ")[0]
-    steps = next((each for each in (plan.changes, plan.withdrawals) if _basis(each) == confirmed), None)
+    confirmed = values[PREPARED].partition(" ")[0]
+    steps = next((each for each in (plan.changes, plan.withdrawals) if _name_of(each) == confirmed), None)
     if steps is None:
         raise LmsError("ABORTED", "COURSE_CHANGED", _("The course has changed meanwhile."))
     refusals = await carry_out(plan, steps, chat.request_id, _progress(chat))
@@ -124,7 +124,7 @@ async def sync(chat: Chat, values: Values) -> Reply:
 
     label = ngettext("Withdraw {count} item", "Withdraw {count} items", len(others))
     is_decidable = any(each.key for each in remaining) or (plan.choices.groups and not steps)
-    buttons = [chat.again(label, _basis(others))] if others else []
+    buttons = [chat.again(label, _name_of(others))] if others else []
     buttons += [chat.again(_("Decide line by line"), "")] if is_decidable else []
     shown = described(LINES_SHOWN)
     reply = card(*shown, buttons=[*buttons, menu_button("scheduled")], files=_in_full(described(None), shown))
@@ -147,18 +147,24 @@ async def _folder(chat: Chat, values: Values) -> Folder:
     return await asyncio.to_thread(read_archive, file.name, await chat.fetch(file))
 
 
-def _basis(steps: Sequence[Step]) -> str:
-    """A digest of the steps. A card adds a space, what its numbers stand for, and a line with its list."""
-    return hashlib.sha256("\n".join(describe(steps)).encode()).hexdigest()
+def _name_of(steps: Sequence[Step]) -> str:
+    """Names the steps with their effects, since a dialog cannot store them. A card adds a space, what its
+    numbers stand for, and a line with its list."""
+    lasting = [
+        replace(step, details=[each for each in step.details if not isinstance(each, WorkSoFar)])
+        for step in steps
+    ]
+    named = describe(lasting), [sorted(step.effects) for step in steps]
+    return hashlib.sha256(json.dumps(named).encode()).hexdigest()
 
 
 def _targets(values: Values) -> list[Target]:
-    targets = values.get(BASIS, "").partition(" ")[2].partition("\n")[0]
+    targets = values.get(PREPARED, "").partition(" ")[2].partition("\n")[0]
     return [Target(*each) for each in json.loads(targets or "[]")]
 
 
 def _rows(values: Values) -> list[Row]:
-    return [Row(*each) for each in json.loads(values[BASIS].partition("\n")[2] or "[]")]
+    return [Row(*each) for each in json.loads(values[PREPARED].partition("\n")[2] or "[]")]
 
 
 def _answers(values: Values) -> list[Answer]:

@@ -29,7 +29,18 @@ from bot.commands.common.titles import id_of, items_of
 from bot.commands.routing import Chat
 from bot.commands.teams import router
 from bot.core import phrases
-from bot.core.command import BASIS, MAY_ASSIGN, STAFF, STUDENTS, Arg, BadFiles, BadValue, Card, Choice, Values
+from bot.core.command import (
+    MAY_ASSIGN,
+    PREPARED,
+    STAFF,
+    STUDENTS,
+    Arg,
+    BadFiles,
+    BadValue,
+    Card,
+    Choice,
+    Values,
+)
 from bot.core.errors import BadArgument, asking_again
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Button, Reply, Role
@@ -148,8 +159,8 @@ async def preview_teams(chat: Chat, values: Values) -> Card:
     assignment = await find_assignment(chat, values["assignment"])
     require_not_withdrawn(assignment)
     teams, team_max = await _read_teams(chat, values)
-    basis = team_change(assignment.id, teams, team_max)
-    changed = (await _send_teams(chat, basis)).item
+    prepared = team_change(assignment.id, teams, team_max)
+    changed = (await _send_teams(chat, prepared)).item
     title = phrases.item_label(assignment.id, assignment.title)
     if team_max is None:
         headline = ngettext(
@@ -166,7 +177,7 @@ async def preview_teams(chat: Chat, values: Values) -> Card:
     else:
         headline = _("Let every student hand in {assignment} alone?", assignment=title)
         details = [_("Existing teams end. What they have handed in stays.")]
-    return Card(card(headline, *details, _("The students are notified.")), basis)
+    return Card(card(headline, *details, _("The students are notified.")), prepared)
 
 
 @router.command(
@@ -198,7 +209,7 @@ async def preview_teams(chat: Chat, values: Values) -> Card:
     label=N_("Set teams"),
 )
 async def set_teams(chat: Chat, values: Values) -> Reply:
-    receipt = await _send_teams(chat, values[BASIS])
+    receipt = await _send_teams(chat, values[PREPARED])
     assignment_id = values["assignment"]
     assignment = await chat.lms.assignment(assignment_id)
     headline = _("Changed the teams for {assignment}", assignment=phrases.item_label(assignment_id))

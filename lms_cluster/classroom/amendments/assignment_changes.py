@@ -109,7 +109,7 @@ def change_assignment(data: lms.NewAssignmentChange, context: ApplyContext) -> l
         quiz_grades = regrade_quiz(assignment, old_quiz, context)
     follow_assignment(assignment, context)
     context.detail = ", ".join(fields)
-    attempts = _newest_attempts(assignment)
+    attempts = newest_attempts(assignment)
     maybe_late = _submitted_after(attempts, min(old.due_ms, assignment.due_ms)) if "due" in fields else []
     was_late, is_late = _late(maybe_late, old), _late(maybe_late, assignment)
     item = assignment_item(
@@ -147,7 +147,7 @@ def withdraw_assignment(data: lms.NewAssignmentWithdrawal, context: ApplyContext
     if assignment.announced_ms is not None:
         id_ = ids.ASSIGNMENT.id(assignment.number)
         context.notify(lms.EVENT_KIND_ASSIGNMENT_WITHDRAWN, id_, Audience.STUDENTS, context.author.username)
-    return context.accepted(assignment_item(assignment, submissions=_newest_attempts(assignment).count()))
+    return context.accepted(assignment_item(assignment, submissions=newest_attempts(assignment).count()))
 
 
 def _checked(
@@ -267,7 +267,7 @@ def _store(assignment: Assignment, after: lms.NewAssignment, context: ApplyConte
     return notified
 
 
-def _newest_attempts(assignment: Assignment) -> ModelSelect[Submission]:
+def newest_attempts(assignment: Assignment) -> ModelSelect[Submission]:
     """Selects the newest attempt of each student of the class."""
     newest = Submission.select(fn.MAX(Submission.number)).group_by(Submission.student)
     newest = newest.where(
@@ -295,3 +295,9 @@ def _late(attempts: Sequence[tuple[str, int]], assignment: Assignment) -> set[st
         for student, time_ms in attempts
         if has_passed_ms(extensions.due_ms(assignment, student), time_ms)
     }
+
+
+def late_with_due(assignment: Assignment, due_ms: int) -> set[str]:
+    """The students whose work would be late if the assignment had this due date."""
+    moved = Assignment(**assignment.__data__ | {"due_ms": due_ms})
+    return _late(_submitted_after(newest_attempts(assignment), due_ms), moved)

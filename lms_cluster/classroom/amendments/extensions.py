@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import (
     assignment_item,
@@ -43,10 +45,8 @@ def grant_extension(data: lms.NewExtension, context: ApplyContext) -> lms.PostRe
     student = existing_student(data.student)
     before_ms = due_ms_for(assignment, student.username)
     extensions = [extend_due_date(assignment, student, data.due, context)]
-    team = team_of(assignment, student.username) if context.version >= TEAM_RULES_VERSION else None
-    for member in [] if team is None else joined_members(team):
-        own_ms, new_ms = due_ms_for(assignment, member), extensions[0].due_ms
-        if own_ms != new_ms and (own_ms < new_ms or own_ms == before_ms):
+    if context.version >= TEAM_RULES_VERSION:
+        for member in extended_members(assignment, student.username, before_ms, extensions[0].due_ms):
             extensions.append(extend_due_date(assignment, existing_student(member), data.due, context))
     context.detail = ids.ASSIGNMENT.id(assignment.number)
     if not context.has_private_audit:
@@ -55,6 +55,15 @@ def grant_extension(data: lms.NewExtension, context: ApplyContext) -> lms.PostRe
         id_ = ids.EXTENSION.id(extension.number)
         context.notify(lms.EVENT_KIND_EXTENSION_GRANTED, id_, Audience.PERSON, extension.student_id)
     return context.accepted(extension_item(extensions[0], shown_name(student), shown_name(context.author)))
+
+
+def extended_members(assignment: Assignment, student: str, before_ms: int, new_ms: int) -> Iterator[str]:
+    """The members of the student's team whose due date follows if the student's moves."""
+    team = team_of(assignment, student)
+    for member in [] if team is None else joined_members(team):
+        own_ms = due_ms_for(assignment, member)
+        if own_ms != new_ms and (own_ms < new_ms or own_ms == before_ms):
+            yield member
 
 
 @command(

@@ -103,11 +103,11 @@ def schedule_announcement(data: lms.NewScheduledAnnouncement, context: ApplyCont
 def _new_or_replaced(
     data: ScheduleMaterial | lms.NewScheduledAnnouncement, kind: str, context: ApplyContext
 ) -> Scheduled:
-    """The unsaved row for the request, with its time and author. Raises LmsError as `_changeable`,
+    """The unsaved row for the request, with its time and author. Raises LmsError as `changeable_item`,
     INVALID_FIELD, TOO_MANY_SCHEDULED."""
     if data.scheduled_id:
-        row = _changeable(data.scheduled_id, context)
-        if not _content(row).HasField(kind):  # type: ignore[arg-type]
+        row = changeable_item(data.scheduled_id, context)
+        if not content_of(row).HasField(kind):  # type: ignore[arg-type]
             raise lms_error("NO_SUCH_ITEM", kind=kind, id=data.scheduled_id)
     elif Scheduled.select().where(is_waiting()).count() < SCHEDULED_MAX:
         row = Scheduled()
@@ -149,10 +149,10 @@ def _changed_item(row: Scheduled, author_name: str, context: ApplyContext) -> lm
 def change_schedule(data: lms.NewScheduleChange, context: ApplyContext) -> lms.PostResponse:
     """After a cancellation, a material that was to return stays withdrawn. Whoever moves an item that its
     author may no longer publish becomes its author."""
-    row = _changeable(data.scheduled_id, context)
+    row = changeable_item(data.scheduled_id, context)
     row.at_ms = _checked_time(data.at) if data.HasField("at") else None
     if row.at_ms is not None and context.version >= RIGHTS_VERSION:
-        _require_right(context.author, _content(row))
+        _require_right(context.author, content_of(row))
         row.stopped = False
         if not _author_may_publish(row):
             row.author = User.get_by_id(context.author.username)
@@ -164,10 +164,10 @@ def change_schedule(data: lms.NewScheduleChange, context: ApplyContext) -> lms.P
     return context.accepted(item)
 
 
-def _changeable(scheduled_id: str, context: ApplyContext) -> Scheduled:
+def changeable_item(scheduled_id: str, context: ApplyContext) -> Scheduled:
     """Raises LmsError as `_waiting`, and NOT_ALLOWED."""
     row = _waiting(scheduled_id)
-    if _content(row).HasField("material"):
+    if content_of(row).HasField("material"):
         require_allowed(context.author, lms.PERMISSION_MATERIALS, "change_schedule")
     elif row.author_id != context.author.username:
         require_allowed(context.author, lms.PERMISSION_ANNOUNCEMENTS, "change_schedule")
@@ -185,7 +185,7 @@ def _require_right(user: Principal, content: lms.Scheduled) -> None:
 
 def _author_may_publish(row: Scheduled) -> bool:
     try:
-        _require_right(current_rights(row.author), _content(row))
+        _require_right(current_rights(row.author), content_of(row))
     except LmsError:
         return False
     return True
@@ -236,7 +236,7 @@ def publish_scheduled(data: PublishScheduled, context: ApplyContext) -> lms.Post
         raise lms_error("NO_OPENING", assignment=data.scheduled_id)
     if context.version >= RIGHTS_VERSION and not _author_may_publish(row):
         return _stop(row, context)
-    content = _content(row)
+    content = content_of(row)
     if content.HasField("material"):
         context.object = ids.MATERIAL.id(_publish_material(row, content.material, context))
     else:
@@ -327,12 +327,12 @@ def find_scheduled(search: Search) -> list[lms.Item]:
     return items
 
 
-def _content(row: Scheduled) -> lms.Scheduled:
+def content_of(row: Scheduled) -> lms.Scheduled:
     return lms.Scheduled.FromString(bytes(row.content))
 
 
 def _item(row: Scheduled, author_name: str, periods: Sequence[tuple[int, int]]) -> lms.Item:
-    data = _content(row)
+    data = content_of(row)
     data.author = author_name
     if row.at_ms is not None:
         data.at.CopyFrom(timestamp(row.at_ms))

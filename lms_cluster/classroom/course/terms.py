@@ -72,7 +72,7 @@ def start_term(data: lms.NewTerm, context: ApplyContext) -> lms.PostResponse:
     fields.done()
     response = context.accepted()
     students = values(class_list().order_by(User.username))
-    response.term_effects.CopyFrom(_left_behind())
+    response.term_effects.CopyFrom(left_behind())
     ended = _end(current, data.ended_name, context)
     started = CourseTerm.create(name=data.name, starts_ms=starts_ms)
     new_ids = {}
@@ -105,7 +105,7 @@ def _with_dates(
     return copy
 
 
-def _left_behind() -> lms.TermEffects:
+def left_behind() -> lms.TermEffects:
     """What is still open in the current term."""
     of_class = Submission.student.in_(class_list()) & (Assignment.past_term == 0)
     submissions = Submission.select().join(Assignment).where(of_class)

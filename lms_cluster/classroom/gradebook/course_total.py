@@ -111,18 +111,18 @@ def course_total(
     graded = [group for group in total.groups if _maximum(group)]
     counted = [group for group in graded if not group.extra_credit]
     if counted:
-        share = sum(map(_share, counted), Fraction()) / sum(map(_weight, counted))
-        on_top = sum(min(_share(group), Fraction(_weight(group))) for group in graded if group.extra_credit)
+        share = sum(map(_share, counted), Fraction()) / sum(map(weight_of, counted))
+        on_top = sum(min(_share(group), Fraction(weight_of(group))) for group in graded if group.extra_credit)
         total.percent_hundredths = int(10_000 * share + on_top + Fraction(1, 2))
     return total
 
 
 def _share(group: lms.GroupTotal) -> Fraction:
     """What the student has earned of the group's weight."""
-    return Fraction(_weight(group) * group.score_hundredths, _maximum(group))
+    return Fraction(weight_of(group) * group.score_hundredths, _maximum(group))
 
 
-def _weight(group: lms.GradeGroup | lms.GroupTotal) -> int:
+def weight_of(group: lms.GradeGroup | lms.GroupTotal) -> int:
     """In hundredths of a percent."""
     return 100 * group.weight + group.weight_hundredths
 
@@ -170,7 +170,7 @@ def newest_weights(past_term: int) -> GradeWeights | None:
 def set_weights(data: lms.NewGradeWeights, context: ApplyContext) -> lms.PostResponse:
     _check(data.groups)
     row = _create(data.groups, context)
-    context.detail = ", ".join(f"{group.name} {points_text(_weight(group))}" for group in data.groups)
+    context.detail = ", ".join(f"{group.name} {points_text(weight_of(group))}" for group in data.groups)
     kind = lms.EVENT_KIND_GRADE_WEIGHTS_CHANGED
     context.notify(kind, WEIGHTS_ID, Audience.STUDENTS, context.author.username)
     return context.accepted(_item(row, shown_name(context.author)))
@@ -224,8 +224,8 @@ def _check(groups: Sequence[lms.GradeGroup]) -> None:
     for place, group in enumerate(groups):
         fields.line(f"groups[{place}].name", group.name, GROUP_NAME_MAX)
         fields.points(f"groups[{place}].weight_hundredths", group.weight_hundredths, 99)
-        if not 0 < _weight(group) <= 10_000:
-            sent = points_text(_weight(group))
+        if not 0 < weight_of(group) <= 10_000:
+            sent = points_text(weight_of(group))
             fields.wrong(f"groups[{place}].weight", "OUT_OF_RANGE", min=1, max=100, sent=sent)
         for id_ in group.assignment_ids:
             if id_ not in existing or id_ in grouped:
@@ -235,7 +235,7 @@ def _check(groups: Sequence[lms.GradeGroup]) -> None:
         most = max(0, len(group.assignment_ids) - 1)
         if group.drop_lowest > most:
             fields.wrong(f"groups[{place}].drop_lowest", "TOO_MANY_DROPPED", group=group.name, max=most)
-    total = sum(_weight(group) for group in groups if not group.extra_credit)
+    total = sum(weight_of(group) for group in groups if not group.extra_credit)
     if groups and all(group.extra_credit for group in groups):
         fields.wrong("groups", "ONLY_EXTRA_CREDIT")
     elif groups and abs(total - 10_000) > WEIGHTS_ROUNDING_MAX:

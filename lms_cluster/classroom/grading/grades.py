@@ -378,25 +378,7 @@ def release(data: lms.NewRelease, context: ApplyContext) -> lms.PostResponse:
     if data.version or data.team:
         raise invalid_field("version" if data.version else "team", "ONLY_WITH_SUBMISSION")
     assignment = existing_assignment(data.assignment_id)
-    waiting = (
-        (Submission.assignment == assignment)
-        & Submission.student.in_(class_list(assignment.past_term))
-        & is_newest()
-        & ~is_superseded()
-        & GradeVersion.released_ms.is_null()
-    )
-    if data.sections:
-        fields = Fields()
-        sections = SectionNames(assignment.past_term).existing(fields, "sections", data.sections)
-        fields.done()
-        is_member = Submission.student.in_(members(sections, assignment.past_term))
-        if context.version >= STANDING_VERSION:
-            # A team gets its grade together.
-            of_members = Submission.select(PIECE).where((Submission.assignment == assignment) & is_member)
-            is_member = among(PIECE, values(of_members))
-        waiting &= is_member
-    rows = GradeVersion.select(Submission.number, GradeVersion.version, Submission.student).join(Submission)
-    drafts = sorted(tuples(rows.where(waiting)))
+    drafts = drafts_of_assignment(assignment, data.sections, context)
     digest = _digest(drafts) if context.version >= DRAFTS_DIGEST_VERSION else 0
     if data.drafts_digest not in (0, digest):
         raise lms_error("DRAFTS_CHANGED")
@@ -406,6 +388,31 @@ def release(data: lms.NewRelease, context: ApplyContext) -> lms.PostResponse:
     response = context.accepted(assignment_item(assignment, _student_count(assignment)), released=count)
     response.drafts_digest = digest
     return response
+
+
+def drafts_of_assignment(
+    assignment: Assignment, section_names: Sequence[str], context: ApplyContext
+) -> list[tuple[int, int, str]]:
+    """The submission, version and student of each draft that a release of the assignment includes."""
+    waiting = (
+        (Submission.assignment == assignment)
+        & Submission.student.in_(class_list(assignment.past_term))
+        & is_newest()
+        & ~is_superseded()
+        & GradeVersion.released_ms.is_null()
+    )
+    if section_names:
+        fields = Fields()
+        sections = SectionNames(assignment.past_term).existing(fields, "sections", section_names)
+        fields.done()
+        is_member = Submission.student.in_(members(sections, assignment.past_term))
+        if context.version >= STANDING_VERSION:
+            # A team gets its grade together.
+            of_members = Submission.select(PIECE).where((Submission.assignment == assignment) & is_member)
+            is_member = among(PIECE, values(of_members))
+        waiting &= is_member
+    rows = GradeVersion.select(Submission.number, GradeVersion.version, Submission.student).join(Submission)
+    return sorted(tuples(rows.where(waiting)))
 
 
 def _digest(drafts: Sequence[tuple[int, int, str]]) -> int:
@@ -427,22 +434,24 @@ def _release_one(data: lms.NewRelease, context: ApplyContext) -> lms.PostRespons
     if waiting:
         _require_newest_graded(submission)
         _release_draft(newest, submission, context)
-    released = int(waiting) + (_release_for_partners(submission, context) if data.team else 0)
+    partners = drafts_of_team(submission) if data.team else []
+    for draft, partner in partners:
+        _release_draft(draft, partner, context)
+    released = int(waiting) + len(partners)
     context.detail = f"{released} released"
     return context.accepted(_single_item(newest, submission), released=released)
 
 
-def _release_for_partners(submission: Submission, context: ApplyContext) -> int:
-    """Returns the number of released grades."""
-    released = 0
+def drafts_of_team(submission: Submission) -> list[tuple[GradeVersion, Submission]]:
+    """The drafts of those who have the same work, unless they have handed in again."""
+    drafts = []
     for partner in with_same_work(submission):
         draft = _newest_version(partner)
         is_newest_attempt = newest_submission(submission.assignment, partner.student_id) == partner
         can_count = is_newest_attempt or submission.assignment.best_attempt
         if draft is not None and draft.released_ms is None and can_count:
-            _release_draft(draft, partner, context)
-            released += 1
-    return released
+            drafts.append((draft, partner))
+    return drafts
 
 
 def _require_newest_graded(submission: Submission) -> None:

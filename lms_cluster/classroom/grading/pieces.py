@@ -8,6 +8,7 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import existing_assignment, require_not_withdrawn
 from lms_cluster.classroom.autograding.points import criterion_points
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.effect import Effect
 from lms_cluster.classroom.grading import comments
 from lms_cluster.classroom.grading.division import ungraded_pieces
 from lms_cluster.classroom.grading.grades import existing_submission, grade, require_newest_attempt
@@ -15,6 +16,7 @@ from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.permissions import STAFF
 from lms_cluster.classroom.points import hundredths_of, points_text
 from lms_cluster.classroom.quiz_content.essays import essay_attempts
+from lms_cluster.classroom.rules_versions import EFFECTS_VERSION
 from lms_cluster.classroom.submissions import claims
 from lms_cluster.classroom.submissions.shares import Shares
 from lms_cluster.errors import invalid_field, lms_error
@@ -33,6 +35,7 @@ class _Queue:
         self._assignment = assignment
         self._grader = context.author.username
         self._now_ms = context.now_ms
+        self._has_digests = context.version >= EFFECTS_VERSION
         self._shares = Shares(assignment)
         self.ungraded = dict(ungraded_pieces(assignment))
         holders = claims.holders(self.ungraded, context.now_ms)
@@ -93,7 +96,20 @@ class _Queue:
                 deducted = self._assignment.maximum - described.earned
                 described.earned = attempt.automatic + max(0, attempt.essays_max - deducted)
             described.rubric.extend(_rubric_scores(scores))
+            if self._has_digests:
+                described.effects_digest = self.effect_of_saving(piece, described).digest
         return described
+
+    def effect_of_saving(self, piece: int, described: lms.Piece) -> Effect:
+        details = self.ungraded[piece], described.rubric, [*map(comments.feedback_line, described.comments)]
+        points, most = points_text(described.earned), points_text(self._assignment.maximum)
+        return Effect("SAVES_COMMENTS", details, points=points, points_max=most)
+
+
+def effects_of_saving(submission: Submission, context: ApplyContext) -> list[Effect]:
+    """The effects of a grade that follows from the chosen comments."""
+    queue, piece = _Queue(submission.assignment, context), claims.piece_of(submission)
+    return [queue.effect_of_saving(piece, queue.describe(piece))] if piece in queue.ungraded else []
 
 
 def _rubric_scores(scores: Mapping[str, int]) -> list[lms.RubricScore]:

@@ -41,7 +41,7 @@ def mail_invitations(data: lms.NewMailInvitations, context: ApplyContext) -> lms
     """An invitation replaces the links that were mailed to the person before."""
     require_mail()
     if data.newcomers:
-        usernames = _uninvited(context.now_ms)
+        usernames = uninvited(context.now_ms)
     else:
         usernames = [user.username for user in enabled_users(data.usernames)]
     reachable = set(owners_of_addresses().values())
@@ -57,7 +57,7 @@ def mail_invitations(data: lms.NewMailInvitations, context: ApplyContext) -> lms
     return response
 
 
-def _uninvited(now_ms: int) -> list[str]:
+def uninvited(now_ms: int) -> list[str]:
     owed = OwedMail.select(OwedMail.user).where(OwedMail.kind == MailKind.INVITATION.value)
     # A link that somebody has requested has no author or its own user, and is no invitation.
     sent = with_valid_link(now_ms).where(LinkCode.mail != 0, LinkCode.author != LinkCode.user)

@@ -8,7 +8,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Sequence
 
-from peewee import fn
+from peewee import ModelSelect, fn
 
 from lms_cluster.classroom.autograding.results import end_finished_reruns
 from lms_cluster.classroom.class_list.renaming import change_usernames
@@ -53,13 +53,7 @@ def preview_erasure(search: Search) -> list[lms.Item]:
         return []
     _require_others(people, search.principal.username)
     usernames = [person.username for person in people]
-    erased = User.select(User.username).where(
-        among(User.username, usernames) | User.username.in_(erased_usernames())
-    )
-    handed_in = Submission.select(Submission.number).where(
-        belongs_to(Submission, usernames), Submission.was_handed_in()
-    )
-    own = handed_in.where(Submission.number.not_in(shared_submissions(erased)))
+    handed_in, own = erased_work(usernames)
     files = SubmissionFile.select(SubmissionFile.file).where(SubmissionFile.submission.in_(own))
     returned = TermStudent.select().join(User).where(TermStudent.term == past_term, is_person())
     preview = lms.Erasure(
@@ -77,6 +71,17 @@ def preview_erasure(search: Search) -> list[lms.Item]:
     return [lms.Item(id="erasure", erasure=preview)]
 
 
+def erased_work(usernames: Sequence[str]) -> tuple[ModelSelect[Submission], ModelSelect[Submission]]:
+    """Selects all that these people have handed in, and the part of it that no teammate keeps."""
+    erased = User.select(User.username).where(
+        among(User.username, usernames) | User.username.in_(erased_usernames())
+    )
+    handed_in = Submission.select(Submission.number).where(
+        belongs_to(Submission, usernames), Submission.was_handed_in()
+    )
+    return handed_in, handed_in.where(Submission.number.not_in(shared_submissions(erased)))
+
+
 @command(
     "erase",
     posted="erasure",
@@ -86,7 +91,7 @@ def preview_erasure(search: Search) -> list[lms.Item]:
     since=9,
 )
 def erase(data: lms.NewErasure, context: ApplyContext) -> lms.PostResponse:
-    people = _people_of(data)
+    people = people_to_erase(data)
     _require_others(people, context.author.username)
     usernames = [person.username for person in people]
     everybody = mentions.names_of_everybody(usernames)
@@ -121,7 +126,7 @@ def _digest(people: Sequence[User]) -> bytes:
     ).digest()
 
 
-def _people_of(data: lms.NewErasure) -> list[User]:
+def people_to_erase(data: lms.NewErasure) -> list[User]:
     """Raises LmsError PEOPLE_CHANGED."""
     if data.past_term:
         candidates = [_students_who_left(data.past_term)]

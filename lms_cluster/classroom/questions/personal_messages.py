@@ -99,7 +99,7 @@ def decide_time_request(data: lms.NewTimeDecision, context: ApplyContext) -> lms
     """Granting makes an ordinary extension, and never takes time away: a student who has got the requested
     date or a later one in the meantime keeps it."""
     query = readable_question(data.query_id, context.author)
-    request = _undecided_request(query)
+    request = undecided_request(query)
     require_changeable(request.assignment)
     own_ms = due_ms_for(request.assignment, query.asker_id)
     due_ms = _other_date(data, own_ms) if data.HasField("due") else request.requested_due_ms
@@ -122,7 +122,7 @@ def decide_time_request(data: lms.NewTimeDecision, context: ApplyContext) -> lms
     return response
 
 
-def _undecided_request(query: Query) -> TimeRequest:
+def undecided_request(query: Query) -> TimeRequest:
     """Raises LmsError NO_TIME_REQUEST, or what has closed the request."""
     request: TimeRequest | None = TimeRequest.get_or_none(TimeRequest.query == query)
     if request is None:

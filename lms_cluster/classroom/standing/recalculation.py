@@ -127,16 +127,18 @@ def with_penalty(grade: StoredGrade, penalty: Penalty) -> StoredGrade:
     return grade._replace(late_percent=percent, deducted_hundredths=deducted, late_days=days)
 
 
-def recalculate_grades(touched: Touched, response: lms.PostResponse, context: ApplyContext) -> None:
-    """Ends zeros, stores the new penalties, notifies the students, and adds the changes that the author may
-    see."""
+def recalculate_grades(
+    touched: Touched, response: lms.PostResponse, context: ApplyContext
+) -> list[ScoreChange]:
+    """Ends zeros, stores the new penalties and notifies the students. Returns the changes that the author may
+    see, and adds the first ones to the response."""
     ended = []
     if context.version >= MISSING_WORK_VERSION:
         ended = end_zeros(touched, context.now_ms)
         note_reasons(touched.recorded, also_on_paper=context.grades_missing_work)
     rewritten, changes = _recalculate_penalties(touched, context)
     if not (rewritten or changes or ended):
-        return
+        return []
     events = [
         (ids.SUBMISSION.id(grade.submission), grade.student)
         for _, is_released, _, _, grade, _ in changes
@@ -148,13 +150,14 @@ def recalculate_grades(touched: Touched, response: lms.PostResponse, context: Ap
     context.notify_each(lms.EVENT_KIND_ZERO_ENDED, events)
     changes = with_ended_zeros(changes, ended)
     if (author := context.signed_in) is None:
-        return
+        return []
     if author.is_staff:
         count_effects(rewritten, response)
     else:
         changes = [each for each in changes if each.is_released and each.grade.student == author.username]
     if changes:
         response.score_changes.MergeFrom(changes_message(changes))
+    return changes
 
 
 def _recalculate_penalties(

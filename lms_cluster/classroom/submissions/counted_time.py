@@ -98,13 +98,20 @@ def time_of_work(context: ApplyContext, assignment: Assignment, dates: DueDates,
     if context.version < MADE_TIME_VERSION or not dates.is_late(now_ms):
         return WorkTime(now_ms, now_ms, received_ms)
     is_quiz = bool(quizzes_of([assignment.number]))
-    earliest_ms = max(now_ms - _delay_max_ms(is_quiz), assignment.opens_ms or 0, earlier_ms)
-    claimed_ms = min(now_ms, max(context.made_ms or now_ms, earliest_ms))
+    claimed_ms = min(now_ms, max(time_of_press(context, is_quiz), assignment.opens_ms or 0, earlier_ms))
     if context.version < RIGHTS_VERSION:
         return WorkTime(claimed_ms, claimed_ms)
     claimed_ms = max(claimed_ms, assignment.created_ms)
     disclosed_ms = _last_disclosure_ms(assignment, context.author.username, is_quiz)
     return WorkTime(max(claimed_ms, disclosed_ms), claimed_ms, received_ms, disclosed_ms)
+
+
+def time_of_press(context: ApplyContext, is_quiz: bool = False) -> int:
+    """When the user made the request, as far as the nodes believe it."""
+    if context.pressed_ms and not is_quiz:
+        return context.pressed_ms
+    now_ms = context.now_ms
+    return min(now_ms, max(context.made_ms or now_ms, now_ms - _delay_max_ms(is_quiz)))
 
 
 def _delay_max_ms(is_quiz: bool) -> int:

@@ -11,6 +11,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import timedelta
 from itertools import islice
+from typing import NamedTuple
 
 from peewee import Expression, ModelSelect, fn
 
@@ -119,7 +120,26 @@ def has_unlimited_attempts(assignment_id: str) -> bool:
     return bool(Assignment.select().where(unlimited).exists())
 
 
-def submit(data: lms.NewSubmission, context: ApplyContext) -> lms.PostResponse:
+class PlannedAttempt(NamedTuple):
+    assignment: Assignment
+    dates: DueDates
+    days: LateDays
+    earlier: Submission | None
+    number: int
+    time: WorkTime
+    sent_ms: int
+    is_held: bool
+
+    def lateness_at(self, student: str, time_ms: int) -> lms.Lateness:
+        return self.days.lateness(self.assignment, student, self.dates, time_ms)
+
+    def lateness_to_confirm(self, student: str) -> lms.Lateness:
+        """A first attempt replaces nothing, so it is stored even if an instructor has to accept its time."""
+        return self.lateness_at(student, self.time.counted_ms if self.earlier else self.time.claimed_ms)
+
+
+def plan_attempt(data: lms.NewSubmission, context: ApplyContext) -> PlannedAttempt:
+    """Changes nothing. Raises LmsError if the author cannot hand in."""
     assignment = existing_assignment(data.assignment_id)
     require_changeable(assignment)
     if quizzes_of([assignment.number]):
@@ -136,13 +156,17 @@ def submit(data: lms.NewSubmission, context: ApplyContext) -> lms.PostResponse:
     held = bool(sent_ms) and not dates.is_closed(sent_ms) and dates.is_closed(time_ms)
     require_open(assignment, dates, attempt, sent_ms if held else time_ms)
     days = load_late_days(assignment.past_term, [student])
-    lateness = days.lateness(assignment, student, dates, time_ms)
+    return PlannedAttempt(assignment, dates, days, newest, attempt, time, sent_ms, held)
+
+
+def submit(data: lms.NewSubmission, context: ApplyContext) -> lms.PostResponse:
+    planned, student = plan_attempt(data, context), context.author.username
+    assignment, dates, days, _, attempt, time, sent_ms, held = planned
+    lateness = planned.lateness_at(student, time.counted_ms)
     if held:
         attempt = _next_held_attempt(assignment, student)
     elif data.HasField("shown"):
-        # A first attempt replaces nothing, so it is stored even if an instructor has to accept its time.
-        pressed = lateness if newest else days.lateness(assignment, student, dates, time.claimed_ms)
-        _require_as_shown(assignment, pressed, data.shown)
+        _require_as_shown(assignment, planned.lateness_to_confirm(student), data.shown)
     fields = Fields()
     fields.text("text", data.text, TEXT_CHARACTERS_MAX, optional=bool(data.files))
     files = all_attached(data.files, context, fields)
@@ -152,7 +176,7 @@ def submit(data: lms.NewSubmission, context: ApplyContext) -> lms.PostResponse:
         attempt=attempt,
         text=data.text,
         late=lateness.late,
-        submitted_ms=time_ms,
+        submitted_ms=time.counted_ms,
         sent_ms=sent_ms,
         received_ms=time.received_ms,
         disclosed_ms=time.disclosed_ms if 0 < sent_ms < time.disclosed_ms else 0,

@@ -199,7 +199,7 @@ def grade_team(data: lms.NewTeamGrade, context: ApplyContext) -> lms.PostRespons
     if data.grade.version:
         raise invalid_field("grade.version", "WRONG_VALUE", expected=0, sent=data.grade.version)
     items = []
-    for submission_id, version in _replaced_versions(data, submission).items():
+    for submission_id, version in replaced_versions(data, submission).items():
         new = lms.NewGrade()
         new.CopyFrom(data.grade)
         new.submission_id, new.version = submission_id, version
@@ -208,7 +208,7 @@ def grade_team(data: lms.NewTeamGrade, context: ApplyContext) -> lms.PostRespons
     return lms.PostResponse(item=items[0], items=items, index=context.index, term=context.term)
 
 
-def _replaced_versions(data: lms.NewTeamGrade, submission: Submission) -> Mapping[str, int]:
+def replaced_versions(data: lms.NewTeamGrade, submission: Submission) -> Mapping[str, int]:
     """The version to replace, by the id of each submission to grade. Without `replaces`, all members are
     graded who have not handed in again since. Raises LmsError INVALID_FIELD."""
     members = {ids.SUBMISSION.id(row.number): row.number for row in with_same_work(submission)}

@@ -86,7 +86,7 @@ def _resolve_names(data: lms.NewTeamMembership, zone: ZoneInfo) -> lms.PostRespo
 def change_membership(data: lms.NewTeamMembership, context: ApplyContext) -> lms.PostResponse:
     _require_few_changes(context)
     if data.team_id:
-        team = _own_team(data.team_id, context.author.username)
+        team = own_team(data.team_id, context.author.username)
         require_changeable(team.assignment)
         return _leave(team, context) if data.leave else _join(team, context)
     return _invite(_assignment_for_teams(data.assignment_id), data.invited, context)
@@ -349,7 +349,7 @@ def _with_name(words: str, students: Mapping[str, str]) -> list[str]:
     return [username for username, name in students.items() if wanted and wanted <= {*search_words(name)}]
 
 
-def _own_team(team_id: str, student: str) -> Team:
+def own_team(team_id: str, student: str) -> Team:
     """Raises LmsError NO_SUCH_ITEM."""
     number = ids.TEAM.number(team_id)
     own = (TeamMember.team == number) & (TeamMember.student == student)

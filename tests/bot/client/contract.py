@@ -272,12 +272,12 @@ class LmsClientContract(GradingContract):
         assert (draft.version, draft.released, draft.points_max) == (1, False, 20)
         assert (await refusal(client.as_user(ada).grade(submission_id))).code == "NOT_FOUND"
         assert not (await client.as_user(ada).submission(submission_id)).graded
-        assert (await client.as_user(grace).release(fresh_id(), assignment_id)).item.count == 1
+        assert (await client.as_user(grace).release(fresh_id(), assignment_id)).item == 1
         seen = await client.as_user(ada).grade(submission_id)
         assert (seen.points, seen.feedback, seen.released) == (15, "Good.", True)
         assert submission_id in ids(await client.as_user(ada).grades(assignment_id))
         assert ids(await client.as_user(linus).grades(assignment_id)) == []
-        assert (await client.as_user(grace).release(fresh_id(), assignment_id)).item.count == 0
+        assert (await client.as_user(grace).release(fresh_id(), assignment_id)).item == 0
 
     async def test_a_changed_grade_is_a_draft_until_released_again(self, client: LmsClient) -> None:
         assignment_id = await new_assignment(client)

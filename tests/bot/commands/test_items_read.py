@@ -11,7 +11,7 @@ import pytest
 from bot.client import ImportedGrade, LmsClient, LmsError, Recipient, RosterRow, connection, team_change
 from bot.commands.grading.rubric_input import Marks
 from bot.commands.teams import teams
-from bot.core.command import BASIS, Card
+from bot.core.command import PREPARED, Card
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.bot.commands.grading.test_feedback_import import packed
@@ -69,7 +69,7 @@ async def confirmed(chat: Chat, command: str, **values: Any) -> str:
     shown = await confirm(chat._complete(command, values)) if chat.command(command).confirm else None
     if not isinstance(shown, Card):
         return (await chat.run(command, **values)).text.plain
-    reply = await chat.run(command, **values, **{BASIS: shown.basis})
+    reply = await chat.run(command, **values, **{PREPARED: shown.prepared})
     return f"{shown.reply.text.plain}\n{reply.text.plain}"
 
 

@@ -89,4 +89,11 @@ SURROUNDINGS = (
         "what is remembered depends on the size of batches",
         "tests/storage/state/test_outcomes.py",
     ),
+    Mutant(
+        "lms_cluster/classroom/state_machine.py",
+        '        raise lms_error("EFFECTS_CHANGED")\n',
+        "        pass\n",
+        "a write is stored although its effects are not those of its card",
+        "tests/cards/test_every_card.py",
+    ),
 )

@@ -11,7 +11,7 @@ import pytest
 from bot.client import AssignmentRules, LatePolicy, LmsClient, LmsError, QuizQuestion, RubricLine
 from bot.commands.assignments import assignment_rules
 from bot.commands.grading.rubric_input import Marks
-from bot.core.command import BadValue, Card
+from bot.core.command import BadValue
 from bot.core.messages import FileRef
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
@@ -144,26 +144,6 @@ async def test_no_card_says_that_lateness_takes_more_than_it_can(chat: Chats, cl
     assert "Late penalty: up to 40% of the points" in receipt.text.plain
     graded = await grace.run("grade", submission="S1", points=Marks(1000))
     assert "10 / 10, late (40%) −4 = 6" in graded.text.plain
-
-
-async def test_what_became_later_since_its_card_was_shown_is_shown_anew(chat: Chats, clock: Clock) -> None:
-    """An attempt replaces the one before, which may have been in time."""
-    assignment = await assign(chat, clock() + HOUR, late=LatePolicy(10, DAY))
-    ada = await chat("ada")
-    command = ada.command("submit")
-    assert command.confirm is not None
-    values = {"assignment": assignment, "text": "Ticks.", "files": ()}
-    for _day in range(3):
-        card = await command.confirm(ada, values)
-        assert isinstance(card, Card)
-        clock.pass_by(DAY)
-        with pytest.raises(LmsError) as refused:
-            await ada.run("submit", **values, basis=card.basis)
-        assert (refused.value.code, refused.value.reason) == ("ABORTED", "LATER_THAN_SHOWN")
-    card = await command.confirm(ada, values)
-    assert isinstance(card, Card)
-    clock.pass_by(HOUR)
-    assert "S1" in (await ada.run("submit", **values, basis=card.basis)).text.plain
 
 
 @pytest.mark.parametrize(

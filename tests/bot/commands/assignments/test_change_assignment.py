@@ -14,7 +14,7 @@ from bot.client import LmsError
 from bot.commands.assignments import assignment_rules
 from bot.commands.assignments.change_assignment import FIELDS
 from bot.commands.assignments.differences import late_words
-from bot.core.command import BASIS, BadFiles, Card
+from bot.core.command import PREPARED, BadFiles, Card
 from lms_cluster.node.replication import Proposer
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
@@ -59,7 +59,7 @@ async def test_every_field_can_be_changed_as_the_card_says(chat: Chats) -> None:
         shown = await card(grace, assignment, field, VALUES[field], *(["a.csv"] if field == "files" else []))
         changes = [line for line in shown.reply.text.plain.splitlines() if "→" in line]
         assert changes, field
-        reply = await grace.run("changeassignment", **{BASIS: shown.basis})
+        reply = await grace.run("changeassignment", **{PREPARED: shown.prepared})
         assert set(changes) <= set(reply.text.plain.splitlines())
 
 
@@ -67,7 +67,7 @@ async def test_a_relative_date_means_what_the_card_shows(chat: Chats, clock: Clo
     grace, assignment = await chat("grace"), await assign(chat)
     shown = await card(grace, assignment, "due", "+7d")
     clock.pass_by(timedelta(days=1))
-    reply = await grace.run("changeassignment", **{BASIS: shown.basis})
+    reply = await grace.run("changeassignment", **{PREPARED: shown.prepared})
     assert "→ Tue 10 Nov 2026 23:59 CET" in reply.text.plain
 
 

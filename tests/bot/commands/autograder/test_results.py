@@ -160,7 +160,7 @@ async def test_a_release_asks_while_a_rerun_waits_even_with_the_expected_count(l
     assert await preview_release(lab.grace, values) is None
     await lab.grace.run("tests", assignment="A1", action="rerun")
     card = await preview_release(lab.grace, values)
-    assert "1 submission still waits for its tests." in card.reply.text.plain
+    assert "1 submission still waits for its tests." in card.text.plain
     await lab.report(case("easy", passes=True), lms.TestCase(name="b.py", status=lms.TEST_STATUS_SKIPPED))
     blocked = await lab.told(lab.grace, lms.EVENT_KIND_TESTS_BLOCKED)
     assert "too few or too many tests" in blocked.text.plain and "Try them on a solution" in labels(blocked)

@@ -32,7 +32,7 @@ async def card(chat: Chat, calendar: Calendar, starts: str, began: str = "2026-1
 
 
 async def start(chat: Chat, shown: Card) -> None:
-    await chat.run("newterm", term="Summer", basis=shown.basis)
+    await chat.run("newterm", term="Summer", basis=shown.prepared)
 
 
 def dates(shown: Card) -> list[str]:

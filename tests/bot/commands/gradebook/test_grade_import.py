@@ -12,7 +12,7 @@ from bot.commands.common import csv_files
 from bot.commands.common.csv_files import BadSheet, row_problems
 from bot.commands.gradebook import grade_import, grade_requests
 from bot.commands.grading.rubric_input import Marks
-from bot.core.command import BASIS, BadValue, Card
+from bot.core.command import PREPARED, BadValue, Card
 from bot.core.i18n import N_, using_language
 from bot.core.messages import Reply
 from storage.state.models.grading import GradeVersion
@@ -42,7 +42,7 @@ async def card_of(chat: Chat, content: bytes) -> Card:
 
 
 async def take(chat: Chat, content: bytes, basis: str) -> str:
-    values = {"file": (chat.attach("grades.csv", content),), BASIS: basis}
+    values = {"file": (chat.attach("grades.csv", content),), PREPARED: basis}
     return (await chat.run("importgrades", **values)).text.plain
 
 
@@ -56,8 +56,8 @@ async def test_what_the_card_showed_is_imported_once_however_often_it_is_asked_f
 ) -> None:
     card = await card_of(grace, BOTH)
     assert "2 new, 0 changed, 0 unchanged" in card.reply.text.plain
-    first = await take(grace, BOTH, card.basis)
-    values = {"file": (grace.attach("grades.csv", BOTH),), BASIS: card.basis}
+    first = await take(grace, BOTH, card.prepared)
+    values = {"file": (grace.attach("grades.csv", BOTH),), PREPARED: card.prepared}
     assert (await grace.run_again("importgrades", **values)).text.plain == first
     assert await points(client, grace) == {"S1": (8, 1), "S2": (7, 1)}
 
@@ -66,7 +66,7 @@ async def test_a_grade_given_since_the_card_keeps_the_import_out(grace: Chat, cl
     card = await card_of(grace, BOTH)
     await grace.run("grade", submission="S1", points=Marks(500))
     with pytest.raises(LmsError) as caught:
-        await take(grace, BOTH, card.basis)
+        await take(grace, BOTH, card.prepared)
     assert caught.value.code == "ABORTED"
     assert await points(client, grace) == {"S1": (5, 1)}
 
@@ -74,7 +74,7 @@ async def test_a_grade_given_since_the_card_keeps_the_import_out(grace: Chat, cl
 async def test_another_file_than_the_one_checked_is_not_imported(grace: Chat, client: LmsClient) -> None:
     card = await card_of(grace, BOTH)
     with pytest.raises(BadValue, match="has changed since I checked it"):
-        await take(grace, BOTH.replace(b"8", b"9"), card.basis)
+        await take(grace, BOTH.replace(b"8", b"9"), card.prepared)
     assert await points(client, grace) == {}
 
 
@@ -83,7 +83,7 @@ async def test_a_file_with_an_old_username_gives_the_grade_to_its_owner(
 ) -> None:
     await client.as_user((await chat("root")).token).rename("rename-ada", "ada", "lovelace")
     card = await card_of(grace, BOTH)
-    await take(grace, BOTH, card.basis)
+    await take(grace, BOTH, card.prepared)
     assert {each.student: each.points for each in (await client.as_user(grace.token).grades()).items} == {
         "lovelace": 8,
         "linus": 7,
@@ -103,7 +103,7 @@ async def test_work_that_was_not_handed_in_gets_its_grade_once_the_card_has_said
     shown = card.reply.text.plain
     assert "1 grade has more than the maximum points, as a bonus.\n1 grade is for work that was not" in shown
     assert "Edsger, Clocks: 11 / 10, new\nAda, Clocks: 8.5 / 10, new\nLinus, Clocks: excused, new" in shown
-    await take(grace, content, card.basis)
+    await take(grace, content, card.prepared)
     grades = (await client.as_user(grace.token).grades()).items
     assert [(each.student, each.earned, each.excused, each.recorded) for each in grades] == [
         ("ada", 850, False, False),
@@ -145,7 +145,7 @@ async def test_more_grades_than_fit_one_request_are_imported_with_one_command(
         in card.reply.text.plain
     )
     grace.said.clear()
-    assert "Imported 2 grades\n2 new, 0 changed" in await take(grace, content, card.basis)
+    assert "Imported 2 grades\n2 new, 0 changed" in await take(grace, content, card.prepared)
     assert [each.text.plain for each in grace.said if isinstance(each, Reply)] == [
         "Importing 2 grades. This can take a minute.",
     ]
@@ -156,7 +156,7 @@ async def test_a_large_import_takes_effect_with_one_entry_and_only_once(
     grace: Chat, classroom: SoloClassroom, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(grade_requests, "GRADES_MAX", 1)
-    values = {"file": (grace.attach("grades.csv", BOTH),), BASIS: (await card_of(grace, BOTH)).basis}
+    values = {"file": (grace.attach("grades.csv", BOTH),), PREPARED: (await card_of(grace, BOTH)).prepared}
     counts = set()
 
     def count_grades(_: object) -> None:
@@ -176,7 +176,7 @@ async def test_a_grade_given_while_a_large_file_is_imported_leads_to_a_new_card(
     card = await card_of(grace, BOTH)
     await grace.run("grade", submission="S2", points=Marks(500))
     with pytest.raises(LmsError, match="nothing was imported") as caught:
-        await take(grace, BOTH, card.basis)
+        await take(grace, BOTH, card.prepared)
     assert caught.value.code == "ABORTED"
     assert await points(client, grace) == {"S2": (5, 1)}
 
@@ -202,7 +202,7 @@ def test_errors_in_rows_are_translated_and_have_line_numbers() -> None:
 async def test_a_gradebook_too_large_for_one_file_is_sent_in_files_that_are_taken(
     grace: Chat, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    await take(grace, BOTH, (await card_of(grace, BOTH)).basis)
+    await take(grace, BOTH, (await card_of(grace, BOTH)).prepared)
     monkeypatch.setattr(csv_files, "ROWS_MAX", 1)
     reply = await grace.run("gradebook", form="long")
     assert [file.name for file in reply.files] == ["gradebook-long-1.csv", "gradebook-long-2.csv"]
@@ -215,7 +215,7 @@ async def test_a_gradebook_too_large_for_one_file_is_sent_in_files_that_are_take
 async def test_a_grade_of_an_attempt_that_is_no_longer_the_newest_is_not_taken_for_the_new_one(
     grace: Chat, chat: Chats, clock: Clock
 ) -> None:
-    await take(grace, BOTH, (await card_of(grace, BOTH)).basis)
+    await take(grace, BOTH, (await card_of(grace, BOTH)).prepared)
     (file,) = (await grace.run("gradebook", form="long")).files
     clock.pass_by(timedelta(minutes=1))
     await (await chat("ada")).run("submit", assignment="A1", text="Ticks and tocks.")
@@ -228,12 +228,12 @@ async def test_a_grade_of_an_attempt_that_is_no_longer_the_newest_is_not_taken_f
 async def test_an_untouched_row_of_an_earlier_attempt_keeps_no_file_out(
     grace: Chat, chat: Chats, client: LmsClient
 ) -> None:
-    await take(grace, BOTH, (await card_of(grace, BOTH)).basis)
+    await take(grace, BOTH, (await card_of(grace, BOTH)).prepared)
     made_before = await exported(grace, "long")
     await (await chat("alan")).run("grade", submission="S1", points=Marks(1000), replaces=1)
     await (await chat("ada")).run("submit", assignment="A1", text="Ticks and tocks.")
     changed = made_before.replace(b"S2,7,", b"S2,6,")
-    await take(grace, changed, (await card_of(grace, changed)).basis)
+    await take(grace, changed, (await card_of(grace, changed)).prepared)
     assert await points(client, grace) == {"S1": (10, 2), "S2": (6, 2)}
 
 
@@ -241,21 +241,21 @@ async def test_a_changed_score_of_an_earlier_attempt_does_not_grade_what_nobody_
     grace: Chat, chat: Chats, client: LmsClient
 ) -> None:
     card = await card_of(grace, BOTH)
-    await take(grace, BOTH, card.basis)
+    await take(grace, BOTH, card.prepared)
     await (await chat("linus")).run("submit", assignment="A1", text="Ticks and tocks.")
     with pytest.raises(
         BadSheet, match="line 3: the grade is for an earlier attempt, and linus has handed in again"
     ):
         await card_of(grace, BOTH.replace(b"linus,7", b"linus,6"))
     named = b"username,assignment,submission,points\nlinus,A1,S3,6\n"
-    await take(grace, named, (await card_of(grace, named)).basis)
+    await take(grace, named, (await card_of(grace, named)).prepared)
     assert await points(client, grace) == {"S1": (8, 1), "S2": (7, 1), "S3": (6, 1)}
 
 
 async def test_who_has_handed_in_again_keeps_nobody_else_s_grade_out(
     grace: Chat, chat: Chats, client: LmsClient
 ) -> None:
-    await take(grace, BOTH, (await card_of(grace, BOTH)).basis)
+    await take(grace, BOTH, (await card_of(grace, BOTH)).prepared)
     await (await chat("linus")).run("submit", assignment="A1", text="Ticks and tocks.")
     changed = BOTH.replace(b"ada,8", b"ada,9").replace(b"linus,7", b"linus,6")
     card = await card_of(grace, changed)
@@ -265,7 +265,7 @@ async def test_who_has_handed_in_again_keeps_nobody_else_s_grade_out(
         "line 3: the grade is for an earlier attempt, and linus has handed in again: use /grade S3",
         "Ada, Clocks: 8 / 10 (Grace, Tue 3 Nov 2026 13:00 CET) → 9 / 10",
     ]
-    await take(grace, changed, card.basis)
+    await take(grace, changed, card.prepared)
     assert await points(client, grace) == {"S1": (9, 2), "S2": (7, 1)}
 
 
@@ -283,17 +283,17 @@ async def test_an_old_file_does_not_bring_back_a_zero_that_has_ended(
 ) -> None:
     clock.pass_by(timedelta(days=2))
     zero = b"SIS Login ID,Clocks (A1)\nedsger,0\n"
-    await take(grace, zero, (await card_of(grace, zero)).basis)
+    await take(grace, zero, (await card_of(grace, zero)).prepared)
     if hands_in:
         await (await chat("edsger")).run("submit", assignment="A1", text="Tocks.")
     else:
         await grace.run("extend", assignment="A1", student="edsger", due=clock() + timedelta(days=1))
     card = await card_of(grace, content)
     assert "line 3: the 0 points of edsger were for missing work and have ended" in card.reply.text.plain
-    await take(grace, content, card.basis)
+    await take(grace, content, card.prepared)
     assert await points(client, grace) == {"S1": (0, 1)}
     real = b"SIS Login ID,Clocks (A1)\nedsger,6\n"
-    await take(grace, real, (await card_of(grace, real)).basis)
+    await take(grace, real, (await card_of(grace, real)).prepared)
     assert await points(client, grace) == {"S1": (0, 1), "S4": (6, 1)}
 
 
@@ -316,12 +316,12 @@ async def test_points_are_for_the_attempt_that_their_row_names_and_for_no_other(
 async def test_a_new_attempt_gets_what_the_earlier_one_had_only_where_its_row_names_it(
     grace: Chat, chat: Chats, client: LmsClient
 ) -> None:
-    await take(grace, BOTH, (await card_of(grace, BOTH)).basis)
+    await take(grace, BOTH, (await card_of(grace, BOTH)).prepared)
     await (await chat("linus")).run("submit", assignment="A1", text="Ticks and tocks.")
     with pytest.raises(BadValue, match="Nothing to import"):
         await card_of(grace, b"username,assignment,points\nlinus,A1,7\n")
     again = b"username,assignment,submission,points\nlinus,A1,S3,7\n"
-    await take(grace, again, (await card_of(grace, again)).basis)
+    await take(grace, again, (await card_of(grace, again)).prepared)
     assert (await points(client, grace))["S3"] == (7, 1)
 
 
@@ -331,7 +331,7 @@ async def test_work_handed_in_since_the_card_does_not_get_the_grade_that_was_mea
     card = await card_of(grace, BOTH)
     await (await chat("linus")).run("submit", assignment="A1", text="Ticks and tocks.")
     with pytest.raises(BadSheet, match="linus has handed in again: use /grade S3"):
-        await take(grace, BOTH, card.basis)
+        await take(grace, BOTH, card.prepared)
     assert await points(client, grace) == {}
 
 
@@ -343,7 +343,7 @@ async def exported(chat: Chat, form: str) -> bytes:
 async def test_grades_that_others_have_given_come_first_on_the_card_with_their_names(
     grace: Chat, chat: Chats, clock: Clock
 ) -> None:
-    await take(grace, BOTH, (await card_of(grace, BOTH)).basis)
+    await take(grace, BOTH, (await card_of(grace, BOTH)).prepared)
     made_before = await exported(grace, "csv")
     clock.pass_by(timedelta(hours=1))
     await (await chat("alan")).run("grade", submission="S2", points=Marks(1000), replaces=1)
@@ -358,13 +358,13 @@ async def test_grades_that_others_have_given_come_first_on_the_card_with_their_n
 async def test_what_a_grader_did_since_stays_unless_the_same_row_was_changed(
     grace: Chat, chat: Chats, client: LmsClient
 ) -> None:
-    await take(grace, BOTH, (await card_of(grace, BOTH)).basis)
+    await take(grace, BOTH, (await card_of(grace, BOTH)).prepared)
     made_before = await exported(grace, "long")
     await (await chat("alan")).run("grade", submission="S2", points=Marks(1000), replaces=1)
     changed = made_before.replace(b"S1,8,", b"S1,9,")
     card = await card_of(grace, changed)
     assert "0 new, 1 changed, 1 unchanged" in card.reply.text.plain
-    await take(grace, changed, card.basis)
+    await take(grace, changed, card.prepared)
     assert await points(client, grace) == {"S1": (9, 2), "S2": (10, 2)}
     with pytest.raises(
         BadSheet, match=r"line 3: the grade has changed since \(now 10 / 10\); to overwrite it"
@@ -379,7 +379,7 @@ async def test_feedback_changed_in_a_file_becomes_a_draft_with_the_points_of_bef
     changed = (await exported(grace, "long")).replace(b"Good.", b"Look at page 3.")
     card = await card_of(grace, changed)
     assert "Ada, Clocks: 8 / 10, feedback: “Look at page 3.”" in card.reply.text.plain
-    await take(grace, changed, card.basis)
+    await take(grace, changed, card.prepared)
     grade = await client.as_user(grace.token).grade("S1")
     assert (grade.points, grade.feedback, grade.version) == (8, "Look at page 3.", 2)
 
@@ -387,7 +387,7 @@ async def test_feedback_changed_in_a_file_becomes_a_draft_with_the_points_of_bef
 async def test_a_text_that_an_import_replaces_is_shown_before_what_replaces_none(
     grace: Chat, chat: Chats
 ) -> None:
-    await take(grace, BOTH, (await card_of(grace, BOTH)).basis)
+    await take(grace, BOTH, (await card_of(grace, BOTH)).prepared)
     await (await chat("alan")).run("feedback", submission="S2", text="Note by Alan")
     content = b"username,assignment,points,feedback\nada,A1,9,Good.\nlinus,A1,7,Fine.\n"
     shown = (await card_of(grace, content)).reply.text.plain.splitlines()
@@ -431,7 +431,7 @@ async def test_late_work_is_shown_with_what_lateness_leaves_before_and_after(
 async def test_rows_of_who_was_disabled_since_are_passed_over_and_named(
     grace: Chat, chat: Chats, client: LmsClient
 ) -> None:
-    await take(grace, BOTH, (await card_of(grace, BOTH)).basis)
+    await take(grace, BOTH, (await card_of(grace, BOTH)).prepared)
     made_before = await exported(grace, "csv")
     await client.as_user((await chat("root")).token).set_disabled("keep-linus-out", "linus", True)
     assert "Linus" not in (await grace.run("gradebook")).text.plain
@@ -450,7 +450,7 @@ async def test_a_row_can_name_its_assignment_by_the_title(
     grace: Chat, client: LmsClient, clock: Clock
 ) -> None:
     content = b"username,assignment,points\nada,clocks,3\nlinus,a1,4\n"
-    await take(grace, content, (await card_of(grace, content)).basis)
+    await take(grace, content, (await card_of(grace, content)).prepared)
     assert await points(client, grace) == {"S1": (3, 1), "S2": (4, 1)}
     with pytest.raises(BadSheet, match="there is no assignment Sundial"):
         await card_of(grace, content.replace(b"clocks", b"Sundial"))
@@ -481,7 +481,7 @@ async def test_a_student_sees_that_a_zero_is_for_work_that_was_not_handed_in(
     grace: Chat, chat: Chats
 ) -> None:
     zeros = b"SIS Login ID,Clocks (A1)\nada,0\nedsger,0\n"
-    await take(grace, zeros, (await card_of(grace, zeros)).basis)
+    await take(grace, zeros, (await card_of(grace, zeros)).prepared)
     await grace.run("release", item="A1")
     for student, is_missing in (("ada", False), ("edsger", True)):
         shown = await (await chat(student)).run("grades", assignment="A1")

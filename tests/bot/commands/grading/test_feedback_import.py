@@ -15,7 +15,7 @@ from bot.client import File, LmsClient, LmsError, team_change
 from bot.commands.common import csv_files
 from bot.commands.common.workbooks import write_workbook
 from bot.commands.grading.rubric_input import Marks
-from bot.core.command import BASIS, BadFiles, BadValue, Card
+from bot.core.command import PREPARED, BadFiles, BadValue, Card
 from bot.core.messages import Reply
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
@@ -58,7 +58,9 @@ async def card_of(chat: Chat, files: dict[str, Any]) -> Card:
 
 async def import_(chat: Chat, files: dict[str, Any], basis: str = "") -> Reply:
     values = {"files": (chat.attach("back.zip", packed(files)),)}
-    return await chat.run("importfeedback", **values, **{BASIS: basis or (await card_of(chat, files)).basis})
+    return await chat.run(
+        "importfeedback", **values, **{PREPARED: basis or (await card_of(chat, files)).prepared}
+    )
 
 
 async def attached(client: LmsClient, grace: Chat) -> dict[str, list[str]]:
@@ -106,8 +108,8 @@ async def test_points_in_the_sheet_are_the_grade_that_feedback_needs(grace: Chat
 async def test_an_archive_that_is_sent_again_changes_nothing(grace: Chat, client: LmsClient) -> None:
     files = {f"A1/{ADA}/remarks.pdf": b"pdf"}
     card = await card_of(grace, files)
-    await import_(grace, files, card.basis)
-    values = {"files": (grace.attach("back.zip", packed(files)),), BASIS: card.basis}
+    await import_(grace, files, card.prepared)
+    values = {"files": (grace.attach("back.zip", packed(files)),), PREPARED: card.prepared}
     again = await grace.run_again("importfeedback", **values)
     assert again.text.plain.startswith("Attached 1 feedback file")
     assert (await client.as_user(grace.token).grade("S1")).version == 2
@@ -130,7 +132,7 @@ async def test_an_interrupted_import_is_completed_by_a_retry(
 
     monkeypatch.setattr(LmsClient, "upload", broken)
     with pytest.raises(LmsError) as caught:
-        await import_(grace, files, card.basis)
+        await import_(grace, files, card.prepared)
     assert caught.value.code == "UNAVAILABLE"
     assert "I stopped before the feedback for Linus: You can upload 1 MB." in str(caught.value.message)
     assert await attached(client, grace) == {"S1": [], "S2": []}
@@ -141,7 +143,7 @@ async def test_an_interrupted_import_is_completed_by_a_retry(
         return await upload(lms, name, media_type, content)
 
     monkeypatch.setattr(LmsClient, "upload", working)
-    values = {"files": (grace.attach("back.zip", packed(files)),), BASIS: card.basis}
+    values = {"files": (grace.attach("back.zip", packed(files)),), PREPARED: card.prepared}
     again = await grace.run_again("importfeedback", **values)
     assert again.text.plain.startswith("Attached 2 feedback files for 2 students")
     assert ("a.pdf" in uploaded, "b.pdf" in uploaded) == (False, True)
@@ -173,7 +175,7 @@ async def test_more_files_than_a_grade_can_have_are_skipped(grace: Chat) -> None
 async def test_another_archive_than_the_one_checked_is_not_imported(grace: Chat) -> None:
     card = await card_of(grace, {f"{ADA}/a.pdf": b"a"})
     with pytest.raises(BadValue, match="has changed since I checked it"):
-        await import_(grace, {f"{ADA}/a.pdf": b"b"}, card.basis)
+        await import_(grace, {f"{ADA}/a.pdf": b"b"}, card.prepared)
 
 
 async def test_errors_in_the_sheet_are_listed_by_line(grace: Chat) -> None:
@@ -198,7 +200,7 @@ async def test_the_members_of_a_team_get_the_same_feedback(
     files[f"{folder}/remarks.pdf"] = b"pdf"
     card = await card_of(grace, files)
     assert "Attach 1 feedback file for 2 students?" in card.reply.text.plain
-    await import_(grace, files, card.basis)
+    await import_(grace, files, card.prepared)
     found = await attached(client, grace)
     assert (found["S3"], found["S4"]) == (["remarks.pdf"], ["remarks.pdf"])
 
@@ -228,7 +230,7 @@ async def test_a_sheet_can_be_saved_as_a_workbook(grace: Chat, client: LmsClient
     files["A1-grades.xlsx"] = write_workbook("grades", [sheet.columns, *changed[1:2]])
     card = await card_of(grace, files)
     assert "Linus, Clocks: 7 / 10, new" in card.reply.text.plain
-    await import_(grace, files, card.basis)
+    await import_(grace, files, card.prepared)
     assert (await client.as_user(grace.token).grade("S2")).earned == 700
 
 
@@ -240,7 +242,7 @@ async def test_work_that_was_handed_in_since_the_card_keeps_all_out_and_is_named
     card = await card_of(grace, files)
     await (await chat("ada")).run("submit", assignment="A1", text="Tocks.")
     with pytest.raises(LmsError, match="nothing was imported") as caught:
-        await import_(grace, files, card.basis)
+        await import_(grace, files, card.prepared)
     assert (caught.value.code, await attached(client, grace)) == ("ABORTED", {"S1": []})
     files["A1-grades.csv"] = sheet.replace("S1,8", "S1,9")
     shown = (await card_of(grace, files)).reply.text.plain
@@ -258,7 +260,7 @@ async def test_several_archives_can_be_sent_together(grace: Chat, client: LmsCli
     card = await confirm({"files": files})
     assert isinstance(card, Card)
     assert "Attach 3 feedback files for 2 students?" in card.reply.text.plain
-    await grace.run("importfeedback", files=files, **{BASIS: card.basis})
+    await grace.run("importfeedback", files=files, **{PREPARED: card.prepared})
     assert await attached(client, grace) == {"S1": ["a.pdf", "a (2).pdf"], "S2": ["b.pdf"]}
     assert (await client.as_user(grace.token).download("S1", hashlib.sha256(b"other").hexdigest()))[
         1

@@ -83,17 +83,6 @@ async def test_only_drafts_are_counted_and_released(graders: tuple[Chat, Chat]) 
     assert "draft" not in (await grace.run("pending")).text.plain
 
 
-@pytest.mark.parametrize("student", ["ada", "linus"], ids=["changed", "new"])
-async def test_only_the_drafts_of_the_card_are_released(graders: tuple[Chat, Chat], student: str) -> None:
-    grace, alan = graders
-    await grace.run("grade", submission="S1", points=Marks(500))
-    card = await grace.preview("release")({"item": "A1", "count": None, "section": None})
-    await alan.run("grade", submission=f"A1 {student}", points=Marks(0), replaces=int(student == "ada"))
-    with pytest.raises(LmsError, match="have changed meanwhile"):
-        await grace.run("release", item="A1", basis=card.basis)
-    assert not any(grade.released for grade in (await grace.lms.grades("A1")).items)
-
-
 async def test_every_way_to_grade_warns_that_points_replace_an_excuse(
     graders: tuple[Chat, Chat], chat: Chats
 ) -> None:

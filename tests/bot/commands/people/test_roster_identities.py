@@ -9,7 +9,7 @@ import pytest
 
 from bot.client import LmsClient, LmsError, new_term
 from bot.commands.common.csv_files import BadSheet
-from bot.core.command import BASIS, BadValue, Card
+from bot.core.command import PREPARED, BadValue, Card
 from protos.lms_pb2 import GetRequest, GetResponse
 from tests.bot.commands.chatting import Chat
 
@@ -20,8 +20,8 @@ async def import_(root: Chat, *rows: str) -> str:
     confirm = root.preview("importusers")
     shown = await confirm({**values, "columns": None})
     assert isinstance(shown, Card)
-    first = await root.run("importusers", **values, **{BASIS: shown.basis})
-    assert await root.run_again("importusers", **values, **{BASIS: shown.basis}) == first
+    first = await root.run("importusers", **values, **{PREPARED: shown.prepared})
+    assert await root.run_again("importusers", **values, **{PREPARED: shown.prepared}) == first
     return shown.reply.text.plain
 
 

@@ -9,7 +9,7 @@ import pytest
 
 from bot.client import LmsClient, LmsError
 from bot.commands.quizzes.new_quiz import _checked_text
-from bot.core.command import BASIS, BadFiles, BadValue, Card
+from bot.core.command import PREPARED, BadFiles, BadValue, Card
 from bot.core.errors import BadArgument
 from bot.core.messages import Reply
 from lms_cluster.node.replication import Proposer
@@ -123,7 +123,7 @@ async def test_a_correction_shows_what_changes_before_it_is_confirmed(chat: Chat
     assert "1 attempt is regraded." in shown.reply.text.plain
     assert "How many" not in shown.reply.text.plain
     assert "Raft, 1 / 2" in (await ada.run("quiz", assignment="A1")).text.plain
-    await grace.run("changequiz", **{BASIS: shown.basis})
+    await grace.run("changequiz", **{PREPARED: shown.prepared})
     assert "Raft, 2 / 2" in (await ada.run("quiz", assignment="A1")).text.plain
 
 
@@ -150,7 +150,7 @@ async def test_a_short_text_is_confirmed_kept_secret_and_graded_again(chat: Chat
     lenient = questions.replace("leader", "leader\n= the chief")
     shown = await grace.preview("changequiz")({**values, "questions": lenient})
     assert isinstance(shown, Card)
-    await grace.run("changequiz", **{BASIS: shown.basis})
+    await grace.run("changequiz", **{PREPARED: shown.prepared})
     assert "Raft, 2 / 2" in (await ada.run("quiz", assignment="A1")).text.plain
     clock.pass_by(timedelta(hours=3))
     with pytest.raises(BadValue, match="closed on"):

@@ -101,4 +101,5 @@ async def test_a_list_of_one_section_counts_and_releases_only_its_drafts(chat: C
         await grace.lms.put_grade(f"the-grade-of-{name}", work.item.id, 8, "", 0)
     reply = await grace.run("pending", section="B")
     assert "1 draft grade for" in reply.text.plain
-    assert reply.buttons[-1][-1].data == "release:section=B:A1:count=1"
+    assert reply.buttons[-1][-1].label.startswith("Release 1 grade")
+    assert reply.buttons[-1][-1].data.startswith("release:section=B:A1:~")

@@ -14,7 +14,7 @@ from bot.commands.common import csv_files
 from bot.commands.common.archives import ArchiveWriter
 from bot.commands.grading.rubric_input import Marks
 from bot.commands.submissions import download
-from bot.core.command import BASIS, BadValue, Card
+from bot.core.command import PREPARED, BadValue, Card
 from bot.core.messages import OutgoingFile, Reply
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
@@ -95,7 +95,7 @@ async def test_the_sheet_takes_points_for_work_that_was_not_handed_in(grace: Cha
         confirm = grace.preview("importgrades")
         card = await confirm({"file": (file,)})
         assert isinstance(card, Card)
-        await grace.run("importgrades", file=(file,), **{BASIS: card.basis})
+        await grace.run("importgrades", file=(file,), **{PREPARED: card.prepared})
         sheet = unpacked((await grace.run("download", assignment="A1")).files)["A1-grades.csv"]
         assert rows(sheet)[-1]["points"] == points
 

@@ -11,7 +11,7 @@ import pytest
 from bot.client import AssignmentRules, RubricLine
 from bot.commands.common.archives import ArchiveWriter
 from bot.commands.grading.rubric_input import parse_marks
-from bot.core.command import BASIS, BadValue, Card
+from bot.core.command import PREPARED, BadValue, Card
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.bot.commands.submissions.test_download import Chats, rows, unpacked
@@ -49,7 +49,7 @@ def saved(sheet: list[dict[str, str]]) -> bytes:
 async def send(grace: Chat, command: str, **values: object) -> None:
     card = await grace.preview(command)(values)
     assert isinstance(card, Card)
-    await grace.run(command, **values, **{BASIS: card.basis})
+    await grace.run(command, **values, **{PREPARED: card.prepared})
 
 
 @pytest.mark.parametrize(

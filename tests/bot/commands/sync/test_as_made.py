@@ -16,7 +16,7 @@ from PIL import Image
 
 from bot.client import AssignmentContent, LmsClient, LmsError, assignment_change
 from bot.commands.sync.export import exported_files
-from bot.core.command import BASIS
+from bot.core.command import PREPARED
 from bot.core.messages import Reply
 from bot.core.richtext import Span, Style
 from tests.bot.commands.chatting import Chat, labels
@@ -260,7 +260,7 @@ async def test_pictures_open_with_their_week_and_reach_the_next_term(chat: Chats
     clock.pass_by(timedelta(weeks=1))
     starts = clock() + timedelta(weeks=9)
     values = {"ending": "Autumn", "term": "Spring", "starts": starts, "began": starts - timedelta(weeks=12)}
-    await grace.run("newterm", **values, **{BASIS: (await grace.preview("newterm")(values)).basis})
+    await grace.run("newterm", **values, **{PREPARED: (await grace.preview("newterm")(values)).prepared})
     assert await can_download(grace, "A2", "tree")
     assert await can_download(ada, "A1", "tree")
 

@@ -22,7 +22,7 @@ from bot.commands.sync.questions import questions_of
 from bot.commands.sync.report import all_lines, targets_of
 from bot.commands.sync.summary import to_schedule
 from bot.config import Config
-from bot.core.command import AMENDMENTS, BASIS, BadValue, Card
+from bot.core.command import AMENDMENTS, PREPARED, BadValue, Card
 from bot.core.dates import Calendar
 from bot.sync_directory import add_arguments, run_sync
 from tests.bot.commands.chatting import Chat, labels
@@ -382,7 +382,7 @@ async def test_a_schedule_is_kept_and_a_new_term_asks_for_its_start(chat: Chats,
     assert "lecture4.md: Mon 23 Nov 2026" in await synced(grace, files | texts("notes/lecture4.md"))
     values = {"term": "Spring", "starts": clock() + timedelta(weeks=9), "began": clock()}
     shown = await grace.preview("newterm")({"ending": "Autumn", **values})
-    await grace.run("newterm", **values, basis=shown.basis)
+    await grace.run("newterm", **values, basis=shown.prepared)
     plan = await planned(grace, files, asks=True)
     assert (str(plan.choices.start), plan.choices.open) == ("2026-11-09", {})
     for line in ("start soon", "start 0001-01-01", "weekly notes/lecture1.md", "weekly elsewhere/"):
@@ -408,7 +408,7 @@ async def test_the_summary_of_a_large_folder_fits_one_screen_and_the_list_has_ev
         if line:
             values[AMENDMENTS] = grace.command("sync").amend(values, line)
         shown = await grace.preview("sync")(values)
-        values[BASIS] = shown.basis
+        values[PREPARED] = shown.prepared
         return shown
 
     summary = (await after("")).reply
@@ -437,7 +437,7 @@ async def test_only_a_long_sync_tells_its_progress(chat: Chats, monkeypatch: pyt
     for count in (2, 5):
         file = (grace.attach("c.zip", zipped({f"notes/{n}.md": f"{n}" for n in range(count)})),)
         shown = await grace.preview("sync")({"export": None, "file": file})
-        await grace.run("sync", file=file, basis=shown.basis)
+        await grace.run("sync", file=file, basis=shown.prepared)
     told = [each.text.plain for each in grace.said if each.text.plain.endswith("…")]
     assert told == ["Checking 5 files…", "Checking 5 files…", "2 of 3 changes are done…"]
 
@@ -447,14 +447,14 @@ async def test_the_student_view_is_the_later_download_and_confirms_the_summary(c
     quiz = f'{START}[[quiz]]\nfile = "q.txt"\ndue = "week 9"'
     files = {"a.md": "Why?\n<!-- zebra -->\n", "course.toml": quiz, "q.txt": "Which?\n* one\n- two"}
     values = {"export": None, "file": (grace.attach("c.zip", zipped(files)),)}
-    values[BASIS] = (await grace.preview("sync")(values)).basis
+    values[PREPARED] = (await grace.preview("sync")(values)).prepared
     with pytest.raises(BadValue, match="no file that students can get"):
         grace.command("sync").amend(values, "show q.txt")
     view = await grace.preview("sync")(
         values | {AMENDMENTS: grace.command("sync").amend(values, "show a.md")}
     )
     assert await published(ada) == set()
-    await grace.run("sync", file=values["file"], basis=view.basis)
+    await grace.run("sync", file=values["file"], basis=view.prepared)
     assert view.reply.files[0].content == (await ada.lms.download("M1"))[1]
     assert b"zebra" not in view.reply.files[0].content
 

@@ -232,7 +232,7 @@ async def test_the_next_class_gets_no_solution_because_the_last_one_did(chat: Ch
     await synced(grace, files, "publish *", "private mine.md")
     values = {"term": "Spring", "starts": clock() + timedelta(weeks=9), "began": clock()}
     shown = await grace.preview("newterm")({"ending": "Autumn", **values})
-    await grace.run("newterm", **values, basis=shown.basis)
+    await grace.run("newterm", **values, basis=shown.prepared)
     lines = (await planned(grace, files)).lines()
     assert [(each.section.name, each.key) for each in lines] == [
         ("HELD_BACK", "solution.md"),

@@ -16,7 +16,7 @@ from bot.client import LmsError
 from bot.config import Config, ConfigError
 from bot.core.command import Card
 from bot.core.messages import Reply
-from bot.core.score_changes import collecting
+from bot.core.score_changes import collecting_scores
 from bot.sync_directory import add_arguments, run_sync
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
@@ -91,7 +91,7 @@ async def plan(chat: Chat, files: Files | bytes) -> tuple[str, str]:
     """The card's text, empty if there is none, and its basis."""
     file = chat.attach("course.zip", files if isinstance(files, bytes) else zipped(files))
     shown = await chat.preview("sync")({"export": None, "file": (file,)})
-    return shown.reply.text.plain if isinstance(shown, Card) else "", shown.basis
+    return shown.reply.text.plain if isinstance(shown, Card) else "", shown.prepared
 
 
 async def confirm(chat: Chat, basis: str) -> Reply:
@@ -186,7 +186,7 @@ async def test_the_next_term_changes_one_line(chat: Chats, clock: Clock) -> None
     starts = clock() + timedelta(weeks=9)
     values = {"term": "Spring", "starts": starts, "began": starts - timedelta(weeks=13)}
     shown = await grace.preview("newterm")({"ending": "Autumn", **values})
-    await grace.run("newterm", **values, basis=shown.basis)
+    await grace.run("newterm", **values, basis=shown.prepared)
     shown = await sync(grace, TERM | {"course.toml": SETTINGS.replace("2026-11-02", "2027-03-22")})
     assert "Hide until their dates" in shown
     assert [each.id for each in (await grace.lms.assignments()).items] == ["A5", "A6", "A7", "A8"]
@@ -260,6 +260,6 @@ async def test_a_changed_score_is_listed_once_before_and_once_after(
     assert capsys.readouterr().out.count("Ada, Exam: 8 / 10 → 8 / 20 (draft)") == 2
 
     _, basis = await plan(grace, {"course.toml": course(30)})
-    with collecting(previews=False) as found:
+    with collecting_scores() as found:
         await confirm(grace, basis)
     assert [each.count for each in found] == [1]

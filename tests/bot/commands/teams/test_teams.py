@@ -10,7 +10,7 @@ import pytest
 from bot.client import LatePolicy, LmsError
 from bot.commands.common.csv_files import BadSheet
 from bot.commands.grading.team_grades import parse_versions
-from bot.core.command import BASIS, BadFiles, BadValue, Card
+from bot.core.command import PREPARED, BadFiles, BadValue, Card
 from lms_cluster.node.replication import Proposer
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
@@ -35,13 +35,15 @@ async def card(chat: Chat, command: str, **values: object) -> Card:
 async def set_teams(chat: Chats, assignment: str, teams: str) -> str:
     grace = await chat("grace")
     shown = await card(grace, "setteams", assignment=assignment, teams=teams)
-    await grace.run("setteams", assignment=assignment, **{BASIS: shown.basis})
+    await grace.run("setteams", assignment=assignment, **{PREPARED: shown.prepared})
     return shown.reply.text.plain
 
 
 async def hand_in(chat: Chat, assignment: str) -> str:
     shown = await card(chat, "submit", assignment=assignment, text="Ticks.")
-    return (await chat.run("submit", assignment=assignment, text="Ticks.", **{BASIS: shown.basis})).text.plain
+    return (
+        await chat.run("submit", assignment=assignment, text="Ticks.", **{PREPARED: shown.prepared})
+    ).text.plain
 
 
 @pytest.mark.parametrize("typed", ["ada linus, edsger", "Ada + Linus; Edsger", "linus ada\nEdsger"])
@@ -92,17 +94,6 @@ async def test_teams_come_from_a_csv_file(chat: Chats, clock: Clock) -> None:
         await card(grace, "setteams", assignment=assignment, file=(wrong,))
     with pytest.raises(BadFiles, match="columns team and username"):
         await card(grace, "setteams", assignment=assignment, file=(grace.attach("a.csv", b"a,b\n1,2\n"),))
-
-
-async def test_a_changed_team_gets_a_new_card(chat: Chats, clock: Clock) -> None:
-    assignment, ada = await assign(chat, clock), await chat("ada")
-    await set_teams(chat, assignment, "ada linus")
-    shown = await card(ada, "submit", assignment=assignment, text="Ticks.")
-    await set_teams(chat, assignment, "ada edsger")
-    with pytest.raises(LmsError) as refused:
-        await ada.run("submit", assignment=assignment, text="Ticks.", **{BASIS: shown.basis})
-    assert (refused.value.code, refused.value.reason) == ("ABORTED", "MEMBERS_CHANGED")
-    assert "For Ada and Edsger" in await hand_in(ada, assignment)
 
 
 async def test_a_repeated_grade_of_a_team_is_saved_once(chat: Chats, clock: Clock) -> None:

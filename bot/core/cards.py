@@ -1,0 +1,136 @@
+"""Draws the card of a dialog, together with the effects that a press of its button agrees to."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, replace
+from typing import Any
+
+from bot.core import dialog as steps
+from bot.core import phrases
+from bot.core.chat_state import Dialog
+from bot.core.command import PREPARED, Card, Command, NoCard
+from bot.core.context import using
+from bot.core.conversation import ChatConversation
+from bot.core.effects import CONSENT, Consent, Effect, Preview, collecting_previews, remember, shown_effects
+from bot.core.i18n import AnyText, LazyText, _
+from bot.core.messages import Reply
+from bot.core.rehearsal import ReadOnlyChat, rehearse
+from bot.core.richtext import bold, lines, plain
+from bot.core.score_changes import describe_score_changes
+
+EFFECTS_SHOWN = 10
+_SCORES = frozenset({"CHANGES_SCORE", "ENDS_ZERO"})
+"""These effects are listed from Preview.scores, which also has the scores before."""
+
+
+@dataclass(frozen=True, slots=True)
+class Refusal:
+    """The nodes have refused a write, because it would not do what the user has seen."""
+
+    preview: Preview | None
+    """What it would do; None if the request itself is outdated."""
+    why: AnyText = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Drawn:
+    dialog: Dialog
+    card: Reply | None
+    """None if there is nothing to confirm."""
+    label: LazyText | None = None
+    """Of the button that confirms."""
+    previews: tuple[Preview, ...] = ()
+
+
+class Cards:
+    def __init__(self, conversation: ChatConversation, secrets: Mapping[str, str]) -> None:
+        self._conversation = conversation
+        self._secrets = secrets
+
+    async def draw(self, command: Command, dialog: Dialog, refusal: Refusal | None = None) -> Drawn:
+        self._conversation.dry_run = True
+        try:
+            with using(CONSENT, Consent(refused_request=steps.refused_request(dialog))):
+                drawn = await self._with_previews(command, dialog)
+        finally:
+            self._conversation.dry_run = False
+        preview = Preview.sum_of(drawn.previews)
+        if (
+            refusal
+            and refusal.preview
+            and not (drawn.card and drawn.previews and preview.digest != dialog.effects)
+        ):
+            # The card lacks what the write itself has shown, and would be refused again.
+            preview = refusal.preview
+        elif drawn.card and not drawn.previews and drawn.dialog.words == dialog.words:
+            return replace(drawn, dialog=replace(drawn.dialog, effects=dialog.effects or 0))
+        if drawn.card is None and not (
+            preview.digests or preview.scores if refusal else dialog.asks_about_effects
+        ):
+            return replace(drawn, dialog=replace(drawn.dialog, effects=0)) if refusal else drawn
+        card = self._with_effects(command, drawn.card, preview)
+        if preview.digest != dialog.effects:
+            card = replace(card, brief=None)
+        # A button without a digest has shown nothing that could have changed.
+        if refusal and (dialog.effects or (drawn.card and dialog.effects is not None)):
+            why = self._difference(dialog.effects or 0, preview, refusal.why)
+            card = replace(card, text=lines(why, card.text), refused=True, brief=None)
+        shown = replace(drawn.dialog, effects=remember(preview), asks_about_effects=drawn.card is None)
+        return replace(drawn, dialog=shown, card=card)
+
+    async def _with_previews(self, command: Command, dialog: Dialog) -> Drawn:
+        drawn = await self._own_card(command, dialog)
+        has_classroom = self._conversation.registry.services is not None
+        if drawn.previews or not has_classroom or not (drawn.card or dialog.asks_about_effects):
+            return drawn
+        chat: Any = ReadOnlyChat(self._conversation)
+        values = steps.values(command, drawn.dialog, self._secrets)
+        previews = await rehearse(lambda: command.run(chat, values))
+        if any(not each.listed for preview in previews for each in preview.effects):
+            # The card describes these effects itself, so what it has read must not be older than they are.
+            drawn = await self._own_card(command, dialog)
+        return replace(drawn, previews=tuple(previews))
+
+    async def _own_card(self, command: Command, dialog: Dialog) -> Drawn:
+        values = steps.values(command, dialog, self._secrets)
+        with collecting_previews() as previews:
+            own = await command.confirm(self._conversation, values) if command.confirm else None
+        if isinstance(own, Card | NoCard):
+            # The button of an earlier card must not send other input. A draft has only one card.
+            is_other = values.get(PREPARED, own.prepared) != own.prepared and not dialog.origin
+            dialog = steps.new_request(dialog) if is_other else dialog
+            dialog = replace(dialog, words={**dialog.words, PREPARED: own.prepared})
+        card = own.reply if isinstance(own, Card) else own
+        if isinstance(card, Reply):
+            return Drawn(dialog, card, command.confirm_label, tuple(previews))
+        # A plain message saves nothing without a card.
+        reader = self._conversation.registry.understanding if dialog.intent else None
+        return Drawn(
+            dialog, await reader.card(self._conversation, dialog) if reader else None, None, tuple(previews)
+        )
+
+    def _with_effects(self, command: Command, card: Reply | None, preview: Preview) -> Reply:
+        """Without a card of the command, all effects are listed."""
+        listed = [each for each in preview.effects if each.listed or not (card or each.reason in _SCORES)]
+        if card is None and preview.scores:
+            card = Reply(plain(_("{command} also changes scores. Continue?", command=f"/{command.name}")))
+        elif card is None:
+            card = Reply(bold(_("Continue with {command}?", command=f"/{command.name}")))
+        added = [*self._sentences(listed[:EFFECTS_SHOWN]), *phrases.and_more(len(listed) - EFFECTS_SHOWN)]
+        added += describe_score_changes(preview.scores)
+        return replace(card, text=lines(card.text, *added)) if added else card
+
+    def _sentences(self, effects: Iterable[Effect]) -> list[str]:
+        return [each.text.with_times(self._conversation.calendar.absolute) for each in effects]
+
+    def _difference(self, shown: int, now: Preview, otherwise: AnyText) -> str:
+        """One line on how the effects differ from those with the digest `shown`."""
+        before = shown_effects(shown)
+        new = [each for each in now.effects if each.digest not in (before or ())]
+        if new and (before is not None or len(new) == 1):
+            change = " ".join([*self._sentences(new[:1]), *phrases.and_more(len(new) - 1)])
+            return _("Nothing was saved, because this has changed: {change}", change=change)
+        if before is not None and now.digests < before and not otherwise:
+            return _("Nothing was saved, because a part of what you saw no longer applies.")
+        return str(otherwise) or _("Something has changed meanwhile, so nothing was saved.")

@@ -1,0 +1,127 @@
+"""The effects of changing an assignment, its tests, or a due date."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.amendments.assignment_changes import late_with_due, newest_attempts
+from lms_cluster.classroom.amendments.extensions import extended_members
+from lms_cluster.classroom.assignments.assignments import existing_assignment, existing_student
+from lms_cluster.classroom.autograding.settings import autograder_of
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.deadlines.due_dates import due_ms_for
+from lms_cluster.classroom.deadlines.section_dues import section_dues
+from lms_cluster.classroom.deadlines.time_requests import waiting_request
+from lms_cluster.classroom.effect import Effect
+from lms_cluster.classroom.effects.registry import effects_of, without_effects
+from lms_cluster.classroom.questions.personal_messages import undecided_request
+from lms_cluster.classroom.questions.visibility import readable_question
+from lms_cluster.classroom.section_members import SectionNames
+from lms_cluster.classroom.submissions.submissions import attempt_count
+from lms_cluster.classroom.teams.team_submissions import joined_members, team_of
+from lms_cluster.classroom.times import instant_ms, utc
+from lms_cluster.classroom.validation import Fields
+from protos import lms_pb2 as lms
+from protos.command_pb2 import SetAutograder
+from storage.state.models.assignments import Assignment, AssignmentVersion
+from storage.state.sets import tuples
+
+without_effects("create_assignment", "start_trial")
+
+
+def last_change(assignment: Assignment) -> Iterator[Effect]:
+    changes = AssignmentVersion.select(AssignmentVersion.version, AssignmentVersion.author)
+    changes = changes.where(AssignmentVersion.assignment == assignment.number)
+    for version, author in tuples(changes.order_by(AssignmentVersion.version.desc()).limit(1)):
+        yield Effect(
+            "CHANGED_ASSIGNMENT", version, assignment=ids.ASSIGNMENT.id(assignment.number), author=author
+        )
+
+
+@effects_of("change_assignment")
+def _changing(data: lms.NewAssignmentChange, context: ApplyContext) -> Iterator[Effect]:
+    assignment = existing_assignment(data.assignment_id)
+    yield from last_change(assignment)
+    due_ms = instant_ms(data.assignment.due) or 0
+    if due_ms < assignment.due_ms:
+        for student in sorted(
+            late_with_due(assignment, due_ms) - late_with_due(assignment, assignment.due_ms)
+        ):
+            yield Effect("MAKES_LATE", assignment.number, student=student)
+
+
+@effects_of("withdraw_assignment")
+def _withdrawing(data: lms.NewAssignmentWithdrawal, context: ApplyContext) -> Iterator[Effect]:
+    assignment = existing_assignment(data.assignment_id)
+    yield from last_change(assignment)
+    if newest_attempts(assignment).exists():
+        yield Effect("HAS_WORK", assignment=ids.ASSIGNMENT.id(assignment.number))
+
+
+@effects_of("set_autograder", "rerun_tests")
+def _testing(data: SetAutograder | lms.NewRerun, context: ApplyContext) -> Iterator[Effect]:
+    id_ = (data.request if isinstance(data, SetAutograder) else data).assignment_id
+    if tests := autograder_of(existing_assignment(id_)):
+        file = tests.settings.tests.name
+        yield Effect("CURRENT_TESTS", tests.settings, assignment=id_, file=file, author=tests.author_id)
+
+
+@effects_of("grant_extension")
+def _extending(data: lms.NewExtension, context: ApplyContext) -> Iterator[Effect]:
+    assignment, student = existing_assignment(data.assignment_id), existing_student(data.student).username
+    students = _extended(assignment, student, instant_ms(data.due) or 0)
+    yield from _team(students)
+    yield from _replaced_dates(assignment, students)
+
+
+@effects_of("allow_attempt")
+def _allowing(data: lms.NewExtraAttempt, context: ApplyContext) -> Iterator[Effect]:
+    assignment, student = existing_assignment(data.assignment_id), existing_student(data.student).username
+    team = team_of(assignment, student)
+    yield from _team(joined_members(team) if team else [])
+    yield Effect("USED_ATTEMPTS", student=student, count=attempt_count(assignment, student))
+    if data.HasField("due"):
+        yield from _replaced_dates(assignment, [student])
+
+
+@effects_of("set_section_due")
+def _extending_section(data: lms.NewSectionDue, context: ApplyContext) -> Iterator[Effect]:
+    assignment = existing_assignment(data.assignment_id)
+    sections = SectionNames().existing(Fields(), "sections", data.sections)
+    for due in section_dues([assignment.number]):
+        if due.section in sections:
+            yield Effect("REPLACES_SECTION_DUE", due.cutoff_ms, section=due.section, when=utc(due.due_ms))
+    yield from _replaced_dates(assignment, [])
+
+
+@effects_of("decide_time_request")
+def _deciding(data: lms.NewTimeDecision, context: ApplyContext) -> Iterator[Effect]:
+    """A request never changes, and granting it takes no time away."""
+    query = readable_question(data.query_id, context.author)
+    request = undecided_request(query)
+    due_ms = instant_ms(data.due) or request.requested_due_ms
+    if data.grant and due_ms > due_ms_for(request.assignment, query.asker_id):
+        yield from _team(_extended(request.assignment, query.asker_id, due_ms))
+
+
+@effects_of("send_personal_message")
+def _asking_for_time(data: lms.NewPersonalMessage, context: ApplyContext) -> Iterator[Effect]:
+    if earlier := waiting_request(ids.ASSIGNMENT.number(data.assignment_id) or 0, context.author.username):
+        yield Effect("REPLACES_TIME_REQUEST", when=utc(earlier.requested_due_ms))
+
+
+def _extended(assignment: Assignment, student: str, due_ms: int) -> list[str]:
+    return sorted({student, *extended_members(assignment, student, due_ms_for(assignment, student), due_ms)})
+
+
+def _team(students: Sequence[str]) -> Iterator[Effect]:
+    if len(students) > 1:
+        yield Effect("FOR_TEAM", students=students)
+
+
+def _replaced_dates(assignment: Assignment, students: Sequence[str]) -> Iterator[Effect]:
+    for student in students:
+        if (due_ms := due_ms_for(assignment, student)) > assignment.due_ms:
+            yield Effect("REPLACES_EXTENSION", student=student, when=utc(due_ms))
+    yield Effect("CLASS_DUE", assignment=ids.ASSIGNMENT.id(assignment.number), when=utc(assignment.due_ms))

@@ -1,0 +1,157 @@
+"""The effects of grading, of releasing grades, and of the rules for the course total."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.assignments.assignments import existing_assignment
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.effect import Effect
+from lms_cluster.classroom.effects.registry import effects_of, without_effects
+from lms_cluster.classroom.gradebook.course_total import weight_of
+from lms_cluster.classroom.grading.grades import drafts_of_assignment, drafts_of_team, existing_submission
+from lms_cluster.classroom.grading.pieces import effects_of_saving
+from lms_cluster.classroom.points import points_text
+from lms_cluster.classroom.standing.recalculation import ScoreChange
+from lms_cluster.classroom.standing.stored_grades import newest_grades
+from lms_cluster.classroom.standing.stored_rules import course_rules, grade_groups
+from lms_cluster.classroom.submissions.submissions import newest_submission
+from lms_cluster.classroom.teams.team_submissions import replaced_versions
+from protos import lms_pb2 as lms
+from storage.state.models.grading import FeedbackFile, Regrade, RegradeMessage, RubricScore
+from storage.state.models.submissions import Submission
+from storage.state.models.syllabus import ExtraLateDays
+from storage.state.sets import among, tuples
+
+# Each row of an import names the grade that it replaces.
+without_effects("import_grades", "correct_grades", "claim", "divide_grading", "request_regrade")
+
+
+def score_effect(change: ScoreChange) -> Effect:
+    student, assignment = change.grade.student, ids.ASSIGNMENT.id(change.assignment.number)
+    if change.ends_zero:
+        return Effect("ENDS_ZERO", change.is_released, student=student, assignment=assignment)
+    return Effect(
+        "CHANGES_SCORE",
+        (change.is_released, change.score_before, change.maximum_before),
+        student=student,
+        assignment=assignment,
+        points=points_text(change.grade.score),
+        points_max=points_text(change.assignment.maximum),
+    )
+
+
+@effects_of("grade")
+def _grading(data: lms.NewGrade, context: ApplyContext) -> Iterator[Effect]:
+    """The request names the grade that it replaces."""
+    if data.feedback_only or data.excused:
+        return
+    work = existing_submission(data.submission_id) if data.submission_id else None
+    assignment = work.assignment if work else existing_assignment(data.assignment_id)
+    work = work or newest_submission(assignment, data.student)
+    if work is not None and work.attempt:
+        yield Effect("GRADES_ATTEMPT", student=work.student_id, attempt=work.attempt)
+    id_ = ids.ASSIGNMENT.id(assignment.number)
+    yield Effect("GRADES_OUT_OF", assignment=id_, points_max=points_text(assignment.maximum))
+
+
+@effects_of("grade_team")
+def _grading_team(data: lms.NewTeamGrade, context: ApplyContext) -> Iterator[Effect]:
+    yield from _grading(data.grade, context)
+    if not data.replaces:
+        graded = replaced_versions(data, existing_submission(data.grade.submission_id))
+        yield Effect("FOR_TEAM", students=sorted(existing_submission(each).student_id for each in graded))
+
+
+@effects_of("grade_piece")
+def _saving(data: lms.NewPieceGrade, context: ApplyContext) -> Sequence[Effect]:
+    return (
+        [] if data.HasField("grade") else effects_of_saving(existing_submission(data.submission_id), context)
+    )
+
+
+@effects_of("release")
+def _releasing(data: lms.NewRelease, context: ApplyContext) -> Iterator[Effect]:
+    """A request with a version names its grade. Its effects are the teammates' grades that differ from it."""
+    named = 0
+    if data.submission_id:
+        submission = existing_submission(data.submission_id)
+        assignment, named = submission.assignment, submission.number if data.version else 0
+        partners = drafts_of_team(submission) if data.team else []
+        numbers = [submission.number, *(work.number for _, work in partners)]
+    else:
+        assignment = existing_assignment(data.assignment_id)
+        numbers = [number for number, *_ in drafts_of_assignment(assignment, data.sections, context)]
+    grades, parts = newest_grades(among(Submission.number, numbers)), _scores_and_files(numbers)
+    content = {
+        number: (each.earned, each.excused, each.feedback, parts[number, each.version])
+        for number, each in grades.items()
+    }
+    for number, grade in grades.items():
+        if grade.released_ms is not None or content[number] == content.get(named):
+            continue
+        if grade.excused:
+            yield Effect("RELEASES_EXCUSE", number, content[number], student=grade.student)
+        else:
+            points, most = points_text(grade.score), points_text(assignment.maximum)
+            yield Effect(
+                "RELEASES_GRADE",
+                number,
+                content[number],
+                student=grade.student,
+                points=points,
+                points_max=most,
+            )
+
+
+def _scores_and_files(submissions: Sequence[int]) -> dict[tuple[int, int], list[object]]:
+    """The rubric scores and the feedback files, by submission and version."""
+    parts: dict[tuple[int, int], list[object]] = defaultdict(list)
+    earned = 100 * RubricScore.points + RubricScore.hundredths
+    for table, column in ((RubricScore, earned), (FeedbackFile, FeedbackFile.file)):
+        rows = table.select(table.submission, table.version, table.place, column)
+        for submission, version, *part in sorted(tuples(rows.where(among(table.submission, submissions)))):
+            parts[submission, version].append(part)
+    return parts
+
+
+@effects_of("reply_regrade")
+def _closing_request(data: lms.NewRegradeReply, context: ApplyContext) -> Iterator[Effect]:
+    regrade = Regrade.get_or_none(Regrade.number == ids.REGRADE.number(data.regrade_id))
+    if regrade is None or not data.resolve:
+        return
+    student = regrade.submission.student_id
+    messages = RegradeMessage.select().where(RegradeMessage.regrade == regrade.number)
+    last = messages.order_by(RegradeMessage.place.desc()).first()
+    if last is not None and last.place and last.author_id == student:
+        yield Effect("CLOSES_UNANSWERED", student=student, text=last.text)
+    for grade in newest_grades(Submission.number == regrade.submission_id).values():
+        if grade.released_ms is None:
+            yield Effect("KEEPS_DRAFT", student=student)
+
+
+@effects_of("set_grade_weights")
+def _setting_weights(data: lms.NewGradeWeights, context: ApplyContext) -> Iterator[Effect]:
+    if groups := grade_groups(0):
+        names = ", ".join(f"{each.name} {points_text(weight_of(each))} %" for each in groups)
+        yield Effect("REPLACES_WEIGHTS", groups, groups=names)
+
+
+@effects_of("set_course_rules")
+def _setting_rules(data: lms.NewCourseRules, context: ApplyContext) -> Iterator[Effect]:
+    rules = course_rules(0)
+    if data.HasField("late_days") and rules.late_days.days:
+        yield Effect("REPLACES_LATE_DAYS", rules.late_days, count=rules.late_days.days)
+    if data.HasField("letters") and rules.letters.letters:
+        names = ", ".join(
+            f"{each.name} {points_text(each.from_hundredths)}" for each in rules.letters.letters
+        )
+        yield Effect("REPLACES_LETTERS", rules.letters, letters=names)
+
+
+@effects_of("grant_late_days")
+def _granting_late_days(data: lms.NewExtraLateDays, context: ApplyContext) -> Iterator[Effect]:
+    if row := ExtraLateDays.get_or_none(ExtraLateDays.past_term == 0, ExtraLateDays.student == data.student):
+        yield Effect("REPLACES_EXTRA_LATE_DAYS", student=data.student, count=row.days)

@@ -1,0 +1,90 @@
+"""The effects of changing accounts, and of ending a term."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.course.term_dates import assignments_in_term
+from lms_cluster.classroom.course.terms import left_behind
+from lms_cluster.classroom.effect import Effect
+from lms_cluster.classroom.effects.assignments import last_change
+from lms_cluster.classroom.effects.registry import effects_of, without_effects
+from lms_cluster.classroom.mail.links import uninvited
+from lms_cluster.classroom.people.accounts import is_person
+from lms_cluster.classroom.permissions import ADMINISTRATOR, role_name
+from lms_cluster.classroom.privacy.erasure import erased_work, people_to_erase
+from lms_cluster.classroom.section_members import sections_by_user
+from protos import lms_pb2 as lms
+from protos.command_pb2 import ResetPassword
+from storage.state.models.people import User
+from storage.state.sets import among, records
+
+without_effects("add_user", "start_teaching", "set_sections", "change_staff", "set_invitation", "link_group")
+without_effects("set_password", "replace_password", "create_own_link", "create_link_codes", "set_mail")
+
+
+def _users(usernames: Sequence[str]) -> list[User]:
+    return list(
+        records(User.select().where(among(User.username, usernames), is_person()).order_by(User.username))
+    )
+
+
+def _person(user: User, *details: object) -> Effect:
+    return Effect(
+        "FOR_PERSON", details, name=user.display_name, username=user.username, role=role_name(user.role)
+    )
+
+
+@effects_of("set_disabled", "rename_user", "reset_password")
+def _changing_account(
+    data: lms.NewDisabling | lms.NewName | ResetPassword, context: ApplyContext
+) -> Iterator[Effect]:
+    return map(_person, _users([(data.code if isinstance(data, ResetPassword) else data).username]))
+
+
+@effects_of("import_roster")
+def _importing(data: lms.NewRoster, context: ApplyContext) -> Iterator[Effect]:
+    usernames = [*(row.username for row in data.rows), *(each.username for each in data.renames)]
+    sections = sections_by_user([row.username for row in data.rows if row.sections])
+    for user in _users(usernames):
+        yield _person(user, user.sourced_id, user.email, user.left_term, sections.get(user.username, []))
+
+
+@effects_of("decide_join_requests")
+def _approving(data: lms.NewJoinDecisions, context: ApplyContext) -> Iterator[Effect]:
+    """Several people can approve at once, because the command skips what is decided already."""
+    if context.author.roles & ADMINISTRATOR:
+        for user in _users([each.username for each in data.approvals if each.take_over]):
+            yield _person(user, user.disabled)
+
+
+@effects_of("mail_invitations")
+def _inviting(data: lms.NewMailInvitations, context: ApplyContext) -> Iterator[Effect]:
+    for user in _users(uninvited(context.now_ms) if data.newcomers else data.usernames):
+        yield _person(user, user.email)
+
+
+@effects_of("erase")
+def _erasing(data: lms.NewErasure, context: ApplyContext) -> Iterator[Effect]:
+    """Nothing here depends on questions: their number could show who asked one."""
+    people = people_to_erase(data)
+    handed_in, own = erased_work([person.username for person in people])
+    yield Effect("ERASES_WORK", handed_in.count(), count=own.count())
+    yield from (_person(each, each.left_term) for each in people)
+
+
+@effects_of("start_term")
+def _starting_term(data: lms.NewTerm, context: ApplyContext) -> Iterator[Effect]:
+    left = left_behind()
+    yield Effect(
+        "ENDS_TERM",
+        left.materials,
+        count=left.students,
+        ungraded=left.ungraded,
+        drafts=left.drafts,
+        unanswered=left.unanswered,
+        scheduled=left.scheduled,
+    )
+    for assignment in list(assignments_in_term(0)):
+        yield from last_change(assignment)

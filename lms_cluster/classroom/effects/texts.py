@@ -1,0 +1,132 @@
+"""The effects of publishing and changing materials, announcements and answers."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.course.schedule import changeable_item, content_of
+from lms_cluster.classroom.effect import Effect
+from lms_cluster.classroom.effects.registry import effects_of, without_effects
+from lms_cluster.classroom.materials.material_changes import published_material
+from lms_cluster.classroom.questions.gaps import named_questions
+from lms_cluster.classroom.questions.visibility import readable_question, shared_question
+from lms_cluster.classroom.times import utc
+from protos import lms_pb2 as lms
+from protos.command_pb2 import ReplaceMaterial, ScheduleMaterial
+from storage.state.models.course import Announcement
+from storage.state.models.questions import Answer, KnownAnswer, Query
+from storage.state.models.support import SupportContact
+from storage.state.sets import among, tuples
+
+without_effects("publish_material", "read_material", "record_sync", "set_tutoring")
+# The tutor answers once, and the command refuses to endorse an answer that was corrected or is outdated.
+without_effects("ask", "follow_up", "resolve", "rate", "reveal", "endorse", "withdraw")
+
+
+@effects_of("replace_material", "withdraw_material")
+def _changing_material(
+    data: ReplaceMaterial | lms.NewMaterialWithdrawal | ScheduleMaterial, context: ApplyContext
+) -> Iterator[Effect]:
+    material = published_material(data.material_id)
+    reason = "REPLACES_MATERIAL" if isinstance(data, ReplaceMaterial) else "CURRENT_MATERIAL"
+    yield Effect(reason, material.version, material=data.material_id, file=material.file_name)
+
+
+@effects_of("change_schedule")
+def _rescheduling(
+    data: lms.NewScheduleChange | lms.NewScheduledAnnouncement | ScheduleMaterial, context: ApplyContext
+) -> Iterator[Effect]:
+    if data.scheduled_id:
+        row = changeable_item(data.scheduled_id, context)
+        content = content_of(row)
+        text = content.material.title or content.announcement.text
+        yield Effect("CURRENT_SCHEDULED", content, text=text, when=utc(row.at_ms or 0))
+
+
+@effects_of("schedule_material")
+def _scheduling_material(data: ScheduleMaterial, context: ApplyContext) -> Iterator[Effect]:
+    yield from _rescheduling(data, context)
+    if data.material_id and not data.scheduled_id:
+        yield from _changing_material(data, context)
+
+
+@effects_of("announce")
+def _announcing(data: lms.NewAnnouncement, context: ApplyContext) -> Iterator[Effect]:
+    """A client can take the sections from the author's account. Who is in them does not count."""
+    if data.sections:
+        yield Effect("FOR_SECTIONS", sections=", ".join(data.sections))
+
+
+@effects_of("schedule_announcement")
+def _scheduling_announcement(data: lms.NewScheduledAnnouncement, context: ApplyContext) -> Iterator[Effect]:
+    yield from _rescheduling(data, context)
+    yield from _announcing(data.announcement, context)
+
+
+@effects_of("edit_announcement")
+def _editing_announcement(data: lms.NewAnnouncementEdit, context: ApplyContext) -> Iterator[Effect]:
+    if row := Announcement.get_or_none(number=ids.ANNOUNCEMENT.number(data.announcement_id)):
+        yield Effect("CURRENT_TEXT", text=row.text)
+
+
+@effects_of("set_support_contact")
+def _setting_contact(data: lms.NewSupportContact, context: ApplyContext) -> Iterator[Effect]:
+    if row := SupportContact.get_or_none():
+        yield Effect("REPLACES_CONTACT", text=row.text)
+
+
+@effects_of("answer")
+def _answering(data: lms.NewAnswer, context: ApplyContext) -> Iterator[Effect]:
+    query = readable_question(data.query_id, context.author)
+    if data.publish:
+        yield from _faq_entry(query, with_answer=not (data.text or data.files))
+    if data.text:
+        questions = [query, *named_questions("same_query_ids", data.same_query_ids)]
+        for number, text in _newest_answers([each.number for each in questions if each.answered]).items():
+            yield Effect("ALREADY_ANSWERED", question=ids.QUERY.id(number), text=text)
+
+
+@effects_of("correct")
+def _correcting(data: lms.NewCorrection, context: ApplyContext) -> Iterator[Effect]:
+    query = shared_question(data.query_id, context.author)
+    if not query.private:
+        yield from _faq_entry(query, with_answer=False)
+
+
+@effects_of("reword_question")
+def _rewording(data: lms.NewWording, context: ApplyContext) -> Iterator[Effect]:
+    query = shared_question(data.query_id, context.author)
+    yield Effect("CURRENT_TEXT", text=query.wording or query.text)
+    if data.publish:
+        yield from _published_answer(query)
+
+
+@effects_of("edit_answer")
+def _editing_answer(data: lms.NewAnswerEdit, context: ApplyContext) -> Iterator[Effect]:
+    query = readable_question(data.query_id, context.author)
+    this = (Answer.query == query) & (Answer.place == data.answer)
+    if given := Answer.get_or_none(this & Answer.author.is_null(False)):
+        yield Effect("CURRENT_TEXT", text=given.text)
+        if KnownAnswer.get_or_none(KnownAnswer.query == query, KnownAnswer.answer_place == given.place):
+            yield Effect("EDITS_FAQ")
+
+
+def _faq_entry(query: Query, *, with_answer: bool) -> Iterator[Effect]:
+    yield Effect("PUBLISHES_QUESTION", text=query.wording or query.text)
+    if with_answer:
+        yield from _published_answer(query)
+    if known := KnownAnswer.get_or_none(KnownAnswer.query == query):
+        yield Effect("REPLACES_FAQ_ANSWER", text=known.answer)
+
+
+def _published_answer(query: Query) -> Iterator[Effect]:
+    for text in _newest_answers([query.number]).values():
+        yield Effect("PUBLISHES_ANSWER", text=text)
+
+
+def _newest_answers(questions: Sequence[int]) -> dict[int, str]:
+    """The text of the newest answer of an instructor, by question."""
+    rows = Answer.select(Answer.query, Answer.text).order_by(Answer.query, Answer.place)
+    return dict(tuples(rows.where(among(Answer.query, questions), Answer.author.is_null(False))))

@@ -1,0 +1,96 @@
+"""The effects of handing in, and of changing teams."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from itertools import groupby
+
+from lms_cluster.classroom.assignments.assignments import existing_assignment
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.effect import Effect
+from lms_cluster.classroom.effects.registry import effects_of, without_effects
+from lms_cluster.classroom.standing.stored_grades import stored_grades
+from lms_cluster.classroom.submissions.claims import piece_of
+from lms_cluster.classroom.submissions.submissions import newest_submission, plan_attempt
+from lms_cluster.classroom.teams.team_submissions import gets_new_work, joined_members, team_of
+from lms_cluster.classroom.teams.teams import own_team
+from protos import lms_pb2 as lms
+from storage.state.models.submissions import Submission
+from storage.state.models.teams import Team, TeamMember
+from storage.state.sets import among, tuples, values
+
+AFTER_CUTOFF = Effect("HANDS_IN_AFTER_CUTOFF")
+"""Such work replaces nothing until an instructor accepts it, so it is stored whatever its card has shown."""
+
+# An answer names its question and attempt. A time is accepted only for the newest attempt.
+without_effects("answer_quiz", "accept_sent_time")
+
+
+@effects_of("submit")
+def _handing_in(data: lms.NewSubmission, context: ApplyContext) -> Iterator[Effect]:
+    planned, author = plan_attempt(data, context), context.author.username
+    assignment, earlier, lateness = planned.assignment, planned.earlier, planned.lateness_to_confirm(author)
+    if planned.is_held:
+        yield AFTER_CUTOFF
+    if earlier is not None:
+        yield from _replaced_attempt(earlier)
+    if 1 < planned.number == planned.dates.attempts_max:
+        yield Effect("SPENDS_LAST_ATTEMPT")
+    if lateness.late:
+        yield Effect("HANDS_IN_LATE", percent=lateness.percent, late_days=lateness.late_days)
+    if (team := team_of(assignment, author)) is None:
+        return
+    time_ms = planned.sent_ms if planned.is_held else planned.time.counted_ms
+    members = [
+        each
+        for each in joined_members(team)
+        if each == author or gets_new_work(assignment, each, author, time_ms)
+    ]
+    yield Effect("FOR_TEAM", students=members)
+    for member in members:
+        own = newest_submission(assignment, member)
+        if own is not None and own.attempt and (earlier is None or piece_of(own) != piece_of(earlier)):
+            yield Effect("REPLACES_SEPARATE_WORK", student=member, attempt=own.attempt)
+
+
+def _replaced_attempt(earlier: Submission) -> Iterator[Effect]:
+    """Attempt 0 only holds a grade, of which the student must not learn before its release."""
+    if not earlier.attempt:
+        return
+    sender = Submission.get_by_id(piece_of(earlier)).student_id
+    yield Effect("REPLACES_ATTEMPT", student=sender, attempt=earlier.attempt)
+    if any(each.released_ms for each in stored_grades(Submission.number == earlier.number)):
+        yield Effect("REPLACES_GRADED_ATTEMPT", attempt=earlier.attempt)
+
+
+@effects_of("change_team_membership")
+def _joining(data: lms.NewTeamMembership, context: ApplyContext) -> Iterator[Effect]:
+    if not data.team_id or data.leave:
+        return
+    author = context.author.username
+    team = own_team(data.team_id, author)
+    before = team_of(team.assignment, author)
+    partners = [] if before is None or before == team else joined_members(before)
+    if len(partners) > 1:
+        yield Effect("LEAVES_TEAM", students=[each for each in partners if each != author])
+
+
+@effects_of("set_teams")
+def _setting_teams(data: lms.NewTeams, context: ApplyContext) -> Iterator[Effect]:
+    assignment = existing_assignment(data.assignment_id)
+    wanted = {tuple(sorted(team.members)) for team in data.teams}
+    named = {student for team in wanted for student in team}
+    ends_all = data.HasField("team_max") and data.team_max < 2
+    if data.HasField("team_max") and assignment.team_max not in {0, 1, data.team_max}:
+        yield Effect("REPLACES_TEAM_SIZE", count=assignment.team_max)
+    rows = TeamMember.select(TeamMember.team, TeamMember.student).join(Team)
+    rows = rows.where(Team.assignment == assignment.number, TeamMember.joined)
+    for _, group in groupby(sorted(tuples(rows)), lambda row: row[0]):
+        members = tuple(student for _, student in group)
+        if len(members) > 1 and members not in wanted and (ends_all or not named.isdisjoint(members)):
+            yield Effect("CHANGES_TEAM", students=members)
+    work = Submission.select(Submission.student).where(
+        Submission.assignment == assignment.number, Submission.attempt > 0, among(Submission.student, named)
+    )
+    for student in sorted(set(values(work))):
+        yield Effect("SHARES_WORK", student=student)

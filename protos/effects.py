@@ -1,0 +1,70 @@
+"""The effects of writes: their English sentences by reason, and how their digests add up."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+
+LISTED: Mapping[str, str] = {
+    "RELEASES_GRADE": "{student} gets {points} / {points_max}.",
+    "RELEASES_EXCUSE": "{student} is excused.",
+    "REPLACES_EXTENSION": "This replaces the due date of {student}: {when}.",
+    "REPLACES_SECTION_DUE": "This replaces the due date of {section}: {when}.",
+    "REPLACES_TIME_REQUEST": "It replaces your request for {when}.",
+    "REPLACES_SEPARATE_WORK": "This replaces attempt {attempt} of {student}, who has handed in without you.",
+    "REPLACES_WEIGHTS": "This replaces the course total: {groups}.",
+    "REPLACES_LETTERS": "This replaces the letter grades: {letters}.",
+    "REPLACES_LATE_DAYS": "Free late days until now: {count}.",
+    "REPLACES_EXTRA_LATE_DAYS": "Extra late days of {student} until now: {count}.",
+    "REPLACES_CONTACT": "This replaces the contact “{text}”.",
+    "REPLACES_FAQ_ANSWER": "This replaces the answer in the FAQ: “{text}”",
+    "EDITS_FAQ": "The answer also changes in the FAQ, which the whole class reads.",
+    "REPLACES_MATERIAL": "This replaces the file {file} of {material}.",
+    "REPLACES_TEAM_SIZE": "Until now, a team could have {count} members.",
+    "CHANGES_TEAM": "This changes the team of {students}.",
+    "LEAVES_TEAM": "You leave your team with {students}.",
+    "CLOSES_UNANSWERED": "{student} has added to the request: “{text}”",
+    "ALREADY_ANSWERED": "{question} has an answer already: “{text}”",
+}
+"""A card lists these effects."""
+
+DESCRIBED: Mapping[str, str] = {
+    "CHANGES_SCORE": "The score of {student} for {assignment} becomes {points} / {points_max}.",
+    "ENDS_ZERO": "The zero of {student} for {assignment} ends.",
+    "FOR_TEAM": "It is for {students}.",
+    "FOR_SECTIONS": "It goes to {sections}.",
+    "FOR_PERSON": "It concerns {name} ({username}), {role}.",
+    "HANDS_IN_LATE": "The work is late now. Penalty: {percent} %. Late days: {late_days}.",
+    "HANDS_IN_AFTER_CUTOFF": "The work counts only if an instructor accepts it.",
+    "SPENDS_LAST_ATTEMPT": "It is your last attempt.",
+    "REPLACES_ATTEMPT": "{student} has handed in attempt {attempt}.",
+    "REPLACES_GRADED_ATTEMPT": "Attempt {attempt} has a grade.",
+    "GRADES_ATTEMPT": "The grade is for attempt {attempt} of {student}.",
+    "GRADES_OUT_OF": "{assignment} is worth {points_max} points.",
+    "SAVES_COMMENTS": "The chosen comments give {points} / {points_max}.",
+    "KEEPS_DRAFT": "The new grade of {student} is not released.",
+    "USED_ATTEMPTS": "Attempts of {student} so far: {count}.",
+    "CLASS_DUE": "{assignment} is due {when} for the class.",
+    "CHANGED_ASSIGNMENT": "{assignment} was changed by {author}.",
+    "MAKES_LATE": "The work of {student} becomes late.",
+    "HAS_WORK": "Students have handed in work for {assignment}.",
+    "SHARES_WORK": "{student} has handed in work.",
+    "CURRENT_TESTS": "{assignment} has the tests {file}, set by {author}.",
+    "CURRENT_MATERIAL": "{material} has the file {file}.",
+    "CURRENT_SCHEDULED": "“{text}” is scheduled for {when}.",
+    "CURRENT_TEXT": "The text is “{text}”.",
+    "PUBLISHES_QUESTION": "The question is “{text}”.",
+    "PUBLISHES_ANSWER": "The answer is “{text}”.",
+    "ERASES_WORK": "Submissions that are erased: {count}.",
+    "ENDS_TERM": (
+        "Students who leave: {count}. Ungraded: {ungraded}. Drafts: {drafts}. Unanswered: {unanswered}. "
+        "Scheduled: {scheduled}."
+    ),
+}
+"""The card of the write describes these effects in its own words. The sentence says what is different if a
+card has to be shown again."""
+
+
+def digest_of(effects: Iterable[int]) -> int:
+    """The digest of a write, from those of its effects. It depends on no order, a client can add up the
+    previews of a write's parts, and a write without effects has 0."""
+    return sum(set(effects)) % 2**64

@@ -1,0 +1,1 @@
+"""A press does what its card has shown, whatever others write in between."""

@@ -1,0 +1,145 @@
+"""How to get each card in the course of `mid_term`, and what others write meanwhile."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from bot.commands.registry import build_registry
+from bot.core.dates import Calendar
+from bot.core.messages import Role
+from tests.bot.commands.conftest import Clock
+
+
+class Scene(NamedTuple):
+    script: str
+    rival: str = ""
+    """A write after which the press must store nothing."""
+    difference: str = ""
+    """What the first line of the reply then says."""
+    button: str = "confirm:"
+
+
+LONGER = 'alan: /extend A2 ada "2026-11-19 12:00" | [Confirm]'
+LOWER = "alan: /grade S3 clarity:1,proof:2 replaces=v1 Copied?"
+THIRD_GRADE = "alan: /grade S4 clarity:9,proof:10 | /release S4"
+RENAMED = 'boss: /rename ada "Ada King" | [Confirm]'
+NEW_FILE = "alan: newer.md /upload replaces=M1 notify=no"
+OTHER_ANSWER = "alan: /answer Q3 Ask Linus, who has failed twice."
+LATE_DAYS = "alan: /latedays 9 | [Confirm]"
+TEAM_WORK = "linus: final.txt /submit A3 | [Hand in]"
+
+SCENES = {
+    "upload": Scene("grace: doubtful.md /upload replaces=M1 notify=no", NEW_FILE, "newer.md"),
+    "withdrawmaterial": Scene("grace: /withdrawmaterial M1", NEW_FILE, "newer.md"),
+    "announce, own section": Scene("tess: /announce Hello.", "alan: /sections Hall move=tess", "Hall"),
+    "edit": Scene("grace: /edit N1 10:15 -> 11:15", "alan: /edit N1 lecture -> lab | [Confirm]", "The lab"),
+    "edit, answer": Scene("grace: /edit Q3 204 -> 205", "alan: /publish Q3 | [Confirm]", "in the FAQ"),
+    "answergap": Scene("grace: /answergap Q2 Yes. | [Keep]", "alan: /answer Q2 Never."),
+    "dismissgap": Scene("grace: /dismissgap Q2"),
+    "scheduled": Scene("grace: /scheduled P1 now", "alan: /scheduled P1 2026-12-24 09:00", "24 Dec"),
+    "copyassignment": Scene('grace: /copyassignment A2 Again "2026-11-20 12:00"'),
+    "changeassignment": Scene(
+        "grace: /changeassignment A2 rubric clarity:10,proof:20", THIRD_GRADE, "Edsger"
+    ),
+    "changeassignment, text": Scene(
+        "grace: /changeassignment A2 title Lemmas",
+        "alan: /changeassignment A2 instructions New. | [Confirm]",
+        "by Alan",
+    ),
+    "withdrawassignment": Scene("grace: /withdrawassignment A3", TEAM_WORK, "handed in"),
+    "extend": Scene('grace: /extend A2 ada "2026-11-14 12:00"', LONGER, "19 Nov"),
+    "extend, team": Scene(
+        'grace: /extend A3 ada "2026-11-14 12:00"', "alan: /setteams A3 ada edsger | [Confirm]", "Edsger"
+    ),
+    "extend, section": Scene(
+        'grace: /extend A2 Lab "2026-11-14 12:00"', LONGER.replace("ada", "Lab"), "19 Nov"
+    ),
+    "decide": Scene(
+        'grace: /decide Q4 "2026-11-15 12:00"', "alan: /setteams A2 edsger dora | [Confirm]", "Dora"
+    ),
+    "decide, button": Scene(
+        "grace: /questions Q4", "alan: /setteams A2 edsger dora | [Confirm]", "", "Grant"
+    ),
+    "allowattempt": Scene("grace: /allowattempt A6 ada", "alan: /setteams A6 ada dora | [Confirm]", "Dora"),
+    "newquiz": Scene('grace: quiz.txt /newquiz Terms "2026-11-20 12:00"'),
+    "changequiz": Scene("grace: quiz2.txt /changequiz A4", "linus: /quiz A4 | a", "Linus"),
+    "submit": Scene("ada: rough.txt /submit A3", TEAM_WORK, "Linus has handed in attempt 1"),
+    "submit, alone": Scene("ada: /submit A7 Mine.", "ada.2: /submit A7 Better. | [Hand in]", "attempt 1"),
+    "submit, other team": Scene(
+        "ada: /submit A3 Ours.", "alan: /setteams A3 ada edsger | [Confirm]", "Edsger"
+    ),
+    "release, new draft": Scene("grace: /release A2", "alan: /grade S4 clarity:0,proof:0", "Edsger gets 0"),
+    "missing": Scene("grace: /missing A1", "linus: /submit A1 Late. | [Hand in]", "has a submission"),
+    "setteams": Scene("grace: /setteams A3 ada edsger", "alan: /setteams A3 edsger dora | [Confirm]", "Dora"),
+    "tests": Scene("grace: /tests A5 remove", "alan: /tests A5 seconds=7 | [Confirm]", "by Alan"),
+    "tests, settings": Scene(
+        "grace: /tests A5 seconds=9", "alan: /tests A5 seconds=7 | [Confirm]", "by Alan"
+    ),
+    "latedays": Scene("grace: /latedays 5", LATE_DAYS, "9"),
+    "grade, sentence": Scene(
+        "grace: give ada 5 points for Diary", "ada.2: /submit A7 Better. | [Hand in]", "attempt 1"
+    ),
+    "gradenext, button": Scene(
+        "grace: /gradenext A2 | -2 clarity: Hard.",
+        "grace.2: /gradenext A2 | [✓] | -2 proof: A gap.",
+        "comments",
+        "Save",
+    ),
+    "release": Scene("grace: /release A2", LOWER, "Linus gets 3 / 20"),
+    "release, button": Scene("grace: /pending A2", LOWER, "Linus gets 3 / 20", "Release 2"),
+    "release, one": Scene("grace: /submissions S3", LOWER, "3 / 20", "Release it"),
+    "importgrades": Scene("grace: grades.csv /importgrades", "alan: /grade S2 clarity:1,proof:1 replaces=v1"),
+    "importfeedback": Scene("grace: feedback.zip /importfeedback", "ada.2: /submit A2 Again. | [Hand in]"),
+    "weights": Scene("grace: /weights Mine 100: A2", "alan: /weights Theirs 100: A2 | [Confirm]", "Theirs"),
+    "letters": Scene("grace: /letters A 90, F", "alan: /letters Pass 50, Fail | [Confirm]", "Pass 50"),
+    "sync": Scene("grace: course.zip /sync", LATE_DAYS, "9"),
+    "ask": Scene("ada: rough.txt /ask instructor Is this enough?"),
+    "moretime": Scene(
+        'ada: /moretime A2 "2026-11-14 12:00"', 'ada.2: /moretime A2 "2026-11-18 12:00" | [Send]', "18 Nov"
+    ),
+    "followup": Scene("ada: rough.txt /followup Q1 And here?"),
+    "answer": Scene("grace: final.txt /answer Q2 Yes.", "alan: /answer Q2 Never.", "Never."),
+    "resolve": Scene("grace: /resolve R1", "ada.2: /regrade A6 See page 3.", "See page 3."),
+    "publish": Scene("grace: /publish Q3", OTHER_ANSWER, "failed twice"),
+    "rephrase": Scene("grace: /rephrase Q3 exam -> test", OTHER_ANSWER, "failed twice"),
+    "correct": Scene("grace: /correct Q1 By most.", "alan: /correct Q1 By all. | [Confirm]", "By all."),
+    "contact": Scene("grace: /contact Call 111", "alan: /contact Call 222 | [Confirm]", "222"),
+    "importusers": Scene("root: names.csv /importusers", RENAMED, "Ada King"),
+    "resetpassword": Scene("root: /resetpassword ada", RENAMED, "Ada King"),
+    "disable": Scene("root: /disable ada", RENAMED, "Ada King"),
+    "enable": Scene("root: /enable tony"),
+    "rename": Scene('root: /rename ada "Ada Byron"', RENAMED, "Ada King"),
+    "erase": Scene("root: /erase linus", "linus: /submit A7 Mine. | [Hand in]", "erased: 2"),
+    "newterm": Scene("grace: /newterm Spring 2027-02-15 | 2026-10-12", TEAM_WORK, "Ungraded"),
+    "reject": Scene("root: /reject all"),
+    "mailinvite": Scene("root: /mailinvite newcomers", "boss: more.csv /importusers | [Confirm]", "Emil"),
+}
+"""By the command's name, and a variant. A command without a scene gets its example from the help."""
+
+WITHOUT_POST = {"start", "logout", "cluster", "backup"}
+"""These confirm something about the session or the servers, and change nothing in the course."""
+
+UNRELATED = (
+    "clock: 1",
+    "barbara: /submit A2 Also mine. | [Hand in]",
+    "barbara: /submit A7 Dear diary. | [Hand in]",
+    "barbara: /ask instructor Is there a reading week?",
+    'alan: /extend A2 barbara "2026-11-19 12:00" | [Confirm]',
+    "alan: /announce The room has changed. | [Confirm]",
+    "alan: final.txt /upload Timetable notify=no",
+    "boss: /adduser niklaus student Niklaus Wirth | correct horse niklaus",
+)
+ONLY_UNRELATED = {"newterm": (UNRELATED[0], *UNRELATED[4:6])}
+"""The end of a term concerns all its students, work and questions."""
+
+
+def scenes():
+    """One for every command of the router that asks for confirmation, and the variants."""
+    users = {Role.INSTRUCTOR: "grace", Role.STUDENT: "ada", Role.ADMINISTRATOR: "root"}
+    commands = build_registry(None, Calendar(Clock(), None), None).commands.values()
+    examples = {
+        each.name: Scene(f"{next(users[role] for role in users if role in each.roles)}: {each.example}")
+        for each in commands
+        if each.confirm and each.name not in WITHOUT_POST
+    }
+    return examples | SCENES

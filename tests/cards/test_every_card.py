@@ -1,0 +1,89 @@
+"""Shows a card, lets others write, and presses. What is stored is compared row by row with what the same
+press stores when nobody writes in between."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from random import Random
+
+import pytest
+
+from tests.cards.course import mid_term
+from tests.cards.scenes import ONLY_UNRELATED, UNRELATED, scenes
+from tests.seeds import seeds
+
+SCENES = scenes()
+RIVALS = sorted({each.rival for each in SCENES.values() if each.rival})
+_shown_changes = {}
+
+
+async def shown(course, name):
+    """Returns the chat, and the button that writes."""
+    scene = SCENES[name]
+    chat = scene.script.partition(":")[0]
+    await course.play(scene.script)
+    return chat, course.button(chat, scene.button)
+
+
+async def pressed(course, chat, button):
+    before = course.rows()
+    replies = await course.press(chat, button)
+    return course.change_since(before), replies[-1]
+
+
+def asks_again(reply):
+    return reply.refused or any(each.data.startswith("confirm:") for row in reply.buttons for each in row)
+
+
+async def shown_change(name):
+    if name not in _shown_changes:
+        async with mid_term() as course:
+            _shown_changes[name], reply = await pressed(course, *await shown(course, name))
+        assert not asks_again(reply), reply.text.plain
+    return _shown_changes[name]
+
+
+@pytest.mark.parametrize("seed", seeds(8))
+@pytest.mark.parametrize("name", SCENES)
+async def test_a_press_stores_the_shown_change_or_nothing(name, seed):
+    expected = await shown_change(name)
+    assert expected or name == "reveal"  # which only the audit log records
+    others = Random(f"{name} {seed}").sample(RIVALS, 4)
+    async with mid_term() as course:
+        chat, button = await shown(course, name)
+        for script in others:
+            with suppress(LookupError):  # an earlier write can rule it out
+                await course.play(script)
+        change, reply = await pressed(course, chat, button)
+    if asks_again(reply):
+        assert not change, others
+    else:
+        assert change in (expected, {}), (others, change - expected, expected - change)
+
+
+@pytest.mark.parametrize("name", [name for name, scene in SCENES.items() if scene.rival])
+async def test_after_a_rival_write_nothing_is_stored_and_the_new_card_says_what_is_different(name):
+    async with mid_term() as course:
+        chat, button = await shown(course, name)
+        assert not (await course.play(SCENES[name].rival))[-1].refused
+        change, reply = await pressed(course, chat, button)
+        assert not change
+        assert asks_again(reply)
+        assert SCENES[name].difference in reply.text.plain.splitlines()[0]
+        again = [each for row in reply.buttons for each in row if each.data.startswith("confirm:")]
+        if again:
+            change, reply = await pressed(course, chat, *again)
+            assert change
+            assert not asks_again(reply), reply.text.plain
+
+
+@pytest.mark.parametrize("seed", seeds(4))
+@pytest.mark.parametrize("name", SCENES)
+async def test_unrelated_writes_never_bring_the_card_back(name, seed):
+    others = Random(f"{name} {seed}").sample(ONLY_UNRELATED.get(name, UNRELATED), 3)
+    async with mid_term() as course:
+        chat, button = await shown(course, name)
+        for script in others:
+            assert not any(each.refused for each in await course.play(script))
+        _, reply = await pressed(course, chat, button)
+    assert not asks_again(reply), (others, reply.text.plain)

@@ -1,0 +1,120 @@
+"""What happens around a press that the nodes have refused."""
+
+from __future__ import annotations
+
+import pytest
+
+from bot.client import LmsError
+from bot.client.connection import Calls
+from bot.core import effects
+from lms_cluster.classroom.rules_versions import FIFTH_RULES_VERSION
+from lms_cluster.node.replication import Proposer
+from storage.state.models.submissions import Submission
+from tests.cards.course import mid_term
+from tests.cards.scenes import LONGER, LOWER, SCENES, TEAM_WORK
+
+TO_THE_DEADLINE = f"clock: {7 * 24 * 60}"
+REFUSED_IN_TIME = f"""
+{TO_THE_DEADLINE}
+ada: /submit A5 Mine.
+ada.2: /submit A5 From the phone. | [Hand in]
+ada: [Hand in]
+"""
+
+
+def attempts(course, assignment):
+    """Whether each of Ada's attempts is late."""
+    with course.classroom.reading():
+        own = Submission.select().where(Submission.assignment == assignment, Submission.student == "ada")
+        return {row.attempt: row.late for row in own}
+
+
+async def test_work_that_was_pressed_in_time_is_not_late_after_a_long_second_look():
+    async with mid_term() as course:
+        await course.play(f"{REFUSED_IN_TIME}clock: 40\nada: [Hand in]")
+        assert attempts(course, 5) == {1: False, 2: False}
+
+
+async def test_the_second_look_may_last_beyond_the_cutoff():
+    async with mid_term() as course:
+        await course.play(f"{TO_THE_DEADLINE}\nada: rough.txt /submit A3\n{TEAM_WORK}\nada: [Hand in]")
+        await course.play("clock: 20\nada: [Hand in]")
+        assert attempts(course, 3) == {1: False, 2: False}
+
+
+@pytest.mark.parametrize("then", ["clock: 20\nada: final.txt", "clock: 1500\nada: [Hand in]"])
+async def test_other_work_and_a_press_on_another_day_are_late_and_the_card_says_so(then):
+    async with mid_term() as course:
+        assert "LATE" in (await course.play(REFUSED_IN_TIME + then))[-1].text.plain
+        await course.play("ada: [Hand in]")
+        assert attempts(course, 5) == {1: False, 2: True}
+
+
+async def test_a_card_from_before_the_deadline_hands_in_nothing_late():
+    async with mid_term() as course:
+        (card,) = await course.play(f"{TO_THE_DEADLINE}\nada: /submit A5 Mine.\nclock: 9\nada: [Hand in]")
+        assert "The work is late now. Penalty: 10 %." in card.text.plain.splitlines()[0]
+        (card,) = await course.play("clock: 1440\nada: [Hand in]")
+        assert "Penalty: 20 %." in card.text.plain.splitlines()[0]
+        assert attempts(course, 5) == {}
+        await course.play("clock: 60\nada: [Hand in]")
+        assert attempts(course, 5) == {1: True}
+
+
+@pytest.mark.parametrize("name", ["submit", "extend", "release, button"])
+async def test_a_second_press_of_the_old_button_does_not_confirm_the_new_card(name):
+    scene = SCENES[name]
+    chat = scene.script.partition(":")[0]
+    async with mid_term() as course:
+        await course.play(scene.script)
+        button = course.button(chat, scene.button)
+        await course.play(scene.rival)
+        before = course.rows()
+        for _ in range(2):
+            await course.press(chat, button)
+        assert not course.change_since(before)
+
+
+async def test_a_repeated_request_gets_its_stored_outcome_although_the_effects_have_changed(monkeypatch):
+    save = Calls._save
+
+    async def without_answer(*arguments):
+        await save(*arguments)
+        raise LmsError("UNKNOWN", "OUTCOME_UNKNOWN", "The answer was lost.")
+
+    async with mid_term() as course:
+        with monkeypatch.context() as patch:
+            patch.setattr(Calls, "_save", without_answer)
+            await course.play(f"{SCENES['extend'].script} | [Confirm]")
+        await course.play(LONGER)
+        before = course.rows()
+        (reply,) = await course.play("grace: [Check now]")
+        assert reply.saved
+        assert not course.change_since(before)
+
+
+async def test_a_button_is_checked_after_the_bot_has_forgotten_its_effects():
+    async with mid_term() as course:
+        await course.play(f"grace: /pending A2\n{LOWER}")
+        effects._shown.clear()
+        (card,) = await course.play("grace: [Release 2]")
+        assert card.refused
+        assert "Linus gets 3 / 20." in card.text.plain
+
+
+async def test_during_an_upgrade_the_accepting_node_compares_and_no_digest_enters_the_log(monkeypatch):
+    async with mid_term() as course:
+        monkeypatch.setattr(Proposer, "rules_version", lambda _: FIFTH_RULES_VERSION)
+        commands = []
+        course.classroom.after_each(commands.append)
+        assert (await course.play(f"{SCENES['extend'].script}\n{LONGER}\ngrace: [Confirm]"))[-1].refused
+        assert (await course.play("grace: [Confirm]"))[-1].saved
+        assert not any(each.HasField("effects_digest") or each.refused_request_id for each in commands)
+
+
+async def test_showing_a_card_does_nothing_that_is_no_post():
+    async with mid_term() as course:
+        await course.play("root: /backup")
+        assert not course.classroom.kinds["record_backup"]
+        await course.play("root: [Confirm]")
+        assert course.classroom.kinds["record_backup"] == 1

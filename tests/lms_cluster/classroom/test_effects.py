@@ -1,0 +1,78 @@
+"""The digest of a write's effects, as the state machine compares it. tests/cards has the whole way."""
+
+from __future__ import annotations
+
+import hashlib
+
+import pytest
+
+from lms_cluster.classroom.effect import Effect
+from lms_cluster.classroom.effects.registry import EFFECTS
+from lms_cluster.classroom.operations import COMMANDS, POSTS
+from lms_cluster.classroom.state_machine import read_effects
+from lms_cluster.errors import LmsError
+from protos import lms_pb2 as lms
+from tests.lms_cluster.course import MINUTE_MS
+
+
+def preview(course, username, **data):
+    with course.classroom.reading():
+        return read_effects(course.command(username, preview_effects=True, **data)).preview
+
+
+def test_every_command_that_clients_can_post_declares_its_effects():
+    assert set(EFFECTS) == {each.name for each in POSTS.values()}
+
+
+def test_only_those_who_may_write_get_a_preview_and_an_empty_request_breaks_none(course):
+    for username, role in {
+        "ann": lms.ROLE_STUDENT,
+        "grace": lms.ROLE_INSTRUCTOR,
+        "root": lms.ROLE_ADMINISTRATOR,
+    }.items():
+        for name in EFFECTS:
+            if role in COMMANDS[name].roles:
+                assert not preview(course, username, **{name: {}}).digest or name == "start_term"
+            else:
+                with pytest.raises(LmsError, match="Only"):
+                    preview(course, username, **{name: {}})
+
+
+def test_the_encoding_of_a_digest_is_fixed_because_logs_contain_it():
+    effect = Effect("FOR_TEAM", lms.Letter(name="Ä", from_hundredths=5), None, True, students=["ann"])
+    encoded = "[8:FOR_TEAM [[[1 3:1:Ä] [2 1:5]] none 1] [[8:students [3:ann]]]]"
+    assert effect.digest == int.from_bytes(hashlib.sha256(encoded.encode()).digest()[:8])
+
+
+def test_other_feedback_for_the_same_points_is_another_effect_and_a_write_without_a_digest_works(course):
+    release = lms.NewRelease(assignment_id=course.assignment())
+    work = course.submission("ann", release.assignment_id)
+    course.grade(work)
+    shown = preview(course, "grace", release=release)
+    assert [each.text.english for each in shown.effects] == ["Ann gets 15 / 20."]
+    course.accepted("alan", grade=lms.NewGrade(submission_id=work, points=15, feedback="Copied?", version=1))
+    assert course.refused("grace", release=release, effects_digest=shown.digest).reason == "EFFECTS_CHANGED"
+    assert course.accepted("grace", release=release).released == 1
+
+
+@pytest.mark.parametrize("has_work", [False, True])
+def test_the_preview_of_a_student_does_not_depend_on_draft_grades(course, has_work):
+    new = lms.NewSubmission(assignment_id=course.assignment())
+    if has_work:
+        course.submission("ann", new.assignment_id)
+    before = preview(course, "ann", submit=new)
+    course.accepted("grace", grade=lms.NewGrade(assignment_id=new.assignment_id, student="ann", points=3))
+    assert preview(course, "ann", submit=new) == before
+
+
+@pytest.mark.parametrize(
+    ("student", "text", "is_late"),
+    [("ann", "Mine.", False), ("ann", "Better.", True), ("bob", "Mine.", True)],
+)
+def test_only_the_same_work_of_the_same_student_counts_from_a_refused_press(course, student, text, is_late):
+    new = lms.NewSubmission(assignment_id=course.assignment(due_ms=course.now_ms + MINUTE_MS), text="Mine.")
+    course.refused("ann", "first-press", submit=new, effects_digest=1)
+    course.now_ms += 30 * MINUTE_MS
+    new.text = text
+    stored = course.accepted(student, submit=new, refused_request_id="first-press").item.submission
+    assert stored.late is is_late
