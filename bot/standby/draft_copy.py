@@ -27,6 +27,7 @@ DROPPED_MAX = 500
 Commands = Mapping[str, Command]
 
 _KEY = re.compile(r"[0-9a-f]{32}")
+_REFUSED = re.compile(r"([0-9a-f]{32} [0-9a-f]{32})?")
 _MESSAGE = re.compile(r"[0-9]{0,18}")
 _TIMES = ("expires_at", "first_sent", "made_at")
 
@@ -135,7 +136,7 @@ def _written_draft(command: Command, draft: Dialog) -> dict[str, object]:
     return {
         **{
             name: getattr(draft, name)
-            for name in ("command", "origin", "request_id", "card", "sent", *_TIMES)
+            for name in ("command", "origin", "request_id", "card", "sent", "effects", "refused", *_TIMES)
         },
         "item": draft.words.get(command.args[0].name, ""),
         "texts": _texts(command, draft),
@@ -170,6 +171,8 @@ def _read_draft(commands: Commands, content: dict[str, Any], username: str) -> D
         _seconds(content["expires_at"]),
         {command.args[0].name: item} if item else {},
         tuple(map(_read_file, content["files"])),
+        effects=int(content["effects"] or 0) % 2**64,
+        refused=_matching(_REFUSED, content["refused"]),
         first_sent=_seconds(content["first_sent"]),
         made_at=_seconds(content["made_at"]),
         origin=_matching(_KEY, content["origin"]),

@@ -45,7 +45,7 @@ def _archive(files):
 FILES = {
     "raft.md": b"# Raft\n\nA leader is elected by a majority of the servers.\n",
     "newer.md": b"# Raft\n\nA leader needs the votes of most servers.\n",
-    "doubtful.md": b"# Votes\n\n{% if site.later %}\nThree.\n{% endif %}\n",
+    "doubtful.doc": b"An old format, which can hide parts.",
     "rough.txt": b"rough",
     "final.txt": b"final",
     "quiz.txt": b"Who elects a leader?\n- the client\n* a majority\n",

@@ -29,7 +29,7 @@ LATE_DAYS = "alan: /latedays 9 | [Confirm]"
 TEAM_WORK = "linus: final.txt /submit A3 | [Hand in]"
 
 SCENES = {
-    "upload": Scene("grace: doubtful.md /upload replaces=M1 notify=no", NEW_FILE, "newer.md"),
+    "upload": Scene("grace: doubtful.doc /upload replaces=M1 notify=no", NEW_FILE, "newer.md"),
     "withdrawmaterial": Scene("grace: /withdrawmaterial M1", NEW_FILE, "newer.md"),
     "announce, own section": Scene("tess: /announce Hello.", "alan: /sections Hall move=tess", "Hall"),
     "edit": Scene("grace: /edit N1 10:15 -> 11:15", "alan: /edit N1 lecture -> lab | [Confirm]", "The lab"),
@@ -80,8 +80,8 @@ SCENES = {
         "grace: give ada 5 points for Diary", "ada.2: /submit A7 Better. | [Hand in]", "attempt 1"
     ),
     "gradenext, button": Scene(
-        "grace: /gradenext A2 | -2 clarity: Hard.",
-        "grace.2: /gradenext A2 | [✓] | -2 proof: A gap.",
+        "grace: /gradenext A2 others=yes | -2 clarity: Hard.",
+        "grace.2: /gradenext A2 others=yes | [✓] | -2 proof: A gap.",
         "comments",
         "Save",
     ),

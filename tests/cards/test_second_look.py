@@ -54,7 +54,7 @@ async def test_a_card_from_before_the_deadline_hands_in_nothing_late():
     async with mid_term() as course:
         (card,) = await course.play(f"{TO_THE_DEADLINE}\nada: /submit A5 Mine.\nclock: 9\nada: [Hand in]")
         assert "The work is late now. Penalty: 10 %." in card.text.plain.splitlines()[0]
-        (card,) = await course.play("clock: 1440\nada: [Hand in]")
+        (card,) = await course.play("clock: 1500\nada: [Hand in]")
         assert "Penalty: 20 %." in card.text.plain.splitlines()[0]
         assert attempts(course, 5) == {}
         await course.play("clock: 60\nada: [Hand in]")
