@@ -22,6 +22,7 @@ from bot.core.command import Run, Values
 from bot.core.dates import Calendar
 from bot.core.engine import Engine
 from bot.core.messages import FileRef, Incoming, Reply
+from bot.core.rehearsal import REHEARSING
 from bot.core.shown_answers import ShownAnswers
 from bot.store import BotStore
 from demo.classroom import COURSE
@@ -103,7 +104,8 @@ class Course:
             self.saved.append(kind)
 
     async def _watched(self, run: Run, chat: Any, values: Values) -> Any:
-        self.begun.append(chat.running)
+        if not REHEARSING.get():
+            self.begun.append(chat.running)
         return await run(chat, values)
 
 
