@@ -63,6 +63,8 @@ class NotThisArgument(BadValue):
 
 KEEPS_TEXT = ":ask=yes"
 """The end of a Reply.next_message that stores any text as work, which the user can remove again."""
+KEEPS_ESSAY = f":draft=add{KEEPS_TEXT}"
+"""The same, if the work can be long."""
 
 
 class MayBeAnswer(BadValue):
@@ -166,6 +168,12 @@ class Conversation(Protocol[Client_co]):
     shows one sets it. It lasts until a question on another subject, or an hour without a message."""
     line_below: str
     """The offer of help for the next reply, if the message has weak signs of distress."""
+    was_held: bool
+    """Whether the user has pressed a button to go on with this message."""
+
+    def hold(self, label: AnyText) -> Button:
+        """A button that goes on with this message, which is kept only in memory, until the next one."""
+        ...
 
     @property
     def lms(self) -> Client_co:

@@ -30,7 +30,7 @@ from bot.core.effects import digest_in
 from bot.core.errors import NotSignedIn
 from bot.core.i18n import AnyText, _
 from bot.core.known_passwords import KnownPasswords
-from bot.core.last_message import DISTRESS_INTENT, LastMessage
+from bot.core.last_message import DISTRESS_INTENT, GO_ON, Held, LastMessage
 from bot.core.messages import (
     NOTIFICATION_MARK,
     Adapter,
@@ -339,6 +339,11 @@ class ChatConversation:
         if self.dry_run:  # the button is on a card, which it answers
             return self.instead_button(label, self._running, dialog)
         return self.repeat_button(label, dialog)
+
+    def hold(self, label: AnyText) -> Button:
+        tag = steps.request_id_of(self.incoming)[:8]
+        self.to_remember = Held(tag, replace(self.incoming, forwarded=False))
+        return Button(str(label), f"{GO_ON}:{tag}")
 
     def follow(self, reading: Reading) -> None:
         self.to_follow = reading

@@ -17,7 +17,6 @@ from bot.core.conversation import ChatConversation
 from bot.core.dialog_runner import SESSION_ENDED, DialogRunner
 from bot.core.drafts import OUT_OF_SIGHT, Drafts, draft_with, with_edited_files, with_edited_text
 from bot.core.i18n import N_, _, words_in_all_languages
-from bot.core.last_message import GO_ON, Held
 from bot.core.messages import AMBIGUOUS, NOTIFICATION_MARK, Button, Role
 from bot.core.parser import BadLine, Call
 from bot.core.plain_messages import EXPIRED, PlainMessages
@@ -248,11 +247,9 @@ class Dispatcher:
 
     async def _hold_forwarded(self) -> None:
         """The reply neither quotes the text, which may be a password, nor invites a typed "yes"."""
-        tag = steps.request_id_of(self._incoming)[:8]
-        self._conversation.to_remember = Held(tag, replace(self._incoming, forwarded=False))
         await self._runner.send(
             _("That text is forwarded, so I have not used it. Press the button to use it, or type your own."),
-            Button(_("Use the forwarded text"), f"{GO_ON}:{tag}"),
+            self._conversation.hold(_("Use the forwarded text")),
         )
         await self._starter.ask_secret_again()
 

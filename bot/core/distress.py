@@ -12,7 +12,7 @@ from dataclasses import replace
 
 from bot.core import dialog as steps
 from bot.core import parser
-from bot.core.command import KEEPS_TEXT, Command
+from bot.core.command import KEEPS_ESSAY, Command
 from bot.core.conversation import ChatConversation
 from bot.core.i18n import ENGLISH, _, current_language, using_language
 from bot.core.last_message import DISTRESS_INTENT, GO_ON, Distress, LastMessage
@@ -26,7 +26,7 @@ WRITE = "confide"
 PERSONAL = "personal"
 _STAFF = frozenset({Role.INSTRUCTOR, Role.ADMINISTRATOR})
 ESSAY_CHARACTERS_MIN = 200
-"""A shorter message with distress is not stored as an answer unasked, because graders would read it."""
+"""A shorter message with distress is not stored as an essay unasked, because graders would read it."""
 JOINED_CHARACTERS_MAX = 1_000
 
 
@@ -75,7 +75,7 @@ async def holds(
         return False
     if command is not None:
         is_held = not (command.collects or command.takes_any_text)
-    elif (on_reply or ("" if dialog else conversation.expected)).endswith(KEEPS_TEXT):
+    elif (on_reply or ("" if dialog else conversation.expected)).endswith(KEEPS_ESSAY):
         is_held = may_be_secret or not (incoming.files or len(text) >= ESSAY_CHARACTERS_MIN)
     else:
         is_held = may_be_secret or bool(on_reply) or not await _is_work(conversation, text)

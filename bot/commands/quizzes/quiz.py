@@ -39,7 +39,7 @@ from bot.commands.quizzes.text_answers import answer_call, excerpt
 from bot.commands.routing import Chat
 from bot.commands.submissions.submissions import essays_wait, grade_of, receipt_line
 from bot.core import phrases
-from bot.core.command import KEEPS_TEXT, STAFF, STUDENTS, Arg, BadValue, Choice, MayBeAnswer, Subject, Values
+from bot.core.command import STAFF, STUDENTS, Arg, BadValue, Choice, MayBeAnswer, Subject, Values
 from bot.core.i18n import N_, AnyText, _, ngettext, words_in_all_languages
 from bot.core.messages import Button, Poll, Reply, Role
 from bot.core.richtext import Text, bold, join, lines, plain, units
@@ -70,7 +70,7 @@ def _question_and_attempt(word: str) -> tuple[int, ...]:
 
 
 def _step(word: str) -> str:
-    if word.partition("-")[0] not in {text_answers.SAVE, text_answers.REMOVE, text_answers.INSTEAD}:
+    if word.partition("-")[0] not in text_answers.STEPS:
         raise BadValue(_("Use the buttons below your text."))
     return word
 
@@ -160,13 +160,17 @@ async def take_quiz(chat: Chat, values: Values) -> Reply:
     if values["question"] is None:
         return await _continue(chat, assignment, quiz)
     asked = values["question"]
-    if values["draft"]:
+    if values["draft"] and not values["ask"]:
         return await _press(chat, assignment, quiz, asked, values["draft"])
     if values["answer"] is None:
         # Begins another attempt.
         return await _continue(chat, assignment, quiz, again=asked[1] == quiz.attempt)
+    doubt = None
+    if values["ask"] and _may_be_in_time(chat, assignment):
+        is_essay = any(each.essay for each in quiz.questions[asked[0] : asked[0] + 1])
+        doubt = await text_answers.ask_first(chat, values["answer"], is_essay=is_essay)
     store = _keep_text if values["ask"] else _answer
-    return await store(chat, assignment, quiz, asked, values["answer"])
+    return doubt or await store(chat, assignment, quiz, asked, values["answer"])
 
 
 # --- students ---
@@ -193,6 +197,12 @@ async def _practise(chat: Chat, round_: Round | None, words: str) -> Reply:
             raise
         return card(str(nothing), buttons=graded)
     return replace(reply, buttons=(*reply.buttons, *((each,) for each in graded)))
+
+
+def _may_be_in_time(chat: Chat, assignment: Assignment) -> bool:
+    sent_at = chat.incoming.sent_at or chat.calendar.now().timestamp()
+    is_recent = sent_at <= ((assignment.closes or assignment.due) + LATE_TEXTS).timestamp()
+    return is_recent or not assignment_rules.refusal(assignment, chat.calendar)
 
 
 async def _keep_text(
@@ -463,8 +473,8 @@ def _ask(
     return Reply(
         text,
         (buttons,) if buttons else (),
-        on_reply=answer + KEEPS_TEXT if may_go_on else answer,
-        next_message=answer + KEEPS_TEXT if question.takes_text else answer,
+        on_reply=text_answers.as_draft(answer, question) if may_go_on else answer,
+        next_message=text_answers.as_draft(answer, question) if question.takes_text else answer,
         poll=poll_of(introduction, question),
     )
 

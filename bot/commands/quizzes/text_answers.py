@@ -3,29 +3,39 @@
 from __future__ import annotations
 
 import hashlib
+import re
 from collections.abc import Sequence
 from dataclasses import replace
 
-from bot.client import Assignment, LmsError, Quiz
+from bot.client import Assignment, LmsError, Quiz, QuizQuestion
 from bot.commands.assignments import assignment_rules
 from bot.commands.quiz_content.display import EXCERPT_CHARACTERS_MAX
 from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import KEEPS_TEXT, MayBeAnswer
+from bot.core.command import KEEPS_ESSAY, KEEPS_TEXT, MayBeAnswer
+from bot.core.distress import ESSAY_CHARACTERS_MIN, PERSONAL
 from bot.core.i18n import AnyText, _, ngettext
 from bot.core.messages import Button, Reply, Role
-from bot.core.plain_messages import SURE
+from bot.core.plain_messages import SURE, VERY_SURE, WORK_CHARACTERS_MIN
 from bot.core.richtext import lines
 from bot.core.understanding import Reading, Sense
 from protos.limits import QUIZ_DRAFT_SEPARATOR, QUIZ_TEXT_CHARACTERS_MAX
 
 SAVE, REMOVE, INSTEAD = "save", "remove", "instead"
 """What a button does with a draft. Its argument adds the tag of the text, so it never acts on another one."""
+STEPS = frozenset({SAVE, REMOVE, INSTEAD, "add"})
+
+_PRIVATE_COMMANDS = frozenset({PERSONAL, "moretime"})
+_SIGN_IN = re.compile(r"(?:log ?in|sign ?in|anmelden)\s+(?:al?s\s+)?(\S+)\s+(.+)", re.IGNORECASE)
 
 
 def answer_call(assignment: Assignment, place: int, attempt: int, version: int | None = None) -> str:
     shown = assignment.version if version is None else version
     return f"quiz:{assignment.id}:question={place + 1}/{attempt}/{shown}"
+
+
+def as_draft(call: str, question: QuizQuestion) -> str:
+    return call + (KEEPS_ESSAY if question.essay else KEEPS_TEXT)
 
 
 def tag_of(text: str) -> str:
@@ -68,6 +78,7 @@ def drafts_card(assignment: Assignment, quiz: Quiz, place: int, other: Reading |
         shown = [
             _("I have “{answer}” as your answer to question {number}.", answer=answer, number=place + 1),
             _("Type another one to change it. To go on, press “Save my answer”."),
+            _("Until then, replaced texts are kept too. Graders may see them, unless you remove them."),
         ]
     shown.append(
         _("If the quiz closes first, what you have sent counts.")
@@ -83,7 +94,38 @@ def drafts_card(assignment: Assignment, quiz: Quiz, place: int, other: Reading |
         ),
     ]
     rows = tuple((each,) for each in buttons)
-    return Reply(lines(*shown), rows, on_reply=call + KEEPS_TEXT, next_message=call + KEEPS_TEXT)
+    keeps = as_draft(call, quiz.questions[place])
+    return Reply(lines(*shown), rows, on_reply=keeps, next_message=keeps)
+
+
+async def ask_first(chat: Chat, text: str, *, is_essay: bool) -> Reply | None:
+    """The reply to a message that may be a password or a request, which graders must not read unasked."""
+    understanding = chat.registry.understanding
+    if chat.was_held or chat.incoming.press or (is_essay and len(text) >= WORK_CHARACTERS_MIN):
+        return None
+    reading = await understanding.read(chat, text) if understanding else None
+    is_secret = _signs_in(chat, text) or (reading is not None and reading.sense is Sense.SECRET)
+    # One word, such as "status", is more often an answer.
+    request = reading if reading and reading.sense is Sense.COMMAND and len(text.split()) > 1 else None
+    if is_essay and len(text) >= ESSAY_CHARACTERS_MIN:
+        asks = request and request.command in _PRIVATE_COMMANDS and request.probability >= VERY_SURE
+    else:
+        asks = is_secret or (request and request.probability >= SURE)
+    if not asks:
+        return None
+    rows = [(chat.hold(_("Use it for the quiz")),)]
+    if request and not is_secret:
+        doubt = _("Not saved: that looks like a request. If it is your answer, press the first button now.")
+        rows.append((chat.instead(request.label, request.command, request.words),))
+    else:
+        doubt = _("Not saved: that looks like a password. If it is your answer, press the button now.")
+    return Reply(lines(doubt), tuple(rows))
+
+
+def _signs_in(chat: Chat, text: str) -> bool:
+    """Whether the text is /login without its slash."""
+    found = _SIGN_IN.fullmatch(text.strip())
+    return found is not None and (found[1].lower() == chat.username or " " not in found[2])
 
 
 async def other_meaning(chat: Chat, text: str) -> Reading | None:
@@ -112,7 +154,7 @@ async def open_question(chat: Chat) -> MayBeAnswer | None:
                     number=place + 1,
                     quiz=phrases.item_label(quiz.id, quiz.title),
                 )
-                call = answer_call(assignment, place, quiz.attempt) + KEEPS_TEXT
+                call = as_draft(answer_call(assignment, place, quiz.attempt), quiz.questions[place])
                 return MayBeAnswer(doubt, _("Use it for the quiz"), call)
     except LmsError:
         pass  # nodes of an earlier release have no such list, and the next call reports an outage

@@ -42,6 +42,7 @@ class Chat:
         self.began_plainly = False
         self.expected = ""
         self.opened_id = ""
+        self.was_held = False
         self.passwords = KnownPasswords()
         self.client = registry.services.client
         self.course_title = registry.services.course_title

@@ -44,7 +44,7 @@ async def stored(chat):
 
 
 async def test_every_message_is_stored_and_none_goes_to_the_tutor(ada, stored, classroom):
-    texts = [FIRST, "Why can there not be two leaders?", "show my grades", "Long. " * 900 + "End.", "draft=x"]
+    texts = [FIRST, "Why can there not be two leaders?", "status", "Long. " * 900 + "End.", "draft=x"]
     for count, text in enumerate(texts, start=1):
         await ada.say(text)
         assert await stored() == ([], texts[:count])
@@ -130,4 +130,39 @@ async def test_a_text_needs_its_button_until_all_nodes_know_drafts(ada, stored, 
     monkeypatch.setattr(Proposer, "_nodes_below", lambda proposer, version: ["n2"] if version > 11 else [])
     assert "Not saved yet" in (await ada.say(FIRST))[0]
     await ada.press("Save my answer")
+    assert await stored() == ([FIRST], [])
+
+
+MORE_TIME = "I am in hospital for my chemotherapy, can I get more time"
+
+
+@pytest.mark.parametrize("is_essay", [True, False])
+@pytest.mark.parametrize(
+    "text", ["my password is hunter2xyz", "login ada hunter2xyz", MORE_TIME, "show my grades"]
+)
+async def test_a_password_or_request_is_stored_only_after_a_press(ada, stored, text, is_essay):
+    if not is_essay:
+        await ada.say(FIRST)
+        await ada.press("Save my answer")
+    assert "Not saved" in (await ada.say(text))[0]
+    assert "hunter2xyz" not in repr(ada.store.load("c1"))
+    await ada.say("leader")
+    await ada.say(text)
+    assert (await stored())[1] == ["leader"]
+    (reply,) = await ada.press("Use it for the quiz")
+    assert (await stored())[1] == ["leader", text]
+    assert is_essay or "replaced texts are kept" in reply
+
+
+async def test_a_request_has_its_own_button(ada, stored):
+    (reply,) = await ada.say(MORE_TIME)
+    (reply,) = await ada.press(reply.rpartition("[")[2].rstrip("]"))
+    assert "do you need more time?" in reply
+    assert await stored() == ([], [])
+
+
+async def test_a_long_cry_for_help_is_no_short_answer(ada, stored):
+    await ada.say(FIRST)
+    await ada.press("Save my answer")
+    await ada.say("I want to kill myself. " + "I have not slept, and everything is too much for me. " * 4)
     assert await stored() == ([FIRST], [])
