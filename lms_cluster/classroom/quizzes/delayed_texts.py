@@ -52,7 +52,7 @@ def hold_text(
     since_then = [each for each in work if each.attempt >= data.attempt]
     earlier = max((each.number for each in work if 0 < each.attempt < data.attempt), default=0)
     waiting = [each for each in held if each.sent_ms and not each.arrived_ms and each.number > earlier]
-    source = max((each.number for each in (*since_then, *waiting)), default=None)
+    source = max((each.number for each in waiting or since_then), default=None)
     answers = QuizAnswer.select().where(
         QuizAnswer.assignment == assignment.number, QuizAnswer.student == student
     )

@@ -8,12 +8,16 @@ from collections.abc import Sequence
 from peewee import Expression
 
 from lms_cluster.classroom.quiz_content.quiz_questions import characters_max, is_right, marking_rules
+from lms_cluster.classroom.standing.penalties import Penalties
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import QUIZ_DRAFT_SEPARATOR, QUIZ_DRAFTS_MAX
+from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import Assignment
 from storage.state.models.quizzes import QuizAnswer
 from storage.state.sets import delete_rows, tuples, update_rows
+
+LATE_NOTE = "[Sent after the due date:]"
 
 
 def drafts_for(place: int, rows: Sequence[QuizAnswer]) -> list[QuizAnswer]:
@@ -52,19 +56,28 @@ def delete_drafts(drafts: Sequence[QuizAnswer]) -> None:
 
 def settle_drafts(assignment: Assignment, quiz: lms.NewQuiz, attempts: Expression, *, marks: bool) -> None:
     """Leaves one row for each question of these attempts, with all its drafts, for staff to grade. With
-    `marks`, a short text whose last draft is right is an ordinary answer instead."""
-    rows = QuizAnswer.select(QuizAnswer.student, QuizAnswer.question, QuizAnswer.number, QuizAnswer.text)
+    `marks`, a short text whose last draft is right is an ordinary answer instead. Late drafts do not make
+    timely ones late: they follow LATE_NOTE, and staff decide what they are worth."""
+    rows = QuizAnswer.select(
+        QuizAnswer.student, QuizAnswer.question, QuizAnswer.number, QuizAnswer.text, QuizAnswer.answered_ms
+    )
     rows = rows.where((QuizAnswer.assignment == assignment.number) & QuizAnswer.is_draft & attempts)
     drafts: dict[tuple[str, int], dict[int, str]] = {}
-    for student, place, number, text in tuples(rows.order_by(QuizAnswer.number)):
+    extensions = Penalties([assignment.number]).extensions
+    late: set[int] = set()
+    for student, place, number, text, answered_ms in tuples(rows.order_by(QuizAnswer.number)):
         drafts.setdefault((student, place), {})[number] = text
+        if has_passed_ms(extensions.due_ms(assignment, student), answered_ms):
+            late.add(number)
     rules = marking_rules(assignment)
     kept: list[tuple[str, bool, int]] = []
     joined: list[tuple[int]] = []
     for (_, place), texts in drafts.items():
-        *earlier, last = texts
-        joined += [(number,) for number in earlier]
-        if marks and is_right(quiz.questions[place], texts[last], rules):
+        last = max(texts.keys() - late or texts.keys())
+        joined += [(number,) for number in texts if number != last]
+        if later := [number for number in texts if number > last]:
+            texts[later[0]] = f"{LATE_NOTE} {texts[later[0]]}"
+        if marks and not later and is_right(quiz.questions[place], texts[last], rules):
             kept.append((texts[last], False, last))
         else:
             kept.append((QUIZ_DRAFT_SEPARATOR.join(texts.values()), True, last))

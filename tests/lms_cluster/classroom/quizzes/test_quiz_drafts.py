@@ -178,3 +178,29 @@ def test_drafts_have_limits_and_keep_what_fits(course):
     for _ in range(QUIZ_DRAFTS_MAX):
         send(course, 1, "leader")
     assert len(seen(course).drafts) == QUIZ_DRAFTS_MAX
+
+
+def test_the_close_between_two_delayed_parts_loses_neither(course):
+    course.accepted("grace", create_assignment=quiz(LEADER, ESSAY, attempts_max=1))
+    take(course, [0])
+    course.now_ms = CLOSES + 600_000
+    send(course, 1, "Two majorities", CLOSES)
+    close(course)
+    send(course, 1, "overlap.", CLOSES)
+    assert WORDS in work(course, accept(course)).text
+
+
+@pytest.mark.parametrize("question", [ESSAY, SHORT])
+@pytest.mark.parametrize("began_in_time", [True, False])
+def test_a_late_draft_does_not_make_a_timely_one_late(course, question, began_in_time):
+    course.accepted("grace", create_assignment=quiz(LEADER, question, due=at(CLOSES - 600_000)))
+    take(course, [0])
+    if began_in_time:
+        send(course, 1, "client")
+    course.now_ms = CLOSES - 1_000
+    send(course, 1, "leader")
+    close(course)
+    assert work(course).late != began_in_time
+    if began_in_time:
+        assert "[Sent after the due date:] leader" in work(course).text
+        assert pending(course) == ["S1"]
