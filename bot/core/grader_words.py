@@ -38,8 +38,9 @@ _IS = r"(?:(?:is|are|was|were|gets?|will\sbe|werden|wurden) )?"
 _REASON = (
     r"(?=\s*(?:$|[,;:.!(])|\s+(?:[-–—]\s|(?:for|because|due|since|as|on|in|from|für|wegen|weil|bei|im)\b))"
 )
+_LIST_OF_GAPS = r"\s+(?:missing|fehlen)\s*[-–—:]\s*\S"  # "17 Missing: tests"
 DEDUCTION = re.compile(
-    rf"\b{_BEFORE_AMOUNT}:?\s+{_AMOUNT}\b|(?<![\w.,/])(?!0\s){_AMOUNT}{_UNIT}\s+{_IS}"
+    rf"\b{_BEFORE_AMOUNT}:?\s+{_AMOUNT}\b|(?<![\w.,/])(?!0\s){_AMOUNT}(?!{_LIST_OF_GAPS}){_UNIT}\s+{_IS}"
     rf"(?:{_AFTER_AMOUNT}{_REASON}|(?:off|deducted|abzug)\s(?!by\b|topic|track|to\b|the mark))",
     re.IGNORECASE,
 )

@@ -13,6 +13,7 @@ LOST = (
     "minus 3",
     "-3 points",
     "3 off",
+    "3 points missing: tests",
     "3 points off for style",
     "3 points were deducted",
     "take 3 points away",
@@ -52,7 +53,10 @@ async def test_lost_points_are_not_proposed_as_the_grade(course: Course, before:
     assert "Points: 12" in reply or "12 / 20" in reply
 
 
-@pytest.mark.parametrize("feedback", ["missing tests", "off by one", "lost the thread", "- 2 typos"])
+@pytest.mark.parametrize(
+    "feedback",
+    ["missing tests", "Missing: tests", "Missing - tests", "off by one", "lost the thread", "- 2 typos"],
+)
 async def test_feedback_may_begin_with_such_a_word(course: Course, feedback: str) -> None:
     grader = await course.sign_in("okonkwo")
     assert f"15 / 20 Feedback: {feedback}" in await grader.say(f"/grade S4 15 {feedback}")
