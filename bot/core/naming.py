@@ -21,6 +21,8 @@ class People:
     or_section: bool = False
     harmless: bool = False
     """The command saves nothing for the person without a card, so a loose fit needs no question."""
+    in_full: bool = False
+    """A wrong guess gives an account away, so only a username or a full name needs no question."""
     unless: Callable[[Any, str], Awaitable[bool]] | None = None
     """Gets the chat and the value. Returns whether that means something else, as "newcomers" does."""
 

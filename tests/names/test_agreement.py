@@ -16,6 +16,8 @@ from bot.commands.common.name_lookup import item_letter
 from bot.commands.common.replies import card
 from bot.core.command import Arg, Command
 from bot.core.messages import Role
+from protos.shared.name_search import Fit
+from protos.shared.person_names import person_fit
 from tests.names.roster import NAMES, TITLES, USERNAMES, completions
 from tests.seeds import seeds
 from tests.understanding.course import Course, Person
@@ -106,8 +108,11 @@ async def test_every_argument_and_its_completion_find_the_same(course: Course, s
             person, line = next(chats[role] for role in chats if role in command.roles), before + item + typed
             if before + item + meant not in await completions(person, line):
                 wrong.append(("completion", line))
-            if arg.people and arg.people.several and "," in typed and not command.always_confirms:
-                assert f"({meant})?" in await person.say(line)  # it could be two people
+            may_be_two = arg.people and arg.people.several and "," in typed
+            needs_full_name = arg.people and arg.people.in_full and typed.lower() != meant
+            is_partial = needs_full_name and person_fit(typed, meant, name) < Fit.ALL_WORDS
+            if (may_be_two or is_partial) and not command.always_confirms:
+                assert f"({meant})?" in await person.say(line)
                 line = "yes"
             if (value := await received(person, line, arg.name)) != item + meant:
                 wrong.append((value, line))

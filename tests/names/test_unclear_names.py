@@ -122,3 +122,22 @@ async def test_students_cannot_search_the_class_but_name_a_partner_in_any_spelli
         assert not any(each in shown for each in ("Zoë", ZOE)), line
         await ben.say("/cancel")
     assert "Invited 王小明 and Jürgen Weiß" in await ben.say("/team A1 王 小明, Weiss, Juergen")
+
+
+async def test_a_sign_in_link_needs_a_username_or_a_full_name(course: Course) -> None:
+    root = await course.sign_in("root")
+    assert "Does “stone” mean Ben Stone" in await root.say("/linkcode stone")
+    await root.say("/cancel")
+    for typed in ("bstone", "ben stone"):
+        assert "A sign-in link for bstone" in await root.say(f"/linkcode {typed}")
+
+
+async def test_two_partners_do_not_become_a_third_student(course: Course) -> None:
+    for username, name in (("x1", "Ilka Roth"), ("x2", "Ilka Marsh"), ("x3", "Roth Quill")):
+        course.classroom.seat(username, name, "student", "correct horse")
+    grace, ben = await course.sign_in("grace"), await course.sign_in("ben")
+    await grace.say("/setteams A1 up to 3")
+    await grace.press("Confirm")
+    assert "Invited" not in await ben.say("/team A1 Ilka, Roth")
+    await ben.say("/cancel")
+    assert "Invited Ilka Roth" in await ben.say("/team A1 Ilka Roth")

@@ -155,7 +155,9 @@ class NameLookup:
             raise BadValue(unknown_users([phrases.shorten(typed)]))
         is_shown = people.harmless or self._command.always_confirms
         may_be_two = people.several and "," in typed
-        if (found.is_sure and not may_be_two) or (is_shown and len(found.usernames) == 1):
+        is_full = found.fit >= Fit.ALL_WORDS or typed.lower() in found.usernames
+        is_sure = found.is_sure and (is_full or not people.in_full)
+        if (is_sure and not may_be_two) or (is_shown and len(found.usernames) == 1):
             return found.usernames[0]
         users = await self._everybody(people)
         sections = {handle(name): name for name in await self._sections(people)}

@@ -65,7 +65,7 @@ WHO = Arg(
     rest=True,
     choices=_newcomers,
     check=_require_enabled,
-    people=People("everybody", all_terms=True, several=True, unless=_means_newcomers),
+    people=People("everybody", all_terms=True, several=True, in_full=True, unless=_means_newcomers),
 )
 
 

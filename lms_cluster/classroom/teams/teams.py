@@ -64,7 +64,7 @@ def _resolve_names(data: lms.NewTeamMembership, zone: ZoneInfo) -> lms.PostRespo
         words = left.pop(0)
         if not all(username in students for username in words.lower().split()):
             # The comma of "Lee, Ann" also separates people.
-            if left and people_called(f"{words}, {left[0]}", students).fit >= Fit.ALL_WORDS:
+            if left and _is_one_name(words, left[0], students):
                 words = f"{words}, {left.pop(0)}"
             found = people_called(words, students)
             if found.is_sure and found.usernames != _with_name(words, students):
@@ -72,6 +72,15 @@ def _resolve_names(data: lms.NewTeamMembership, zone: ZoneInfo) -> lms.PostRespo
         invited.append(words)
     data.invited[:] = invited
     return lms.PostResponse()
+
+
+def _is_one_name(first: str, second: str, students: Mapping[str, str]) -> bool:
+    """Whether the parts are a full name together, and neither names anybody else."""
+    whole = people_called(f"{first}, {second}", students)
+    if whole.fit < Fit.ALL_WORDS:
+        return False
+    others = {username: name for username, name in students.items() if username not in whole.usernames}
+    return all(people_called(part, others).fit < Fit.WORDS for part in (first, second))
 
 
 @command(
