@@ -23,12 +23,14 @@ LISTED: Mapping[str, str] = {
     "CHANGES_TEAM": "This changes the team of {students}.",
     "LEAVES_TEAM": "You leave your team with {students}.",
     "CLOSES_UNANSWERED": "{student} has added to the request: “{text}”",
+    "CLOSES_FOLLOW_UP": "This follow-up has no answer: “{text}”",
     "ALREADY_ANSWERED": "{question} has an answer already: “{text}”",
 }
 """A card lists these effects."""
 
 DESCRIBED: Mapping[str, str] = {
     "CHANGES_SCORE": "The score of {student} for {assignment} becomes {points} / {points_max}.",
+    "RELEASES_FEEDBACK": "The feedback for {student} is “{text}”.",
     "ENDS_ZERO": "The zero of {student} for {assignment} ends.",
     "FOR_TEAM": "It is for {students}.",
     "FOR_SECTIONS": "It goes to {sections}.",

@@ -38,7 +38,8 @@ async def test_work_that_was_pressed_in_time_is_not_late_after_a_long_second_loo
 async def test_the_second_look_may_last_beyond_the_cutoff():
     async with mid_term() as course:
         await course.play(f"{TO_THE_DEADLINE}\nada: rough.txt /submit A3\n{TEAM_WORK}\nada: [Hand in]")
-        await course.play("clock: 20\nada: [Hand in]")
+        assert "For Ada and Linus" in (await course.play("clock: 20\nada: done"))[-1].text.plain
+        await course.play("ada: [Hand in]")
         assert attempts(course, 3) == {1: False, 2: False}
 
 

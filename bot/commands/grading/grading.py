@@ -150,7 +150,9 @@ async def _release_button(chat: Chat, assignment: Assignment, count: int) -> But
     if not chat.roles & MAY_RELEASE or await missing_test_runs(chat, assignment):
         return release
     preview = await chat.lms.effects_of_release(assignment.id)
-    return with_digest(release, remember(preview)) if preview and len(preview.digests) == count else release
+    if preview is None or sum(each.listed for each in preview.effects) != count:
+        return release
+    return with_digest(release, remember(preview))
 
 
 async def _redirect_to_newest(error: LmsError, chat: Chat, submission_id: str) -> Reply | None:

@@ -156,14 +156,13 @@ async def preview_submission(chat: Chat, values: Values) -> Card:
         else assignment.lateness or Lateness(late=has_passed(assignment.due, now))
     )
     team = next((each for each in teams if not each.invited), None)
-    if team is not None and assignment.closes is not None and has_passed(assignment.closes, now):
-        # It is for those who could hand in when it was sent.
-        team = replace(team, members=tuple(replace(each, closed=False) for each in team.members))
+    if team is not None and preview and (recipients := preview.effect("FOR_TEAM")):
+        team = _only_for(team, recipients.values["students"])
     headline = _hand_in_question(assignment)
     first = first_sent(chat, assignment.id)
     advice = sent_earlier.advice(assignment, calendar, first, _sent_at(chat, values)) if lateness.late else ""
     if preview and preview.pressed_at and not lateness.late:
-        advice = _("You pressed in time. If you hand this in unchanged, it counts from that press.")
+        advice = _("You pressed in time. Hand this in now, unchanged, so that it counts from that press.")
     content: list[Text | AnyText] = [
         *describe_files(files),
         *_same_name_warnings(files),
@@ -184,6 +183,16 @@ async def preview_submission(chat: Chat, values: Values) -> Card:
     )
     shown = replace(shown, brief=card(headline, *content).text)
     return Card(shown, f"\n{assignment.title}")  # earlier releases have stored more before it
+
+
+def _only_for(team: Team, names: str) -> Team:
+    """The team as at the time from which the work counts. `names` lists the members who get the work."""
+    return replace(
+        team,
+        members=tuple(
+            replace(each, closed=f", {each.display_name}, " not in f", {names}, ") for each in team.members
+        ),
+    )
 
 
 def _lateness(preview: Preview) -> Lateness:

@@ -89,21 +89,21 @@ def _releasing(data: lms.NewRelease, context: ApplyContext) -> Iterator[Effect]:
         number: (each.earned, each.excused, each.feedback, parts[number, each.version])
         for number, each in grades.items()
     }
-    for number, grade in grades.items():
-        if grade.released_ms is not None or content[number] == content.get(named):
-            continue
+    drafts = [
+        each
+        for number, each in grades.items()
+        if each.released_ms is None and content[number] != content.get(named)
+    ]
+    for grade in drafts:
+        details = grade.submission, grade.earned, parts[grade.submission, grade.version]
         if grade.excused:
-            yield Effect("RELEASES_EXCUSE", number, content[number], student=grade.student)
+            yield Effect("RELEASES_EXCUSE", details, student=grade.student)
         else:
             points, most = points_text(grade.score), points_text(assignment.maximum)
-            yield Effect(
-                "RELEASES_GRADE",
-                number,
-                content[number],
-                student=grade.student,
-                points=points,
-                points_max=most,
-            )
+            yield Effect("RELEASES_GRADE", details, student=grade.student, points=points, points_max=most)
+    for grade in drafts:
+        if grade.feedback:
+            yield Effect("RELEASES_FEEDBACK", student=grade.student, text=grade.feedback)
 
 
 def _scores_and_files(submissions: Sequence[int]) -> dict[tuple[int, int], list[object]]:

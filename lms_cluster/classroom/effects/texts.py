@@ -16,13 +16,13 @@ from lms_cluster.classroom.times import utc
 from protos import lms_pb2 as lms
 from protos.command_pb2 import ReplaceMaterial, ScheduleMaterial
 from storage.state.models.course import Announcement
-from storage.state.models.questions import Answer, KnownAnswer, Query
+from storage.state.models.questions import Answer, FollowUp, KnownAnswer, Query
 from storage.state.models.support import SupportContact
 from storage.state.sets import among, tuples
 
 without_effects("publish_material", "read_material", "record_sync", "set_tutoring")
 # The tutor answers once, and the command refuses to endorse an answer that was corrected or is outdated.
-without_effects("ask", "follow_up", "resolve", "rate", "reveal", "endorse", "withdraw")
+without_effects("ask", "follow_up", "rate", "reveal", "endorse", "withdraw")
 
 
 @effects_of("replace_material", "withdraw_material")
@@ -86,6 +86,16 @@ def _answering(data: lms.NewAnswer, context: ApplyContext) -> Iterator[Effect]:
         questions = [query, *named_questions("same_query_ids", data.same_query_ids)]
         for number, text in _newest_answers([each.number for each in questions if each.answered]).items():
             yield Effect("ALREADY_ANSWERED", question=ids.QUERY.id(number), text=text)
+
+
+@effects_of("resolve")
+def _resolving(data: lms.NewResolution, context: ApplyContext) -> Iterator[Effect]:
+    if data.dismissed_ids or not context.author.is_staff:
+        return
+    query = readable_question(data.query_id, context.author)
+    last = FollowUp.select().where(FollowUp.query == query).order_by(FollowUp.place.desc()).first()
+    if last is not None and last.text and not query.answered:
+        yield Effect("CLOSES_FOLLOW_UP", text=last.text)
 
 
 @effects_of("correct")

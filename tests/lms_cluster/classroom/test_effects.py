@@ -49,7 +49,7 @@ def test_other_feedback_for_the_same_points_is_another_effect_and_a_write_withou
     work = course.submission("ann", release.assignment_id)
     course.grade(work)
     shown = preview(course, "grace", release=release)
-    assert [each.text.english for each in shown.effects] == ["Ann gets 15 / 20."]
+    assert [each.text.english for each in shown.effects if each.listed] == ["Ann gets 15 / 20."]
     course.accepted("alan", grade=lms.NewGrade(submission_id=work, points=15, feedback="Copied?", version=1))
     assert course.refused("grace", release=release, effects_digest=shown.digest).reason == "EFFECTS_CHANGED"
     assert course.accepted("grace", release=release).released == 1
