@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from datetime import timedelta
+from datetime import UTC, datetime, timedelta
 
 from bot.client import Assignment, LmsError, Quiz, QuizAnswer, QuizQuestion
 from bot.commands.assignments import assignment_rules, sent_earlier
@@ -45,6 +45,7 @@ from bot.core.messages import Button, Poll, Reply, Role
 from bot.core.richtext import Text, bold, join, lines, plain, units
 from protos.errors import ERRORS
 from protos.limits import QUESTION_CHARACTERS_MAX
+from protos.shared.deadlines import overdue
 
 QUESTION_UNITS_MAX = 300
 OPTION_UNITS_MAX = 100
@@ -199,10 +200,14 @@ async def _practise(chat: Chat, round_: Round | None, words: str) -> Reply:
     return replace(reply, buttons=(*reply.buttons, *((each,) for each in graded)))
 
 
+def _closed_long_before(assignment: Assignment, time: datetime) -> bool:
+    return overdue(assignment.closes or assignment.due, time) > LATE_TEXTS
+
+
 def _may_be_in_time(chat: Chat, assignment: Assignment) -> bool:
-    sent_at = chat.incoming.sent_at or chat.calendar.now().timestamp()
-    is_recent = sent_at <= ((assignment.closes or assignment.due) + LATE_TEXTS).timestamp()
-    return is_recent or not assignment_rules.refusal(assignment, chat.calendar)
+    sent_at = chat.incoming.sent_at
+    sent = datetime.fromtimestamp(sent_at, UTC) if sent_at else chat.calendar.now()
+    return not (_closed_long_before(assignment, sent) and assignment_rules.refusal(assignment, chat.calendar))
 
 
 async def _keep_text(
@@ -229,7 +234,7 @@ async def _keep_text(
             raise text_answers.before_upgrade(assignment, asked, words) from None
         if not error.needs_upgrade and error.reason not in _ANSWERED | _CLOSED:
             raise
-        if why_not and chat.calendar.now() > (assignment.closes or assignment.due) + LATE_TEXTS:
+        if why_not and _closed_long_before(assignment, chat.calendar.now()):
             raise BadValue(why_not) from None
         hint = _("I have not used this message. /quiz shows where you are, and /cancel leaves the quiz.")
         raise MayBeAnswer(f"{why_not or error.message}\n{hint}") from None

@@ -209,7 +209,9 @@ def test_each_kind_is_read_and_students_see_no_answer_feedback_or_comment(name):
         lines, kinds = bank(name, Random(seed), is_damaged=False)
         quiz = read(name, lines)
         assert list(map(kind_of, quiz.questions)) == kinds, seed
-        assert not re.findall(r"\b[sc]\d+w", " ".join(to_answer(each).plain for each in quiz.questions)), seed
+        assert not re.findall(
+            r"\b[sc]\d+w", " ".join(to_answer(each, quiz.questions).plain for each in quiz.questions)
+        ), seed
         assert not lost(lines, quiz), seed
         asked = {number for number, line in enumerate(lines, start=1) if quiz.questions[0].text in line}
         assert name == "table.csv" or not asked & named_lines(quiz), seed

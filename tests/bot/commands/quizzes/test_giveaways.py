@@ -20,7 +20,7 @@ AIKEN = "A?\nA. x\nB. y\nANSWER: A"
 
 
 def shown(quiz):
-    return "\n".join(to_answer(each).plain for each in quiz.questions)
+    return "\n".join(to_answer(each, quiz.questions).plain for each in quiz.questions)
 
 
 @pytest.mark.parametrize(
