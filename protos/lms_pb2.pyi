@@ -2200,7 +2200,7 @@ class EssayAttempt(_message.Message):
     """The maximum of the essays that the student has written, and of the short texts in `unconfirmed`."""
     @_builtins.property
     def unconfirmed(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
-        """The indexes of the questions whose answers were still drafts when the quiz closed."""
+        """The indexes of the questions for a text that were still open when the quiz closed, with or without drafts."""
 
     def __init__(
         self,
@@ -2302,6 +2302,7 @@ class QuizAnswer(_message.Message):
     RIGHT_FIELD_NUMBER: _builtins.int
     TEXT_FIELD_NUMBER: _builtins.int
     RIGHT_PAIRS_FIELD_NUMBER: _builtins.int
+    LATE_FIELD_NUMBER: _builtins.int
     question: _builtins.int
     """The index of the question, from 0."""
     number: _builtins.str
@@ -2310,6 +2311,8 @@ class QuizAnswer(_message.Message):
     text: _builtins.str
     right_pairs: _builtins.int
     """For a matching question, as soon as `right` is present: how many of its pairs are right."""
+    late: _builtins.bool
+    """In an unfinished attempt: it was sent after the student's due date."""
     @_builtins.property
     def choices(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
         """The indexes of the choices. In a matching question, one for each item."""
@@ -2323,10 +2326,11 @@ class QuizAnswer(_message.Message):
         right: _builtins.bool | None = ...,
         text: _builtins.str = ...,
         right_pairs: _builtins.int = ...,
+        late: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_right", b"_right", "right", b"right"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_right", b"_right", "choices", b"choices", "number", b"number", "question", b"question", "right", b"right", "right_pairs", b"right_pairs", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_right", b"_right", "choices", b"choices", "late", b"late", "number", b"number", "question", b"question", "right", b"right", "right_pairs", b"right_pairs", "text", b"text"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__right: _TypeAlias = _typing.Literal["right"]  # noqa: Y015
     _WhichOneofArgType__right: _TypeAlias = _typing.Literal["_right", b"_right"]  # noqa: Y015
@@ -8203,7 +8207,7 @@ class Filter(_message.Message):
     For users: part of the username, name or sourced_id, or a role.
     """
     pending: _builtins.bool
-    """Only items that wait for the caller: ungraded newest attempts, unanswered questions, begun quizzes."""
+    """Only items that wait for the caller: ungraded newest attempts, unanswered questions."""
     person: _builtins.str
     """Audit records by this user, or the user, by the current or a former username."""
     object: _builtins.str

@@ -18,10 +18,6 @@ class QuizCalls(Calls):
     async def quiz(self, assignment_id: str) -> Quiz:
         return await self._one(Quiz, lms_pb2.KIND_QUIZ, assignment_id)
 
-    async def begun_quizzes(self) -> Sequence[Quiz]:
-        """The first page of the quizzes in which the student has an unfinished attempt."""
-        return (await self._list(Quiz, lms_pb2.KIND_QUIZ, lms_pb2.Filter(pending=True), "")).items
-
     async def add_quiz(
         self,
         request_id: str,

@@ -8,7 +8,6 @@ from enum import Enum
 from typing import TYPE_CHECKING
 
 from bot.core.i18n import LazyText
-from bot.core.score_changes import ScoreChanges
 
 if TYPE_CHECKING:
     from bot.client.derived import (
@@ -842,6 +841,7 @@ class QuizAnswer:
     right: bool | None = None
     text: str = ""
     right_pairs: int = 0
+    late: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -17,12 +17,14 @@ from bot.core.conversation import ChatConversation
 from bot.core.dialog_runner import SESSION_ENDED, DialogRunner
 from bot.core.drafts import OUT_OF_SIGHT, Drafts, draft_with, with_edited_files, with_edited_text
 from bot.core.i18n import N_, _, words_in_all_languages
+from bot.core.known_passwords import MASK
 from bot.core.messages import AMBIGUOUS, NOTIFICATION_MARK, Button, Role
 from bot.core.parser import BadLine, Call
 from bot.core.plain_messages import EXPIRED, PlainMessages
 from bot.core.starter import CommandStarter
 from bot.core.suggestions import suggest
 from bot.core.understanding import Sense
+from bot.core.vocabulary import is_short
 
 _CANCEL = "cancel"
 _LOGIN = "login"
@@ -193,7 +195,7 @@ class Dispatcher:
                 self._runner.expect_secrets(0.0)
             await self._starter.start(call, expired)
         elif not is_answer and has_password:
-            await self._plain.guesses.refuse_password()
+            await self._line_with_password(line)
         elif not is_answer and (self._replies_to_unknown_notification() or (self._on_reply and line)):
             await self._reply(line, expired)
         elif not is_answer and self._replies_with_attachments():
@@ -204,6 +206,18 @@ class Dispatcher:
             await self._unknown_line(line)
         elif prompt := await held_lines.prompt_for(self._conversation, self._runner):
             await self._answer(prompt, line, expired, has_slash=is_command)
+
+    async def _line_with_password(self, line: str) -> None:
+        """Of a text for a quiz, only the password is dropped."""
+        conversation = self._conversation
+        answered = self._on_reply or ("" if self._dialog else conversation.expected)
+        rest = conversation.passwords.masked(self._incoming.chat, line)
+        if self._incoming.files or not answered.endswith(commands.KEEPS_TEXT) or rest in {MASK, line}:
+            await self._plain.guesses.refuse_password()
+            return
+        await self._route(None, rest, None)
+        if conversation.outcome.has_saved or is_short(line):  # otherwise the chat has the only copy
+            await conversation.delete_incoming()
 
     async def _answer(self, prompt: Prompt, line: str, expired: Dialog | None, *, has_slash: bool) -> None:
         """Handles a message that gets its meaning from the prompt."""

@@ -7,6 +7,7 @@ and the offer of help is one line below the answer.
 
 from __future__ import annotations
 
+import re
 from contextlib import suppress
 from dataclasses import replace
 
@@ -18,7 +19,7 @@ from bot.core.i18n import ENGLISH, _, current_language, using_language
 from bot.core.last_message import DISTRESS_INTENT, GO_ON, Distress, LastMessage
 from bot.core.messages import Button, Role
 from bot.core.parser import BadLine, Call
-from bot.core.understanding import Reading, Sense
+from bot.core.understanding import Reading, Sense, Signs, Understanding
 from bot.core.vocabulary import is_short
 
 WRITE = "confide"
@@ -28,6 +29,9 @@ _STAFF = frozenset({Role.INSTRUCTOR, Role.ADMINISTRATOR})
 ESSAY_CHARACTERS_MIN = 200
 """A shorter message with distress is not stored as an essay unasked, because graders would read it."""
 JOINED_CHARACTERS_MAX = 1_000
+SENTENCES_MAX = 20
+_SENTENCE_END = re.compile(r"(?<=[.!?\n])\s*")
+_FIRST_PERSON = re.compile(r"\b(?:i|me|my|myself|ich|mich|mir|mein\w*)\b", re.IGNORECASE)
 
 
 def after_press(last: LastMessage | None) -> Distress | None:
@@ -64,6 +68,9 @@ async def holds(
     # In a group, the previous message can be from anybody.
     before = conversation.last if isinstance(conversation.last, Distress) and incoming.private else None
     signs = await registry.understanding.distress_in(text, after_distress=before is not None)
+    is_essay = (on_reply or ("" if dialog else conversation.expected)).endswith(KEEPS_ESSAY)
+    if signs is None and is_essay and call is None and len(text) >= ESSAY_CHARACTERS_MIN:
+        signs = await _in_one_sentence(registry.understanding, text)
     if signs is None:
         return False
     # English is also the language of chats that have none.
@@ -75,7 +82,7 @@ async def holds(
         return False
     if command is not None:
         is_held = not (command.collects or command.takes_any_text)
-    elif (on_reply or ("" if dialog else conversation.expected)).endswith(KEEPS_ESSAY):
+    elif is_essay:
         is_held = may_be_secret or not (incoming.files or len(text) >= ESSAY_CHARACTERS_MIN)
     else:
         is_held = may_be_secret or bool(on_reply) or not await _is_work(conversation, text)
@@ -89,6 +96,16 @@ async def holds(
         reply = await registry.distress_texts.reply(conversation, is_held)
         await conversation.send(replace(reply, buttons=_buttons(conversation, noted), transient=True))
     return is_held
+
+
+async def _in_one_sentence(understanding: Understanding, essay: str) -> Signs | None:
+    """Clear signs in a sentence about the writer, which the rest of an essay hides from the model."""
+    own = [each for each in _SENTENCE_END.split(essay) if _FIRST_PERSON.search(each)]
+    for sentence in own[-SENTENCES_MAX:]:
+        signs = await understanding.distress_in(sentence, after_distress=False)
+        if signs is not None and not signs.are_weak:
+            return signs
+    return None
 
 
 def _text_of(call: Call, command: Command | None) -> str:

@@ -7,6 +7,8 @@ import re
 import secrets
 
 PASSWORDS_PER_CHAT_MAX = 4
+MASK = "•••"
+"""Replaces a password in a text that is kept."""
 
 
 class KnownPasswords:
@@ -30,13 +32,22 @@ class KnownPasswords:
         return chat in self._known
 
     def occurs_in(self, chat: str, line: str) -> bool:
+        return bool(self._found_in(chat, line))
+
+    def masked(self, chat: str, line: str) -> str:
+        for password in sorted(self._found_in(chat, line), key=len, reverse=True):
+            line = line.replace(password, MASK)
+        return line
+
+    def _found_in(self, chat: str, line: str) -> set[str]:
         """A password that is an ordinary word counts only if it is the whole line."""
         starts = [found.start() for found in re.finditer(r"(?<!\w)\S", line)]
-        return any(
-            self._digest(part) == digest and (part == line or not part.isalpha())
+        return {
+            part
             for length, digest in self._known.get(chat, ())
             for part in (line[start : start + length] for start in starts)
-        )
+            if self._digest(part) == digest and (part == line or not part.isalpha())
+        }
 
     def _digest(self, text: str) -> bytes:
         """Ignores case, because phones capitalise the first letter."""

@@ -35,17 +35,19 @@ from bot.commands.quiz_content.typed_answers import parse_answer_number, parse_t
 from bot.commands.quizzes import router, text_answers
 from bot.commands.quizzes.practice import PRACTICE, Round, begin_practice, continue_practice
 from bot.commands.quizzes.results import results_card
+from bot.commands.quizzes.stated_passwords import without_stated_passwords
 from bot.commands.quizzes.text_answers import answer_call, excerpt
 from bot.commands.routing import Chat
 from bot.commands.submissions.submissions import essays_wait, grade_of, receipt_line
 from bot.core import phrases
-from bot.core.command import STAFF, STUDENTS, Arg, BadValue, Choice, MayBeAnswer, Subject, Values
+from bot.core.command import PREPARED, STAFF, STUDENTS, Arg, BadValue, Choice, MayBeAnswer, Subject, Values
 from bot.core.i18n import N_, AnyText, _, ngettext, words_in_all_languages
+from bot.core.known_passwords import MASK
 from bot.core.messages import Button, Poll, Reply, Role
 from bot.core.richtext import Text, bold, join, lines, plain, units
 from protos.errors import ERRORS
 from protos.limits import QUESTION_CHARACTERS_MAX
-from protos.shared.deadlines import overdue
+from protos.shared.deadlines import has_passed, overdue
 
 QUESTION_UNITS_MAX = 300
 OPTION_UNITS_MAX = 100
@@ -100,6 +102,14 @@ async def _name_of_question(chat: Chat, words: Mapping[str, str]) -> str:
     return _("question {number} of {quiz}", number=number, quiz=phrases.item_label(words["assignment"]))
 
 
+async def _open_question(chat: Chat) -> MayBeAnswer | None:
+    with suppress(LmsError):  # the next call reports an outage
+        found = await find_quizzes(chat) if chat.role is Role.STUDENT else []
+        open_ = [each for each in found if not assignment_rules.refusal(each, chat.calendar)]
+        return await text_answers.open_question(chat, open_)
+    return None
+
+
 @router.command(
     "quiz",
     N_("answer a quiz, practise on the materials, or see results"),
@@ -148,7 +158,7 @@ async def _name_of_question(chat: Chat, words: Mapping[str, str]) -> str:
     ),
     takes_any_text=True,
     subject=Subject(("question", "round", "ask"), _name_of_question),
-    awaits_text=text_answers.open_question,
+    awaits_text=_open_question,
     lists=("assignments",),
 )
 async def take_quiz(chat: Chat, values: Values) -> Reply:
@@ -166,12 +176,13 @@ async def take_quiz(chat: Chat, values: Values) -> Reply:
     if values["answer"] is None:
         # Begins another attempt.
         return await _continue(chat, assignment, quiz, again=asked[1] == quiz.attempt)
+    words = without_stated_passwords(values["answer"], chat.username) if values["ask"] else values["answer"]
+    is_draft = values["ask"] and values.get(PREPARED) != text_answers.SAVE
     doubt = None
-    if values["ask"] and _may_be_in_time(chat, assignment):
+    if is_draft and _may_be_in_time(chat, assignment):
         is_essay = any(each.essay for each in quiz.questions[asked[0] : asked[0] + 1])
-        doubt = await text_answers.ask_first(chat, values["answer"], is_essay=is_essay)
-    store = _keep_text if values["ask"] else _answer
-    return doubt or await store(chat, assignment, quiz, asked, values["answer"])
+        doubt = await text_answers.ask_first(chat, words, is_essay=is_essay)
+    return doubt or await (_keep_text if is_draft else _answer)(chat, assignment, quiz, asked, words)
 
 
 # --- students ---
@@ -231,7 +242,7 @@ async def _keep_text(
     except LmsError as error:
         why_not = assignment_rules.refusal(assignment, chat.calendar)
         if error.needs_upgrade and not why_not:
-            raise text_answers.before_upgrade(assignment, asked, words) from None
+            return text_answers.before_upgrade(chat, place, words)
         if not error.needs_upgrade and error.reason not in _ANSWERED | _CLOSED:
             raise
         if why_not and _closed_long_before(assignment, chat.calendar.now()):
@@ -251,6 +262,13 @@ async def _keep_text(
     if version != assignment.version:
         changed = _("The quiz was changed while you wrote. The question is now:")
         reply = replace(reply, text=lines(changed, heading(quiz.questions[draft.question]), "", reply.text))
+    if MASK in words and MASK not in chat.incoming.text:
+        hidden = _(
+            "I stored {mask} in place of a password. If that was only an example, remove the text, and send "
+            "it again with the example between backticks.",
+            mask=MASK,
+        )
+        reply = replace(reply, text=lines(bold(hidden), reply.text))
     if rest := words[len(draft.text) :].strip():
         cut = _("Your message was too long. It is not saved from here on: “{text}”", text=excerpt(rest))
         reply = replace(reply, text=lines(bold(cut), reply.text))
@@ -349,6 +367,8 @@ async def _continue(
         return _offer(chat, assignment, quiz)
     if not (quiz.answers or quiz.drafts):
         remarks = [*remarks, *_introduction(chat, assignment, quiz)]
+    elif has_passed(assignment.due, chat.calendar.now()) and text_answers.is_in_time(quiz):
+        remarks = [*remarks, _("The due date has passed. A further answer makes the whole quiz late.")]
     return _ask(chat, assignment, quiz, place, remarks)
 
 

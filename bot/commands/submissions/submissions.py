@@ -324,7 +324,8 @@ def essays_wait(submission: Submission, *, for_staff: bool) -> list[str]:
     )
     unconfirmed = [
         _(
-            "The text for question {number} was not confirmed before the close. You decide what it earns.",
+            "Question {number} was still open at the close. You decide what it earns. If a text arrives "
+            "later, /pending lists it under “Sent earlier”.",
             number=place + 1,
         )
         for place in parts.unconfirmed

@@ -295,7 +295,7 @@ def answer_line(place: int, question: lms.QuizQuestion, answer: str | None, is_d
     if answer is None:
         answer = "–"
     elif question.essay or is_draft:
-        answer = f"{question.text}\n{answer}\n"
+        answer = f"{question.text}\n{'–' if is_draft and not answer else answer}\n"
     elif question.items:
         pairs = zip(question.items, chosen(answer), strict=True)
         answer = "; ".join(f"{item} → {question.choices[choice]}" for item, choice in pairs)

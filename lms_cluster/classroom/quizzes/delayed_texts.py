@@ -10,7 +10,7 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import DueDates
 from lms_cluster.classroom.quiz_content.quiz_questions import fix_marking_rules
-from lms_cluster.classroom.quizzes.drafts import fitting_text, settle_drafts
+from lms_cluster.classroom.quizzes.drafts import ANSWER_COLUMNS, fitting_text, settle_drafts
 from lms_cluster.classroom.quizzes.quiz_grades import hold, sheets_of
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
@@ -19,17 +19,6 @@ from storage.state.models.assignments import Assignment
 from storage.state.models.quizzes import QuizAnswer
 from storage.state.models.submissions import Submission
 from storage.state.sets import among, insert_rows, next_number
-
-_COLUMNS = (
-    QuizAnswer.assignment,
-    QuizAnswer.student,
-    QuizAnswer.question,
-    QuizAnswer.answer,
-    QuizAnswer.text,
-    QuizAnswer.is_draft,
-    QuizAnswer.answered_ms,
-    QuizAnswer.received_ms,
-)
 
 
 def was_sent_in_time(assignment: Assignment, dates: DueDates, context: ApplyContext) -> bool:
@@ -68,7 +57,7 @@ def hold_text(
     copies.append((place, "", fitting_text(quiz, place, data.text, rows), True, sent_ms, context.now_ms))
     fix_marking_rules(assignment, context.version)
     is_new = QuizAnswer.number >= next_number(QuizAnswer)
-    insert_rows(_COLUMNS, [(assignment.number, student, *each) for each in copies])
+    insert_rows(ANSWER_COLUMNS, [(assignment.number, student, *each) for each in copies])
     settle_drafts(assignment, quiz, is_new, marks=False)
     (number,) = hold(assignment, quiz, [sheets_of(assignment, is_new, QuizAnswer.student)[student]], context)
     QuizAnswer.update(submission=number).where(is_new).execute()

@@ -1,12 +1,15 @@
 """Texts that a student has sent for a question, and not confirmed. Each message is a row of its own until the
-student answers the question, or the quiz closes for them. Then the drafts are the answer."""
+student answers the question, or the quiz closes for them. Then the drafts are the answer. An empty
+draft stands for a question that was open at the close, and had no text yet."""
 
 from __future__ import annotations
 
+import json
 from collections.abc import Sequence
 
-from peewee import Expression
+from peewee import Expression, fn
 
+from lms_cluster.classroom.points import hundredths_of
 from lms_cluster.classroom.quiz_content.quiz_questions import characters_max, is_right, marking_rules
 from lms_cluster.classroom.standing.penalties import Penalties
 from lms_cluster.errors import lms_error
@@ -15,9 +18,19 @@ from protos.limits import QUIZ_DRAFT_SEPARATOR, QUIZ_DRAFTS_MAX
 from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import Assignment
 from storage.state.models.quizzes import QuizAnswer
-from storage.state.sets import delete_rows, tuples, update_rows
+from storage.state.sets import among, delete_rows, insert_rows, tuples, update_rows
 
 LATE_NOTE = "[Sent after the due date:]"
+ANSWER_COLUMNS = (
+    QuizAnswer.assignment,
+    QuizAnswer.student,
+    QuizAnswer.question,
+    QuizAnswer.answer,
+    QuizAnswer.text,
+    QuizAnswer.is_draft,
+    QuizAnswer.answered_ms,
+    QuizAnswer.received_ms,
+)
 
 
 def drafts_for(place: int, rows: Sequence[QuizAnswer]) -> list[QuizAnswer]:
@@ -54,32 +67,73 @@ def delete_drafts(drafts: Sequence[QuizAnswer]) -> None:
     delete_rows([QuizAnswer.number], [(row.number,) for row in drafts])
 
 
+def add_empty_drafts(assignment: Assignment, quiz: lms.NewQuiz, attempts: Expression) -> None:
+    """Makes staff grade each of these attempts that has stopped at a question for a text. The student may
+    have sent one that is still on its way, or about which a client has asked back."""
+    if not any(each.essay or each.short_text for each in quiz.questions):
+        return
+    rows = QuizAnswer.select(
+        QuizAnswer.student,
+        fn.JSON_GROUP_ARRAY(QuizAnswer.question),
+        fn.SUM(QuizAnswer.is_draft),
+        # With MAX, SQLite takes other columns from that row.
+        QuizAnswer.answered_ms,
+        QuizAnswer.received_ms,
+        fn.MAX(QuizAnswer.number),
+    ).where(QuizAnswer.assignment == assignment.number, attempts)
+    empty = []
+    for student, answered, drafts, *times, _ in tuples(
+        rows.group_by(QuizAnswer.student).order_by(QuizAnswer.student)
+    ):
+        place = min(set(range(len(quiz.questions))) - set(json.loads(answered)), default=None)
+        if drafts or place is None:
+            continue
+        question = quiz.questions[place]
+        if (question.essay or question.short_text) and hundredths_of(question):
+            empty.append((assignment.number, student, place, "", "", True, *times))
+    insert_rows(ANSWER_COLUMNS, empty)
+
+
 def settle_drafts(assignment: Assignment, quiz: lms.NewQuiz, attempts: Expression, *, marks: bool) -> None:
     """Leaves one row for each question of these attempts, with all its drafts, for staff to grade. With
-    `marks`, a short text whose last draft is right is an ordinary answer instead. Late drafts do not make
-    timely ones late: they follow LATE_NOTE, and staff decide what they are worth."""
+    `marks`, a short text whose last draft is right is an ordinary answer instead. Late drafts do not make a
+    timely text late: they follow LATE_NOTE, and staff decide what they are worth."""
+    attempts &= QuizAnswer.assignment == assignment.number
     rows = QuizAnswer.select(
         QuizAnswer.student, QuizAnswer.question, QuizAnswer.number, QuizAnswer.text, QuizAnswer.answered_ms
     )
-    rows = rows.where((QuizAnswer.assignment == assignment.number) & QuizAnswer.is_draft & attempts)
     drafts: dict[tuple[str, int], dict[int, str]] = {}
     extensions = Penalties([assignment.number]).extensions
-    late: set[int] = set()
-    for student, place, number, text, answered_ms in tuples(rows.order_by(QuizAnswer.number)):
+    late: dict[int, str] = {}
+    for student, place, number, text, answered_ms in tuples(
+        rows.where(attempts, QuizAnswer.is_draft).order_by(QuizAnswer.number)
+    ):
         drafts.setdefault((student, place), {})[number] = text
         if has_passed_ms(extensions.due_ms(assignment, student), answered_ms):
-            late.add(number)
+            late[number] = student
+    others = QuizAnswer.select(QuizAnswer.student, fn.MAX(QuizAnswer.answered_ms), QuizAnswer.received_ms)
+    others = others.where(attempts, among(QuizAnswer.student, late.values()), ~among(QuizAnswer.number, late))
+    timely = {
+        student: times
+        for student, *times in tuples(
+            others.group_by(QuizAnswer.student).having(fn.SUM(QuizAnswer.text != ""))
+        )
+        if not has_passed_ms(extensions.due_ms(assignment, student), times[0])
+    }
     rules = marking_rules(assignment)
     kept: list[tuple[str, bool, int]] = []
     joined: list[tuple[int]] = []
-    for (_, place), texts in drafts.items():
-        last = max(texts.keys() - late or texts.keys())
-        joined += [(number,) for number in texts if number != last]
-        if later := [number for number in texts if number > last]:
+    dated: list[tuple[int, ...]] = []
+    for (student, place), texts in drafts.items():
+        *earlier, last = texts
+        joined += [(number,) for number in earlier]
+        if later := [number for number in texts if number in late and student in timely]:
             texts[later[0]] = f"{LATE_NOTE} {texts[later[0]]}"
-        if marks and not later and is_right(quiz.questions[place], texts[last], rules):
+            dated.append((*timely[student], last))
+        if marks and not later and texts[last] and is_right(quiz.questions[place], texts[last], rules):
             kept.append((texts[last], False, last))
         else:
-            kept.append((QUIZ_DRAFT_SEPARATOR.join(texts.values()), True, last))
+            kept.append((QUIZ_DRAFT_SEPARATOR.join(filter(None, texts.values())), True, last))
     update_rows([QuizAnswer.text, QuizAnswer.is_draft], [QuizAnswer.number], kept)
+    update_rows([QuizAnswer.answered_ms, QuizAnswer.received_ms], [QuizAnswer.number], dated)
     delete_rows([QuizAnswer.number], joined)

@@ -25,7 +25,7 @@ from lms_cluster.classroom.quiz_content.quiz_questions import (
     points_for,
     quiz_of,
 )
-from lms_cluster.classroom.quizzes.drafts import settle_drafts
+from lms_cluster.classroom.quizzes.drafts import add_empty_drafts, settle_drafts
 from lms_cluster.classroom.rules_versions import FAIR_POINTS_VERSION, QUIZ_DRAFTS_VERSION, STANDING_VERSION
 from lms_cluster.classroom.standing.grade_versions import is_newest
 from lms_cluster.classroom.standing.penalties import Penalties
@@ -365,6 +365,8 @@ def close_quiz(data: CloseQuiz, context: ApplyContext) -> lms.PostResponse:
     ):
         raise lms_error("NO_UNFINISHED_QUIZ", assignment=data.assignment_id)
     quiz, of_quiz = quiz_of(assignment), Submission.assignment == assignment.number
+    if context.version >= QUIZ_DRAFTS_VERSION:
+        add_empty_drafts(assignment, quiz, is_begun & among(QuizAnswer.student, students))
     settle_drafts(assignment, quiz, is_begun & among(QuizAnswer.student, students), marks=True)
     begun = sheets_of(assignment, is_begun, QuizAnswer.student)
     newest = {each.student: each for each in load_attempts(of_quiz).values()}

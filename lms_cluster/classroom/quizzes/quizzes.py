@@ -244,22 +244,12 @@ def _unfinished(assignment: Assignment, student: str) -> list[QuizAnswer]:
 # --- reading ---
 
 
-@collection(
-    lms.KIND_QUIZ,
-    ids=ids.ASSIGNMENT,
-    see_all=STAFF,
-    see_own=STUDENT,
-    action="see quizzes",
-    filters=["pending"],
-)
+@collection(lms.KIND_QUIZ, ids=ids.ASSIGNMENT, see_all=STAFF, see_own=STUDENT, action="see quizzes")
 def find_quizzes(search: Search) -> list[lms.Item]:
     query = Quiz.select(Quiz, Assignment).join(Assignment)
     student = search.principal.username if search.own else ""
     if student and search.keys is None:
         query = query.where(Assignment.withdrawn_ms.is_null())
-    if search.filter.pending:
-        own = QuizAnswer.select(QuizAnswer.assignment).where(QuizAnswer.student == student)
-        query = query.where(Quiz.assignment.in_(own.where(without_index(QuizAnswer.submission).is_null())))
     rows = list(search.page(query, Assignment.number))
     quizzes = quizzes_of([row.assignment_id for row in rows])
     return [
@@ -284,18 +274,20 @@ def _for_student(assignment: Assignment, quiz: lms.NewQuiz, student: str, now_ms
     data.questions.extend(
         question if data.right_answers else without_right_answers(question) for question in quiz.questions
     )
-    answers = _unfinished(assignment, student)
+    answers, own_ms = _unfinished(assignment, student), extensions.due_ms(assignment, student)
     if not answers:
         answers = _newest_finished(assignment, student)
         if answers:
             data.finished = True
             data.submission_id = ids.SUBMISSION.id(int(answers[0].submission_id or 0))
+        answers = [row for row in answers if row.text or not row.is_draft]
     else:
         data.drafts.extend(
-            lms.QuizAnswer(question=row.question, text=row.text) for row in answers if row.is_draft
+            lms.QuizAnswer(question=row.question, text=row.text, late=has_passed_ms(own_ms, row.answered_ms))
+            for row in answers
+            if row.is_draft
         )
         answers = [row for row in answers if not row.is_draft]
-    own_ms = extensions.due_ms(assignment, student)
     data.marks_wait = not data.right_answers and any(
         each.section and each.due_ms > own_ms and not has_passed_ms(each.cutoff_ms or each.due_ms, now_ms)
         for each in of_class
@@ -307,6 +299,7 @@ def _for_student(assignment: Assignment, quiz: lms.NewQuiz, student: str, now_ms
         data.answers.append(
             answer_message(row.question, question, row.given, rules, graded=graded and not row.is_draft)
         )
+        data.answers[-1].late = not data.finished and has_passed_ms(own_ms, row.answered_ms)
     return data
 
 
@@ -326,7 +319,8 @@ def _for_instructors(assignment: Assignment, quiz: lms.NewQuiz, now_ms: int) -> 
     newest = QuizAnswer.select(fn.MAX(QuizAnswer.number)).group_by(QuizAnswer.student, QuizAnswer.question)
     # An unconfirmed message may be about anything, so results never quote one.
     essays = [place for place, question in enumerate(quiz.questions) if question.essay]
-    is_counted = (~QuizAnswer.is_draft | QuizAnswer.question.in_(essays)) & is_not_held()
+    is_essay = QuizAnswer.question.in_(essays) & (QuizAnswer.text != "")
+    is_counted = (~QuizAnswer.is_draft | is_essay) & is_not_held()
     newest = newest.where(QuizAnswer.assignment == assignment.number, is_counted)
     newest = newest.where(without_index(QuizAnswer.student).in_(counted_in_statistics(assignment)))
     given = QuizAnswer.answer.concat(QuizAnswer.text)

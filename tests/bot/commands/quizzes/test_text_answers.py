@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import replace
 from datetime import timedelta
 
 import pytest
 import pytest_asyncio
 
+from bot.commands.quizzes.stated_passwords import without_stated_passwords
 from bot.core.engine import Engine
 from lms_cluster.node.replication import Proposer
 from tests.bot.commands.quizzes.test_quiz import CLOSES, publish
@@ -122,14 +124,20 @@ async def test_an_essay_with_distress_is_stored_but_a_cry_for_help_is_not(ada, s
     essay = (
         "I want to kill myself. " + "With these words the narrator begins the second chapter. " * 4 + "End."
     )
-    await ada.say(essay)
+    help_, card = await ada.say(essay)
+    assert "talk to a person" in help_
+    assert "is stored, and graders will see it unless you remove it" in card
     assert await stored() == ([], [essay])
+    await ada.press(card.rpartition("[")[2].rstrip("]"))
+    assert await stored() == ([], [])
 
 
-async def test_a_text_needs_its_button_until_all_nodes_know_drafts(ada, stored, monkeypatch):
+@pytest.mark.parametrize("is_reply", [True, False])
+async def test_a_text_needs_its_button_until_all_nodes_know_drafts(ada, stored, monkeypatch, is_reply):
     monkeypatch.setattr(Proposer, "_nodes_below", lambda proposer, version: ["n2"] if version > 11 else [])
-    assert "Not saved yet" in (await ada.say(FIRST))[0]
-    await ada.press("Save my answer")
+    message = replace(ada.incoming(FIRST), reply_to=ada.place.ids[-1] if is_reply else "")
+    assert "only if you press the button before the quiz closes" in as_shown(await ada.hear(message))[0]
+    assert "Question 2 of 2" in (await ada.press("Save my answer"))[0]
     assert await stored() == ([FIRST], [])
 
 
@@ -137,15 +145,12 @@ MORE_TIME = "I am in hospital for my chemotherapy, can I get more time"
 
 
 @pytest.mark.parametrize("is_essay", [True, False])
-@pytest.mark.parametrize(
-    "text", ["my password is hunter2xyz", "login ada hunter2xyz", MORE_TIME, "show my grades"]
-)
-async def test_a_password_or_request_is_stored_only_after_a_press(ada, stored, text, is_essay):
+@pytest.mark.parametrize("text", [MORE_TIME, "ask the instructor anonymously: is this quiz unfair"])
+async def test_a_message_for_an_instructor_is_stored_only_after_a_press(ada, stored, text, is_essay):
     if not is_essay:
         await ada.say(FIRST)
         await ada.press("Save my answer")
     assert "Not saved" in (await ada.say(text))[0]
-    assert "hunter2xyz" not in repr(ada.store.load("c1"))
     await ada.say("leader")
     await ada.say(text)
     assert (await stored())[1] == ["leader"]
@@ -154,11 +159,98 @@ async def test_a_password_or_request_is_stored_only_after_a_press(ada, stored, t
     assert is_essay or "replaced texts are kept" in reply
 
 
+async def test_an_answer_that_looks_like_a_password_or_a_command_is_stored(ada, stored):
+    await ada.say(FIRST)
+    await ada.press("Save my answer")
+    texts = ["sha256sum", "x^2+2*x+1", "login shell script", "password hashing", "show my grades"]
+    for text in texts:
+        await ada.say(text)
+    assert await stored() == ([FIRST], texts)
+
+
+async def test_a_text_is_stored_without_the_password_in_it(ada, stored):
+    long = f"{SECOND} " * 6
+    texts = {
+        "my password is •••": "hunter2xyz",
+        f"{long}My password is ••• btw": "hunter2xyz",
+        f"{long}••• {FIRST}": "correct horse ada",
+    }
+    for text, password in texts.items():
+        assert "in place of a password" in (await ada.say(text.replace("•••", password)))[0]
+        assert password not in repr(ada.store.load("c1"))
+    assert "I did not keep it" in (await ada.say("correct horse ada"))[0]
+    assert await stored() == ([], list(texts))
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "login ada <blue sky river>",
+        "log in as bob with password <hunter2xyz>",
+        "Mein Passwort lautet <blauer Himmel>",
+        "pw: <hunter>",
+        "Oh, <hunter2xyz> is my password.",
+        "If my password is hashed, nobody can read it.",
+        "My password is hashed with a salt, so a table does not help.",
+        "password = sha256(word)",
+        "Say my password is `123456`.",
+        "`my password is 123456`",
+    ],
+)
+def test_only_a_stated_password_is_hidden(text):
+    assert without_stated_passwords(re.sub("[<>]", "", text), "ada") == re.sub("<.*>", "•••", text)
+
+
+@pytest.mark.parametrize("place", ["c1", "another device"])
+async def test_the_first_paragraph_of_a_quiz_is_no_question_in_a_new_session(ada, stored, classroom, place):
+    await ada.say("/logout")
+    await sign_in(ada, place)
+    for text in ("explain quorums", "What is a quorum?"):
+        await ada.say(text, chat=place)
+    assert classroom.kinds["ask"] == 2
+    await ada.say(FIRST, chat=place)
+    await ada.press("Use it for the quiz", place)
+    assert (await stored(), classroom.kinds["ask"]) == (([], [FIRST]), 2)
+
+
+async def test_a_paragraph_that_finds_the_session_ended_is_stored_after_the_sign_in(ada, stored, client):
+    await client.as_user(ada.store.load("c1").token).logout()
+    await ada.say(FIRST)
+    await sign_in(ada)
+    await ada.say(SECOND)
+    assert await stored() == ([], [FIRST, SECOND])
+
+
+async def test_the_button_says_so_if_it_makes_a_timely_text_late(ada, clock):
+    await ada.say("/login grace", chat="staff")
+    await ada.say("correct horse grace", chat="staff")
+    await ada.say(f"/changeassignment A1 cutoff {CLOSES + timedelta(days=2):%F}", chat="staff")
+    await ada.press("Confirm", "staff")
+    await ada.say(FIRST)
+    clock.time = CLOSES + timedelta(hours=1)
+    (reply,) = await ada.say("thanks")
+    assert "[Save, and make the quiz late]" in reply
+    assert "Save my answer" not in reply
+    await ada.press("Remove “thanks”")
+    assert "A further answer makes the whole quiz late" in (await ada.press("Save my answer"))[0]
+    assert "[Save, and make the quiz late]" in (await ada.say("leader"))[0]
+
+
 async def test_a_request_has_its_own_button(ada, stored):
     (reply,) = await ada.say(MORE_TIME)
     (reply,) = await ada.press(reply.rpartition("[")[2].rstrip("]"))
     assert "do you need more time?" in reply
     assert await stored() == ([], [])
+
+
+@pytest.mark.parametrize(
+    ("sentence", "gets_help"),
+    [("I do not want to live any more.", True), ("I kill the leader, and my followers time out.", False)],
+)
+async def test_distress_in_the_middle_of_an_essay_gets_help(ada, stored, sentence, gets_help):
+    essay = " ".join([*[FIRST] * 20, sentence, *[SECOND] * 20])
+    assert ("talk to a person" in "".join(await ada.say(essay))) == gets_help
+    assert await stored() == ([], [essay])
 
 
 async def test_a_long_cry_for_help_is_no_short_answer(ada, stored):

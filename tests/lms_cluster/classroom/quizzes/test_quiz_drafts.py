@@ -6,7 +6,7 @@ import pytest
 
 from lms_cluster.errors import LmsError
 from protos.limits import QUIZ_DRAFTS_MAX
-from protos.lms_pb2 import KIND_QUIZ, KIND_SUBMISSION, NewQuizAnswer, QuizQuestion
+from protos.lms_pb2 import KIND_SUBMISSION, NewQuizAnswer, QuizQuestion
 from tests.lms_cluster.classroom.privacy.conftest import erase
 from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import (
     ESSAY,
@@ -54,8 +54,6 @@ def test_the_messages_of_an_essay_are_the_answer_at_the_close(course, following)
         send(course, 1, text)
     send(course, 1, "thanks", remove_draft=True)
     assert [each.question for each in seen(course).answers] == [0]
-    begun = [course.ids(name, KIND_QUIZ, filter={"pending": True}) for name in ("ann", "bob")]
-    assert begun == [["A1"], []]
     assert not seen(course, "bob").drafts
     close(course)
     assert (points(course), pending(course)) == ([], ["S1"])
@@ -178,6 +176,45 @@ def test_drafts_have_limits_and_keep_what_fits(course):
     for _ in range(QUIZ_DRAFTS_MAX):
         send(course, 1, "leader")
     assert len(seen(course).drafts) == QUIZ_DRAFTS_MAX
+
+
+@pytest.mark.parametrize("question", [ESSAY, SHORT])
+def test_an_attempt_that_stopped_at_a_text_gets_no_automatic_grade(course, question):
+    course.accepted("grace", create_assignment=quiz(LEADER, question, PACE))
+    take(course, [1])
+    close(course)
+    assert (points(course), pending(course), work(course).late) == ([], ["S1"], False)
+    assert (len(seen(course).answers), seen(course, "grace").results[1].answers) == (1, 0)
+    send(course, 1, "The leader.", CLOSES)
+    accepted = accept(course)
+    assert (points(course), pending(course), seen(course).answers[1].text) == ([], [accepted], "The leader.")
+
+
+@pytest.mark.parametrize("rest", [(PACE, ESSAY), (like(ESSAY, points=0),)])
+def test_an_attempt_that_stopped_elsewhere_is_graded_at_the_close(course, rest):
+    course.accepted("grace", create_assignment=quiz(LEADER, *rest))
+    take(course, [0])
+    close(course)
+    assert (points(course), pending(course)) == ([1], [])
+
+
+def test_a_delayed_essay_of_a_second_attempt_keeps_the_other_answers(course):
+    course.accepted("grace", create_assignment=quiz(LEADER, ESSAY, attempts_max=2))
+    take(course, [1], "First.")
+    take(course, [0], attempt=2)
+    close(course)
+    send(course, 1, WORDS, CLOSES, attempt=2)
+    assert work(course, accept(course)).essay_attempt.automatic == 100
+
+
+def test_a_late_draft_does_not_make_the_essay_before_it_late(course):
+    course.accepted("grace", create_assignment=quiz(ESSAY, SHORT, due=at(CLOSES - 600_000)))
+    take(course, WORDS)
+    course.now_ms = CLOSES - 1_000
+    send(course, 1, "leader")
+    close(course)
+    assert (work(course).late, work(course).essay_attempt.automatic) == (False, 0)
+    assert "[Sent after the due date:] leader" in work(course).text
 
 
 def test_the_close_between_two_delayed_parts_loses_neither(course):

@@ -129,9 +129,9 @@ def test_a_quiz_can_be_changed_after_the_author_of_an_essay_and_a_name_in_a_pair
     assert seen(course, "grace").questions[1].choices[0] == "[erased]"
 
 
-def test_the_close_hands_in_a_written_essay_and_grades_an_attempt_without_one(course):
-    course.accepted("grace", create_assignment=quiz(LEADER, ESSAY, PACE))
-    take(course, [0], WORDS)
+def test_the_close_hands_in_a_written_essay_and_grades_an_attempt_that_has_not_reached_it(course):
+    course.accepted("grace", create_assignment=quiz(LEADER, PACE, ESSAY, like(PACE, text="And now?")))
+    take(course, [0], [0], WORDS)
     take(course, [0], student="bob")
     close(course)
     assert (points(course), points(course, "bob"), pending(course)) == ([], [1], ["S1"])

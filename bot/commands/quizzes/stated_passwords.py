@@ -1,0 +1,36 @@
+"""Hides a password that a text itself calls one. The form of a word is not enough: "sha256sum" is an answer.
+Nothing between backticks is hidden."""
+
+from __future__ import annotations
+
+import re
+
+from bot.core.known_passwords import MASK
+
+_NAME = r"(?:pass(?:word|wort|wd)?|pwd?|kennwort)"
+_MINE = rf"\b(?:my|mein) (?:new |neues )?{_NAME}"
+_IS = r"(?: (?:is|to|ist|lautet|zu|auf):? |: ?| = )"
+_ODD_WORD = r"(?=[^\s`]{0,64}[\d@#$%^&*+~])[^\s`]{6,64}"
+_LAST_WORDS = r"[^\s`]+(?: [^\s`]+){0,4}$"
+_SIGN_IN = r"^(?:(?:log|sign) ?(?:me )?in|anmelden|user(?:name)?) (?:al?s )?"
+_CODE = r"```[\s\S]*?```|`[^`\n]*`"
+_STATEMENTS = (
+    rf"(?:^(?:change |set |ändere )?{_MINE}{_IS}|^{_NAME}: )({_LAST_WORDS})",
+    rf"{_MINE}(?:{_IS}| )({_ODD_WORD})",
+    rf"(?<!\S)({_ODD_WORD}) ist? {_MINE}\b",
+    rf"^{_NAME} ({_ODD_WORD})$",
+    rf"{_SIGN_IN}\S+ (?:with )?(?:{_NAME} )?({_ODD_WORD})$",
+)
+"""The group of each is the password."""
+
+
+def without_stated_passwords(text: str, username: str) -> str:
+    own_sign_in = rf"{_SIGN_IN}{re.escape(username)} ({_LAST_WORDS})"
+    return re.sub("|".join([_CODE, *_STATEMENTS, own_sign_in]), _masked, text, flags=re.IGNORECASE)
+
+
+def _masked(found: re.Match[str]) -> str:
+    if found.lastindex is None:
+        return found[0]
+    start, end = found.span(found.lastindex)
+    return found.string[found.start() : start] + MASK + found.string[end : found.end()]
