@@ -38,10 +38,12 @@ from bot.draft_reminders import DraftReminders
 from bot.erased_people import ErasedPeople
 from bot.notifier import Notifier
 from bot.restored_backups import across_restores
+from bot.standby.draft_keeper import DraftKeeper
 from bot.standby.keeper import RecordKeeper, position
 from bot.standby.lease import WAIT_SECONDS, Grant, Lease
-from bot.standby.restoring import SealedChats, report_lost_drafts
+from bot.standby.restoring import SealedChats, recover_drafts
 from bot.standby.seals import Seal
+from bot.standby.shared_drafts import SharedDrafts
 from bot.state_lock import only_one
 from bot.store import BotStore
 from bot.transcript_player import ScriptAdapter, Transcript
@@ -142,7 +144,7 @@ async def run_adapter(
         if not active_only:
             engine.save_in_cluster = keeper.save_ahead
             keeper.note_all()
-            background.append(asyncio.create_task(report_lost_drafts(store, engine)))
+            background.append(asyncio.create_task(recover_drafts(store, engine)))
         background.append(asyncio.create_task(keeper.run()))
     running = asyncio.create_task(adapter.run(handle))
     try:
@@ -292,15 +294,20 @@ async def run_telegram(config: Config, state: Path, settings: TelegramSettings) 
                     webhook if settings.webhook_url else None,
                     settings.file_bytes_max,
                 )
-                await run_adapter(
-                    adapter,
-                    classroom,
-                    store,
-                    erased=erased,
-                    with_alerts=True,
-                    absences=adapter.absences.report,
-                    keeper=RecordKeeper(client, store, chats.describe),
-                )
+                # No browser has a second copy, and Telegram's limits keep the number of writes low.
+                copies = DraftKeeper(client, store, classroom.registry.commands, is_busy=None)
+                drafts = SharedDrafts(client, store, classroom.registry, adapter, copies, time.time)
+                async with copies.running():
+                    await run_adapter(
+                        adapter,
+                        classroom,
+                        store,
+                        erased=erased,
+                        with_alerts=True,
+                        absences=adapter.absences.report,
+                        with_engine=drafts.attach,
+                        keeper=RecordKeeper(client, store, chats.describe),
+                    )
 
             async def serve() -> None:
                 erased = await forget_erased(classroom, store, state)

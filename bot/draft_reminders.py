@@ -80,6 +80,6 @@ class DraftReminders:
             self._store.save(chat, replace(state, drafts=drafts))
 
     async def _has_changed_elsewhere(self, chat: str, draft: Dialog) -> bool:
-        if self._engine.refresh_drafts:
-            await self._engine.refresh_drafts(chat)
+        if self._engine.draft_copies:
+            await self._engine.draft_copies.refresh(chat)
         return all(part_keys(each) != part_keys(draft) for each in self._store.load(chat).drafts)

@@ -67,7 +67,7 @@ class KeptFiles:
         return (self._folder / key).read_bytes()
 
     def has(self, key: str) -> bool:
-        return (self._folder / key).exists()
+        return self._database.execute("SELECT 1 FROM kept_file WHERE key = ?", (key,)).fetchone() is not None
 
     def temporary(self, content: bytes) -> IO[bytes]:
         """A file with the content, which has no name and is gone when it is closed."""

@@ -500,6 +500,8 @@ class Calls:
         release."""
         request = _with_new_id(request)
         request.MergeFrom(_asking_for_effects())
+        if request.WhichOneof("data") in _WITH_DEADLINE and (made_at := MADE_AT.get()):
+            request.made_at.FromMilliseconds(int(1000 * made_at))
         try:
             preview = _preview_in(await self._send(request, [], None))
         except LmsError as error:

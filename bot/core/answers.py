@@ -6,7 +6,7 @@ import re
 from dataclasses import replace
 
 from bot.core import dialog as steps
-from bot.core import draft_questions, parser, unknown_options
+from bot.core import draft_questions, draft_versions, parser, unknown_options
 from bot.core.chat_state import Dialog
 from bot.core.command import AMEND, AMENDMENTS, Arg, BadValue, Command
 from bot.core.conversation import ChatConversation
@@ -146,17 +146,22 @@ class AnswerHandler:
 
     async def press(self, dialog: Dialog, kind: str, rest: str) -> None:
         """`rest` is the data of the button after its kind and tag."""
-        if kind == "pick" and dialog.doubtful:
+        if kind != "pick" and dialog.origin and draft_versions.is_outdated(f":{rest}", dialog):
+            await self._runner.show_other_version(dialog)
+        elif kind == "cancel":
+            await self._runner.cancel(dialog)
+        elif kind == "pick" and dialog.doubtful:
             await self._answer_about_options(dialog, rest)
         elif kind == "pick" and draft_questions.is_answer(rest):
-            await self._runner.advance(*draft_questions.answered(Drafts(self._conversation), dialog, rest))
+            await self._runner.advance(draft_questions.answered(Drafts(self._conversation), dialog, rest))
         elif kind == "pick":
             place, _colon, value = rest.partition(":")
             await self.pick(dialog, place, value)
         elif kind == "done":
             await self.files_done(dialog)
         elif kind == "remove":
-            await self._runner.advance(without_last(self._commands[dialog.command], dialog, rest))
+            what = rest.partition(":")[0]
+            await self._runner.advance(without_last(self._commands[dialog.command], dialog, what))
         elif kind == AMEND:
             if not await self.amends(dialog, rest):
                 await self._runner.refuse_press(OLD_BUTTON)
@@ -240,7 +245,10 @@ class AnswerHandler:
             await self._runner.refuse_press(OLD_BUTTON)
 
     async def _answer_card(self, command: Command, dialog: Dialog, line: str) -> None:
-        if confirms(line, command):
+        is_decision = confirms(line, command) or cancels(line)
+        if is_decision and draft_versions.precedes_reopening(self._incoming, dialog):
+            await self._runner.show_other_version(dialog)
+        elif confirms(line, command):
             await self._runner.advance(replace(dialog, confirmed=True))
         elif cancels(line):
             await self._runner.cancel(dialog)

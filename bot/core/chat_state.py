@@ -121,6 +121,8 @@ class Dialog:
     """When the request was first sent, if it may have to be sent again. In seconds since the epoch."""
     made_at: float = 0.0
     """When the user made the request, less `waited`. It is set together with `first_sent`."""
+    pressed_at: float = 0.0
+    """When the user first confirmed the draft, if they had to check it again."""
     waited: int = 0
     """For how many seconds the user has waited for the questions and cards of this dialog."""
     texts: tuple[TextPart, ...] = ()
@@ -140,6 +142,8 @@ class Dialog:
     """The user was reminded of the draft."""
     resumed: bool = False
     """The draft was opened again after an interruption, and nothing was added since."""
+    resumed_card: str = ""
+    """The last card that has shown the draft while it was `resumed`."""
     joins: str = ""
     """The origin of the draft to which the user has chosen to add this one."""
     unclear: tuple[NameQuestion, ...] = ()
@@ -235,7 +239,7 @@ class ChatState:
     moved_at: float = 0.0
     """When this bot took the chat over from another, until the user's next message (bot.core.moves)."""
     has_lost_draft: bool = False
-    """A draft was lost in a move, and the user has not been told yet."""
+    """The chat had a draft before a move. Unless its copy is found, the user is still to be told."""
     handled: tuple[str, ...] = ()
     """The latest request ids, the newest last: a message that is delivered again is ignored."""
 

@@ -228,6 +228,11 @@ def sent_at(dialog: Dialog) -> float:
     return max(times) if times and all(times) else 0.0
 
 
+def first_confirmed_at(dialog: Dialog) -> float:
+    """The time from which a draft counts after a second look, never before its last part. Otherwise 0."""
+    return max(dialog.pressed_at, sent_at(dialog)) if dialog.pressed_at and sent_at(dialog) else 0.0
+
+
 def source_messages(dialog: Dialog) -> list[str]:
     return [part.message for part in dialog.texts] + [file.message for file in dialog.files]
 

@@ -30,6 +30,7 @@ from bot.core.command import (
 )
 from bot.core.context import using
 from bot.core.conversation import ChatConversation, with_term
+from bot.core.draft_versions import with_version
 from bot.core.drafts import DRAFTS_MAX, OUT_OF_SIGHT, Drafts, item_of, removal_buttons
 from bot.core.drafts import LIFETIME_SECONDS as DRAFT_SECONDS
 from bot.core.effects import CONSENT, Consent, EffectsChanged, with_digest
@@ -46,6 +47,7 @@ from bot.core.score_changes import (
 )
 from bot.core.suspended_dialog import SuspendedDialog
 from bot.core.unused_words import not_acted_on
+from bot.core.vocabulary import confirms
 
 log = logging.getLogger(__name__)
 
@@ -183,9 +185,22 @@ class DialogRunner:
             await self._report_bug(dialog)
 
     async def show_again(self, dialog: Dialog, why: str) -> None:
-        """Shows the open card below the reason. The command does not run."""
-        is_listed = not _has_card(self._registry.commands[dialog.command], dialog)  # by an earlier release
+        """Shows the open card below the reason. The command does not run, but a hand-in keeps its time."""
+        command, incoming = self._registry.commands[dialog.command], self._conversation.incoming
+        if dialog.origin and (
+            incoming.press.startswith("confirm:") or confirms(incoming.text.strip(), command)
+        ):
+            pressed_at = self._with_send_times(dialog).made_at
+            dialog = replace(dialog, pressed_at=dialog.pressed_at or pressed_at)
+        is_listed = not _has_card(command, dialog)  # by an earlier release
         await self.advance(replace(dialog, asks_about_effects=True) if is_listed else dialog, why)
+
+    async def show_other_version(self, draft: Dialog) -> None:
+        """For a decision about a version of the draft that is not the current one."""
+        why = _(
+            "Not handed in yet: your draft may differ from what you saw. Check it, and press again now."
+        )
+        await self.show_again(replace(draft, confirmed=False), why)
 
     async def answer(self, dialog: Dialog, arg: Arg, word: str) -> None:
         """Fill `arg` and continue, or ask for it again."""
@@ -331,11 +346,12 @@ class DialogRunner:
         self, command: Command, dialog: Dialog, error: AnyText, refusal: Refusal | None
     ) -> None:
         saved = [each for each in self._conversation.state.repeatable if each.request_id == dialog.request_id]
-        if saved:
+        if saved and not dialog.origin:
             # The bot stopped while it ran the command, and the message was delivered again.
             await self.advance(saved[0], error)
             return
-        drawn = await Cards(self._conversation, self._secrets).draw(command, dialog, refusal)
+        with using(MADE_AT, dialog.made_at or steps.first_confirmed_at(dialog)):
+            drawn = await Cards(self._conversation, self._secrets).draw(command, dialog, refusal)
         if drawn.card is not None:
             await self._show_card(command, drawn.card, drawn.dialog, error, drawn.label)
         elif self._conversation.incoming.absence:
@@ -353,10 +369,11 @@ class DialogRunner:
     ) -> None:
         confirm = Button(str(confirm_label or _("Confirm")), f"confirm:{steps.tag(dialog)}")
         answers = (
-            with_digest(confirm, dialog.effects or 0),
-            Button(_("Cancel"), f"cancel:{steps.tag(dialog)}"),
+            with_digest(with_version(confirm, dialog), dialog.effects or 0),
+            with_version(Button(_("Cancel"), f"cancel:{steps.tag(dialog)}"), dialog),
         )
         removals = removal_buttons(command, dialog) if command.collects else ()
+        removals = tuple(with_version(each, dialog) for each in removals)
         own = (tuple(_with_tag(button, dialog) for button in row) for row in card.buttons)
         rows = (*own, answers, *((removals,) if removals else ()))
         await self.suspended.drop()
@@ -460,6 +477,7 @@ class DialogRunner:
             return dialog
         pressed_at = min(self._now, self._conversation.incoming.sent_at or self._now)
         made_at = max(pressed_at - dialog.waited, min(pressed_at, steps.sent_at(dialog)))
+        made_at = min(made_at, steps.first_confirmed_at(dialog) or made_at)
         return replace(dialog, first_sent=self._now, made_at=made_at)
 
     async def _continue_waiting(self) -> None:

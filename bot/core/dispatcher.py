@@ -332,7 +332,7 @@ class Dispatcher:
                 )
         elif dialog is None:
             await self._runner.refuse_press(EXPIRED if expired else OLD_BUTTON)
-        elif kind == "cancel":
+        elif dialog is state.waiting and kind == "cancel":
             await self._runner.cancel(dialog)
         elif dialog is state.waiting:
             await self._runner.refuse_press(SESSION_ENDED if self._now < dialog.expires_at else EXPIRED)
@@ -343,10 +343,7 @@ class Dispatcher:
         """Handles a button of a draft that is not the open dialog."""
         if self._dialog is not None:
             self._runner.suspended.suspend()
-        if kind == "cancel":
-            await self._runner.cancel(draft)
-        else:
-            await self._answers.press(draft, kind, rest)
+        await self._answers.press(draft, kind, rest)
         await self._starter.resume_dialog()
 
     async def _start_linked(self, call: Call, expired: Dialog | None) -> None:

@@ -8,26 +8,27 @@ from bot.core import dialog as steps
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
 from bot.core.conversation import ChatConversation
+from bot.core.draft_versions import is_outdated, with_version
 from bot.core.drafts import Drafts, item_of, text_of
 from bot.core.i18n import _
 from bot.core.messages import Button, Reply
 from bot.core.phrases import excerpt, file_line, item_label
 from bot.core.richtext import Text, bold, lines, quote
 
-JOIN, DELETE, CHECK = "join", "delete", "check"
+JOIN, DELETE = "join", "delete"
 SHOWN_CHARACTERS = 300
 
 
 def whether_to_join(command: Command, dialog: Dialog, other: Dialog) -> Reply:
     def button(label: str, answer: str) -> tuple[Button]:
-        return (Button(label, f"pick:{steps.tag(dialog)}:{answer}:{steps.tag(other)}"),)
+        return (with_version(Button(label, f"pick:{steps.tag(dialog)}:{answer}:{steps.tag(other)}"), other),)
 
     text = lines(
         *_described(command, other),
         bold(_("Does this belong to it?")),
         *_contents(command, dialog),
     )
-    cancel = Button(_("Cancel"), f"cancel:{steps.tag(dialog)}")
+    cancel = with_version(Button(_("Cancel"), f"cancel:{steps.tag(dialog)}"), dialog)
     return Reply(
         text, (button(_("Add to the draft"), JOIN), button(_("Replace the draft"), DELETE), (cancel,))
     )
@@ -35,22 +36,15 @@ def whether_to_join(command: Command, dialog: Dialog, other: Dialog) -> Reply:
 
 def is_answer(data: str) -> bool:
     """`data` is that of a button, after its kind and tag."""
-    return data.partition(":")[0] in {JOIN, DELETE, CHECK}
+    return data.partition(":")[0] in {JOIN, DELETE}
 
 
-def check_again(tag: str) -> str:
-    """The press that stands in for one on an outdated card of the draft."""
-    return f"pick:{tag}:{CHECK}"
-
-
-def answered(drafts: Drafts, dialog: Dialog, data: str) -> tuple[Dialog, str]:
-    """Returns also a line for the next card."""
-    answer, _colon, tag = data.partition(":")
-    if answer == CHECK:
-        return dialog, _("Not handed in yet. Please check that this is all of your work.")
-    if (other := drafts.find(tag)) and answer == DELETE:
+def answered(drafts: Drafts, dialog: Dialog, data: str) -> Dialog:
+    """If the other draft has changed since the question, it is not deleted, and the question comes again."""
+    answer, tag, *_version = *data.split(":"), ""
+    if (other := drafts.find(tag)) and answer == DELETE and not is_outdated(data, other):
         drafts.discard(other)
-    return replace(dialog, joins=other.origin if other and answer == JOIN else ""), ""
+    return replace(dialog, joins=other.origin if other and answer == JOIN else "")
 
 
 def whether_work(conversation: ChatConversation, line: str, now: float, *others: Button) -> Reply:

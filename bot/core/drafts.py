@@ -12,7 +12,7 @@ from hashlib import sha256
 
 from bot.core import dialog as steps
 from bot.core import parser
-from bot.core.chat_state import ChatState, Dialog
+from bot.core.chat_state import ChatState, Dialog, TextPart
 from bot.core.command import Arg, Command
 from bot.core.conversation import ChatConversation
 from bot.core.i18n import _
@@ -151,7 +151,9 @@ class Drafts:
             for each in self._state.drafts
         )
         conversation.state = replace(self._state, drafts=shown)
-        return replace(dialog, below=below)
+        return replace(
+            dialog, below=below, resumed_card=dialog.card if dialog.resumed else dialog.resumed_card
+        )
 
     @property
     def _state(self) -> ChatState:
@@ -262,6 +264,20 @@ def paragraphs(draft: Dialog, arg: Arg) -> Iterator[tuple[str, str]]:
     for part in draft.texts:
         yield part.message, draft.words[arg.name][begin : part.end].lstrip("\n")
         begin = part.end
+
+
+def texts_of(command: Command, draft: Dialog) -> list[tuple[str, str]]:
+    arg = steps.text_arg(command)
+    return list(paragraphs(draft, arg)) if arg else []
+
+
+def with_texts(command: Command, draft: Dialog, texts: list[tuple[str, str]]) -> Dialog:
+    whole, parts, arg = "", [], steps.text_arg(command)
+    for message, text in texts:
+        whole = f"{whole}\n\n{text}" if whole else text
+        parts.append(TextPart(message, len(whole)))
+    words = item_of(command, draft) | ({arg.name: whole} if arg and parts else {})
+    return replace(draft, words=words, texts=tuple(parts))
 
 
 def removal_buttons(command: Command, dialog: Dialog) -> tuple[Button, ...]:

@@ -13,6 +13,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field, replace
 from functools import partial
+from typing import Protocol
 
 from bot.core import distress, prompts
 from bot.core.chat_state import (
@@ -29,7 +30,7 @@ from bot.core.chat_state import (
 )
 from bot.core.command import PAST_TERM, SHARED_READS, Registry
 from bot.core.context import using
-from bot.core.conversation import ChatConversation, FetchCopy
+from bot.core.conversation import ChatConversation
 from bot.core.dialog import is_on_card
 from bot.core.dialog_runner import DialogRunner
 from bot.core.dispatcher import Dispatcher
@@ -40,7 +41,7 @@ from bot.core.i18n import _
 from bot.core.known_passwords import KnownPasswords
 from bot.core.last_message import LastMessage, RecentValues, message_to_go_on_with
 from bot.core.lost_presses import ask_again
-from bot.core.messages import Adapter, ChatGone, Incoming, Reply
+from bot.core.messages import Adapter, ChatGone, FileRef, Incoming, Reply
 from bot.core.progress import show_progress, works_once
 from bot.core.richtext import plain
 
@@ -51,6 +52,26 @@ HANDLED_MAX = 64
 
 SessionListener = Callable[[str, Session | None], None]
 """Called with the chat and its new session, also after a change of the chat's settings."""
+
+
+class DraftCopies(Protocol):
+    """The copies by which other bots continue a chat's drafts. The methods are called in the chat's turn."""
+
+    async def before(self, incoming: Incoming) -> None:
+        """Prepares the chat's drafts for the message."""
+        ...
+
+    def after(self, chat: str, state: ChatState) -> None:
+        """A message may have changed the drafts."""
+        ...
+
+    async def refresh(self, chat: str) -> None:
+        """Gives the chat all drafts of its user."""
+        ...
+
+    async def download(self, chat: str, state: ChatState, file: FileRef) -> bytes | None:
+        """A file that another bot has received; None if that has not saved it. Raises LmsError."""
+        ...
 
 
 @dataclass(slots=True)
@@ -79,9 +100,7 @@ class Engine:
         """Called in the chat's turn, before `on_session`, when another user or nobody may read the chat."""
         self.save_in_cluster: Callable[[str, ChatState], Awaitable[bool]] | None = None
         """Called before a reply confirms a new session or setting. Returns False if it has failed."""
-        self.refresh_drafts: Callable[[str], Awaitable[None]] | None = None
-        """Called in the chat's turn. Brings its drafts up to date with what has happened elsewhere."""
-        self.fetch_copy: FetchCopy | None = None
+        self.draft_copies: DraftCopies | None = None
         self._queues: dict[str, _Queue] = {}
         self._answering: dict[str, ChatConversation] = {}
         self._secrets: dict[str, dict[str, str]] = {}
@@ -104,6 +123,8 @@ class Engine:
             await self._reject(incoming)
             return
         async with self.turn(incoming.chat):
+            if self.draft_copies:
+                await self.draft_copies.before(incoming)
             await self._handle(incoming)
 
     async def send(self, chat: str, reply: Reply) -> tuple[str, ...]:
@@ -138,7 +159,7 @@ class Engine:
         conversation = ChatConversation(
             self._registry, self._adapter, incoming, before, partial(self._chats.save, chat), self.passwords
         )
-        conversation.fetch_copy = self.fetch_copy
+        conversation.fetch_copy = self.draft_copies.download if self.draft_copies else None
         conversation.history_of = self._chats.history_of
         on_reply = self._chats.on_reply(chat, incoming.reply_to) if incoming.reply_to else ""
         next_message = self._chats.on_reply(chat, NEXT_MESSAGE)
@@ -162,9 +183,16 @@ class Engine:
         if after.session != before.session or after.settings != before.settings:
             self.on_session(chat, after.session)
         show_progress(self._adapter, incoming, before, after, conversation.saved)
+        await self._follow_drafts(incoming, before, after)
+
+    async def _follow_drafts(self, incoming: Incoming, before: ChatState, after: ChatState) -> None:
+        """Has their changes copied. After a sign-in, opens the draft on which the user was working."""
+        chat = incoming.chat
+        if self.draft_copies:
+            self.draft_copies.after(chat, after)
         if after.token not in {"", before.token} and incoming.private:
-            if self.refresh_drafts:
-                await self.refresh_drafts(chat)
+            if self.draft_copies:
+                await self.draft_copies.refresh(chat)
             if draft := recent_draft(self._chats.load(chat), self._clock()):
                 await self.resume(chat, draft)
 
@@ -175,12 +203,14 @@ class Engine:
             return
         incoming = Incoming(self._adapter.name, chat, "")
         conversation = ChatConversation(self._registry, self._adapter, incoming, state)
-        conversation.fetch_copy = self.fetch_copy
+        conversation.fetch_copy = self.draft_copies.download if self.draft_copies else None
         with using_locale(state), using(SHARED_READS, {}):
             runner = DialogRunner(conversation, {}, self._clock())
             await runner.advance(replace(draft, resumed=True, below=OUT_OF_SIGHT))
         if conversation.state.session == state.session:  # the next command reports an ended session
             self._chats.save(chat, conversation.state)
+            if self.draft_copies:
+                self.draft_copies.after(chat, conversation.state)
 
     def _note_prompt(
         self, conversation: ChatConversation, before: ChatState, next_message: str, request_id: str

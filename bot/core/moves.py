@@ -10,14 +10,20 @@ from bot.core.conversation import ChatConversation
 from bot.core.i18n import N_, _
 from bot.core.last_message import GO_ON, Held
 from bot.core.messages import Button, Reply
-from bot.core.richtext import plain
+from bot.core.richtext import lines, plain
 
 NOTICE_SECONDS = 3600.0
 """A later message is not about anything that was open."""
-MOVED = N_(
-    "I have moved to another server. If you had not finished a command, or not handed in a draft, please "
-    "start it again."
+LOST_DRAFT = N_(
+    "I have moved to another server, and have lost a draft. If you have not confirmed it or sent it again, "
+    "and still need it, please send it now."
 )
+
+
+def notice() -> str:
+    return " ".join(
+        [_("I have moved to another server."), _("If you had not finished a command, please start it again.")]
+    )
 
 
 def after_move(state: ChatState, now: float) -> ChatState:
@@ -33,7 +39,12 @@ async def holds(conversation: ChatConversation, now: float, *, may_be_answer: bo
     if not moved_at or now > moved_at + NOTICE_SECONDS:
         return False
     if not conversation.has_history:  # a history has the notice already
-        await conversation.send(Reply(plain(MOVED)))
+        check = (
+            [_("Please check that your draft has the last part that you sent.")]
+            if conversation.drafts
+            else []
+        )
+        await conversation.send(Reply(lines(notice(), *check)))
     if not may_be_answer or conversation.was_held:
         return False
     tag = steps.request_id_of(conversation.incoming)[:8]

@@ -13,6 +13,8 @@ from bot.core.chat_state import Dialog
 from bot.core.command import BadValue, Command
 from bot.core.conversation import ChatConversation
 from bot.core.dialog_runner import DialogRunner
+from bot.core.draft_versions import version_of
+from bot.core.drafts import Drafts
 from bot.core.i18n import _
 from bot.core.parser import Arguments, Call
 from bot.core.understanding import Reading
@@ -109,7 +111,11 @@ class CommandStarter:
         await self._suspend_dialog(command, dialog.words)
         # The values of an offer have not been checked yet.
         given = [arg for arg in command.args if arg.name in dialog.words and dialog.is_offer]
-        await self._runner.advance(dialog, given=given)
+        draft = Drafts(self._conversation).find(steps.tag(dialog))
+        if dialog.confirmed and draft and version_of(draft) != version_of(dialog):
+            await self._runner.show_other_version(draft)
+        else:
+            await self._runner.advance(dialog, given=given)
         await self.resume_dialog()
 
     async def _suspend_dialog(

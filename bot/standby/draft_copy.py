@@ -2,6 +2,8 @@
 
 A draft is a set of parts: texts and files. A merge keeps each part that either side has, unless either side
 has dropped it. So no order of merges loses work, or brings back what was handed in or deleted.
+
+The document has a section for each chat service, because only that knows its ids of messages and files.
 """
 
 from __future__ import annotations
@@ -14,9 +16,9 @@ from dataclasses import asdict, dataclass, field, replace
 from typing import Any
 
 from bot.core import dialog as steps
-from bot.core.chat_state import ChatState, Dialog, TextPart, fingerprint
+from bot.core.chat_state import ChatState, Dialog, fingerprint
 from bot.core.command import BadValue, Command
-from bot.core.drafts import DRAFTS_MAX, item_of, paragraphs, part_key, part_keys
+from bot.core.drafts import DRAFTS_MAX, part_key, part_keys, texts_of, with_texts
 from bot.core.messages import FileRef
 from bot.core.parser import safe_file
 from protos import lms_pb2
@@ -27,9 +29,11 @@ DROPPED_MAX = 500
 Commands = Mapping[str, Command]
 
 _KEY = re.compile(r"[0-9a-f]{32}")
+_HANDLES = {"web": _KEY, "telegram": re.compile(r"[!-~]{1,500}")}
+"""By service. In the web chat, a handle becomes the name of a file on the bot's disk."""
 _REFUSED = re.compile(r"([0-9a-f]{32} [0-9a-f]{32})?")
 _MESSAGE = re.compile(r"[0-9]{0,18}")
-_TIMES = ("expires_at", "first_sent", "made_at")
+_TIMES = ("expires_at", "first_sent", "made_at", "pressed_at")
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,6 +48,7 @@ class Opened:
 
 @dataclass(frozen=True, slots=True)
 class DraftCopy:
+    service: str
     version: int = 0
     drafts: tuple[Dialog, ...] = ()
     """The newest last."""
@@ -52,6 +57,9 @@ class DraftCopy:
     digests: Mapping[str, str] = field(default_factory=dict)
     """Of the files that the cluster has, by their handle."""
     opened: Opened = field(default_factory=Opened)
+    other_sections: Mapping[str, object] = field(default_factory=dict)
+    other_files: frozenset[str] = frozenset()
+    """The digests of the files that the other sections need."""
 
     @property
     def files(self) -> list[FileRef]:
@@ -92,27 +100,20 @@ def _united(command: Command, versions: list[Dialog], dropped: Container[str]) -
     newest = versions[-1]
     if {key for key in part_keys(*versions) if key not in dropped} == set(part_keys(newest)):
         return newest
-    texts = {part_key(each, part[0]): part for each in versions for part in _texts(command, each)}
+    texts = {part_key(each, part[0]): part for each in versions for part in texts_of(command, each)}
     files = {part_key(each, file.message, file): file for each in versions for file in each.files}
-    # The ids of messages grow with the time.
-    kept = sorted((file for key, file in files.items() if key not in dropped), key=lambda file: file.message)
+    kept = sorted(
+        (file for key, file in files.items() if key not in dropped), key=lambda file: _order(file.message)
+    )
     sent = {message: at for each in versions for message, at in each.sent.items()}
     united = replace(steps.new_request(newest), files=tuple(kept), sent=sent, card="")
-    return _with_texts(command, united, sorted(part for key, part in texts.items() if key not in dropped))
+    kept_texts = (part for key, part in texts.items() if key not in dropped)
+    return with_texts(command, united, sorted(kept_texts, key=lambda part: _order(part[0])))
 
 
-def _texts(command: Command, draft: Dialog) -> list[tuple[str, str]]:
-    arg = steps.text_arg(command)
-    return list(paragraphs(draft, arg)) if arg else []
-
-
-def _with_texts(command: Command, draft: Dialog, texts: list[tuple[str, str]]) -> Dialog:
-    whole, parts, arg = "", [], steps.text_arg(command)
-    for message, text in texts:
-        whole = f"{whole}\n\n{text}" if whole else text
-        parts.append(TextPart(message, len(whole)))
-    words = item_of(command, draft) | ({arg.name: whole} if arg and parts else {})
-    return replace(draft, words=words, texts=tuple(parts))
+def _order(message: str) -> int:
+    """The ids of messages grow with the time."""
+    return int(message or 0)
 
 
 def written(commands: Commands, copy: DraftCopy) -> lms_pb2.SavedDrafts:
@@ -124,11 +125,12 @@ def written(commands: Commands, copy: DraftCopy) -> lms_pb2.SavedDrafts:
         "digests": digests,
         "opened": asdict(copy.opened if copy.drafts else Opened()),
     }
-    document = json.dumps(content, ensure_ascii=False, sort_keys=True).encode(errors="replace")
+    sections = {**copy.other_sections, copy.service: content}
+    document = json.dumps(sections, ensure_ascii=False, sort_keys=True).encode(errors="replace")
     if copy.drafts and (len(document) > DRAFTS_BYTES_MAX or len(copy.drafts) > DRAFTS_MAX):
         return written(commands, replace(copy, drafts=copy.drafts[1:]))
     return lms_pb2.SavedDrafts(
-        version=copy.version, document=document.decode(), files=sorted({*digests.values()})
+        version=copy.version, document=document.decode(), files=sorted({*digests.values(), *copy.other_files})
     )
 
 
@@ -136,31 +138,36 @@ def _written_draft(command: Command, draft: Dialog) -> dict[str, object]:
     return {
         **{
             name: getattr(draft, name)
-            for name in ("command", "origin", "request_id", "card", "sent", "effects", "refused", *_TIMES)
+            for name in ("command", "origin", "request_id", "sent", "effects", "refused", *_TIMES)
         },
         "item": draft.words.get(command.args[0].name, ""),
-        "texts": _texts(command, draft),
+        "texts": texts_of(command, draft),
         "files": [asdict(file) for file in draft.files],
     }
 
 
-def read(commands: Commands, saved: lms_pb2.SavedDrafts, username: str) -> DraftCopy:
+def read(commands: Commands, saved: lms_pb2.SavedDrafts, username: str, service: str) -> DraftCopy:
     """The user can store any document with a client of their own. An invalid one counts as empty."""
+    empty = DraftCopy(service, saved.version)
     try:
-        content = json.loads(saved.document)
-        opened = content["opened"]
-        return DraftCopy(
-            saved.version,
-            tuple(_read_draft(commands, each, username) for each in content["drafts"][-DRAFTS_MAX:]),
-            tuple(map(str, content["dropped"][-DROPPED_MAX:])),
-            {handle: digest for handle, digest in content["digests"].items() if digest in saved.files},
-            Opened(str(opened["chat"]), str(opened["origin"]), _seconds(opened["at"])),
+        sections = json.loads(saved.document)
+        others = {name: sections[name] for name in _HANDLES if name != service and name in sections}
+        needed = frozenset(digest for each in others.values() for digest in each["digests"].values())
+        empty = replace(empty, other_sections=others, other_files=needed.intersection(saved.files))
+        content = sections[service]
+        opened, drafts = content["opened"], content["drafts"][-DRAFTS_MAX:]
+        return replace(
+            empty,
+            drafts=tuple(_read_draft(commands, each, username, service) for each in drafts),
+            dropped=tuple(map(str, content["dropped"][-DROPPED_MAX:])),
+            digests={handle: each for handle, each in content["digests"].items() if each in saved.files},
+            opened=Opened(str(opened["chat"]), str(opened["origin"]), _seconds(opened["at"])),
         )
     except (ValueError, TypeError, LookupError, AttributeError, OverflowError, RecursionError, BadValue):
-        return DraftCopy(saved.version)
+        return empty
 
 
-def _read_draft(commands: Commands, content: dict[str, Any], username: str) -> Dialog:
+def _read_draft(commands: Commands, content: dict[str, Any], username: str, service: str) -> Dialog:
     command, item = commands[content["command"]], str(content["item"])
     if not command.collects or (item and not command.args[0].takes(item)):
         raise ValueError("not a draft")
@@ -170,23 +177,20 @@ def _read_draft(commands: Commands, content: dict[str, Any], username: str) -> D
         username,
         _seconds(content["expires_at"]),
         {command.args[0].name: item} if item else {},
-        tuple(map(_read_file, content["files"])),
+        tuple(_read_file(each, service) for each in content["files"]),
         effects=int(content["effects"] or 0) % 2**64,
         refused=_matching(_REFUSED, content["refused"]),
         first_sent=_seconds(content["first_sent"]),
         made_at=_seconds(content["made_at"]),
+        pressed_at=_seconds(content["pressed_at"]),
         origin=_matching(_KEY, content["origin"]),
-        card=_matching(_MESSAGE, content["card"]),
         sent={message: _seconds(at) for message, at in content["sent"].items()},
     )
-    return _with_texts(
-        command, draft, [(_matching(_MESSAGE, at), str(text)) for at, text in content["texts"]]
-    )
+    return with_texts(command, draft, [(_matching(_MESSAGE, at), str(text)) for at, text in content["texts"]])
 
 
-def _read_file(content: dict[str, Any]) -> FileRef:
-    """The handle becomes the name of a file on the bot's disk."""
-    handle, message = _matching(_KEY, content["handle"]), _matching(_MESSAGE, content["message"])
+def _read_file(content: dict[str, Any], service: str) -> FileRef:
+    handle, message = _matching(_HANDLES[service], content["handle"]), _matching(_MESSAGE, content["message"])
     described = str(content["name"]), str(content["media_type"]), max(0, int(content["size"]))
     return safe_file(FileRef(*described, handle, message, bool(content["photo"])))
 

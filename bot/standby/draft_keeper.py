@@ -1,4 +1,4 @@
-"""Copies the drafts of the web chat to the cluster, after the reply: first the texts, then the files.
+"""Copies drafts to the cluster, after the reply: first the texts, then the files that only this bot has.
 
 A lone user's draft is copied at once. The more users change theirs, the longer a copy waits, because most
 drafts are handed in within seconds and then need none.
@@ -9,7 +9,8 @@ from __future__ import annotations
 import asyncio
 import logging
 import time
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
+from contextlib import asynccontextmanager, suppress
 from dataclasses import replace
 from itertools import islice, takewhile
 from typing import NoReturn
@@ -30,6 +31,7 @@ BUSY_DELAY_SECONDS = 60.0
 """While many users wait for a reply."""
 CHATS_AT_ONCE = 8
 ATTEMPTS_MAX = 3
+STOP_SECONDS = 2.0
 _TEMPORARY = frozenset({"UNAVAILABLE", "UNKNOWN", "UNIMPLEMENTED", "RESOURCE_EXHAUSTED"})
 
 
@@ -87,10 +89,10 @@ class _Backlog:
 
 
 class DraftKeeper:
-    """It never changes a chat's state, so it needs no turn."""
+    """It never changes a chat's state, so it needs no turn. Without `is_busy`, no copy waits."""
 
     def __init__(
-        self, client: LmsClient, store: BotStore, commands: Commands, is_busy: Callable[[], bool]
+        self, client: LmsClient, store: BotStore, commands: Commands, is_busy: Callable[[], bool] | None
     ) -> None:
         self._client = client
         self._store = store
@@ -118,6 +120,20 @@ class DraftKeeper:
         else:
             self._texts.since.pop(chat, None)
 
+    @asynccontextmanager
+    async def running(self) -> AsyncIterator[None]:
+        """Runs while the block does, and then saves what is left."""
+        self.note_all()
+        task = asyncio.create_task(self.run())
+        try:
+            yield
+        finally:
+            task.cancel()
+            await asyncio.wait([task])
+            with suppress(TimeoutError):
+                async with asyncio.timeout(STOP_SECONDS):
+                    await self.save_now()
+
     async def run(self) -> None:
         async with asyncio.TaskGroup() as tasks:
             tasks.create_task(self._texts.run(self._delay_seconds, CHATS_AT_ONCE))
@@ -127,6 +143,8 @@ class DraftKeeper:
         oldest = time.monotonic() - DELAY_SECONDS_MAX
         for chat in list(takewhile(lambda chat: self._changed_at[chat] < oldest, self._changed_at)):
             del self._changed_at[chat]
+        if self._is_busy is None:
+            return 0.0
         seconds = min(DELAY_SECONDS_MAX, DELAY_SECONDS_PER_CHAT * max(0, len(self._changed_at) - 1))
         return BUSY_DELAY_SECONDS if self._is_busy() else seconds
 
@@ -141,7 +159,7 @@ class DraftKeeper:
     async def find(self, chat: str, state: ChatState) -> DraftCopy:
         """Raises LmsError."""
         saved = await self._client.as_user(state.token).saved_drafts()
-        copy = draft_copy.read(self._commands, saved, state.username)
+        copy = draft_copy.read(self._commands, saved, state.username, self._store.adapter)
         if copy.drafts:
             self.copied.add(chat)
         return copy
@@ -162,7 +180,7 @@ class DraftKeeper:
             if wanted != draft_copy.written(self._commands, copy):
                 wanted.version += 1
                 saved = await self._client.as_user(state.token).save_drafts(wanted)
-                copy = draft_copy.read(self._commands, saved, state.username)
+                copy = draft_copy.read(self._commands, saved, state.username, self._store.adapter)
                 if saved.document != wanted.document:
                     continue  # another process was faster
             if not (copy.drafts or own_drafts(state)):
@@ -196,8 +214,3 @@ class DraftKeeper:
             if not await self._save(chat, {file.handle: stored.sha256}):
                 return False
         return True
-
-    async def download(self, chat: str, state: ChatState, file: FileRef) -> bytes | None:
-        """A file that another process has received; None if that has not saved it. Raises LmsError."""
-        digest = (await self.find(chat, state)).digests.get(file.handle)
-        return await self._client.as_user(state.token).own_file(digest) if digest else None

@@ -23,9 +23,9 @@ from bot.core.chat_state import (
 )
 from bot.core.conversation import send_with_retry
 from bot.core.engine import Engine
-from bot.core.i18n import _
 from bot.core.messages import ChatGone, Reply, Role
 from bot.core.richtext import plain
+from bot.standby.draft_copy import own_drafts
 from bot.standby.keeper import RETRY_SECONDS, position
 from bot.standby.seals import Content, Seal
 from bot.store import BotStore, Notified
@@ -73,7 +73,7 @@ class SealedChats:
 
     def describe(self, chat: str, state: ChatState) -> ChatRecord:
         record = position(self._store.first_position(chat, state.session) if state.session else Notified())
-        content = Content(chat, state.access, has_draft=bool(state.drafts) or state.has_lost_draft)
+        content = Content(chat, state.access, has_draft=bool(own_drafts(state)) or state.has_lost_draft)
         record.key, record.sealed = self._seal.key, self._seal.close(content)
         return record
 
@@ -122,15 +122,8 @@ class SealedChats:
         has_advanced = self._advance(chat, found)
         is_outdated = has_advanced or (state.access, state.settings) != (before.access, before.settings)
         if after_another or is_outdated:
-            # The nodes may never have heard of a draft in this store, so that no bot has asked for it again.
-            has_own = any(each.username == state.username for each in state.drafts)
-            has_lost_draft = (content.has_draft or has_own or state.has_lost_draft) and not found.has_ended
-            # The user may have handed in their drafts with the other bot. Those of users who have signed out
-            # stay, because nobody could tell them.
-            drafts = tuple(each for each in state.drafts if each.username != state.username)
-            note_move(
-                self._store, chat, replace(state, drafts=drafts, has_lost_draft=has_lost_draft), time.time()
-            )
+            has_lost_draft = (content.has_draft or state.has_lost_draft) and not found.has_ended
+            note_move(self._store, chat, replace(state, has_lost_draft=has_lost_draft), time.time())
 
     def _advance(self, chat: str, found: FoundChat) -> bool:
         """Moves the position in the notifications to that of the record. Returns whether it was behind."""
@@ -150,20 +143,20 @@ def _order(cursor: str) -> tuple[int, ...]:
     return tuple(map(int, cursor.split(".")))
 
 
-async def report_lost_drafts(store: BotStore, engine: Engine) -> None:
-    """Also in quiet hours, because the work may be due."""
+async def recover_drafts(store: BotStore, engine: Engine) -> None:
+    """Reads the drafts that chats had with another bot. Reports those without a copy, also in quiet hours,
+    because the work may be due."""
     for chat, session in list(store.sessions()):
         if session.role is Role.GROUP or not store.load(chat).has_lost_draft:
             continue
         try:
             async with engine.turn(chat):
-                with using_locale(store.load(chat)):
-                    text = _(
-                        "I have moved to another server, and have lost a draft. If you have not confirmed it "
-                        "or sent it again, and still need it, please send it now."
-                    )
-                    await send_with_retry(partial(engine.send, chat, Reply(plain(text))))
-                store.save(chat, replace(store.load(chat), has_lost_draft=False))
+                if engine.draft_copies:
+                    await engine.draft_copies.refresh(chat)
+                if (state := store.load(chat)).has_lost_draft:
+                    with using_locale(state):
+                        await send_with_retry(partial(engine.send, chat, Reply(plain(moves.LOST_DRAFT))))
+                    store.save(chat, replace(store.load(chat), has_lost_draft=False))
         except ChatGone:
             log.info("chat %s no longer receives messages", chat)
         except Exception:

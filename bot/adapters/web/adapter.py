@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Awaitable, Callable, Container, Sequence
 from contextlib import suppress
 from contextvars import Context, ContextVar
 from dataclasses import asdict, dataclass, field, replace
@@ -15,13 +15,13 @@ from bot.adapters.web.arrivals import Arrivals
 from bot.adapters.web.browsers import ADAPTER, Browsers
 from bot.adapters.web.records import Records
 from bot.adapters.web.settings import WebSettings
-from bot.adapters.web.shared_drafts import SharedDrafts
 from bot.adapters.web.timelines import NEWEST, Timelines
 from bot.client import LmsClient
 from bot.core import command as commands
-from bot.core import dispatcher, prompts
+from bot.core import dispatcher, draft_versions, prompts
 from bot.core.chat_state import NEXT_MESSAGE, ChatState, Session
 from bot.core.command import Registry
+from bot.core.dialog import source_messages, tag
 from bot.core.engine import Engine
 from bot.core.i18n import _
 from bot.core.messages import (
@@ -44,6 +44,7 @@ from bot.core.richtext import Text, plain
 from bot.history import Json, Message
 from bot.kept_files import NoRoom
 from bot.standby.draft_keeper import DraftKeeper
+from bot.standby.shared_drafts import SharedDrafts
 from bot.store import BotStore
 
 QUOTED_CHARACTERS_MAX = 100
@@ -98,18 +99,15 @@ class WebAdapter:
         self.browsers = Browsers(store, self.timelines, clock)
         self.records = Records(client, store, self.browsers, self.timelines, clock)
         keeper = DraftKeeper(client, store, registry.commands, lambda: len(self._running) >= BUSY_MESSAGES)
-        self.drafts = self.records.drafts = SharedDrafts(
-            client, store, registry, self.timelines, keeper, clock
-        )
+        self.drafts = self.records.drafts = SharedDrafts(client, store, registry, self, keeper, clock)
         self.is_stopping = False
         self.arrivals = Arrivals()
         self._serve = serve
         self._running: dict[str, asyncio.Task[None]] = {}
 
     def attach(self, engine: Engine) -> None:
-        self.engine = self.records.engine = self.drafts.engine = engine
-        engine.refresh_drafts = self.drafts.refresh
-        engine.fetch_copy = self.drafts.keeper.download
+        self.engine = self.records.engine = engine
+        self.drafts.attach(engine)
         engine.on_reader = self._follow
 
     def _follow(self, chat: str, session: Session | None) -> None:
@@ -160,6 +158,17 @@ class WebAdapter:
         known = prompts.prompts_of(self.registry, state, self.store.on_reply(incoming.chat, NEXT_MESSAGE))
         return bool(known[-1].call and prompts.other_prompt(self.registry, state, known, incoming))
 
+    def with_own_parts(self, press: Incoming, state: ChatState, requests: Container[str]) -> Incoming:
+        """Hand in can be pressed while messages of the same tab are on their way, and then includes them.
+        `requests` are the ids of the tab's latest messages."""
+        draft = state.dialog
+        if not (draft and draft.origin and press.press.startswith(f"confirm:{tag(draft)}:")):
+            return press
+        later = (each for each in source_messages(draft) if int(each or 0) > int(press.pressed_on or 0))
+        own = {each for each in later if (sent := self._find(press.chat, each)) and sent.request in requests}
+        command = self.registry.commands[draft.command]
+        return replace(press, press=draft_versions.including(press.press, command, draft, own))
+
     def receive(self, incoming: Incoming, *, hides_replies: bool = False) -> asyncio.Task[None]:
         """Has the core handle a message, while no other of the chat is running. The task goes on if the
         connection is lost."""
@@ -183,11 +192,8 @@ class WebAdapter:
         chat = incoming.chat
         _turn.set(turn)
         try:
-            async with self.engine.turn(chat):
-                checked = await self.drafts.before(incoming, before)
-            await self._handle(checked)
+            await self._handle(incoming)
             after = self.store.load(chat)
-            self.drafts.keeper.note(chat, after)
             own = self._find(chat, incoming.message)
             if own and not turn.is_transient:
                 self.timelines.add(chat, own)

@@ -215,6 +215,8 @@ class ChatRoutes:
         incoming = Incoming(adapter.name, chat, body["id"], language=language_of(request), sent_at=sent_at)
         if press := field_of(body, "press", ""):
             incoming = replace(incoming, press=press, pressed_on=_message_id(body, "pressedOn"))
+            if view := _view_in(body):
+                incoming = adapter.with_own_parts(incoming, state, view.before or ())
         elif query := field_of(body, "provider", ""):
             incoming = provider_routes.returned(request, incoming, query)
         else:

@@ -11,20 +11,20 @@ from typing import Any
 
 from bot.adapters.web.browsers import ADAPTER, WITH_RECORD, Browser, Browsers, access_of
 from bot.adapters.web.limits import SESSION_SECONDS_MAX, UNUSED_SECONDS_MAX
-from bot.adapters.web.shared_drafts import SharedDrafts
 from bot.adapters.web.timelines import NEWEST, Timelines
 from bot.client import FoundChat, LmsClient, LmsError
+from bot.core import moves
 from bot.core.chat_state import ChatState, using_locale
 from bot.core.engine import Engine
 from bot.core.i18n import _
 from bot.core.last_message import RecentValues
 from bot.core.messages import Reply
-from bot.core.moves import MOVED
 from bot.core.richtext import lines
 from bot.history import without_sync
 from bot.standby.keeper import RecordKeeper, position
 from bot.standby.restoring import note_move, with_record
 from bot.standby.seals import Content, Seal
+from bot.standby.shared_drafts import SharedDrafts
 from bot.store import BotStore, Notified
 from protos.lms_pb2 import ChatRecord
 
@@ -187,12 +187,8 @@ class Records:
             self._store, chat, replace(state, has_lost_draft=False), self._clock() if page_cursor else 0.0
         )
         with using_locale(state):
-            moved = [
-                _("I have moved to another server."),
-                _("If you had not finished a command, please start it again."),
-            ]
             text = lines(
-                str(MOVED) if state.has_lost_draft else " ".join(moved),
+                str(moves.LOST_DRAFT) if state.has_lost_draft else moves.notice(),
                 _("Earlier messages of this chat may be missing."),
             )
             await self.engine.send(chat, Reply(text))

@@ -8,6 +8,7 @@ from bot.commands.common.replies import card
 from bot.core import phrases
 from bot.core.chat_state import Dialog
 from bot.core.dialog import tag
+from bot.core.draft_versions import with_version
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Reply
 
@@ -33,7 +34,8 @@ def draft_line(draft: Dialog) -> str:
 
 def delete_button(draft: Dialog) -> Button:
     title = phrases.item_label(assignment_of(draft))
-    return Button(_("Delete the draft for {assignment}", assignment=title), f"cancel:{tag(draft)}")
+    label = _("Delete the draft for {assignment}", assignment=title)
+    return with_version(Button(label, f"cancel:{tag(draft)}"), draft)
 
 
 def contents(draft: Dialog) -> str:

@@ -9,7 +9,6 @@ import shutil
 import sqlite3
 from collections.abc import Callable
 from contextlib import AbstractAsyncContextManager, closing, suppress
-from dataclasses import replace
 from pathlib import Path
 from typing import Any
 from unittest.mock import AsyncMock
@@ -23,9 +22,9 @@ from bot.adapters.telegram.http_client import CONNECT_SECONDS, HttpClient
 from bot.client import Admission, FoundChat, LmsClient, LmsError
 from bot.client.connection import exhausted
 from bot.config import Config, TelegramSettings
-from bot.core.chat_state import ChatState, Dialog, Session, Settings
+from bot.core.chat_state import ChatState, Session, Settings
 from bot.core.messages import Role
-from bot.standby import keeper, lease
+from bot.standby import draft_keeper, keeper, lease, shared_drafts
 from bot.standby.keeper import RecordKeeper
 from bot.standby.restoring import SealedChats
 from bot.standby.seals import Seal
@@ -36,6 +35,9 @@ from tests.bot.telegram.people import Person
 from tests.bot.telegram.running import running
 from tests.bot.telegram.server import PATIENCE_SECONDS, TOKEN, BotApiServer
 from tests.bot.telegram.test_classroom import enter, set_assignment
+from tests.bot.web.client import Page, text_of
+from tests.bot.web.room import handed_in
+from tests.bot.web.serving import serving
 from tests.solo.classroom import SoloClassroom
 from tests.unreachable import UNREACHABLE
 from tests.world import sign_in
@@ -47,6 +49,8 @@ MOVED = "I have moved to another server"
 @pytest.fixture(autouse=True)
 def saved_before_it_stops(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(keeper, "WAIT_SECONDS_MAX", PATIENCE_SECONDS)
+    monkeypatch.setattr(draft_keeper, "STOP_SECONDS", PATIENCE_SECONDS)
+    monkeypatch.setattr(shared_drafts, "WAIT_SECONDS", PATIENCE_SECONDS)
     monkeypatch.setattr(notifier, "FINISH_SECONDS", PATIENCE_SECONDS)
 
 
@@ -97,7 +101,7 @@ async def test_a_bot_without_its_disk_has_sessions_settings_and_positions_and_sa
         await ada.hears("Einstellungen")
         await enter(linus, "linus")
         linus.send_file("essay.txt", b"Because.", caption=f"/submit {assignment}")
-        await linus.hears("essay.txt")
+        card = await linus.hears("essay.txt")
         staff = classroom.client.as_user(await sign_in(classroom.client, "grace"))
         invitation = await staff.set_invitation("invitation", admission=Admission.APPROVAL)
         newcomer.say(f"/join {invitation.item.code} Mei Chen")
@@ -123,17 +127,19 @@ async def test_a_bot_without_its_disk_has_sessions_settings_and_positions_and_sa
     async with bot("second"):
         assert "Ankündigung" in (await ada.hears("Meanwhile.")).text
         await group.hears("Meanwhile.")
-        await linus.hears("have lost a draft")
+        linus.tap(card, "Hand in")
+        await linus.hears("Receipt")
         await grace.hears(MOVED)
         await grace.hears("I have not used it")
         assert not classroom.kinds["ask"]
         await newcomer.hears("Welcome")
     assert (heard(ada, "Before."), heard(ada, "umgezogen"), heard(grace, MOVED)) == (1, 0, 1)
+    assert not heard(linus, "have lost a draft")
     assert heard(stranger, "not approved") == 1
 
 
 async def test_a_draft_that_was_handed_in_with_another_bot_does_not_come_back(
-    bot: Bots, ada: Person, grace: Person
+    bot: Bots, client: LmsClient, ada: Person, grace: Person
 ) -> None:
     async with bot("first"):
         assignment = await set_assignment(grace)
@@ -141,27 +147,50 @@ async def test_a_draft_that_was_handed_in_with_another_bot_does_not_come_back(
         ada.say(f"/submit {assignment} First text.")
         await ada.hears("First text.")
     async with bot("second"):
-        await ada.hears("have lost a draft")
-        ada.say(f"/submit {assignment} First text. Again.")
+        ada.say("A majority elects it. Again.")
         ada.tap(card := await ada.hears("Again."), "Hand in")
         await ada.sees(card, "Receipt")
+    assert await handed_in(client) == [("First text.\n\nA majority elects it. Again.", [])]
     async with bot("first"):
         ada.say(f"/submit {assignment} Second text.")
         assert "First text." not in (await ada.hears("Second text.")).text
 
 
-async def test_no_draft_is_dropped_without_a_word(bot: Bots, ada: Person, tmp_path: Path) -> None:
-    async with bot("first"):
-        await enter(ada, "ada")
-    # The bot has died before the nodes heard of these. Linus has signed out.
-    drafts = tuple(Dialog("submit", name, name, 0.0, origin=name) for name in ("ada", "linus"))
-    with closing(BotStore(tmp_path / "first" / app.STORE_FILE, "telegram")) as store:
-        store.save("1001", replace(store.load("1001"), drafts=drafts))
-        async with bot("second"):
-            pass
+async def test_a_draft_without_a_copy_is_reported_and_returns_with_its_bot(
+    bot: Bots, ada: Person, grace: Person, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    with monkeypatch.context() as outage:
+        outage.setattr(LmsClient, "save_drafts", AsyncMock(side_effect=exhausted(maybe_saved=False)))
         async with bot("first"):
-            await ada.hears("have lost a draft")
-        assert store.load("1001").drafts == drafts[1:]
+            assignment = await set_assignment(grace)
+            await enter(ada, "ada")
+            ada.say(f"/submit {assignment} First text.")
+            card = await ada.hears("First text.")
+    async with bot("second"):
+        await ada.hears("have lost a draft")
+    async with bot("first"):
+        ada.tap(card, "Hand in")
+        await ada.sees(card, "Receipt")
+
+
+async def test_the_drafts_of_telegram_and_of_the_browser_stay_apart(
+    bot: Bots, client: LmsClient, ada: Person, grace: Person, tmp_path: Path
+) -> None:
+    async with bot("first"):
+        assignment = await set_assignment(grace)
+        async with serving(client, tmp_path / "web") as web, Page(web.url) as page:
+            await page.sign_in("ada")
+            await page.say(
+                f"/submit {assignment} At the desk.", files=[await page.upload("a.txt", b"Proof.")]
+            )
+        await enter(ada, "ada")
+        ada.say(f"/submit {assignment} On the phone.")
+        assert "desk" not in (await ada.hears("On the phone.")).text
+    async with serving(client, tmp_path / "other") as web, Page(web.url) as page:
+        assert "phone" not in text_of(await page.sign_in("ada"))
+        await page.press("Hand in")
+    assert await handed_in(client) == [("At the desk.", [b"Proof."])]
+    assert "On the phone." in (await client.as_user(await sign_in(client, "ada")).saved_drafts()).document
 
 
 async def test_a_reply_confirms_a_sign_in_or_a_setting_only_when_the_nodes_have_it(

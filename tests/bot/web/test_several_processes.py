@@ -13,13 +13,13 @@ from unittest.mock import AsyncMock
 import pytest
 import pytest_asyncio
 
-from bot.adapters.web import retention, shared_drafts
+from bot.adapters.web import retention
 from bot.adapters.web.limits import DAY_SECONDS
 from bot.client import Admission, LmsClient, LmsError
 from bot.client.connection import exhausted
-from bot.standby import keeper
+from bot.standby import keeper, shared_drafts
 from lms_cluster.classroom.chats.recipients import Recipient, recipients
-from tests.bot.web.client import PATIENCE_SECONDS, Page, Refused, text_of
+from tests.bot.web.client import PATIENCE_SECONDS, Json, Page, Refused, buttons_of, text_of
 from tests.bot.web.room import Room, announce, handed_in, set_assignment
 from tests.bot.web.serving import Served, serving
 from tests.solo.classroom import seated
@@ -373,7 +373,7 @@ async def test_a_saved_draft_opens_no_file_of_somebody_else_or_of_the_server(
     assert (await linus.saved_drafts()).document == (await grace.saved_drafts()).document == ""
     drafts = await ada.saved_drafts()
     content = json.loads(drafts.document)
-    content["drafts"][0]["files"][0]["handle"] = "../bot.db"
+    content["web"]["drafts"][0]["files"][0]["handle"] = "../bot.db"
     drafts.version, drafts.document = 1, json.dumps(content)
     assert (await ada.save_drafts(drafts)).document != drafts.document  # not the next version
     assert not (await linus.save_drafts(drafts)).files
@@ -391,3 +391,76 @@ async def test_a_draft_that_is_saved_only_after_the_move_still_arrives(
     assert "I have not used it" in text_of(await linus.say(TWO))
     await save(room.served)
     assert ONE in text_of(await linus.say("/submit Essay"))
+
+
+@pytest.mark.parametrize("label", ["Hand in", "Cancel", "Remove proof.txt", "Remove “My answer"])
+@pytest.mark.parametrize("change", ["added", "removed"])
+async def test_a_button_does_nothing_to_a_draft_that_another_tab_has_changed(
+    room: Room, writer: Page, label: str, change: str
+) -> None:
+    old = press_of(writer, label)
+    await (writer.say(TWO) if change == "added" else writer.press("Remove proof.txt"))
+    await writer.post(**old, view={"before": []})
+    await writer.poll()
+    assert "may differ from what you saw" in text_of(writer.last)
+    await writer.press("Hand in")
+    expected = (f"{ONE}\n\n{TWO}", [b"By induction."]) if change == "added" else (ONE, [])
+    assert await handed_in(room.classroom.client) == [expected]
+
+
+def press_of(page: Page, label: str) -> Json:
+    (data,) = (each["data"] for each in buttons_of(page.last) if each["label"].startswith(label))
+    return {"press": data, "pressedOn": page.last["id"]}
+
+
+async def test_a_press_includes_what_its_own_tab_has_sent_before_it(room: Room, writer: Page) -> None:
+    old, request = press_of(writer, "Hand in"), "the-second-paragraph"
+    await writer.post(id=request, text=TWO)
+    await writer.post(**old, view={"before": [request]})
+    assert await handed_in(room.classroom.client) == [(f"{ONE}\n\n{TWO}", [b"By induction."])]
+
+
+async def test_an_old_try_again_drops_no_later_part(
+    room: Room, writer: Page, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    with monkeypatch.context() as outage:
+        outage.setattr(LmsClient, "submit", AsyncMock(side_effect=exhausted(maybe_saved=False)))
+        await writer.press("Hand in")
+    old = press_of(writer, "Try again")
+    await writer.say("/submit Essay")
+    await writer.say(TWO)
+    await writer.post(**old)
+    await writer.poll()
+    await writer.press("Hand in")
+    assert await handed_in(room.classroom.client) == [(f"{ONE}\n\n{TWO}", [b"By induction."])]
+
+
+@pytest.mark.parametrize(("is_typed", "adds_late"), [(False, False), (True, False), (False, True)])
+async def test_a_second_look_after_a_move_keeps_the_time_of_the_press_but_not_for_a_late_part(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, is_typed: bool, adds_late: bool
+) -> None:
+    monkeypatch.setattr(keeper, "WAIT_SECONDS_MAX", PATIENCE_SECONDS)
+    monkeypatch.setattr(shared_drafts, "WAIT_SECONDS", PATIENCE_SECONDS)
+    monkeypatch.setattr("bot.standby.draft_keeper._Backlog._due", lambda *_arguments: [])
+    now = [time.time() - 300]  # the core believes no time of the future
+    async with (
+        seated(lambda: datetime.fromtimestamp(now[0], UTC)) as classroom,
+        serving(classroom.client, tmp_path / "first", clock=lambda: now[0]) as first,
+        serving(classroom.client, tmp_path / "second", url=first.url, clock=lambda: now[0]) as second,
+        Page(first.url) as ada,
+    ):
+        grace = classroom.client.as_user(await sign_in(classroom.client, "grace"))
+        await grace.add_assignment("the-essay", "Essay", "", 10, datetime.fromtimestamp(now[0] + 60, UTC))
+        await ada.sign_in("ada")
+        await ada.say(f"/submit Essay {ONE}")
+        await save(first)
+        await ada.say(TWO)
+        now[0] += 30
+        ada.url, view = second.url, dict.fromkeys(("began", "sent"), ada.chat["moment"])
+        assert "Not handed in yet" in text_of(
+            await (ada.say("yes", view=view) if is_typed else ada.press("Hand in"))
+        )
+        now[0] += 200
+        assert ("LATE" in text_of(await ada.say(THREE if adds_late else "done"))) == adds_late
+        await ada.press("Hand in")
+        assert [work.late for work in (await grace.submissions()).items] == [adds_late]

@@ -97,7 +97,7 @@ export function press(data, pressedOn) {
   const isUnderWay = outbox.state.items.some((item) =>
     pressedOn === undefined ? item.press === data : item.pressedOn === pressedOn,
   );
-  if (!isUnderWay) add({ press: data, pressedOn, signsIn: !chat.state.user });
+  if (!isUnderWay) add({ press: data, pressedOn, view: beginView(), signsIn: !chat.state.user });
 }
 
 /** @param {Item} item */
@@ -260,7 +260,7 @@ function post({ id, account, provider, press, pressedOn, text, files, replyTo, s
   if (account) return exchange("api/demo", { body: { username: account } });
   if (provider) return exchange("api/messages", { body: { id, owner, provider } });
   const content = press
-    ? { press, pressedOn }
+    ? { press, pressedOn, view }
     : { text, files: files.map((file) => file.state.id), replyTo: replyTo?.id, seen, view, secret };
   return exchange("api/messages", { body: { id, owner, ...content } });
 }
