@@ -631,6 +631,9 @@ class DeleteUploads(_message.Message):
 
     FILES_FIELD_NUMBER: _builtins.int
     CHUNKS_FIELD_NUMBER: _builtins.int
+    EXPIRED_DRAFTS_FIELD_NUMBER: _builtins.int
+    expired_drafts: _builtins.bool
+    """Also deletes the oldest copies of drafts that have expired, so that their files become unused."""
     @_builtins.property
     def files(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """SHA-256 in hexadecimal."""
@@ -644,10 +647,11 @@ class DeleteUploads(_message.Message):
         *,
         files: _abc.Iterable[_builtins.str] | None = ...,
         chunks: _abc.Iterable[_builtins.bytes] | None = ...,
+        expired_drafts: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["chunks", b"chunks", "files", b"files"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["chunks", b"chunks", "expired_drafts", b"expired_drafts", "files", b"files"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

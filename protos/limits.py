@@ -148,6 +148,8 @@ CHAT_KEY_BYTES: Final = 32
 CURSORS_AHEAD_MAX: Final = 50
 DRAFTS_BYTES_MAX: Final = 200_000
 """The document with all drafts of a student."""
+DRAFTS_KEPT_MS: Final = 180 * 86_400_000
+"""After the last change of that document."""
 
 MAILED_LINK_MINUTES: Final = 60
 """How long a sign-in link is valid that somebody has requested by mail."""

@@ -8845,7 +8845,7 @@ Global___SaveChatsResponse: _TypeAlias = SaveChatsResponse  # noqa: Y015
 
 @_typing.final
 class SavedDrafts(_message.Message):
-    """The work that a student has collected in the web chat and not handed in. Nobody else can read it."""
+    """The work that a student has collected in a chat and not handed in. Nobody else can read it. It is deleted 180 days after its last change."""
 
     DESCRIPTOR: _descriptor.Descriptor
 

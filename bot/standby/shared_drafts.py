@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Container, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
@@ -14,7 +14,7 @@ from bot.core import dialog as steps
 from bot.core.chat_state import ChatState, Dialog, using_locale
 from bot.core.command import Registry
 from bot.core.draft_versions import version_of
-from bot.core.drafts import DRAFTS_MAX, part_keys, recent_draft, text_of, with_drafts
+from bot.core.drafts import DRAFTS_MAX, DROPPED_PARTS_MAX, part_keys, recent_draft, text_of, with_drafts
 from bot.core.engine import Engine
 from bot.core.i18n import _
 from bot.core.last_message import RecentValues
@@ -73,6 +73,21 @@ class SharedDrafts:
         self._moved_at.keep(chat, self._clock(), self._clock())
         await self._reopen(chat, await self._pull(chat, is_arrival=True))
 
+    async def take_over(self, chat: str, copy: DraftCopy) -> Container[str]:
+        """Merges a copy that can be newer than the cluster's. Returns the handles of the cluster's files."""
+        state = self._store.load(chat)
+        dropped = tuple(dict.fromkeys((*copy.dropped, *state.dropped_parts)))[-DROPPED_PARTS_MAX:]
+        self._store.save(chat, replace(state, dropped_parts=dropped))
+        drafts = merged(self._registry.commands, copy, state).drafts
+        await self._install(chat, drafts, drafts, is_arrival=True)
+        saved = await self._pull(chat, is_arrival=True)
+        await self._reopen(chat, copy)
+        # The cluster notes the end only of parts that it has had, and the other process may bring them back.
+        with suppress(TimeoutError):
+            async with asyncio.timeout(WAIT_SECONDS):
+                await self.keeper.save_now(chat)
+        return saved.digests if saved else ()
+
     async def _reopen(self, chat: str, copy: DraftCopy | None) -> None:
         draft = recent_draft(self._store.load(chat), self._clock())
         if copy and draft and was_open(copy, chat, draft):
@@ -86,7 +101,7 @@ class SharedDrafts:
                     await self.keeper.save_now(chat)
         elif state.moved_at or chat in self._unread:  # the other process may have saved more since the move
             copy = await self._pull(chat, is_arrival=True)
-            if not incoming.press.startswith(DIALOG_BUTTONS):
+            if not (incoming.absence or incoming.press.startswith(DIALOG_BUTTONS)):
                 await self._reopen(chat, copy)
         elif self._clock() < (self._moved_at.get(chat, self._clock()) or 0.0) + LATE_COPY_SECONDS:
             await self.refresh(chat)

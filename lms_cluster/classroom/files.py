@@ -16,7 +16,7 @@ from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import DeleteUploads, PutChunk, PutFile
-from protos.limits import FILE_BYTES_MAX, FILES_MAX
+from protos.limits import DRAFTS_KEPT_MS, FILE_BYTES_MAX, FILES_MAX
 from storage.state import blobs
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.models.assignments import AssignmentFile
@@ -24,10 +24,13 @@ from storage.state.models.autograding import TrialFile
 from storage.state.models.files import StoredFile
 from storage.state.models.grading import FeedbackFile
 from storage.state.models.questions import QuestionFile
+from storage.state.models.saved_drafts import DraftFile, SavedDrafts
 from storage.state.models.submissions import SubmissionFile
+from storage.state.sets import among, values
 
 EARLIER_FILES_MAX = 50
 """An item lists at most so many files of its earlier versions, the newest ones."""
+DRAFTS_AT_ONCE = 20
 NAME_MAX = 255
 MEDIA_TYPE_MAX = 127
 
@@ -82,10 +85,21 @@ def put_file(data: PutFile, context: ApplyContext) -> lms.PostResponse:
     label="unused files are deleted",
     once=False,
     since=6,
+    new_fields={"DeleteUploads.expired_drafts": 12},
 )
 def delete_uploads(data: DeleteUploads, context: ApplyContext) -> lms.PostResponse:
     blobs.delete_unused(data.files, data.chunks)
+    if data.expired_drafts:
+        usernames = with_expired_drafts(context.now_ms)
+        DraftFile.delete().where(among(DraftFile.user, usernames)).execute()
+        SavedDrafts.delete().where(among(SavedDrafts.user, usernames)).execute()
     return context.accepted()
+
+
+def with_expired_drafts(now_ms: int) -> list[str]:
+    """The students whose copies of drafts the next command deletes."""
+    expired = SavedDrafts.select(SavedDrafts.user).where(SavedDrafts.saved_ms < now_ms - DRAFTS_KEPT_MS)
+    return list(values(expired.order_by(SavedDrafts.saved_ms, SavedDrafts.user).limit(DRAFTS_AT_ONCE)))
 
 
 def all_attached(files: Sequence[lms.File], context: ApplyContext, fields: Fields) -> list[lms.File]:

@@ -1,4 +1,4 @@
-"""Deletes uploaded files that no item contains, and chunks of uploads that were not finished."""
+"""Deletes uploaded files that no item contains, chunks of unfinished uploads, and expired drafts."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ from collections.abc import Callable
 import structlog
 
 from lms_cluster.api.limits import Deadline
+from lms_cluster.classroom.files import with_expired_drafts
 from lms_cluster.errors import LmsError
 from lms_cluster.node.replication import Proposer, Reader, new_command
 from protos.command_pb2 import DeleteUploads
@@ -62,7 +63,8 @@ class UploadCleaner:
         before = self._clock() - KEPT_SECONDS
         files = [key for key, since in self._files.items() if since <= before]
         chunks = [key for key, since in self._chunks.items() if since <= before]
-        if not (files or chunks) or not self._proposer.all_nodes_know_the_rules():
+        has_drafts = bool(await self._reader.read(lambda: with_expired_drafts(self._reader.now_ms())))
+        if not (files or chunks or has_drafts) or not self._proposer.all_nodes_know_the_rules():
             return  # nodes of an older release would refuse the command, and their history would differ
         # One file at a time, so that no entry takes long to apply.
         batches = [DeleteUploads(files=[file]) for file in files]
@@ -70,6 +72,7 @@ class UploadCleaner:
             DeleteUploads(chunks=chunks[start : start + CHUNKS_AT_ONCE])
             for start in range(0, len(chunks), CHUNKS_AT_ONCE)
         ]
+        batches += [DeleteUploads(expired_drafts=True)] if has_drafts else []
         for batch in batches:
             command = new_command("", b"")
             command.delete_uploads.CopyFrom(batch)

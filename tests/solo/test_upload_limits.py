@@ -14,6 +14,7 @@ from bot.client import AssignmentRules, File, LmsError, QuizQuestion
 from lms_cluster.config import HourlyLimits
 from lms_cluster.node import upload_cleaner
 from lms_cluster.node.replication import Proposer
+from protos.lms_pb2 import SavedDrafts
 from storage.state.models.files import Chunk, StoredFile
 from tests.bot.test_notifier import until
 from tests.solo.classroom import SoloClassroom, seated
@@ -181,3 +182,21 @@ async def test_nothing_is_deleted_before_all_nodes_know_how(
     assert not classroom.kinds["delete_uploads"]
     monkeypatch.setattr(Proposer, "all_nodes_know_the_rules", lambda proposer: True)
     await until(lambda: classroom.kinds["delete_uploads"] == 1)
+
+
+async def test_the_copy_of_a_draft_and_then_its_file_are_deleted_180_days_after_its_last_change(
+    classroom: SoloClassroom, clock: Clock, cleaned: Callable[[], Awaitable[None]]
+) -> None:
+    token = await sign_in(classroom.client, "ada")
+    ada, file = classroom.client.as_user(token), await upload(classroom, token, b"A sketch.")
+    for version in (1, 2):
+        drafts = await ada.save_drafts(SavedDrafts(version=version, document="Mine.", files=[file.sha256]))
+        clock.time += timedelta(days=179)
+        await cleaned()
+        assert await ada.saved_drafts() == drafts
+    for _step in ("draft", "seen unused", "file"):
+        clock.time += timedelta(days=2)
+        await cleaned()
+    assert await ada.saved_drafts() == SavedDrafts()
+    with classroom.reading():
+        assert not StoredFile.select().exists()

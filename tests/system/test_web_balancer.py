@@ -101,7 +101,7 @@ async def test_a_hand_in_goes_on_with_the_other_process_and_again_with_the_resta
 
     phone = PHONE | {"viewport": {"width": 390, "height": 800}}
     async with chromium() as browser, opened(browser, balancer.url, **phone) as ada:
-        ada.failures_allowed = "ERR_|410|503"
+        ada.failures_allowed = "ERR_|410|428|503"
         await ada.sign_in("ada")
         await ada.attach("first.txt", b"first")
         await ada.say(f"/submit Essays {PARTS[0]}", "first.txt")

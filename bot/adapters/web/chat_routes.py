@@ -14,6 +14,7 @@ from aiohttp import web
 
 from bot.adapters.web import limits, provider_routes
 from bot.adapters.web.adapter import WebAdapter
+from bot.adapters.web.browser_copies import COPY_BYTES_MAX, BrowserCopies, files_of
 from bot.adapters.web.browsers import digest
 from bot.adapters.web.file_routes import file_bytes_max
 from bot.adapters.web.limits import Rate
@@ -63,19 +64,21 @@ class ChatRoutes:
         self._adapter = adapter
         self._store = adapter.store
         self._timelines = adapter.timelines
+        self._copies = BrowserCopies(adapter.client, adapter.store, adapter.registry.commands)
         self._completer = Completer(adapter.registry, time.monotonic)
         self._new_browsers = Rate(limits.NEW_BROWSERS_MAX, adapter.clock)
         self._visitor_messages = Rate(limits.VISITOR_POSTS_MAX, adapter.clock)
         self._wrong_passwords = Rate(limits.WRONG_PASSWORDS_MAX, adapter.clock)
         self._wrong_for_user = Rate(limits.WRONG_PASSWORDS_FOR_USER_MAX, adapter.clock)
         self._to_repeat = RecentValues[tuple[int, float]]()
-        """By chat: the hash and the time of a message that has waited too long."""
+        """By chat: the hash and the time of a message that the page has to repeat."""
 
     def add_to(self, routes: web.RouteTableDef) -> None:
         routes.get("/api/chat", allow_head=False)(self._snapshot)
         routes.get("/api/events", allow_head=False)(self._events)
         routes.get("/api/messages", allow_head=False)(self._older)
         routes.post("/api/messages")(self._post)
+        routes.post("/api/drafts")(self._take_over_drafts)
         routes.post("/api/completions")(self._completions)
         routes.post("/api/demo")(self._open_demo_account)
 
@@ -103,6 +106,8 @@ class ChatRoutes:
                 "user": browser.username if browser else "",
                 "owner": _owner(chat, state),
                 "browser": digest(chat)[:16],
+                "process": self._store.name,
+                "hasEnded": bool(state.waiting and state.waiting.username and not state.session),
                 "messages": [*map(_shown, messages)],
                 "more": more,
                 "limits": {
@@ -182,18 +187,37 @@ class ChatRoutes:
         state, line = self._store.load(chat), Incoming(self._adapter.name, chat, request_id)
         self._refuse_copy(request, state, request_id)
         is_held = self._adapter.engine.held_lines.has(line, state.token, self._adapter.clock())
-        return await self._handled(request, is_held=is_held)
+        fields: Json = {"held": True} if is_held else {}
+        if "draftsFrom" in body:
+            is_own = body.get("owner") == _owner(chat, state)
+            fields["drafts"] = self._copies.written(chat, state) if is_own else None
+        return await self._handled(request, **fields)
 
     def _sent_at(self, chat: str, body: Json) -> float:
-        """Raises Refusal after the process has hung: the user may have gone on elsewhere, and an old draft
-        must not replace their newer work. A page that waits repeats the message, which keeps its time."""
+        """Raises Refusal while the browser has drafts from another process. Also after this one has hung: the
+        user may have gone on elsewhere, and an old draft must not replace their newer work. The page repeats
+        the message, which keeps its time."""
         now, age = self._adapter.clock(), self._adapter.arrivals.age_seconds()
-        content, earlier = hash(json.dumps(body)), self._to_repeat.take(chat, now)
+        content, earlier = hash(json.dumps(body | {"draftsFrom": ""})), self._to_repeat.take(chat, now)
         sent_at = earlier[1] if earlier and earlier[0] == content else now - age
-        if age > GIVEN_UP_SECONDS:
+        lacks_drafts = field_of(body, "draftsFrom", "") not in {"", self._store.name}
+        if age > GIVEN_UP_SECONDS or lacks_drafts:
             self._to_repeat.keep(chat, (content, sent_at), now)
-            raise limits.too_busy()
+            raise Refusal(428, _("I have moved to another server.")) if lacks_drafts else limits.too_busy()
         return sent_at
+
+    async def _take_over_drafts(self, request: web.Request) -> web.Response:
+        adapter, chat = self._adapter, browser_of(request).chat
+        if not browser_of(request).username:
+            raise bad_request()
+        signed = field_of(await body_of(request.clone(client_max_size=COPY_BYTES_MAX)), "copy", "")
+        async with adapter.engine.turn(chat):
+            if (copy := await self._copies.read(signed, self._store.load(chat))) is None:
+                raise bad_request()
+            saved = await adapter.drafts.take_over(chat, copy)
+        state = self._store.load(chat)
+        missing = [each for each in files_of(state) if not (each in saved or self._store.files.has(each))]
+        return json_response({"missing": missing, "drafts": self._copies.written(chat, state)})
 
     def _refuse_copy(self, request: web.Request, state: ChatState, request_id: str) -> None:
         """Another tab of the same browser has the new cookie when it tries again."""
@@ -285,13 +309,11 @@ class ChatRoutes:
             await asyncio.shield(adapter.receive(typed(account.password)))
         return await self._handled(request)
 
-    async def _handled(self, request: web.Request, *, is_held: bool = False) -> web.Response:
+    async def _handled(self, request: web.Request, **fields: object) -> web.Response:
         """A page that still waits for the events of another process would not get the reply."""
         adapter, chat = self._adapter, browser_of(request).chat
         is_foreign = self._timelines.is_foreign(page_cursor(request))
-        response = json_response(
-            {name: True for name, applies in (("reset", is_foreign), ("held", is_held)) if applies}
-        )
+        response = json_response(fields | ({"reset": True} if is_foreign else {}))
         with self._store.transaction():
             if cookie := adapter.browsers.renew(chat):
                 adapter.records.seal(chat, cookie)

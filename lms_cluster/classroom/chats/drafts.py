@@ -25,7 +25,9 @@ def save_drafts(data: lms.SavedDrafts, context: ApplyContext) -> lms.PostRespons
     username = context.author.username
     if data.version == saved_drafts(username).version + 1:
         SavedDrafts.delete().where(SavedDrafts.user == username).execute()
-        SavedDrafts.insert(user=username, version=data.version, document=data.document).execute()
+        SavedDrafts.insert(
+            user=username, version=data.version, document=data.document, saved_ms=context.now_ms
+        ).execute()
         DraftFile.delete().where(DraftFile.user == username).execute()
         # Otherwise, knowing the digest would be enough to read somebody else's work.
         own = FileOwner.select(FileOwner.file).where(

@@ -1,4 +1,4 @@
-"""The work that a student has collected in the web chat and not handed in."""
+"""The work that a student has collected in a chat and not handed in."""
 
 from __future__ import annotations
 
@@ -17,6 +17,7 @@ class SavedDrafts(BaseModel):
     user_id: str
     version = BigIntegerField()
     document = verbatim(TextField())
+    saved_ms = BigIntegerField(index=True)
 
     class Meta:
         table_name = "saved_drafts"

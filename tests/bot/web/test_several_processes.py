@@ -464,3 +464,28 @@ async def test_a_second_look_after_a_move_keeps_the_time_of_the_press_but_not_fo
         assert ("LATE" in text_of(await ada.say(THREE if adds_late else "done"))) == adds_late
         await ada.press("Hand in")
         assert [work.late for work in (await grace.submissions()).items] == [adds_late]
+
+
+async def test_another_process_takes_from_the_browser_only_what_the_first_one_has_signed(
+    room: Room, other: Served, writer: Page
+) -> None:
+    upload = await writer.request("POST", "api/uploads", params={"name": "b.txt"}, data=b"In time.")
+    await writer.press("Remove proof.txt")
+    body = {"id": "the-second-paragraph", "owner": writer.chat["owner"], "text": TWO, "draftsFrom": ""}
+    kept = (await writer.request("POST", "api/messages", json=body | {"files": [upload["id"]]}))["drafts"]
+    await writer.poll()
+    press, writer.url = press_of(writer, "Hand in"), other.url
+    with pytest.raises(Refused, match="428"):
+        await writer.post(**press, draftsFrom=kept["process"])
+    for page, copy in ((writer, kept["copy"].replace(TWO, THREE)), (await room.open("linus"), kept["copy"])):
+        with pytest.raises(Refused, match="400"):
+            await page.request("POST", "api/drafts", json={"copy": copy})
+    assert (await writer.request("POST", "api/drafts", json=kept))["missing"] == [upload["id"]]
+    with pytest.raises(Refused, match="400"):
+        await writer.request("POST", "api/uploads", params=upload, data=b"Too late")
+    await writer.request("POST", "api/uploads", params=upload, data=b"In time.")
+    await writer.post(**press)
+    assert await handed_in(room.classroom.client) == [(f"{ONE}\n\n{TWO}", [b"In time."])]
+    for served in (other, room.served):
+        await save(served)
+    assert "Draft for" not in text_of(await (await room.open("ada")).say("/submissions"))

@@ -31,6 +31,8 @@ export const chat = new Store(
     user: "",
     owner: "",
     browser: "",
+    process: "",
+    hasEnded: false,
     messages: [],
     more: false,
     cursor: "",

@@ -1,4 +1,4 @@
-// The content of attached files, in IndexedDB until they are sent. An upload can then be repeated after a
+// The content of attached files, in IndexedDB until they are used. An upload can then be repeated after a
 // closed tab, and with another process of the server.
 
 const NAME = `homeroom:${location.pathname}`;

@@ -54,6 +54,8 @@ export interface Snapshot {
   user: string;
   owner: string;
   browser: string;
+  process: string;
+  hasEnded: boolean;
   messages: Message[];
   more: boolean;
   cursor: string;
@@ -66,6 +68,12 @@ export interface Snapshot {
 
 export interface Changes extends Pick<Snapshot, "cursor" | "moment" | "messages" | "secret" | "writing"> {
   deleted: number[];
+}
+
+export interface DraftsCopy {
+  process: string;
+  copy: string;
+  files: string[];
 }
 
 export interface Suggestion {

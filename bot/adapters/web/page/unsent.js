@@ -1,11 +1,12 @@
 // Keeps the draft and the outbox over a reload and a closed tab, and deletes them when the chat gets another
-// owner. If a session ends without a sign-out, they wait in this tab for the same user.
+// owner. If a session ends without a sign-out, they wait for the same user.
 
 import { randomId } from "./api.js";
 import { chat } from "./chat.js";
 import { copies, deleteCopies, goneTabs, saveCopy, TAB } from "./closed_tabs.js";
 import { discardDraft, draft, EMPTY, isEmpty } from "./draft.js";
 import { isSignOut, mayHoldCredentials, outbox, replaceItems } from "./outbox.js";
+import { deleteSentDrafts, sentDrafts } from "./sent_drafts.js";
 import { _ } from "./texts.js";
 import { Upload } from "./uploads.js";
 
@@ -16,6 +17,10 @@ import { Upload } from "./uploads.js";
 const KEY = `homeroom:${location.pathname}`;
 /** After this time, the user decides whether the messages of a closed tab are still to be sent. */
 const RESEND_MS_MAX = 600_000;
+/** For so long, the text of an ended session waits for its author. */
+const INTERRUPTED_MS_MAX = 7 * 86_400_000;
+/** The owner of such a text. */
+const ENDED = "ended";
 
 /** Whether the draft was begun before the user's last action, which can have been in another tab. */
 let draftIsOlder = false;
@@ -27,12 +32,12 @@ let interrupted = null;
 export function keepUnsent() {
   chat.subscribe((before) => {
     const { loaded, user, owner, secret } = chat.state;
-    if (loaded && !before.loaded) restore();
+    if (loaded && !before.loaded) settleCopies(restoreOwn());
     else if (owner !== before.owner || (before.user && !user)) {
-      const closed = copies().filter((copy) => copy.isClosed && copy.user === before.user);
-      const left = [...closed.flatMap(contentsOf), ...changeOwner(before.user)];
+      const left = changeOwner(before.user);
       if (user === before.user || !wasSignedOut(before)) keepInterrupted(before.user, left);
-      deleteCopies((copy) => !isCurrent(copy));
+      else if (before.user) deleteCopies((copy) => copy.owner === before.owner);
+      settleCopies();
     } else if (secret && !before.secret) hideEarlyPassword();
     else return;
     resumeInterrupted();
@@ -40,7 +45,12 @@ export function keepUnsent() {
   });
   outbox.subscribe((before) => {
     if (outbox.state.actions !== before.actions) draftIsOlder = !isEmpty(draft.state);
-    if (outbox.state.items.some(isSignOut)) deleteCopies(() => true); // the tab may be closed before the reply
+    if (outbox.state.items.some(isSignOut)) {
+      // The tab may be closed before the reply.
+      interrupted = null;
+      deleteSentDrafts();
+      deleteCopies(() => true);
+    }
     save();
   });
   draft.subscribe(() => {
@@ -103,11 +113,12 @@ function changeOwner(previousUser) {
 }
 
 /**
- * A sign-out gives the same browser another owner. A lost cookie changes both, an ended session neither.
+ * A sign-out gives the same browser another owner. A lost cookie changes both, an ended session neither
+ * until a command finds that it has ended.
  * @param {{owner: string, browser: string}} before
  */
 function wasSignedOut({ owner, browser }) {
-  return browser === chat.state.browser && owner !== chat.state.owner;
+  return browser === chat.state.browser && owner !== chat.state.owner && !chat.state.hasEnded;
 }
 
 /** @param {{owner: string}} saved */
@@ -154,7 +165,14 @@ function save() {
   const items = outbox.state.items.filter((item) => !item.hidden && !item.account);
   const hasUnsent = user && (text || files.length > 0 || items.length > 0);
   const unsent = hasUnsent ? { user, owner, browser, draft: { text, files, replyTo, view }, items } : null;
-  isSaved = saveCopy(items.some(isSignOut) ? null : unsent, isClosed);
+  const waiting = interrupted && {
+    user: interrupted.user,
+    owner: ENDED,
+    browser,
+    draft: interrupted,
+    items: [],
+  };
+  isSaved = saveCopy(items.some(isSignOut) ? null : (unsent ?? waiting), isClosed);
   try {
     if (unsent || interrupted)
       sessionStorage.setItem(KEY, JSON.stringify({ ...unsent, interrupted, tab: TAB }));
@@ -175,15 +193,19 @@ function withUploads(content) {
   return { ...content, files };
 }
 
-function restore() {
-  const reloaded = restoreOwn();
-  // A sign-out would have deleted these.
-  for (const copy of copies().filter((each) => !isCurrent(each) && each.tab !== reloaded)) {
-    keepInterrupted(copy.user, contentsOf(copy));
-  }
-  deleteCopies((copy) => !isCurrent(copy));
+/**
+ * Deletes the copies of other users, and continues those of this user's closed tabs.
+ * @param {string} [reloaded] the key of a copy that this tab has restored already
+ */
+function settleCopies(reloaded) {
+  const { user } = chat.state;
+  const sent = sentDrafts();
+  if (sent && !isCurrent(sent)) deleteSentDrafts();
+  deleteCopies((copy) => (user ? copy.user !== user : Date.now() > copy.savedAt + INTERRUPTED_MS_MAX));
   void goneTabs().then((isGone) => {
-    const gone = copies().filter((copy) => isGone(copy) && isCurrent(copy));
+    const gone = copies().filter(
+      (copy) => isGone(copy) && (copy.user === chat.state.user || copy.tab === reloaded),
+    );
     for (const copy of gone) if (copy.tab !== reloaded) takeOver(copy);
     deleteCopies(({ tab }) => gone.some((copy) => copy.tab === tab));
   });
@@ -214,7 +236,8 @@ function takeOver(copy) {
   const held = (item) => ({ ...item, status: "refused", reason: _("Its tab was closed."), posted: false });
   const arrived = chat.state.messages.map(({ request }) => request);
   let items = copy.items.filter(({ id }) => !arrived.includes(id)).map(withUploads);
-  if (Date.now() > copy.savedAt + RESEND_MS_MAX) items = items.filter((item) => !isEmpty(item)).map(held);
+  const isOld = !isCurrent(copy) || Date.now() > copy.savedAt + RESEND_MS_MAX;
+  if (isOld) items = items.filter((item) => !isEmpty(item)).map(held);
   if (isEmpty(draft.state)) {
     draft.set(withUploads(copy.draft));
     draftIsOlder = !isEmpty(draft.state);

@@ -36,6 +36,10 @@ class Site:
     async def stop(self) -> None:
         await self._server.aclose()
 
+    def lose_disk(self) -> None:
+        """The next start is that of another process."""
+        self._folder /= "other"
+
     async def open(self, username: str = "", *, fragment: str = "", **options) -> Tab:
         """A new browser profile. `options` are those of `tabs.opened`, such as `**PHONE`."""
         tab = await self.visitors.enter_async_context(

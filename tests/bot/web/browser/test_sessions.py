@@ -5,10 +5,13 @@ from __future__ import annotations
 import asyncio
 import re
 import time
+from unittest.mock import AsyncMock
 
 import pytest
 from playwright.async_api import Route, expect
 
+from bot.client import LmsClient
+from bot.client.connection import exhausted
 from bot.erased_people import ErasedPeople
 from tests.bot.web.browser.tabs import PHONE, SECONDS_MAX, Tab
 from tests.bot.web.client import text_of
@@ -333,13 +336,59 @@ async def test_old_messages_of_closed_tabs_wait_for_the_user_and_a_sign_out_dele
     assert await idle.page.evaluate("localStorage.length + sessionStorage.length") == 0
 
 
-async def test_the_text_of_a_closed_tab_returns_after_a_new_sign_in(site) -> None:
+@pytest.mark.parametrize(("has_noticed", "next_user"), [(False, "ada"), (True, "ada"), (True, "linus")])
+async def test_the_text_of_an_ended_session_outlives_its_tabs_and_returns_only_to_its_author(
+    site, has_noticed, next_user
+) -> None:
     ada = await site.open("ada")
+    ada.failures_allowed = "401|409"
     await ada.box.fill("A long answer")
+    if has_noticed:
+        ((_chat, session),) = site.served.adapter.store.sessions()
+        await site.client.as_user(session.token).logout()
+        await expect(ada.page.locator(".titles")).to_contain_text("Not signed in")
     await ada.page.close()
     await ada.page.context.clear_cookies()
+    visitor = await next_tab(ada)
+    await visitor.shows("Welcome")
+    assert await visitor.box.input_value() == ""
+    await visitor.page.close()
     tab = await next_tab(ada)
-    await tab.shows("Welcome")
-    assert (await tab.box.input_value(), await tab.page.evaluate("localStorage.length")) == ("", 0)
-    await tab.sign_in("ada")
-    await expect(tab.box).to_have_value("A long answer")
+    await tab.sign_in(next_user)
+    if next_user == "ada":
+        await expect(tab.box).to_have_value("A long answer")
+    else:
+        assert "long answer" not in await kept_by(tab)
+
+
+@pytest.mark.parametrize("then", ["press", "next tab", "sign out"])
+async def test_the_browser_has_the_parts_that_a_dead_process_had_not_copied(site, monkeypatch, then) -> None:
+    await set_assignment(await site.other("grace"))
+    ada = await site.open("ada", **PHONE | {"viewport": {"width": 390, "height": 800}})
+    ada.failures_allowed = "ERR_|428|503"
+    await ada.say("/submit Essay One.", "Hand in Essay")
+    await site.served.adapter.drafts.keeper.save_now()
+    with monkeypatch.context() as lag:
+        lag.setattr(LmsClient, "save_drafts", AsyncMock(side_effect=exhausted(maybe_saved=False)))
+        await ada.attach("proof.txt", b"By induction.")
+        await ada.say("The second part.", "proof.txt")
+        await expect(ada.page.locator(".working")).to_have_count(0)
+        await until_stored_files(ada, 1)
+        await site.stop()
+    if then == "sign out":
+        await ada.page.locator(".header").get_by_role("button", name="Sign out").click()
+        await until_stored_files(ada, 0)
+        assert "second part" not in await ada.page.evaluate("JSON.stringify({...localStorage})")
+        return
+    await (ada.button("Hand in").press("Enter") if then == "press" else ada.page.close())
+    site.lose_disk()
+    await site.start()
+    if then == "next tab":
+        ada = await next_tab(ada)
+        await ada.shows("The second part.")
+        await ada.screenshot("handed-over")
+        await ada.press("Hand in", "Handed in Essay")
+    await ada.shows("Handed in Essay")
+    assert await handed_in(site.client) == [("One.\n\nThe second part.", [b"By induction."])]
+    await until_stored_files(ada, 0)
+    assert await ada.page.evaluate("localStorage.length") == 0
