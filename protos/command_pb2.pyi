@@ -1687,7 +1687,7 @@ class Refusal(_message.Message):
     retry_after_ms: _builtins.int
     """For RESOURCE_EXHAUSTED: when to try again."""
     pressed_ms: _builtins.int
-    """Stored for EFFECTS_CHANGED: when the user made the request, as far as the nodes believe it, in Unix milliseconds."""
+    """Stored for EFFECTS_CHANGED of a submission: the time from which the work would have counted, in Unix milliseconds."""
     @_builtins.property
     def violations(self) -> _containers.RepeatedCompositeFieldContainer[Global___FieldViolation]: ...
     def __init__(

@@ -9,6 +9,8 @@ LISTED: Mapping[str, str] = {
     "RELEASES_EXCUSE": "{student} is excused.",
     "REPLACES_EXTENSION": "This replaces the due date of {student}: {when}.",
     "REPLACES_SECTION_DUE": "This replaces the due date of {section}: {when}.",
+    "HAS_TIME": "{student} already has until {when}.",
+    "SKIPS_USED_ACCOUNT": "The account of {student} is in use, so the request for it is not approved.",
     "REPLACES_TIME_REQUEST": "It replaces your request for {when}.",
     "REPLACES_SEPARATE_WORK": "This replaces attempt {attempt} of {student}, who has handed in without you.",
     "REPLACES_WEIGHTS": "This replaces the course total: {groups}.",
@@ -21,6 +23,7 @@ LISTED: Mapping[str, str] = {
     "REPLACES_MATERIAL": "This replaces the file {file} of {material}.",
     "REPLACES_TEAM_SIZE": "Until now, a team could have {count} members.",
     "CHANGES_TEAM": "This changes the team of {students}.",
+    "JOINS_TEAM": "In the team or invited to it: {students}.",
     "LEAVES_TEAM": "You leave your team with {students}.",
     "CLOSES_UNANSWERED": "{student} has added to the request: “{text}”",
     "CLOSES_FOLLOW_UP": "This follow-up has no answer: “{text}”",
@@ -57,6 +60,9 @@ DESCRIBED: Mapping[str, str] = {
     "PUBLISHES_QUESTION": "The question is “{text}”.",
     "PUBLISHES_ANSWER": "The answer is “{text}”.",
     "ERASES_WORK": "Submissions that are erased: {count}.",
+    "COPIES_TEAM_SIZE": "A team for {assignment} can have {count} members.",
+    "COPIES_RULES": "The new term gets the weights, letter grades and late days as they are now.",
+    "ENDS_SECTIONS": "These sections end with the term: {sections}.",
     "ENDS_TERM": (
         "Students who leave: {count}. Ungraded: {ungraded}. Drafts: {drafts}. Unanswered: {unanswered}. "
         "Scheduled: {scheduled}."

@@ -2710,12 +2710,15 @@ class Team(_message.Message):
     MEMBERS_FIELD_NUMBER: _builtins.int
     FIXED_FIELD_NUMBER: _builtins.int
     INVITED_FIELD_NUMBER: _builtins.int
+    EFFECTS_DIGEST_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     assignment_title: _builtins.str
     fixed: _builtins.bool
     """Set by an instructor: students can neither leave it nor invite others."""
     invited: _builtins.bool
     """The caller is invited."""
+    effects_digest: _builtins.int
+    """For an invited caller who would leave no other team: PostRequest.effects_digest for joining these members."""
     @_builtins.property
     def members(self) -> _containers.RepeatedCompositeFieldContainer[Global___TeamMember]: ...
     def __init__(
@@ -2726,10 +2729,11 @@ class Team(_message.Message):
         members: _abc.Iterable[Global___TeamMember] | None = ...,
         fixed: _builtins.bool = ...,
         invited: _builtins.bool = ...,
+        effects_digest: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "assignment_title", b"assignment_title", "fixed", b"fixed", "invited", b"invited", "members", b"members"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "assignment_title", b"assignment_title", "effects_digest", b"effects_digest", "fixed", b"fixed", "invited", b"invited", "members", b"members"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -7288,7 +7292,7 @@ class PostRequest(_message.Message):
     """
     refused_request_id: _builtins.str
     """For a submission and its preview: the request that was refused with EFFECTS_CHANGED, within the last day. If that had the same
-    work, its time replaces `made_at`.
+    work, its time replaces `made_at`. If it was the student's last such request, nothing that was published since makes it late.
     """
     @_builtins.property
     def material(self) -> Global___NewMaterial: ...

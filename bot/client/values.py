@@ -1091,6 +1091,7 @@ class TeamFields:
     members: tuple[TeamMember, ...] = ()
     fixed: bool = False
     invited: bool = False
+    effects_digest: int = 0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -40,6 +40,8 @@ class ApplyContext:
     """When the user made the request, as the client says; 0 if unknown."""
     pressed_ms: int = 0
     """The time of the same request that was refused because its effects had changed; 0 if there is none."""
+    is_last_press: bool = False
+    """Whether no other work of the author was refused in this way since."""
     detail: str = ""
     """Details for the audit record."""
     object: str = ""

@@ -30,11 +30,8 @@ from lms_cluster.classroom.standing.before_rules_10 import run_by_earlier_rules
 from lms_cluster.classroom.standing.earlier_work import exact_until_ms
 from lms_cluster.classroom.standing.kept_grades import review_grades, reviewed_rules
 from lms_cluster.classroom.standing.recalculation import ScoreChange, recalculate_grades
-from lms_cluster.classroom.submissions.counted_time import (
-    quiz_disclosures,
-    require_no_new_disclosure,
-    time_of_press,
-)
+from lms_cluster.classroom.submissions.counted_time import quiz_disclosures, require_no_new_disclosure
+from lms_cluster.classroom.submissions.submissions import plan_attempt
 from lms_cluster.classroom.times import utc_offset_changes
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import LmsError, lms_error
@@ -46,7 +43,7 @@ from protos.shared import fixed_unicode
 from protos.shared.deadlines import FOREVER_MS, exact_until
 from storage.state.connection import undo_entry_changes
 from storage.state.history import applied_index
-from storage.state.idempotency import find_outcome, last_expired_ms, store_outcome
+from storage.state.idempotency import find_outcome, last_expired_ms, later_outcomes, store_outcome
 from storage.state.touched import recording
 
 
@@ -75,7 +72,7 @@ def _in_context(
         index, term, command.time_ms, signed_in, command.token_sha256, command.version, command.made_ms
     )
     if command.refused_request_id:
-        context.pressed_ms = _first_press_ms(command, declared, context)
+        context.pressed_ms, context.is_last_press = _refused_press(command, declared, context)
     with (
         utc_offset_changes(command.utc_offset_changes),
         names_by_rules(command.version),
@@ -85,17 +82,20 @@ def _in_context(
         return run(command, declared, context)
 
 
-def _first_press_ms(command: Command, declared: CommandType, context: ApplyContext) -> int:
-    """The time of the refused request, or 0. Its fingerprint proves that the work existed then. A preview
-    needs no proof, and has none without its files."""
+def _refused_press(command: Command, declared: CommandType, context: ApplyContext) -> tuple[int, bool]:
+    """The time of the refused request or 0, and whether it was the author's last one. Its fingerprint proves
+    that the work existed then. A preview needs no proof, and has none without its files."""
     refused = find_outcome(_username(context), command.refused_request_id, context.index)
     data = getattr(command, declared.name)
     if refused is None or not (
         command.preview_effects or refused.fingerprint == _fingerprint(declared, data)
     ):
-        return 0
+        return 0, False
     pressed_ms = Outcome.FromString(refused.outcome).refused.pressed_ms
-    return pressed_ms if context.now_ms - pressed_ms <= SECOND_LOOK_MAX_MS else 0
+    if context.now_ms - pressed_ms > SECOND_LOOK_MAX_MS:
+        return 0, False
+    later = later_outcomes(_username(context), refused)
+    return pressed_ms, not any(each.refused.pressed_ms for each in later)
 
 
 def _only_effects(command: Command, declared: CommandType, context: ApplyContext) -> Outcome:
@@ -134,8 +134,8 @@ def _run_once(command: Command, declared: CommandType, context: ApplyContext) ->
         except LmsError as error:
             is_short = context.version >= SHORT_REFUSALS_VERSION
             refusal = error.stored_short() if is_short else error.stored()
-            if error.reason == "EFFECTS_CHANGED":
-                refusal.pressed_ms = time_of_press(context)
+            if error.reason == "EFFECTS_CHANGED" and command.HasField("submit"):
+                refusal.pressed_ms = plan_attempt(command.submit, context).time.counted_ms
             store(Outcome(refused=refusal))
             raise
         store(outcome)

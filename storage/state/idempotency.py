@@ -20,10 +20,11 @@ class PastOutcome:
     fingerprint: bytes
     outcome: bytes
     """A serialized Outcome."""
+    log_index: int
 
 
 _select = CompiledStatement(
-    StoredOutcome.select(StoredOutcome.fingerprint, StoredOutcome.outcome)
+    StoredOutcome.select(StoredOutcome.fingerprint, StoredOutcome.outcome, StoredOutcome.log_index)
     .where(StoredOutcome.request_id == PARAMETER)
     .where(StoredOutcome.username == PARAMETER)
     .where(StoredOutcome.log_index > PARAMETER)
@@ -43,6 +44,16 @@ def find_outcome(username: str, request_id: str, at_index: int) -> PastOutcome |
     """
     row = _select.first(request_id, username, at_index - OUTCOME_LIFETIME)
     return None if row is None else PastOutcome(*row)
+
+
+def later_outcomes(username: str, earlier: PastOutcome) -> list[Outcome]:
+    """The outcomes of the user's other requests since."""
+    stored = StoredOutcome.select(StoredOutcome.outcome).where(
+        StoredOutcome.log_index > earlier.log_index,
+        StoredOutcome.username == username,
+        StoredOutcome.fingerprint != earlier.fingerprint,
+    )
+    return [Outcome.FromString(each.outcome) for each in stored]
 
 
 def refused_entries(indexes: Iterable[int]) -> list[int]:

@@ -25,8 +25,11 @@ from bot.core.sign_in_ways import SignInWays
 from bot.store import BotStore
 from lms_cluster.classroom.rules_versions import THIRD_RULES_VERSION
 from lms_cluster.node.replication import Proposer
+from protos import lms_pb2 as lms
 from storage.files import STATE_FILE
 from storage.state.models import REPLICATED
+from storage.state.models.grading import GradeVersion, RubricScore
+from storage.state.models.syllabus import CourseRules
 from tests.bot.commands.conftest import Clock
 from tests.bot.place import Place
 from tests.solo.classroom import SoloClassroom
@@ -165,6 +168,10 @@ class Course:
                     keys = [each.column_name for each in model._meta.get_primary_keys()]
                     for row in database.execute(f'SELECT * FROM "{table}"'):
                         found[model, *(row[key] for key in keys)] = dict(row)
+        # The rules are independent of each other, but share a row.
+        for key in [key for key in found if key[0] is CourseRules]:
+            for field, rule in lms.CourseRules.FromString(found.pop(key)["content"]).ListFields():
+                found[*key, field.name] = {"content": str(rule)}
         return found
 
     def change_since(self, before):
@@ -172,6 +179,9 @@ class Course:
         after, change = self.rows(), Counter()
         for key in before.keys() | after.keys():
             old, new = before.get(key, {}), after.get(key, {})
+            if key[0] in {GradeVersion, RubricScore} and not old:  # it replaces the version before it
+                model, submission, version, *place = key
+                old = before.get((model, submission, version - 1, *place), {})
             cells = []
             for name, field in key[0]._meta.columns.items():
                 target = getattr(field, "rel_model", key[0] if field.primary_key else None)

@@ -26,6 +26,7 @@ RENAMED = 'boss: /rename ada "Ada King" | [Confirm]'
 NEW_FILE = "alan: newer.md /upload replaces=M1 notify=no"
 OTHER_ANSWER = "alan: /answer Q3 Ask Linus, who has failed twice."
 LATE_DAYS = "alan: /latedays 9 | [Confirm]"
+MORE_POINTS = "alan: /changeassignment A2 rubric clarity:10,proof:20 | [Confirm]"
 TEAM_WORK = "linus: final.txt /submit A3 | [Hand in]"
 
 SCENES = {
@@ -58,7 +59,7 @@ SCENES = {
         'grace: /decide Q4 "2026-11-15 12:00"', "alan: /setteams A2 edsger dora | [Confirm]", "Dora"
     ),
     "decide, button": Scene(
-        "grace: /questions Q4", "alan: /setteams A2 edsger dora | [Confirm]", "", "Grant"
+        "grace: /questions Q4", "alan: /setteams A2 edsger dora | [Confirm]", "Dora", "Grant"
     ),
     "allowattempt": Scene("grace: /allowattempt A6 ada", "alan: /setteams A6 ada dora | [Confirm]", "Dora"),
     "newquiz": Scene('grace: quiz.txt /newquiz Terms "2026-11-20 12:00"'),
@@ -91,6 +92,8 @@ SCENES = {
     "release, button": Scene("grace: /pending A2", LOWER, "Linus gets 3 / 20", "Release 2"),
     "release, one": Scene("grace: /submissions S3", LOWER, "3 / 20", "Release it"),
     "importgrades": Scene("grace: grades.csv /importgrades", "alan: /grade S2 clarity:1,proof:1 replaces=v1"),
+    "release, maximum": Scene("grace: /submissions S3", MORE_POINTS, "", "Release it"),
+    "importgrades, maximum": Scene("grace: grades.csv /importgrades", MORE_POINTS, "worth 30 points"),
     "importfeedback": Scene("grace: feedback.zip /importfeedback", "ada.2: /submit A2 Again. | [Hand in]"),
     "weights": Scene("grace: /weights Mine 100: A2", "alan: /weights Theirs 100: A2 | [Confirm]", "Theirs"),
     "letters": Scene("grace: /letters A 90, F", "alan: /letters Pass 50, Fail | [Confirm]", "Pass 50"),

@@ -11,7 +11,7 @@ from lms_cluster.classroom.rules_versions import FIFTH_RULES_VERSION
 from lms_cluster.node.replication import Proposer
 from storage.state.models.submissions import Submission
 from tests.cards.course import mid_term
-from tests.cards.scenes import LONGER, LOWER, SCENES, TEAM_WORK
+from tests.cards.scenes import LONGER, LOWER, SCENES, TEAM_WORK, UNRELATED
 
 TO_THE_DEADLINE = f"clock: {7 * 24 * 60}"
 REFUSED_IN_TIME = f"""
@@ -29,10 +29,34 @@ def attempts(course, assignment):
         return {row.attempt: row.late for row in own}
 
 
-async def test_work_that_was_pressed_in_time_is_not_late_after_a_long_second_look():
+@pytest.mark.parametrize("meanwhile", UNRELATED)
+async def test_work_that_was_pressed_in_time_is_not_late_after_a_long_second_look(meanwhile):
     async with mid_term() as course:
-        await course.play(f"{REFUSED_IN_TIME}clock: 40\nada: [Hand in]")
+        await course.play(f"{REFUSED_IN_TIME}clock: 40\n{meanwhile}\nada: [Hand in]")
         assert attempts(course, 5) == {1: False, 2: False}
+
+
+async def test_a_late_attempt_during_the_second_look_does_not_make_the_timely_work_late():
+    async with mid_term() as course:
+        await course.play(f"{REFUSED_IN_TIME}clock: 40\nada.2: /submit A5 Late. | [Hand in]")
+        await course.play("ada: [Hand in] | [Hand in]")
+        assert attempts(course, 5) == {1: False, 2: True, 3: False}
+
+
+@pytest.mark.parametrize(
+    ("meanwhile", "joins"),
+    [
+        ("linus: /teams A7 | [Join]", True),
+        ("ada: /team A7 barbara", False),
+        ("ada: /teams A7 | [Leave]", False),
+    ],
+)
+async def test_joining_asks_only_if_the_team_has_other_people_than_the_invitation(meanwhile, joins):
+    async with mid_term() as course:
+        await course.play("grace: /setteams A7 4 | [Confirm]\nada: /team A7 linus edsger\nedsger: /teams A7")
+        (reply,) = await course.play(f"{meanwhile}\nedsger: [Join]")
+        assert bool(reply.saved) is joins
+        assert joins or (await course.play("edsger: [Confirm]"))[-1].saved
 
 
 async def test_the_second_look_may_last_beyond_the_cutoff():

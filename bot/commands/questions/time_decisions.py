@@ -68,7 +68,7 @@ async def _decision_choices(chat: Chat, values: Values) -> list[Choice]:
 
 
 async def preview_decision(chat: Chat, values: Values) -> Reply | NoCard:
-    """The buttons below a request need no card, unless there is a warning."""
+    """The buttons below a request need no card, unless there is a warning or a team gets the time too."""
     query, request = await _waiting(chat, values["request"])
     decision = values["decision"]
     is_other_date = isinstance(decision, datetime)
@@ -82,7 +82,8 @@ async def preview_decision(chat: Chat, values: Values) -> Reply | NoCard:
     warnings = extends and await extension_warnings(
         chat, await chat.lms.assignment(request.assignment_id), query.student, due
     )
-    if not (warnings or is_other_date or chat.began_plainly):
+    teams = await chat.lms.teams_of(request.assignment_id, [query.student]) if extends else []
+    if not (warnings or is_other_date or chat.began_plainly or any(len(each.joined) > 1 for each in teams)):
         return NoCard("")
     if not extends:
         question = _("Decline this request?") if decision == DECLINE else _("Grant this request?")

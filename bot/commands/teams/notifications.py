@@ -37,6 +37,9 @@ def team_changed(event: Event, team: Team, calendar: Calendar) -> Notice:
     details = _("What one of you hands in counts for all.") if shared else ""
     if any(member.separate_submission_id for member in team.members):
         details = str(SEPARATE_WORK)
+    invited = [member for member in team.members if member.invited]
+    if team.invited and len(invited) > 1:
+        details = _("Invited: {names}.", names=member_names(invited)) + f" {details}"
     return Notice(headline, details, buttons=tuple((each,) for each in team_buttons(team)))
 
 

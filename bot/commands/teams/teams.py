@@ -41,6 +41,7 @@ from bot.core.command import (
     Choice,
     Values,
 )
+from bot.core.effects import with_digest
 from bot.core.errors import BadArgument, asking_again
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Button, Reply, Role
@@ -301,10 +302,8 @@ def team_buttons(team: Team) -> list[Button]:
     """The buttons with which a student joins, declines or leaves the team."""
     title = phrases.item_label(team.assignment_id, team.assignment_title)
     if team.invited:
-        return [
-            button(_("Join the team for {assignment}", assignment=title), "team", team.id, JOIN),
-            button(_("Decline"), "team", team.id, LEAVE),
-        ]
+        join = button(_("Join the team for {assignment}", assignment=title), "team", team.id, JOIN)
+        return [with_digest(join, team.effects_digest), button(_("Decline"), "team", team.id, LEAVE)]
     if team.fixed or len(team.members) < 2:
         return []
     return [button(_("Leave the team for {assignment}", assignment=title), "team", team.id, LEAVE)]

@@ -62,8 +62,12 @@ def _withdrawing(data: lms.NewAssignmentWithdrawal, context: ApplyContext) -> It
 @effects_of("set_autograder", "rerun_tests")
 def _testing(data: SetAutograder | lms.NewRerun, context: ApplyContext) -> Iterator[Effect]:
     id_ = (data.request if isinstance(data, SetAutograder) else data).assignment_id
-    if tests := autograder_of(existing_assignment(id_)):
-        file = tests.settings.tests.name
+    return current_tests(existing_assignment(id_))
+
+
+def current_tests(assignment: Assignment) -> Iterator[Effect]:
+    if tests := autograder_of(assignment):
+        id_, file = ids.ASSIGNMENT.id(assignment.number), tests.settings.tests.name
         yield Effect("CURRENT_TESTS", tests.settings, assignment=id_, file=file, author=tests.author_id)
 
 
@@ -101,8 +105,11 @@ def _deciding(data: lms.NewTimeDecision, context: ApplyContext) -> Iterator[Effe
     query = readable_question(data.query_id, context.author)
     request = undecided_request(query)
     due_ms = instant_ms(data.due) or request.requested_due_ms
-    if data.grant and due_ms > due_ms_for(request.assignment, query.asker_id):
+    current_ms = due_ms_for(request.assignment, query.asker_id)
+    if data.grant and due_ms > current_ms:
         yield from _team(_extended(request.assignment, query.asker_id, due_ms))
+    elif data.grant and due_ms < current_ms:
+        yield Effect("HAS_TIME", student=query.asker_id, when=utc(current_ms))
 
 
 @effects_of("send_personal_message")

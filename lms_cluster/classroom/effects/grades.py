@@ -11,6 +11,7 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.effect import Effect
 from lms_cluster.classroom.effects.registry import effects_of, without_effects
 from lms_cluster.classroom.gradebook.course_total import weight_of
+from lms_cluster.classroom.gradebook.staged_import import staged_rows
 from lms_cluster.classroom.grading.grades import drafts_of_assignment, drafts_of_team, existing_submission
 from lms_cluster.classroom.grading.pieces import effects_of_saving
 from lms_cluster.classroom.points import points_text
@@ -20,13 +21,13 @@ from lms_cluster.classroom.standing.stored_rules import course_rules, grade_grou
 from lms_cluster.classroom.submissions.submissions import newest_submission
 from lms_cluster.classroom.teams.team_submissions import replaced_versions
 from protos import lms_pb2 as lms
+from storage.state.models.assignments import Assignment, AssignmentVersion
 from storage.state.models.grading import FeedbackFile, Regrade, RegradeMessage, RubricScore
 from storage.state.models.submissions import Submission
 from storage.state.models.syllabus import ExtraLateDays
 from storage.state.sets import among, tuples
 
-# Each row of an import names the grade that it replaces.
-without_effects("import_grades", "correct_grades", "claim", "divide_grading", "request_regrade")
+without_effects("correct_grades", "claim", "divide_grading", "request_regrade")
 
 
 def score_effect(change: ScoreChange) -> Effect:
@@ -53,8 +54,20 @@ def _grading(data: lms.NewGrade, context: ApplyContext) -> Iterator[Effect]:
     work = work or newest_submission(assignment, data.student)
     if work is not None and work.attempt:
         yield Effect("GRADES_ATTEMPT", student=work.student_id, attempt=work.attempt)
+    yield _out_of(assignment)
+
+
+@effects_of("import_grades")
+def _importing(data: lms.NewGradeImport, context: ApplyContext) -> Iterator[Effect]:
+    """Each row names the grade that it replaces. A zero means the same with any maximum."""
+    rows = staged_rows(data, context).grades if data.staged_sha256 else data.grades
+    graded = {row.assignment_id for row in rows if row.points or row.hundredths or row.score_hundredths}
+    return (_out_of(existing_assignment(id_)) for id_ in sorted(graded))
+
+
+def _out_of(assignment: Assignment) -> Effect:
     id_ = ids.ASSIGNMENT.id(assignment.number)
-    yield Effect("GRADES_OUT_OF", assignment=id_, points_max=points_text(assignment.maximum))
+    return Effect("GRADES_OUT_OF", assignment=id_, points_max=points_text(assignment.maximum))
 
 
 @effects_of("grade_team")
@@ -74,7 +87,8 @@ def _saving(data: lms.NewPieceGrade, context: ApplyContext) -> Sequence[Effect]:
 
 @effects_of("release")
 def _releasing(data: lms.NewRelease, context: ApplyContext) -> Iterator[Effect]:
-    """A request with a version names its grade. Its effects are the teammates' grades that differ from it."""
+    """A request with a version names its grade, unless the maximum has changed since. Its effects are the
+    teammates' grades that differ from it."""
     named = 0
     if data.submission_id:
         submission = existing_submission(data.submission_id)
@@ -85,6 +99,8 @@ def _releasing(data: lms.NewRelease, context: ApplyContext) -> Iterator[Effect]:
         assignment = existing_assignment(data.assignment_id)
         numbers = [number for number, *_ in drafts_of_assignment(assignment, data.sections, context)]
     grades, parts = newest_grades(among(Submission.number, numbers)), _scores_and_files(numbers)
+    if named in grades and _had_other_maximum(assignment, grades[named].graded_ms):
+        named = 0
     content = {
         number: (each.earned, each.excused, each.feedback, parts[number, each.version])
         for number, each in grades.items()
@@ -104,6 +120,14 @@ def _releasing(data: lms.NewRelease, context: ApplyContext) -> Iterator[Effect]:
     for grade in drafts:
         if grade.feedback:
             yield Effect("RELEASES_FEEDBACK", student=grade.student, text=grade.feedback)
+
+
+def _had_other_maximum(assignment: Assignment, since_ms: int) -> bool:
+    replaced = AssignmentVersion.select(AssignmentVersion.content).where(
+        AssignmentVersion.assignment == assignment.number, AssignmentVersion.replaced_ms >= since_ms
+    )
+    earlier = (lms.NewAssignment.FromString(each.content) for each in replaced)
+    return any(100 * each.points + each.hundredths != assignment.maximum for each in earlier)
 
 
 def _scores_and_files(submissions: Sequence[int]) -> dict[tuple[int, int], list[object]]:

@@ -4,21 +4,27 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.course.term_dates import assignments_in_term
 from lms_cluster.classroom.course.terms import left_behind
 from lms_cluster.classroom.effect import Effect
-from lms_cluster.classroom.effects.assignments import last_change
+from lms_cluster.classroom.effects.assignments import current_tests, last_change
 from lms_cluster.classroom.effects.registry import effects_of, without_effects
+from lms_cluster.classroom.invitations.join_requests import JOIN_REQUEST
 from lms_cluster.classroom.mail.links import uninvited
-from lms_cluster.classroom.people.accounts import is_person
+from lms_cluster.classroom.people.accounts import is_in_class, is_person
+from lms_cluster.classroom.people.arrivals import is_unused
 from lms_cluster.classroom.permissions import ADMINISTRATOR, role_name
 from lms_cluster.classroom.privacy.erasure import erased_work, people_to_erase
 from lms_cluster.classroom.section_members import sections_by_user
+from lms_cluster.classroom.standing.stored_rules import course_rules, grade_groups
 from protos import lms_pb2 as lms
 from protos.command_pb2 import ResetPassword
+from storage.state.models.invitations import JoinRequest
 from storage.state.models.people import User
-from storage.state.sets import among, records
+from storage.state.models.sections import SectionMember
+from storage.state.sets import among, records, tuples, values
 
 without_effects("add_user", "start_teaching", "set_sections", "change_staff", "set_invitation", "link_group")
 without_effects("set_password", "replace_password", "create_own_link", "create_link_codes", "set_mail")
@@ -57,6 +63,13 @@ def _approving(data: lms.NewJoinDecisions, context: ApplyContext) -> Iterator[Ef
     if context.author.roles & ADMINISTRATOR:
         for user in _users([each.username for each in data.approvals if each.take_over]):
             yield _person(user, user.disabled)
+    waiting = set(
+        map(JOIN_REQUEST.id, values(JoinRequest.select(JoinRequest.number).where(~JoinRequest.rejected)))
+    )
+    wanted = [each.username for each in data.approvals if each.id in waiting and not each.take_over]
+    used = User.select(User.username).where(among(User.username, wanted), is_in_class(), ~is_unused())
+    for username in sorted(values(used)):
+        yield Effect("SKIPS_USED_ACCOUNT", student=username)
 
 
 @effects_of("mail_invitations")
@@ -88,3 +101,14 @@ def _starting_term(data: lms.NewTerm, context: ApplyContext) -> Iterator[Effect]
     )
     for assignment in list(assignments_in_term(0)):
         yield from last_change(assignment)
+        yield from current_tests(assignment)
+        if assignment.team_max > 1:
+            yield Effect(
+                "COPIES_TEAM_SIZE", assignment=ids.ASSIGNMENT.id(assignment.number), count=assignment.team_max
+            )
+    yield Effect("COPIES_RULES", grade_groups(0), course_rules(0))
+    members = SectionMember.select(SectionMember.section, SectionMember.user).where(
+        SectionMember.past_term == 0
+    )
+    if rows := sorted(tuples(members)):
+        yield Effect("ENDS_SECTIONS", rows, sections=", ".join(dict(rows)))

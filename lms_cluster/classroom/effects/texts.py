@@ -110,7 +110,7 @@ def _rewording(data: lms.NewWording, context: ApplyContext) -> Iterator[Effect]:
     query = shared_question(data.query_id, context.author)
     yield Effect("CURRENT_TEXT", text=query.wording or query.text)
     if data.publish:
-        yield from _published_answer(query)
+        yield from _faq_entry(query, with_answer=True)
 
 
 @effects_of("edit_answer")

@@ -13,7 +13,7 @@ from lms_cluster.classroom.standing.stored_grades import stored_grades
 from lms_cluster.classroom.submissions.claims import piece_of
 from lms_cluster.classroom.submissions.submissions import newest_submission, plan_attempt
 from lms_cluster.classroom.teams.team_submissions import gets_new_work, joined_members, team_of
-from lms_cluster.classroom.teams.teams import own_team
+from lms_cluster.classroom.teams.teams import effects_of_joining, own_team
 from protos import lms_pb2 as lms
 from storage.state.models.submissions import Submission
 from storage.state.models.teams import Team, TeamMember
@@ -65,14 +65,9 @@ def _replaced_attempt(earlier: Submission) -> Iterator[Effect]:
 
 @effects_of("change_team_membership")
 def _joining(data: lms.NewTeamMembership, context: ApplyContext) -> Iterator[Effect]:
-    if not data.team_id or data.leave:
-        return
-    author = context.author.username
-    team = own_team(data.team_id, author)
-    before = team_of(team.assignment, author)
-    partners = [] if before is None or before == team else joined_members(before)
-    if len(partners) > 1:
-        yield Effect("LEAVES_TEAM", students=[each for each in partners if each != author])
+    if data.team_id and not data.leave:
+        author = context.author.username
+        yield from effects_of_joining(own_team(data.team_id, author), author)
 
 
 @effects_of("set_teams")

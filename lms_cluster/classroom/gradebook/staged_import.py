@@ -56,7 +56,7 @@ _FEEDBACK_TAG = 0x12
 def import_grades(data: lms.NewGradeImport, context: ApplyContext) -> lms.PostResponse:
     """The grades come first, because feedback is attached to a grade."""
     if data.staged_sha256:
-        staged = _staged(data, context)
+        staged = staged_rows(data, context)
     else:
         _require_count("grades", len(data.grades), GRADES_MAX)
         staged = lms.StagedImport(grades=data.grades)
@@ -74,7 +74,7 @@ def _require_count(field: str, count: int, most: int) -> None:
         raise invalid_field(field, "TOO_MANY", max=most, sent=count)
 
 
-def _staged(data: lms.NewGradeImport, context: ApplyContext) -> lms.StagedImport:
+def staged_rows(data: lms.NewGradeImport, context: ApplyContext) -> lms.StagedImport:
     """Raises LmsError INVALID_FIELD."""
     if data.grades:
         raise invalid_field("grades", "NOT_WITH_STAGED")

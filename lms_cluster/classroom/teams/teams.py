@@ -17,6 +17,7 @@ from peewee import ModelSelect, fn
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import existing_assignment, require_changeable
 from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.effect import Effect
 from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.people.accounts import enrolled_among, is_in_class
@@ -418,8 +419,22 @@ def find_teams(search: Search) -> list[lms.Item]:
             author = search.principal.username
             member.closed = not gets_new_work(team.assignment, member.username, author, search.now_ms)
         item.team.invited = search.principal.username in invited
+        if item.team.invited:
+            joins, *leaves = effects_of_joining(team, search.principal.username)
+            item.team.effects_digest = 0 if leaves else joins.digest
     _name_separate_work(items, only=search.principal.username if search.own else None)
     return items
+
+
+def effects_of_joining(team: Team, student: str) -> list[Effect]:
+    """The others who are invited count as members, so that all of them can join at the same time."""
+    members = sorted(each.username for each in _team_item(team).team.members if each.username != student)
+    effects = [Effect("JOINS_TEAM", students=members)]
+    before = team_of(team.assignment, student)
+    partners = [] if before is None or before == team else joined_members(before)
+    if len(partners) > 1:
+        effects.append(Effect("LEAVES_TEAM", students=[each for each in partners if each != student]))
+    return effects
 
 
 def _with_several_members() -> ModelSelect[TeamMember]:

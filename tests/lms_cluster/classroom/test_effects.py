@@ -76,3 +76,17 @@ def test_only_the_same_work_of_the_same_student_counts_from_a_refused_press(cour
     new.text = text
     stored = course.accepted(student, submit=new, refused_request_id="first-press").item.submission
     assert stored.late is is_late
+
+
+@pytest.mark.parametrize(("chosen", "is_late"), [("version-one", True), ("version-two", False)])
+def test_after_a_solution_only_the_last_refused_work_is_in_time(course, chosen, is_late):
+    new = lms.NewSubmission(assignment_id=course.assignment(due_ms=course.now_ms + MINUTE_MS))
+    for new.text in ("version-one", "version-two"):
+        course.refused("ann", new.text, submit=new, effects_digest=1)
+    course.now_ms += 30 * MINUTE_MS
+    course.accepted("grace", announce=lms.NewAnnouncement(text="The solution is one."))
+    new.text = chosen
+    course.refused("ann", "pressed-again", submit=new, effects_digest=1, refused_request_id=chosen)
+    assert (
+        course.accepted("ann", submit=new, refused_request_id="pressed-again").item.submission.late is is_late
+    )

@@ -20,7 +20,7 @@ pytestmark = pytest.mark.usefixtures("database")
 
 def test_an_outcome_is_found_by_person_and_request() -> None:
     store_outcome("ann", "request-1", b"asked", 7, b"outcome")
-    assert find_outcome("ann", "request-1", 8) == PastOutcome(b"asked", b"outcome")
+    assert find_outcome("ann", "request-1", 8) == PastOutcome(b"asked", b"outcome", 7)
     assert find_outcome("bob", "request-1", 8) is None
     assert find_outcome("ann", "request-2", 8) is None
 
@@ -31,7 +31,9 @@ def test_an_outcome_is_forgotten_at_the_same_entry_however_batches_were_cut() ->
     assert find_outcome("ann", "request-1", 7 + OUTCOME_LIFETIME - 1) is not None
     assert find_outcome("ann", "request-1", 7 + OUTCOME_LIFETIME) is None
     store_outcome("ann", "request-1", b"anew", 7 + OUTCOME_LIFETIME, b"another")
-    assert find_outcome("ann", "request-1", 8 + OUTCOME_LIFETIME) == PastOutcome(b"anew", b"another")
+    assert find_outcome("ann", "request-1", 8 + OUTCOME_LIFETIME) == PastOutcome(
+        b"anew", b"another", 7 + OUTCOME_LIFETIME
+    )
 
 
 def test_the_time_up_to_which_requests_are_forgotten() -> None:
