@@ -197,9 +197,7 @@ class DialogRunner:
 
     async def show_other_version(self, draft: Dialog) -> None:
         """For a decision about a version of the draft that is not the current one."""
-        why = _(
-            "Not handed in yet: your draft may differ from what you saw. Check it, and press again now."
-        )
+        why = _("Not handed in yet: your draft may differ from what you saw. Check it, and press again now.")
         await self.show_again(replace(draft, confirmed=False), why)
 
     async def answer(self, dialog: Dialog, arg: Arg, word: str) -> None:

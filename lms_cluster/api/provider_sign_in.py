@@ -122,7 +122,7 @@ class ProviderSignIn:
             command.connect_provider.identity.CopyFrom(identity)
             return command
         request = AskToJoin(token_sha256=token_sha256)
-        if self._reader.read_now(partial(checked_user, identity)) is None:
+        if self._reader.read_now(partial(checked_user, identity, self._proposer.rules_version())) is None:
             _log.info("a sign-in matches nobody on the roster", has_claim=config.claim in claims)
         request.introduction = introduction_in(claims, config)
         request.display_name = name_in(claims) or request.introduction[:DISPLAY_NAME_CHARACTERS_MAX].strip()

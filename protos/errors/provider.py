@@ -38,6 +38,11 @@ ERRORS = {
         "This staff account is in use. Sign in here with a link from an administrator, or with its password "
         "if the course allows passwords. Then connect your university account in /whoami.",
     ),
+    "ACCOUNT_IN_USE": (
+        Code.PERMISSION_DENIED,
+        "The matching account in this course is in use. If it is yours, sign in as before and press Connect "
+        "in /whoami. Otherwise ask an administrator for a sign-in link.",
+    ),
     "NOT_ON_ROSTER": (
         Code.PERMISSION_DENIED,
         "You are not on the roster, and the class takes no requests to join. Ask your instructor.",

@@ -162,13 +162,7 @@ async def start(chat: Chat, values: Values) -> Reply:
             return waiting_card(chat, status.id, welcome)
     buttons = [*mail_buttons(chat), *first_steps(roles)] if roles == NOT_SIGNED_IN else first_steps(roles)
     if roles == NOT_SIGNED_IN and chat.ways.provider:
-        others = [button(_("Sign in with a password"), "login")] if chat.ways.passwords else []
-        buttons = [
-            *(provider.sign_in_buttons(chat) if chat.has_history else []),
-            *others,
-            *mail_buttons(chat),
-            menu_button("help"),
-        ]
+        buttons = [*_ways_in(chat), menu_button("help")]
         return card(welcome, *provider.how_to_sign_in(chat), buttons=buttons, menu=roles)
     if roles == GROUP:
         buttons = [*buttons, Button(_("Open the private chat"), "start", Opens.PRIVATE)]
@@ -192,6 +186,15 @@ async def start(chat: Chat, values: Values) -> Reply:
 async def login(chat: Chat, values: Values) -> Reply:
     session = await chat.client.login(values["username"], values["password"], chat.incoming.chat)
     return await signed_in(chat, session)
+
+
+def _ways_in(chat: Chat) -> list[Button]:
+    """The buttons for a visitor of a course with a provider."""
+    return [
+        *(provider.sign_in_buttons(chat) if chat.has_history else []),
+        *([button(_("Sign in with a password"), "login")] if chat.ways.passwords else []),
+        *mail_buttons(chat),
+    ]
 
 
 async def _sign_in_by_link(chat: Chat, code: str) -> Reply:
@@ -235,7 +238,7 @@ async def _sign_in_by_provider(chat: Chat, secret: str) -> Reply:
             if is_outage
             else error.message
         )
-        buttons = [] if chat.signed_in else provider.sign_in_buttons(chat)
+        buttons = [] if chat.signed_in else _ways_in(chat)
         return replace(card(why, buttons=buttons), refused=True)
     # Also while a request waits: somebody else may sit at this computer when it is approved.
     chat.end_joining()
@@ -245,20 +248,20 @@ async def _sign_in_by_provider(chat: Chat, secret: str) -> Reply:
             chat.sign_out()
         return card(
             _("You have asked to join {course}", course=chat.course_title),
-            _("Your university account is not on the roster."),
+            _("Your university account is not connected to an account in this course."),
             _(
                 "Your request has the number {id}. Sign in again when an instructor has approved it.",
                 id=done.status.id,
             ),
             _("If you have an account here already, sign in as before and press Connect in /whoami."),
-            buttons=provider.sign_in_buttons(chat),
+            buttons=_ways_in(chat),
         )
     if done.connected:
         connected = _("From now on, you can sign in with {provider}.", provider=chat.ways.provider)
         return card(_("Connected"), connected, buttons=provider.account_buttons(chat, session.user))
     welcome = await signed_in(chat, session)
     if done.ended_others:
-        ended = _("Your university account now replaces your password. You are signed out everywhere else.")
+        ended = _("Your university account now replaces your password.")
         return welcome.with_line(ended)
     return welcome
 

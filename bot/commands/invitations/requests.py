@@ -142,7 +142,7 @@ def one_request(chat: Chat, request: JoinRequest) -> Reply:
         describe(request),
         _("Asked: {when}", when=chat.calendar.absolute(request.asked_at)),
         *(
-            [_("They have signed in with a university account that does not match the roster.")]
+            [_("They have signed in with a university account. An equal name or user name is no proof.")]
             if request.from_provider
             else []
         ),

@@ -99,7 +99,7 @@ def _check_roster(data: lms.NewRoster, known: Mapping[str, User], context: Apply
             if checks_identity and row.username not in former:
                 unlisted.check_new_person(fields, f"{at}.email", row)
         elif checks_identity:
-            check_same_person(fields, f"{at}.username", row, user)
+            check_same_person(fields, f"{at}.username", row, user, context.version)
         _check_roster_row(fields, at, row, user, roles)
         sections.append(names.checked(fields, f"{at}.sections", row.sections))
         if row.username in seen:

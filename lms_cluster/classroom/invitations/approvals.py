@@ -75,8 +75,8 @@ def find_join_requests(search: Search) -> list[lms.Item]:
 
 
 def _needs_own_decision(request: lms.JoinRequest, match: Match, issuer: str) -> bool:
-    """For a request from the provider, whose claim has not matched. Anybody there can ask under a name of
-    their choice. And students who came in another way press its button too: they need no second account."""
+    """For a request from the provider, whose claim has opened no account. Anybody there can ask under a name
+    of their choice. And students who came in another way press its button too: they need no second one."""
     if request.match != lms.JOIN_MATCH_NEW:
         return request.match in (lms.JOIN_MATCH_EXACT, lms.JOIN_MATCH_SIMILAR)
     connected = ProviderAccount.select().where(

@@ -7,7 +7,7 @@ from lms_cluster.classroom.invitations.invitation import count_waiting, current_
 from lms_cluster.classroom.invitations.join_requests import add_request
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import is_person, open_session
-from lms_cluster.classroom.people.provider_accounts import connect, connected_user, user_of
+from lms_cluster.classroom.people.provider_accounts import connect, connected_user, matching_user, user_of
 from lms_cluster.classroom.people.sign_in_links import confirm_mailbox, revoke_access
 from lms_cluster.classroom.permissions import CLUSTER
 from lms_cluster.errors import lms_error
@@ -23,7 +23,7 @@ def sign_in_by_provider(data: SignInByProvider, context: ApplyContext) -> lms.Po
     """The request id follows from the nonce, so an ID token works once. `changed` is 1 if the account's
     password or other sessions have ended."""
     identity, response = data.identity, context.accepted()
-    user = checked_user(identity)
+    user = checked_user(identity, context.version)
     JoinRequest.delete().where(
         (JoinRequest.token_sha256 == data.request.token_sha256)
         | (JoinRequest.subject_sha256 == identity.subject_sha256)
@@ -42,13 +42,13 @@ def sign_in_by_provider(data: SignInByProvider, context: ApplyContext) -> lms.Po
     return response
 
 
-def checked_user(identity: ProviderIdentity) -> User | None:
-    """Who signs in; None for a stranger who may ask to join. Raises LmsError."""
-    if (user := user_of(identity)) is not None:
+def checked_user(identity: ProviderIdentity, version: int) -> User | None:
+    """Who signs in; None for somebody who may ask to join. Raises LmsError."""
+    if (user := user_of(identity, version)) is not None:
         return user
     invitation = current_invitation()
     if (invitation is not None and invitation.off) or not User.select().exists():
-        raise lms_error("NOT_ON_ROSTER")
+        raise lms_error("NOT_ON_ROSTER" if matching_user(identity) is None else "ACCOUNT_IN_USE")
     if count_waiting() >= JOIN_REQUESTS_MAX:
         raise lms_error("TOO_MANY_WAITING")
     return None

@@ -204,7 +204,7 @@ def _enroll_again(user: User, data: AddUser, context: ApplyContext) -> lms.PostR
     fields.line("display_name", data.display_name, DISPLAY_NAME_CHARACTERS_MAX)
     row = lms.RosterRow(display_name=data.display_name)
     if context.version >= IDENTITIES_VERSION:
-        check_same_person(fields, "username", row, user)
+        check_same_person(fields, "username", row, user, context.version)
     fields.done()
     keep_former_names([(user, row)], context.version)
     user.display_name, user.left_term = data.display_name, 0

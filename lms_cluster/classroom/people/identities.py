@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable
 
-from lms_cluster.classroom.rules_versions import IDENTITIES_VERSION
+from lms_cluster.classroom.rules_versions import IDENTITIES_VERSION, PROOF_VERSION
 from lms_cluster.classroom.validation import Fields
 from protos import lms_pb2 as lms
 from protos.shared import fixed_unicode
@@ -22,12 +22,15 @@ def plain_number(sourced_id: str) -> str:
     return sourced_id.lstrip("0")
 
 
-def check_same_person(fields: Fields, field: str, row: lms.RosterRow, account: User) -> None:
-    """Refuses another name for the account if a second sign points to somebody else."""
+def check_same_person(fields: Fields, field: str, row: lms.RosterRow, account: User, version: int) -> None:
+    """Refuses another name for the account if a second sign points to somebody else. An account in use gets
+    no first address or number with another name: a link by mail would open it."""
     if row.sourced_id and account.sourced_id:
         differs = plain_number(row.sourced_id) != plain_number(account.sourced_id)
     elif account.left_term:
         differs = True  # schools give a username such as jsmith again in a later term
+    elif account.arrived and version >= PROOF_VERSION and not (row.email and account.email):
+        differs = bool(row.email or row.sourced_id)
     else:
         differs = len({fixed_unicode.lower(each.email) for each in (row, account) if each.email}) > 1
     if differs and not is_same_name(account.display_name, row.display_name):

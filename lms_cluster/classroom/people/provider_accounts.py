@@ -1,5 +1,5 @@
-"""Which user an account at the OpenID provider belongs to. The claim that matches the roster decides only the
-first time; after that, issuer and subject do."""
+"""Which user an account at the OpenID provider belongs to. Issuer and subject decide. A claim that matches
+the roster is no proof, so it opens only an account that nobody has used."""
 
 from __future__ import annotations
 
@@ -10,9 +10,11 @@ from peewee import Expression, fn
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import is_person
+from lms_cluster.classroom.people.arrivals import has_arrived
 from lms_cluster.classroom.people.identities import plain_number
 from lms_cluster.classroom.people.sign_in_links import link_item, store_links
 from lms_cluster.classroom.permissions import ADMINISTRATOR, EVERYONE, STAFF, roles_of
+from lms_cluster.classroom.rules_versions import PROOF_VERSION
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import ConnectProvider, CreateOwnLink, LinkCodeDigest, ProviderIdentity
@@ -44,23 +46,38 @@ def matching_user(identity: ProviderIdentity) -> User | None:
     return users[0] if len(users) == 1 else None
 
 
-def user_of(identity: ProviderIdentity) -> User | None:
-    """Who signs in with this identity; None for a stranger. Raises LmsError."""
-    user = connected_user(identity)
-    if user is None:
-        if identity.has_unverified_email:
-            raise lms_error("EMAIL_NOT_VERIFIED")
-        if (user := matching_user(identity)) is None:
-            return None
-        _require_not_connected(user.username, identity)
-        if roles_of(user.role, user.teaching_since) & ADMINISTRATOR:
-            raise lms_error("ADMINISTRATOR_NOT_CONNECTED")
-        # Staff often have a short name of their choice, and a number from another series than students.
-        if user.role in STAFF and not identity.email and _signs_in_without_provider(user):
-            raise lms_error("STAFF_NOT_CONNECTED")
-    if user.disabled:
+def user_of(identity: ProviderIdentity, version: int) -> User | None:
+    """Who signs in with this identity; None if it opens no account. Raises LmsError."""
+    user = connected_user(identity) or _claimed_user(identity, version)
+    if user is not None and user.disabled:
         raise lms_error("ACCOUNT_DISABLED")
     return user
+
+
+def _claimed_user(identity: ProviderIdentity, version: int) -> User | None:
+    """Staff are refused, because a request to join would make them a student."""
+    if identity.has_unverified_email:
+        raise lms_error("EMAIL_NOT_VERIFIED")
+    if (user := matching_user(identity)) is None:
+        return None
+    if version >= PROOF_VERSION:
+        is_free = _is_prepared(user)
+    else:
+        _require_not_connected(user.username, identity)
+        is_free = user.role not in STAFF or bool(identity.email) or not _signs_in_without_provider(user)
+    if roles_of(user.role, user.teaching_since) & ADMINISTRATOR:
+        raise lms_error("ADMINISTRATOR_NOT_CONNECTED")
+    if user.role in STAFF and not is_free:
+        raise lms_error("STAFF_NOT_CONNECTED")
+    return user if is_free else None
+
+
+def _is_prepared(user: User) -> bool:
+    """Whether nobody has used the account. Staff hand in no work that would show a sign-in from before
+    `User.arrived`, so their password counts as use."""
+    is_used = has_arrived() | User.username.in_(ProviderAccount.select(ProviderAccount.user))
+    is_used |= (User.role != lms.ROLE_STUDENT) & (User.password_hash != "")
+    return not User.select().where(User.username == user.username, is_used).exists()
 
 
 def _signs_in_without_provider(user: User) -> bool:
@@ -96,6 +113,9 @@ def connect_provider(data: ConnectProvider, context: ApplyContext) -> lms.PostRe
     """The author has shown both accounts, so no claim has to match, and no session ends."""
     identity, username = data.identity, context.author.username
     connected, matching = connected_user(identity), matching_user(identity)
+    is_namesake = matching is not None and matching.username != username and not _is_prepared(matching)
+    if is_namesake and context.version >= PROOF_VERSION:
+        matching = None
     if (owner := connected or matching) is not None and owner.username != username:
         raise lms_error("SUBJECT_OF_ANOTHER")
     if connected is None:

@@ -294,7 +294,7 @@ def test_a_requested_link_works_once(office: Office) -> None:
     assert not office.due()
 
 
-@pytest.mark.parametrize("way", ["password", "link", "approval", "mail", "provider"])
+@pytest.mark.parametrize("way", ["password", "link", "approval", "mail"])
 def test_a_requested_link_shares_the_account_only_with_a_confirmed_owner(office: Office, way: str) -> None:
     """Somebody else may have asked to join in Ann's name, or have found her link."""
     course, session = office.course, {"token_sha256": token("ann")}
@@ -318,16 +318,26 @@ def test_a_requested_link_shares_the_account_only_with_a_confirmed_owner(office:
             course.accepted("root", mail_invitations={"usernames": ["ann"]})
             office.send()
             course.accepted("", create_session={"link_code_sha256": token(office.codes[-1]), **session})
-        case "provider":
-            identity = {"issuer": "https://example.edu", "subject_sha256": token("one"), "username": "ann"}
-            course.accepted("", sign_in_by_provider={"identity": identity, "request": names})
     assert is_signed_in(course, "ann")
     course.now_ms += MINUTE_MS
     office.request("ann@example.org")
-    is_confirmed = way in ("mail", "provider")
+    is_confirmed = way == "mail"
     assert ("Sitzungen" in office.send()["ann"].text) != is_confirmed
     assert office.open(office.codes[-1]) == "ann"
     assert is_signed_in(course, "ann") == is_confirmed
+
+
+def test_a_requested_link_ends_nothing_of_an_owner_who_came_through_the_provider(office: Office) -> None:
+    course = office.course
+    row = {"username": "noor", "display_name": "Noor", "role": lms.ROLE_STUDENT, "email": "noor@example.org"}
+    course.accepted("root", import_roster={"rows": [row]})
+    identity = {"issuer": "https://example.edu", "subject_sha256": token("one"), "username": "noor"}
+    request = {"token_sha256": token("noor")}
+    course.accepted("", sign_in_by_provider={"identity": identity, "request": request})
+    office.request("noor@example.org")
+    assert "Sitzungen" not in office.send()["noor"].text
+    assert office.open(office.codes[-1]) == "noor"
+    assert is_signed_in(course, "noor")
 
 
 def test_an_address_of_a_past_term_may_be_somebody_elses_now(office: Office) -> None:

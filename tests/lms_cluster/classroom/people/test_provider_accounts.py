@@ -73,27 +73,63 @@ def test_a_claim_opens_only_the_one_account_that_it_names(course: Course, claim,
     assert sign_in(course, "one", **claim) == expected
 
 
-@pytest.mark.parametrize("role", [lms.ROLE_INSTRUCTOR, lms.ROLE_ASSISTANT])
-def test_a_name_or_a_number_takes_no_account_of_staff_that_is_in_use(course: Course, role: int) -> None:
-    """At the university, "tom" and the number 4711 may be a student's."""
-    enroll(course, "tom", role=role, email="tom@example.edu", sourced_id="4711")
+def open_link(course: Course) -> None:
     course.accepted("root", create_link_codes={"codes": [LINK], "lifetime_ms": 600_000})
     course.accepted("", create_session={"link_code_sha256": token("link"), "token_sha256": token("tom")})
-    assert sign_in(course, "one", username="tom") == "STAFF_NOT_CONNECTED"
-    course.accepted("tom", set_password={"password_hash": HASH})
+
+
+@pytest.mark.parametrize("role", [lms.ROLE_STUDENT, lms.ROLE_INSTRUCTOR, lms.ROLE_ASSISTANT])
+@pytest.mark.parametrize("way", ["link", "provider"])
+def test_no_claim_opens_an_account_that_somebody_has_used(course: Course, role: int, way: str) -> None:
+    def try_claims(username: str) -> None:
+        for claim in {"username": username}, {"email": "tom@example.edu"}, {"sourced_id": "4711"}:
+            for issuer in ISSUER, "https://new.example.edu":
+                result = sign_in(course, "namesake", issuer=issuer, **claim)
+                assert result.startswith("J" if role == lms.ROLE_STUDENT else "STAFF_NOT_CONNECTED")
+
+    enroll(course, "tom", role=role, email="tom@example.edu", sourced_id="4711")
+    if way == "link":
+        open_link(course)
+    else:
+        sign_in(course, "tom", username="tom")
+    try_claims("tom")
+    assert status(course, "tom") == "tom"
     course.accepted("tom", end_session={})
-    assert sign_in(course, "one", sourced_id="4711") == "STAFF_NOT_CONNECTED"
-    assert sign_in(course, "two", email="tom@example.edu") == "tom"
-    assert sign_in(course, "three", username="tom", issuer="https://new.example.edu") == "tom"
+    try_claims("tom")
     course.accepted("root", reset_password={"code": LINK})
-    assert sign_in(course, "four", username="tom") == "tom"
+    try_claims("tom")
+    course.accepted("root", rename_user={"username": "tom", "new_username": "tlee"})
+    try_claims("tlee")
 
 
-def test_after_the_first_match_only_the_subject_counts_until_a_reset(course: Course) -> None:
-    assert sign_in(course, "one", username="bob") == "bob"
-    assert status(course, "bob") == ""
-    assert course.one("root", lms.KIND_USER, "bob").user.without_password
-    assert sign_in(course, "two", username="bob") == "OTHER_SUBJECT"
+def test_only_an_administrator_gives_a_used_account_to_the_request_that_claims_it(course: Course) -> None:
+    assert sign_in(course, "one", "Other Name (bob)", username="bob") == "J1"
+    request = course.one("grace", lms.KIND_JOIN_REQUEST, "J1").join_request
+    assert request.match in (lms.JOIN_MATCH_TAKEN, lms.JOIN_MATCH_UNCLEAR)
+    approval = {"id": "J1", "username": "bob"}
+    assert not course.accepted("root", decide_join_requests={"approvals": [approval]}).added
+    decision = {"approvals": [approval | {"take_over": True}]}
+    assert course.refused("grace", decide_join_requests=decision).reason == "TAKE_OVER_NOT_ALLOWED"
+    course.accepted("root", decide_join_requests=decision)
+    assert (sign_in(course, "one"), status(course, "bob")) == ("bob", "")
+
+
+def test_a_namesake_connects_an_account_of_their_own(course: Course) -> None:
+    course.accepted("ann", connect_provider={"identity": identity("one", username="bob")})
+    assert sign_in(course, "one", username="bob") == "ann"
+
+
+@pytest.mark.parametrize("sign", [{"email": "other@example.edu"}, {"sourced_id": "4711"}])
+def test_a_roster_gives_a_used_account_to_no_namesake(course: Course, sign: dict[str, str]) -> None:
+    enroll(course, "tom")
+    open_link(course)
+    row = {"username": "tom", "display_name": "Tom Other", "role": lms.ROLE_STUDENT, **sign}
+    assert "belongs to tom Lee" in str(course.refused("root", import_roster={"rows": [row]}))
+    enroll(course, "tom", **sign)
+
+
+def test_after_the_connection_only_the_subject_counts_until_a_reset(course: Course) -> None:
+    course.accepted("bob", connect_provider={"identity": identity("one", username="bob")})
     course.accepted("root", rename_user={"username": "bob", "new_username": "robert"})
     assert sign_in(course, "one", username="ann") == "robert"
     assert sign_in(course, "one", has_unverified_email=True) == "robert"
@@ -105,9 +141,6 @@ def test_after_the_first_match_only_the_subject_counts_until_a_reset(course: Cou
         assert users_without_access(course.now_ms) == []
     course.accepted("root", reset_password={"code": {"username": "robert", "code_sha256": token("link")}})
     assert sign_in(course, "one", username="bob") == "J1"
-    assert sign_in(course, "two", username="robert") == "robert"
-    assert sign_in(course, "three", username="robert", issuer="https://new.example.edu") == "robert"
-    assert status(course, "two") == ""
 
 
 def test_a_name_of_a_past_term_may_be_somebody_elses_now(course: Course) -> None:
@@ -138,10 +171,12 @@ def test_an_open_invitation_admits_no_stranger_and_a_closed_one_takes_no_request
     assert sign_in(course, "one", username="jo.smith") == "J1"
     assert status(course, "jo") == "jo.smith"
     course.accepted("root", rename_user={"username": "jo.smith", "new_username": "jsmith7"})
-    assert sign_in(course, "seven", username="jsmith7") == "jsmith7"
+    assert sign_in(course, "seven", username="jsmith7") == "J2"
     course.accepted("grace", set_invitation={"off": True})
     assert sign_in(course, "two") == "NOT_ON_ROSTER"
-    assert sign_in(course, "two", username="bob") == "bob"
+    assert sign_in(course, "two", username="bob") == "ACCOUNT_IN_USE"
+    enroll(course, "noor")
+    assert sign_in(course, "two", username="noor") == "noor"
 
 
 def test_a_name_that_a_stranger_has_chosen_is_no_clear_match(course: Course) -> None:
@@ -171,9 +206,10 @@ def test_without_a_roster_a_student_who_came_in_another_way_is_not_called_new(co
 def test_users_connect_a_free_subject_and_a_new_password_ends_one_without_a_match(course: Course) -> None:
     course.accepted("root", connect_provider={"identity": identity("one")})
     course.accepted("bob", connect_provider={"identity": identity("two", username="bob")})
+    enroll(course, "noor")
     for username, other, reason in [
         ("ann", identity("one"), "SUBJECT_OF_ANOTHER"),
-        ("ann", identity("three", username="grace"), "SUBJECT_OF_ANOTHER"),
+        ("ann", identity("three", username="noor"), "SUBJECT_OF_ANOTHER"),
         ("root", identity("three"), "OTHER_SUBJECT"),
     ]:
         assert course.refused(username, connect_provider={"identity": other}).reason == reason
@@ -186,7 +222,8 @@ def test_users_connect_a_free_subject_and_a_new_password_ends_one_without_a_matc
 def test_an_own_link_adds_a_session_and_ends_nothing(course: Course) -> None:
     link = {"code_sha256": token("link"), "lifetime_ms": 600_000}
     assert course.refused("bob", create_own_link=link).reason == "NOT_CONNECTED"
-    sign_in(course, "one", username="bob")
+    course.accepted("bob", connect_provider={"identity": identity("one")})
+    sign_in(course, "one")
     course.accepted("one", create_own_link=link)
     course.accepted("", create_session={"link_code_sha256": token("link"), "token_sha256": token("phone")})
     assert status(course, "one") == status(course, "phone") == sign_in(course, "one") == "bob"
