@@ -11,7 +11,6 @@ from __future__ import annotations
 import argparse
 import asyncio
 import json
-import shutil
 import tempfile
 import time
 from collections import Counter
@@ -20,8 +19,8 @@ from pathlib import Path
 
 from bench.cluster import Writers, announce, connect, percentile, running_cluster
 from bench.history import TOKEN, write_state
+from bench.prepared_state import install_state
 from lms_cluster.dev_cluster.cluster import LocalCluster, add_node, restart_all
-from lms_cluster.node.data_dir import restore_node
 
 SECONDS_BEFORE = 10.0
 """How long writes are measured before the disturbance."""
@@ -108,9 +107,7 @@ def _full_cluster(folder: Path, entries: int, file_bytes: int) -> LocalCluster:
     state = folder / "state.backup"
     write_state(state, entries, file_bytes)
     cluster = LocalCluster.create(folder / "cluster", 3, submissions_per_hour=1_000_000)
-    for node in cluster.config.nodes:
-        shutil.rmtree(node.data)
-        restore_node(cluster.config, node.id, state)
+    install_state(cluster.config, state)
     size = state.stat().st_size
     state.unlink()
     print(f"created {entries} entries, {size >> 20} MiB, in {time.perf_counter() - start:.0f} s", flush=True)

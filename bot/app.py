@@ -37,7 +37,7 @@ from bot.core.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
 from bot.draft_reminders import DraftReminders
 from bot.erased_people import ErasedPeople
 from bot.notifier import Notifier
-from bot.restored_backups import across_restores
+from bot.restored_backups import across_restores, report_sign_outs
 from bot.standby.draft_keeper import DraftKeeper
 from bot.standby.keeper import RecordKeeper, position
 from bot.standby.lease import WAIT_SECONDS, Grant, Lease
@@ -145,6 +145,7 @@ async def run_adapter(
             engine.save_in_cluster = keeper.save_ahead
             keeper.note_all()
             background.append(asyncio.create_task(recover_drafts(store, engine)))
+            background.append(asyncio.create_task(report_sign_outs(store, engine)))
         background.append(asyncio.create_task(keeper.run()))
     running = asyncio.create_task(adapter.run(handle))
     try:

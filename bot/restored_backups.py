@@ -1,4 +1,4 @@
-"""Lets a bot begin again when the cluster was restored from a backup.
+"""Lets a bot begin again when the cluster was restored from a backup, or recovered from one node.
 
 The restored cluster gives the lost ids, user names and positions in the notifications to other things. So
 nothing in the store can be trusted, and the bot continues as after the loss of its disk.
@@ -10,9 +10,17 @@ import asyncio
 import logging
 from collections.abc import Callable, Coroutine
 from contextlib import suppress
+from dataclasses import replace
+from functools import partial
 from typing import Any
 
 from bot.client import LmsClient
+from bot.core.chat_state import ChatState, using_locale
+from bot.core.conversation import send_with_retry
+from bot.core.engine import Engine
+from bot.core.i18n import _
+from bot.core.messages import ChatGone, Reply, Role
+from bot.core.richtext import plain
 from bot.store import BotStore
 
 log = logging.getLogger(__name__)
@@ -33,7 +41,7 @@ async def across_restores(
         if numbers:
             aside = store.set_aside()
             store.keep_cluster_numbers(numbers)
-            log.warning("a backup was restored; the earlier chats are in %s until the next erasure", aside)
+            log.warning("the cluster was restored; earlier chats are in %s until the next erasure", aside)
         serving, watching = asyncio.create_task(serve()), asyncio.create_task(_until_restore(client, store))
         try:
             await asyncio.wait({serving, watching}, return_when=asyncio.FIRST_COMPLETED)
@@ -44,6 +52,36 @@ async def across_restores(
         if not serving.cancelled():
             return serving.result()
         numbers = watching.result()
+
+
+async def report_sign_outs(store: BotStore, engine: Engine) -> None:
+    """Tells the chats that a restore has signed out. Otherwise their reminders would stop unnoticed."""
+    for chat in [each for each in store.chats() if store.load(each).lost_role]:
+        try:
+            async with engine.turn(chat):
+                state = store.load(chat)
+                if state.session is None:
+                    with using_locale(state):
+                        await send_with_retry(partial(engine.send, chat, Reply(plain(_signed_out(state)))))
+                    store.save(chat, replace(store.load(chat), has_lost_draft=False))
+                store.save(chat, replace(store.load(chat), lost_role=""))
+        except ChatGone:
+            log.info("chat %s no longer receives messages", chat)
+        except Exception:
+            log.exception("chat %s was not told of the restore", chat)
+
+
+def _signed_out(state: ChatState) -> str:
+    if state.lost_role == Role.GROUP.name:
+        return _(
+            "This group is no longer linked to the course. An instructor can link it again with /linkgroup."
+        )
+    text = _(
+        "The course was restored after a failure, and everybody was signed out. Sign in again with /start, "
+        "or ask your instructor for a new link. Then check that your latest work is there. If you changed "
+        "your password recently, change it again."
+    )
+    return " ".join([text, _("Your draft may be lost.")]) if state.has_lost_draft else text
 
 
 async def _until_restore(client: LmsClient, store: BotStore) -> frozenset[str]:

@@ -543,7 +543,7 @@ class BotStore:
 
     def set_aside(self) -> Path:
         """Moves the adapter's rows and files into a new folder, and returns that. Other adapters may be
-        using the file. Raises OSError."""
+        using the file. Browsers stay as visitors, so that they can be told. Raises OSError."""
         path = self._database.path
         aside = Path(mkdtemp(prefix=ASIDE_PREFIX, dir=path.parent))
         try:
@@ -555,11 +555,12 @@ class BotStore:
             rmtree(aside)
             raise
         with self.transaction():
-            with_drafts = [chat for chat, _session in self.sessions() if self.load(chat).drafts]
-            for table in self._tables_with("adapter") - {"cluster_number"}:
+            to_tell = {chat: _after_restore(self.load(chat), session) for chat, session in self.sessions()}
+            for table in self._tables_with("adapter") - {"cluster_number", "browser"}:
                 self._delete(table)
-            for chat in with_drafts:
-                self.save(chat, ChatState(has_lost_draft=True))
+            self._database.execute("UPDATE browser SET username = '' WHERE adapter = ?", (self._adapter,))
+            for chat, state in to_tell.items():
+                self.save(chat, state)
         self.files.remove_forgotten()
         return aside
 
@@ -658,6 +659,11 @@ def _unfinished(document: dict[str, Any]) -> Reply:
     return Reply(text, buttons, unfinished=Unfinished(document["item"], part))
 
 
+def _after_restore(state: ChatState, session: Session) -> ChatState:
+    language = state.settings.language or state.language
+    return ChatState(language=language, lost_role=session.role.name, has_lost_draft=bool(state.drafts))
+
+
 def _session(token: str, username: str, role: str, document: dict[str, Any]) -> Session:
     """0.1.0 stored no "administers", 0.2.0 no "assistant"."""
     return Session(
@@ -692,6 +698,7 @@ def _state(session: Session | None, document: dict[str, Any]) -> ChatState:
         join_token=document.get("join_token", ""),
         signed_out=document.get("signed_out", ""),
         moved_at=document.get("moved_at", 0.0),
+        lost_role=document.get("lost_role", ""),
         has_lost_draft=document.get("has_lost_draft", False),
         past_term=document.get("past_term", 0),
         past_term_name=document.get("past_term_name", ""),

@@ -220,6 +220,10 @@ class ClusterConfig:
         """Node ids to "host:port"."""
         return {node.id: node.address for node in self.nodes}
 
+    def peers_of(self, node_id: str) -> dict[str, str]:
+        """The addresses of the other nodes."""
+        return {other: address for other, address in self.addresses.items() if other != node_id}
+
     def certificate(self, name: str) -> Certificate | None:
         """The certificate with which a node, or CLIENT, connects. None if connections are not encrypted.
         Raises ConfigError if it cannot be read, and CertificateExpired for CLIENT: a command cannot wait for

@@ -9378,6 +9378,7 @@ class GetClusterStatusResponse(_message.Message):
     TUTORS_FIELD_NUMBER: _builtins.int
     CLUSTER_NUMBERS_FIELD_NUMBER: _builtins.int
     RESTORED_FIELD_NUMBER: _builtins.int
+    REPLACED_NUMBERS_FIELD_NUMBER: _builtins.int
     node_id: _builtins.str
     role: Global___NodeRole.ValueType
     term: _builtins.int
@@ -9411,7 +9412,7 @@ class GetClusterStatusResponse(_message.Message):
     last_erasure_ms: _builtins.int
     """When people were last erased, in Unix milliseconds; 0 if never. Clients then delete what they have stored about them."""
     restored: _builtins.bool
-    """The cluster began with a backup. Ids and cursors from a cluster with other numbers may mean something else here."""
+    """The cluster began with a backup or a recovery. Ids and cursors from a cluster with other numbers may mean something else here."""
     @_builtins.property
     def peers(self) -> _containers.RepeatedCompositeFieldContainer[Global___PeerStatus]:
         """Only set by the leader."""
@@ -9447,6 +9448,10 @@ class GetClusterStatusResponse(_message.Message):
         """The random numbers of the cluster's founders, as far as this node knows them. Empty until it has applied an entry of
         this cluster. From then on it has that of the first leader, so any two nodes have one in common.
         """
+
+    @_builtins.property
+    def replaced_numbers(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The `cluster_numbers` from before each `lmsctl recover`. A node that still has one of them must not serve."""
 
     def __init__(
         self,
@@ -9484,10 +9489,11 @@ class GetClusterStatusResponse(_message.Message):
         tutors: _abc.Iterable[Global___TutorServerStatus] | None = ...,
         cluster_numbers: _abc.Iterable[_builtins.str] | None = ...,
         restored: _builtins.bool = ...,
+        replaced_numbers: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["backups", b"backups", "membership", b"membership"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alarm_texts", b"alarm_texts", "alarms", b"alarms", "applied_index", b"applied_index", "backups", b"backups", "clock_ms", b"clock_ms", "cluster_numbers", b"cluster_numbers", "commit_index", b"commit_index", "disk_free", b"disk_free", "elections", b"elections", "first_index", b"first_index", "last_erasure_ms", b"last_erasure_ms", "last_index", b"last_index", "leader_id", b"leader_id", "membership", b"membership", "node_id", b"node_id", "peers", b"peers", "pending_queries", b"pending_queries", "problems", b"problems", "restored", b"restored", "role", b"role", "rules_version", b"rules_version", "state_hash", b"state_hash", "synced", b"synced", "term", b"term", "tutor_generates", b"tutor_generates", "tutor_model", b"tutor_model", "tutor_queue", b"tutor_queue", "tutor_queue_limit", b"tutor_queue_limit", "tutor_reachable", b"tutor_reachable", "tutor_writer", b"tutor_writer", "tutor_writer_percent", b"tutor_writer_percent", "tutors", b"tutors", "users", b"users"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alarm_texts", b"alarm_texts", "alarms", b"alarms", "applied_index", b"applied_index", "backups", b"backups", "clock_ms", b"clock_ms", "cluster_numbers", b"cluster_numbers", "commit_index", b"commit_index", "disk_free", b"disk_free", "elections", b"elections", "first_index", b"first_index", "last_erasure_ms", b"last_erasure_ms", "last_index", b"last_index", "leader_id", b"leader_id", "membership", b"membership", "node_id", b"node_id", "peers", b"peers", "pending_queries", b"pending_queries", "problems", b"problems", "replaced_numbers", b"replaced_numbers", "restored", b"restored", "role", b"role", "rules_version", b"rules_version", "state_hash", b"state_hash", "synced", b"synced", "term", b"term", "tutor_generates", b"tutor_generates", "tutor_model", b"tutor_model", "tutor_queue", b"tutor_queue", "tutor_queue_limit", b"tutor_queue_limit", "tutor_reachable", b"tutor_reachable", "tutor_writer", b"tutor_writer", "tutor_writer_percent", b"tutor_writer_percent", "tutors", b"tutors", "users", b"users"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

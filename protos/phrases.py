@@ -107,6 +107,7 @@ ACTIONS = {
     "resolve": "resolve questions",
     "reveal": "learn who asked a question",
     "review_totals": "report corrected course totals",
+    "revoke_secrets": "end all sessions and links after a recovery",
     "reword_question": "reword questions in the FAQ",
     "save_chats": "save chats",
     "save_drafts": "save drafts",

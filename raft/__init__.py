@@ -1,6 +1,6 @@
 """Raft consensus. `raft.core` makes the decisions and does no I/O; `raft.runtime` runs it."""
 
-from raft.core.cluster_id import RESTORED_AT, UNKNOWN_CLUSTER, ClusterId
+from raft.core.cluster_id import BEGINS_WITH, RESTORED_AT, UNKNOWN_CLUSTER, ClusterId
 from raft.core.evidence import NO_EVIDENCE, Acknowledgement, CommittedEntry, Evidence, EvidenceStore, TermSpan
 from raft.core.membership import Membership, MembershipChange
 from raft.core.messages import (
@@ -46,6 +46,7 @@ from raft.core.types import (
 )
 
 __all__ = [
+    "BEGINS_WITH",
     "NO_EVIDENCE",
     "RESTORED_AT",
     "UNKNOWN_CLUSTER",

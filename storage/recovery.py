@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import re
 import shutil
+from collections.abc import Callable, Sequence
 from contextlib import closing
 from dataclasses import replace
 from pathlib import Path
@@ -16,14 +17,20 @@ from storage.integrity import load_verified_progress
 from storage.log.store import SqliteLogStore, new_cluster_id
 from storage.snapshots import finish_replacement, read_snapshot, stage_replacement
 from storage.state.connection import bound_to, open_database
-from storage.state.history import save_progress
+from storage.state.history import save_progress, state_hash
 
 
 def restore_backup(
-    backup: Path, log: Path, state: Path, membership: Membership, node_id: NodeId = ""
+    backup: Path,
+    log: Path,
+    state: Path,
+    membership: Membership,
+    node_id: NodeId = "",
+    change: Callable[[], None] = lambda: None,
 ) -> Snapshot:
     """Create the log and state of `node_id` from a backup, for a new cluster with the given members. Returns
-    the base of the log. The backup is not changed.
+    the base of the log. `change` writes to the new state before any node can read it. The backup is not
+    changed.
 
     After a crash either the node is complete, or the restoration can be repeated. Raises FileExistsError if
     there is a log or a state, SnapshotDamaged, StorageFailed.
@@ -38,39 +45,41 @@ def restore_backup(
     try:
         base = replace(read_snapshot(copy), membership=membership)
         with storage_errors(state):
-            _replace_membership(copy, membership)
+            digest = _prepare(copy, membership, change)
             stage_replacement(copy, state)
     except SnapshotDamaged as damaged:
         raise SnapshotDamaged(str(damaged).replace(copy.name, "the file")) from damaged
     finally:
         copy.unlink(missing_ok=True)
     # The node exists once it has a log. After a crash here, opening the state finishes its installation.
-    SqliteLogStore.create_after(log, base, node_id).close()
+    SqliteLogStore.create_after(log, base, node_id, digest).close()
     with storage_errors(state):
         finish_replacement(state)
     return base
 
 
-def _replace_membership(copy: Path, membership: Membership) -> None:
-    """The backup names the members of the old cluster."""
+def _prepare(copy: Path, membership: Membership, change: Callable[[], None]) -> str:
+    """Replaces the members of the old cluster, and returns a digest of the changed state."""
     with closing(open_database(copy, read_only=False)) as database, bound_to(database):
+        change()
+        digest = state_hash()[:16]
         save_progress(replace(load_verified_progress(), membership=membership.encode()))
         database.execute_sql("PRAGMA wal_checkpoint(TRUNCATE)")
+    return digest
 
 
-def force_membership(path: Path, membership: Membership) -> Entry:
+def force_membership(path: Path, membership: Membership, commands: Sequence[bytes] = ()) -> Entry:
     """Append `membership` to the log of a stopped node, although no quorum has agreed. Returns the entry.
+    `commands` follow it, in the same transaction.
 
     Use this only if a majority of the nodes is lost for good. Entries that only the lost nodes had are lost;
     entries of this log that were never committed will be committed. Do it on one node only, the one with the
     most recent log (by the term of its last entry, then by its index), with that node as the only voter.
-    Quarantine the files of all other nodes and let them join again: with their old files they would still
-    believe in the old majority.
 
     This is a log entry and not a new base, because the entries before it do not change, and a membership
     applies as soon as it is appended. The entry gets a new term, in which no other node can have won an
     election with this node's vote. The node then elects itself and commits the whole log. The cluster gets a
-    new id, so that the node refuses others that start with their old files. A node that has diverged takes
+    new id, which names the old one, so that nodes with old files can stop. A node that has diverged takes
     part again, because its history is the cluster's from now on.
 
     Raises LogCorrupted, StorageFailed.
@@ -78,8 +87,11 @@ def force_membership(path: Path, membership: Membership) -> Entry:
     with closing(SqliteLogStore(path)) as store:
         term = store.hard_state().term + 1
         entry = Entry(term, store.last_index() + 1, EntryKind.MEMBERSHIP, membership.encode())
-        store.set_cluster_id(new_cluster_id(membership.voters[0], membership.voters))
-        store.append(HardState(term), [entry])
+        old, new = store.cluster_id, new_cluster_id(membership.voters[0], membership.voters)
+        store.set_cluster_id(replace(new, replaced=(*old.replaced, *dict(old.numbers).values())))
+        numbered = enumerate(commands, start=entry.index + 1)
+        following = (Entry(term, index, EntryKind.COMMAND, data) for index, data in numbered)
+        store.append(HardState(term), [entry, *following])
         store.save_evidence(NO_EVIDENCE)
     return entry
 

@@ -14,12 +14,13 @@ from collections.abc import Iterable, Sequence
 from contextlib import closing
 from pathlib import Path
 
-from bench.apply.course import TODAY, Cost, LocalCourse, day_ms
+from bench.apply.course import CLUSTER, TODAY, Cost, LocalCourse, day_ms
 from bench.apply.everyday import send_everyday
 from bench.apply.history import Size, begin
 from bench.apply.largest import send_largest
 from bench.apply.nodes import on_three_nodes
 from lms_cluster.classroom.operations import COMMANDS
+from protos.command_pb2 import RevokeSecrets
 from protos.limits import ROSTER_ROWS_MAX
 
 STUDENTS = (50, 500, ROSTER_ROWS_MAX)
@@ -33,6 +34,7 @@ def costs_in(size: Size) -> dict[str, Cost]:
         send_everyday(course, size)
         course.now_ms = day_ms(TODAY)
         send_largest(course, size)
+        course.send(CLUSTER, revoke_secrets=RevokeSecrets(resets_passwords=True))  # it ends all sessions
     return course.costs
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import hashlib
-import shutil
 import time
 import uuid
 from collections.abc import Iterator
@@ -18,9 +17,9 @@ import grpc
 
 from bench.apply.course import name_of, name_of_read
 from bench.apply.history import ASSISTANT
+from bench.prepared_state import install_state
 from lms_cluster.classroom.operations import COMMANDS
 from lms_cluster.dev_cluster.cluster import LocalCluster
-from lms_cluster.node.data_dir import restore_node
 from protos import lms_pb2 as lms
 from protos.lms_pb2_grpc import LmsServiceStub
 from storage.state.blobs import CHUNK_BYTES_MAX
@@ -130,9 +129,7 @@ def _as_posted(kind: str, data: Any) -> Any:
 @contextmanager
 def on_three_nodes(folder: Path, backup: Path) -> Iterator[CourseOnNodes]:
     cluster = LocalCluster.create(folder, 3)
-    for node in cluster.config.nodes:
-        shutil.rmtree(node.data)
-        restore_node(cluster.config, node.id, backup)
+    install_state(cluster.config, backup)
     try:
         cluster.start(with_tutor=False)
         with grpc.insecure_channel(cluster.address(cluster.wait_for_leader())) as channel:

@@ -240,6 +240,8 @@ class ChatState:
     """When this bot took the chat over from another, until the user's next message (bot.core.moves)."""
     has_lost_draft: bool = False
     """The chat had a draft before a move. Unless its copy is found, the user is still to be told."""
+    lost_role: str = ""
+    """The name of the Role whose session a restore has ended, until the chat is told."""
     handled: tuple[str, ...] = ()
     """The latest request ids, the newest last: a message that is delivered again is ignored."""
 

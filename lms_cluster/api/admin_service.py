@@ -556,9 +556,10 @@ class ClusterStatus:
             last_erasure_ms=erasure.time_ms,
         )
         cluster_id = self._cluster_id()
+        response.replaced_numbers.extend(cluster_id.replaced)
         if status.applied_index > cluster_id.restored_index:
             response.cluster_numbers.extend(number for _node, number in cluster_id.numbers)
-            response.restored = bool(cluster_id.restored_index)
+            response.restored = bool(cluster_id.restored_index or cluster_id.replaced)
         if with_state_hash:
             with self._hash_admission.admitted():
                 async with self._hashing:  # one at a time: it reads every row

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import argparse
+import sys
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
@@ -15,6 +16,7 @@ from peewee import DatabaseError
 from lms_cluster.config import ClusterConfig, load_config
 from lms_cluster.lmsctl.cluster import CommandFailed
 from lms_cluster.node.data_dir import DataDir, init_node, recover_alone, restore_node
+from lms_cluster.operator_client import OperatorClient, leader_of
 from protos.command_pb2 import Command
 from raft import EntryKind, Membership, Snapshot, SnapshotDamaged
 from storage.files import LOG_FILE, STATE_FILE
@@ -31,11 +33,27 @@ from storage.inspection import (
 WARNING = """\
 {node} will become the only voter of its cluster, without the agreement of the other nodes.
   - Acknowledged writes that only the other nodes have are lost for good.
-  - The other nodes must never start with their old data again. Move their data folders away and start them
-    with --join.
+  - Everybody is signed out, and all links, codes and runners' tokens end.
+  - The other nodes can no longer use their data. Move their data folders away and start them with --join.
   - Do this on one node only: the one with the most recent log, which lmsctl inspect shows.
   - Do this only if a majority of the nodes is lost for good. If they can come back, wait for them."""
 SURE = "--yes-i-lose-what-the-others-had"
+PASSWORDS_QUESTION = """\
+This data may have passwords and connections to university accounts that were replaced later.
+  keep   They all work, so most people can sign in by themselves.
+  reset  They all end, and everybody needs a sign-in link. Choose this if somebody else may have had one.
+Type keep or reset: """
+PASSWORDS = {
+    "keep": "Passwords and university accounts work as in this data, even if they were replaced later.",
+    "reset": "All passwords and connections to university accounts have ended too.",
+}
+WAYS_BACK = """\
+All sessions, sign-in links, invitations and runners' tokens have ended.
+{passwords}
+When the nodes run:
+  - an administrator who cannot sign in gets a link with: lmsctl administrator reset USER
+  - others who cannot get one with /mailinvite newcomers or /linkcode newcomers
+  - each runner gets a new token with: lmsctl runners add"""
 
 HIDDEN = frozenset({"password_hash"})
 TEXT_CHARACTERS_MAX = 60
@@ -50,9 +68,11 @@ def add_commands(areas: argparse._SubParsersAction[argparse.ArgumentParser]) -> 
     _add_node_option(command, _init)
     command = areas.add_parser("restore", help="create a new cluster from a backup; run this for each node")
     command.add_argument("file", type=Path, metavar="FILE")
+    _add_passwords_option(command)
     _add_node_option(command, _restore)
     command = areas.add_parser("recover", help="continue with one node after a majority is lost for good")
     command.add_argument(SURE, action="store_true", dest="is_sure", help="do not ask")
+    _add_passwords_option(command)
     _add_node_option(command, _recover)
     command = areas.add_parser("inspect", help="show the data of a stopped node")
     command.add_argument("folder", type=Path, metavar="FOLDER", help="a node's data folder")
@@ -73,25 +93,51 @@ def _restore(arguments: argparse.Namespace) -> None:
     config = load_config(arguments.config)
     if not arguments.file.is_file():
         raise CommandFailed(f"there is no file {arguments.file}; nothing was changed")
+    passwords = arguments.passwords or _ask_about_passwords()
     try:
-        snapshot = restore_node(config, arguments.node, arguments.file)
+        snapshot = restore_node(config, arguments.node, arguments.file, resets_passwords=passwords == "reset")
     except SnapshotDamaged as damaged:
         raise CommandFailed(f"{arguments.file} cannot be restored: {damaged}") from damaged
     print(f"{arguments.node} is restored to index {snapshot.index}. {_next_steps(config)}")
+    print(WAYS_BACK.format(passwords=PASSWORDS[passwords]))
 
 
 def _recover(arguments: argparse.Namespace) -> None:
     """Raises ConfigError, CommandFailed, DataDirError, StorageFailed."""
     config = load_config(arguments.config)
     config.node(arguments.node)
+    others = OperatorClient(config.peers_of(arguments.node), None, config.certificate(arguments.node))
+    if leader := leader_of(others.statuses()):
+        raise CommandFailed(
+            f"{leader.node_id} leads a working cluster, which a recovery would stop; nothing was changed. "
+            "If you want that, stop all nodes first"
+        )
     print(WARNING.format(node=arguments.node))
     if not arguments.is_sure and _typed(f"Type {arguments.node} to do it: ") != arguments.node:
         raise CommandFailed("nothing was changed")
-    entry = recover_alone(config, arguments.node)
+    passwords = arguments.passwords or ("keep" if arguments.is_sure else _ask_about_passwords())
+    entry = recover_alone(config, arguments.node, resets_passwords=passwords == "reset")
     print(
         f"{arguments.node} is the only voter from index {entry.index} on. Move the other nodes' data folders "
         f"away. Then start {arguments.node}, and the others with --join"
     )
+    print(WAYS_BACK.format(passwords=PASSWORDS[passwords]))
+
+
+def _add_passwords_option(command: argparse.ArgumentParser) -> None:
+    command.add_argument(
+        "--passwords",
+        choices=PASSWORDS,
+        help="for all passwords and connections to university accounts; a terminal asks, a script keeps them",
+    )
+
+
+def _ask_about_passwords() -> str:
+    """The data cannot tell which were replaced. Raises CommandFailed."""
+    answer = _typed(PASSWORDS_QUESTION) if sys.stdin.isatty() and sys.stdout.isatty() else "keep"
+    if answer not in PASSWORDS:
+        raise CommandFailed("that is neither keep nor reset; nothing was changed")
+    return answer
 
 
 def _next_steps(config: ClusterConfig) -> str:

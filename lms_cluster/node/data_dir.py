@@ -7,14 +7,19 @@ import json
 import os
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
+from functools import partial
 from pathlib import Path
 
 import structlog
 
+from lms_cluster.classroom.privacy.revocation import revoke_all
 from lms_cluster.classroom.rules_versions import RULES_VERSION
 from lms_cluster.classroom.state_machine import apply_command
+from lms_cluster.classroom.times import changes_in
 from lms_cluster.config import ClusterConfig, NodeConfig
+from protos.command_pb2 import Command, RevokeSecrets
 from raft import Entry, Membership, Snapshot
+from raft.runtime.node_task import complete_install
 from storage.errors import LogCorrupted, StateCorrupted
 from storage.files import LOG_FILE, STATE_FILE
 from storage.log.store import SqliteLogStore
@@ -27,6 +32,7 @@ JOINING_FILE = "joining"
 continues to join after a restart, also without --join."""
 RULES_FILE = "rules.json"
 """The newest version of the rules that each node knows, as it last reported."""
+BATCH_BYTES = 4 << 20
 
 CORRUPTION = (LogCorrupted, StateCorrupted)
 """Errors that mean that the files themselves are damaged."""
@@ -85,27 +91,47 @@ def init_node(config: ClusterConfig, node_id: str) -> None:
         SqliteLogStore.create(folder / LOG_FILE, initial_membership(config), node_id).close()
 
 
-def restore_node(config: ClusterConfig, node_id: str, backup: Path) -> Snapshot:
-    """Creates a node of a new cluster with the state of a backup. Every node is restored from the same file.
-    Raises SnapshotDamaged, OSError and the errors of `init_node`."""
+def restore_node(
+    config: ClusterConfig, node_id: str, backup: Path, *, resets_passwords: bool = False
+) -> Snapshot:
+    """Creates a node of a new cluster with the state of a backup, without its secrets. Every node is restored
+    from the same file. Raises SnapshotDamaged, OSError and the errors of `init_node`."""
     with _founding(config, node_id) as folder:
-        members = initial_membership(config)
-        return restore_backup(backup, folder / LOG_FILE, folder / STATE_FILE, members, node_id)
+        members, revoke = initial_membership(config), partial(revoke_all, resets_passwords=resets_passwords)
+        return restore_backup(backup, folder / LOG_FILE, folder / STATE_FILE, members, node_id, revoke)
 
 
-def recover_alone(config: ClusterConfig, node_id: str) -> Entry:
+def recover_alone(config: ClusterConfig, node_id: str, *, resets_passwords: bool = False) -> Entry:
     """Makes a stopped node the only voter of its cluster, after the majority is lost for good. Entries that
-    only the lost nodes had are gone. Returns the last entry of the log.
+    only the lost nodes had are gone, so the secrets are revoked. Returns the entry with the new membership.
 
     Raises ConfigError, DataDirError, StorageFailed."""
     own = config.node(node_id)
     with DataDir(own.data):
         if not (own.data / LOG_FILE).exists():
             raise DataDirError(f"{own.data} has no data of a node")
-        with closing(SqliteLogStore(own.data / LOG_FILE)) as store:
-            check_owner(store, own)
+        store, classroom = open_databases(own)
+        with closing(store), closing(classroom):
+            time_ms = classroom.time_ms()  # no other node can confirm this machine's clock
+            complete_install(store, classroom)
+        revocation = Command(
+            time_ms=time_ms,
+            version=RULES_VERSION,
+            utc_offset_changes=changes_in(config.time_zone, time_ms),
+            revoke_secrets=RevokeSecrets(resets_passwords=resets_passwords),
+        )
         members = Membership(voters=(node_id,), addresses=((node_id, own.address),))
-        return force_membership(own.data / LOG_FILE, members)
+        entry = force_membership(own.data / LOG_FILE, members, [revocation.SerializeToString()])
+        _apply_whole_log(own)
+        return entry
+
+
+def _apply_whole_log(own: NodeConfig) -> None:
+    """The only voter will commit all of it. Until then, stale reads would accept the revoked sessions."""
+    store, classroom = open_databases(own)
+    with closing(store), closing(classroom):
+        while entries := store.entries(classroom.applied().index + 1, store.last_index() + 1, BATCH_BYTES):
+            classroom.apply(entries)
 
 
 def initial_membership(config: ClusterConfig) -> Membership:

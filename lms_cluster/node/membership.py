@@ -10,6 +10,7 @@ from pathlib import Path
 import structlog
 
 from lms_cluster.config import NodeConfig
+from lms_cluster.node.fencing import Fence
 from lms_cluster.operator_client import OperationRefused, OperatorClient, leader_of
 from protos import lms_pb2 as lms
 from protos.shared.tls import Certificate
@@ -200,8 +201,14 @@ class ForeignDataDetector:
     """Notices that this node has the data of another cluster. `client` connects to the other nodes."""
 
     def __init__(
-        self, own: NodeConfig, raft_node: RaftNode, transport: PeerTransport, client: OperatorClient
+        self,
+        own: NodeConfig,
+        raft_node: RaftNode,
+        transport: PeerTransport,
+        client: OperatorClient,
+        fence: Fence,
     ) -> None:
+        self._fence = fence
         self._own = own
         self._raft_node = raft_node
         self._transport = transport
@@ -221,7 +228,7 @@ class ForeignDataDetector:
                 refused_calls = self._transport.refused_calls
             if is_suspicious:
                 leader = leader_of(await asyncio.to_thread(self._client.statuses))
-                if leader is not None and self._is_foreign_to(leader):
+                if leader is not None and not self._fence.is_old(leader) and self._is_foreign_to(leader):
                     return ForeignData(self._advice(leader.node_id))
 
     def _is_foreign_to(self, leader: lms.GetClusterStatusResponse) -> bool:

@@ -49,7 +49,8 @@ from lms_cluster.mail.mailer import Mailer
 from lms_cluster.node.backup_times import BackupRecord
 from lms_cluster.node.clocks import ClockMonitor, StatusClient
 from lms_cluster.node.cluster_rules import ClusterRules
-from lms_cluster.node.data_dir import JOINING_FILE, DataDir, open_databases
+from lms_cluster.node.data_dir import JOINING_FILE, DataDir, DataDirError, open_databases
+from lms_cluster.node.fencing import Fence
 from lms_cluster.node.health import (
     LMS,
     Alarms,
@@ -107,7 +108,7 @@ class Node:
     """Call `start` and `stop` once each, on one event loop. A process can have several nodes.
 
     `ended` completes when the node has to stop, with the reason: RemovedFromCluster, JoinRefused,
-    ForeignData, HistoryDiverged or a storage failure.
+    ForeignData, DataDirError, HistoryDiverged or a storage failure.
     """
 
     def __init__(
@@ -185,8 +186,7 @@ class Node:
         )
         self._raft_node.on_applied = self._applied
         self._raft_node.on_status = StatusRecorder(self._incidents).update
-        others = {other: address for other, address in config.addresses.items() if other != node_id}
-        client = OperatorClient(others, secret, certificate)
+        client = OperatorClient(config.peers_of(node_id), secret, certificate)
         joining_file = own.data / JOINING_FILE
         self._joining: ClusterJoin | None = None
         if join or joining_file.exists():
@@ -198,7 +198,8 @@ class Node:
                 joining_file,
                 is_continued=not join,
             )
-        self._foreign_data = ForeignDataDetector(own, self._raft_node, transport, client)
+        self._fence = Fence(own, lambda: self._store.cluster_id, transport, client)
+        self._foreign_data = ForeignDataDetector(own, self._raft_node, transport, client, self._fence)
         self._removal = RemovalDetector(node_id, self._raft_node, config.addresses, secret, certificate)
         self._health = health.aio.HealthServicer()
         self._health_reporter = HealthReporter(self._raft_node, self._health, self._alarms)
@@ -224,13 +225,15 @@ class Node:
             "purge": purger.run,
             "membership": self._watch_membership,
             "cluster id": self._watch_cluster_id,
+            "fence": self._ends_with(self._fence.watch),
         }
         if self._certificate:
             self._background["certificate"] = partial(self._certificate.watch, _log)
         self._tasks: list[asyncio.Task[None]] = []
 
     async def start(self) -> None:
-        """Raises OSError if an address is in use."""
+        """Raises OSError if an address is in use, and DataDirError."""
+        await self._fence.require_current()
         if self._own.metrics:
             self._metrics = MetricsEndpoint(self._own.metrics, self._registry)
         self._listening = await start_server(
@@ -239,6 +242,7 @@ class Node:
             self._certificate,
             accepts_plaintext=self._config.plaintext is not Plaintext.REFUSED,
         )
+        await self._fence.wait_for_old_leaders()
         self._incidents.add("started")
         await self._raft_node.start()
         await self._health_reporter.look()
@@ -285,12 +289,12 @@ class Node:
             self.ended.set_result(why)
 
     def _ends_with(self, run: Callable[[], Awaitable[None]]) -> Callable[[], Awaitable[None]]:
-        """Ends the node if `run` finds corrupted data."""
+        """Ends the node if `run` finds corrupted or replaced data."""
 
         async def guarded() -> None:
             try:
                 await run()
-            except (HistoryDiverged, StateCorrupted) as discovery:
+            except (HistoryDiverged, StateCorrupted, DataDirError) as discovery:
                 self._end(discovery)
 
         return guarded

@@ -60,7 +60,7 @@ def is_recoverable(why: BaseException, config: ClusterConfig) -> bool:
 async def wait_for_stable_leader(config: ClusterConfig, node_id: str) -> None:
     """Returns when the other nodes have a stable leader, which can send a copy. Until then, the damaged data
     may be the best that exists. Raises ConfigError."""
-    others = {other: address for other, address in config.addresses.items() if other != node_id}
+    others = config.peers_of(node_id)
     client = OperatorClient(others, read_secret(config.secret_file), config.certificate(node_id))
     _log.critical("this node's data is damaged; it is kept until the other nodes have a leader")
     led_since: float | None = None

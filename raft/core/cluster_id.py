@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Collection
 from dataclasses import dataclass
 from typing import Final
 
@@ -10,6 +11,8 @@ from raft.core.types import Index, NodeId
 
 RESTORED_AT: Final = "@"
 """In the number of a founder that begins with a backup, before the index of that backup."""
+BEGINS_WITH: Final = "/"
+"""In such a number, before a digest of the founder's first state. Release 0.5.0 did not record it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -19,12 +22,15 @@ class ClusterId:
     Each founder is created on its own machine, without the others, so none of them can choose an id for all.
     Instead each draws a random number, and all numbers together are the id. A node starts with its own number
     and learns the others from its peers; a node that joins later learns all of them. Two nodes are of
-    different clusters if they know different numbers of the same node, or different founders.
+    different clusters if they know different numbers of the same node, or different founders, or if their
+    founders began with different states.
     """
 
     founders: tuple[NodeId, ...] = ()
     """Empty if unknown: version 0.1.0 did not record them."""
     numbers: tuple[tuple[NodeId, str], ...] = ()
+    replaced: tuple[str, ...] = ()
+    """The numbers that the cluster had before each recovery without a quorum."""
 
     def __bool__(self) -> bool:
         """Whether anything is known."""
@@ -36,7 +42,12 @@ class ClusterId:
         indexes = (number.partition(RESTORED_AT)[2] for _node, number in self.numbers)
         return max((int(each) for each in indexes if each.isdecimal()), default=0)
 
+    def is_among(self, numbers: Collection[str]) -> bool:
+        return any(number in numbers for _node, number in self.numbers)
+
     def contradicts(self, other: ClusterId) -> bool:
+        if len({number.partition(BEGINS_WITH)[2] for _node, number in self.numbers + other.numbers}) > 1:
+            return True
         known = dict(self.numbers)
         return (bool(self.founders and other.founders) and self.founders != other.founders) or any(
             known.get(node, number) != number for node, number in other.numbers
@@ -45,13 +56,14 @@ class ClusterId:
     def merged(self, other: ClusterId) -> ClusterId:
         """`other` must not contradict this id."""
         numbers = {**dict(self.numbers), **dict(other.numbers)}
-        return ClusterId(self.founders or other.founders, tuple(sorted(numbers.items())))
+        founders, replaced = self.founders or other.founders, self.replaced or other.replaced
+        return ClusterId(founders, tuple(sorted(numbers.items())), replaced)
 
     def encode(self) -> str:
         """ASCII; empty if nothing is known."""
         if not self:
             return ""
-        return json.dumps([self.founders, dict(self.numbers)], separators=(",", ":"))
+        return json.dumps([self.founders, dict(self.numbers), *self.replaced], separators=(",", ":"))
 
     @classmethod
     def decode(cls, text: str) -> ClusterId:
@@ -59,10 +71,11 @@ class ClusterId:
         if not text:
             return cls()
         try:
-            founders, numbers = json.loads(text)
+            founders, numbers, *replaced = json.loads(text)
             return cls(
                 tuple(str(node) for node in founders),
                 tuple(sorted((str(node), str(number)) for node, number in numbers.items())),
+                tuple(map(str, replaced)),
             )
         except (TypeError, AttributeError, RecursionError) as error:
             raise ValueError(f"not a cluster id: {error}") from error

@@ -16,6 +16,7 @@ from secrets import token_hex
 from typing import Final
 
 from raft import (
+    BEGINS_WITH,
     RESTORED_AT,
     ClusterId,
     Entry,
@@ -115,8 +116,11 @@ class SqliteLogStore:
         return cls.create_after(path, Snapshot(0, 0, membership), node_id)
 
     @classmethod
-    def create_after(cls, path: Path, base: Snapshot, node_id: NodeId = "") -> SqliteLogStore:
-        """Create the log of a first member of a cluster that starts with the state of `base`."""
+    def create_after(
+        cls, path: Path, base: Snapshot, node_id: NodeId = "", digest: str = ""
+    ) -> SqliteLogStore:
+        """Create the log of a first member of a cluster that starts with the state of `base`. Members with
+        another `digest` of that state are refused."""
         if path.exists():
             raise FileExistsError(f"{path} exists already: this node belongs to a cluster")
         unfinished = path.with_name(path.name + ".founding")
@@ -125,7 +129,8 @@ class SqliteLogStore:
             with closing(cls(unfinished)) as store:
                 store._reset(HardState(base.term), base)
                 if node_id:
-                    store.claim(node_id, base.membership.voters, base.index)
+                    origin = f"{BEGINS_WITH}{digest}{RESTORED_AT}{base.index}" if base.index else ""
+                    store.claim(node_id, base.membership.voters, origin)
             replace_durably(unfinished, path)
         except OSError as error:
             raise StorageFailed(f"{path} could not be created: {error}") from error
@@ -140,11 +145,11 @@ class SqliteLogStore:
     def cluster_id(self) -> ClusterId:
         return self._cluster_id
 
-    def claim(self, node_id: NodeId, founders: tuple[NodeId, ...] = (), restored_index: Index = 0) -> None:
+    def claim(self, node_id: NodeId, founders: tuple[NodeId, ...] = (), origin: str = "") -> None:
         """Record that this is the log of `node_id`. A new node learns the cluster's id from the leader; any
         other one contributes a number to it. Raises StorageFailed."""
         if self.hard_state().synced:
-            self.set_cluster_id(new_cluster_id(node_id, founders, restored_index))
+            self.set_cluster_id(new_cluster_id(node_id, founders, origin))
         self._head = replace(self._head, node_id=node_id)
         self.append(self.hard_state(), ())
 
@@ -344,7 +349,7 @@ class SqliteLogStore:
         return list(self._writer.execute_sql(SELECT_SIZES, bounds).fetchall())
 
 
-def new_cluster_id(node_id: NodeId, founders: tuple[NodeId, ...], restored_index: Index = 0) -> ClusterId:
-    """What a founder knows of the id before it has met the others."""
-    number = token_hex(8) + (f"{RESTORED_AT}{restored_index}" if restored_index else "")
+def new_cluster_id(node_id: NodeId, founders: tuple[NodeId, ...], origin: str = "") -> ClusterId:
+    """What a founder knows of the id before it has met the others. `origin` describes its backup."""
+    number = token_hex(8) + origin
     return ClusterId(founders, ((node_id, number),))

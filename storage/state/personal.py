@@ -39,6 +39,15 @@ class Fate(Enum):
     KEPT = auto()
 
 
+class OnRestore(Enum):
+    """What a restore or a recovery does with a secret."""
+
+    ROW_DELETED = auto()
+    EMPTIED = auto()
+    KEPT = auto()
+    """The column's docstring says why."""
+
+
 @dataclass(frozen=True, slots=True)
 class Owned:
     """The rows are the personal data of one user."""
@@ -70,8 +79,10 @@ def impersonal(field: _Field) -> _Field:
     return _holds(Content.IMPERSONAL, field)
 
 
-def secret(field: _Field) -> _Field:
-    """Hashes and codes that give access. They are never exported."""
+def secret(field: _Field, restored: OnRestore) -> _Field:
+    """Hashes and codes that give access. They are never exported. A backup can have secrets that were used or
+    revoked later, so each says what a restore does with it."""
+    field.on_restore = restored  # type: ignore[attr-defined]
     return _holds(Content.SECRET, field)
 
 
@@ -87,6 +98,11 @@ def _holds(content: Content, field: _Field) -> _Field:
 
 def content_of(field: Field) -> Content | None:
     return getattr(field, "content", None)
+
+
+def on_restore(field: Field) -> OnRestore | None:
+    """None for a column that is no secret."""
+    return getattr(field, "on_restore", None)
 
 
 def message_in(field: Field) -> type[Message] | None:

@@ -31,6 +31,8 @@ ABOUT_OWN_ACCOUNT = (
     "start_teaching",
 )
 """A new administrator sends each, so that the readers keep their sessions and roles."""
+NOT_PLAYED = ("revoke_secrets",)
+"""It signs out all readers. tests/accounts covers it."""
 _LETTERS = {
     "assignment_id": "A",
     "material_id": "M",

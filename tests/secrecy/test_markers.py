@@ -16,7 +16,7 @@ from protos import lms_pb2 as lms
 from protos.command_pb2 import Command
 from tests.lms_cluster.course import Course
 from tests.secrecy import autograder_moves, course_moves, coursework_moves, question_moves, reads  # noqa: F401
-from tests.secrecy.other_commands import ABOUT_OWN_ACCOUNT, WITHOUT_TEXT, send_random
+from tests.secrecy.other_commands import ABOUT_OWN_ACCOUNT, NOT_PLAYED, WITHOUT_TEXT, send_random
 from tests.secrecy.story import MOVES, NotPossible, Story
 from tests.seeds import seeds
 
@@ -86,7 +86,7 @@ def read_as_every_role(story: Story) -> None:
 def test_every_command_and_call_is_classified() -> None:
     """A new command needs a `@move` if it stores a text or changes who reads one. Otherwise, add it to
     WITHOUT_TEXT. New kinds of items and events are read without an entry."""
-    assert {*MOVES, *WITHOUT_TEXT, *ABOUT_OWN_ACCOUNT} == set(COMMANDS)
+    assert {*MOVES, *WITHOUT_TEXT, *ABOUT_OWN_ACCOUNT, *NOT_PLAYED} == set(COMMANDS)
     calls = lms.DESCRIPTOR.services_by_name["LmsService"].methods_by_name
     assert set(calls) == reads.CALLS | reads.CALLS_ABOUT_CALLER
 

@@ -151,9 +151,7 @@ def test_a_damaged_backup_is_refused_and_leaves_nothing(folder: Path, backup: Pa
     assert list(folder.iterdir()) == []
 
 
-@pytest.mark.parametrize(
-    "step", ["_replace_membership", "stage_replacement", "create_after", "finish_replacement"]
-)
+@pytest.mark.parametrize("step", ["_prepare", "stage_replacement", "create_after", "finish_replacement"])
 def test_a_restoration_cut_short_is_repeated_or_is_finished_by_opening(
     folder: Path, backup: Path, step: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -120,6 +120,8 @@ async def test_after_a_lost_majority_one_node_goes_on_alone_and_others_join_it(
 ) -> None:
     await ask(client, "before")
     await asyncio.to_thread(cluster.wait_equal_state)
+    follower = min(cluster.nodes.keys() - {cluster.wait_for_leader()})
+    assert "leads a working cluster" in lmsctl(cluster, "recover", "--node", follower, succeeds=False).stderr
     cluster.stop()
     shutil.rmtree(cluster.config.node("n2").data)
     shutil.rmtree(cluster.config.node("n3").data)

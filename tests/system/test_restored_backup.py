@@ -38,7 +38,7 @@ def restore(cluster: LocalCluster, backup: Path) -> None:
     cluster.start(with_tutor=False)
 
 
-async def test_a_running_and_a_stopped_bot_skip_no_notification_and_set_their_drafts_aside(
+async def test_a_running_and_a_stopped_bot_ask_for_a_sign_in_skip_no_notification_and_set_their_drafts_aside(
     cluster: LocalCluster, client: LmsClient, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(app, "_collect_less_garbage", lambda: None)
@@ -70,10 +70,15 @@ async def test_a_running_and_a_stopped_bot_skip_no_notification_and_set_their_dr
             await asyncio.to_thread(restore, cluster, backup)
             await eventually(lambda: serves(1))
             await client.as_user(await sign_in(client, "grace")).announce("announcement", "We are back.")
-            await ada.shows("I have moved")
+            assert "draft may be lost" in text_of(await ada.shows("everybody was signed out"))
+            assert not ada.chat["user"]
+            assert not any("zqx" in text for text in ada.texts)
+            await ada.say("/login ada")
+            await ada.say(PEOPLE["ada"].password)
             await ada.shows("We are back.")
             async with running(app.run_telegram(config, state, settings), server):
-                await linus.hears("have lost a draft")
+                await linus.hears("draft may be lost")
+                await enter(linus, "linus")
                 await linus.hears("We are back.")
                 assert await set_assignment(Person(server, 1003)) == assignment
             card = text_of(await ada.say(f"/submit {assignment} New work."))

@@ -74,6 +74,11 @@ def current_invitation() -> Invitation | None:
     return row
 
 
+def is_turned_off() -> bool:
+    """Also after a restore, which deletes the code. The end of a term deletes the expiry too."""
+    return bool(Invitation.select().where(Invitation.off, Invitation.expires_ms != 0).exists())
+
+
 def invitation_of_requests() -> Invitation | None:
     """Also the row without a code, while people from the OpenID provider have requests."""
     row: Invitation | None = Invitation.get_or_none()

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from lms_cluster.classroom.context import ApplyContext
-from lms_cluster.classroom.invitations.invitation import count_waiting, current_invitation
+from lms_cluster.classroom.invitations.invitation import count_waiting, is_turned_off
 from lms_cluster.classroom.invitations.join_requests import add_request
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import is_person, open_session
@@ -46,8 +46,7 @@ def checked_user(identity: ProviderIdentity, version: int) -> User | None:
     """Who signs in; None for somebody who may ask to join. Raises LmsError."""
     if (user := user_of(identity, version)) is not None:
         return user
-    invitation = current_invitation()
-    if (invitation is not None and invitation.off) or not User.select().exists():
+    if is_turned_off() or not User.select().exists():
         raise lms_error("NOT_ON_ROSTER" if matching_user(identity) is None else "ACCOUNT_IN_USE")
     if count_waiting() >= JOIN_REQUESTS_MAX:
         raise lms_error("TOO_MANY_WAITING")

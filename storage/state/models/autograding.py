@@ -20,7 +20,7 @@ from storage.state.models.assignments import Assignment
 from storage.state.models.files import StoredFile
 from storage.state.models.people import User
 from storage.state.models.submissions import Submission
-from storage.state.personal import SHARED, Fate, Owned, impersonal, secret, written
+from storage.state.personal import SHARED, Fate, OnRestore, Owned, impersonal, secret, written
 
 
 class Autograder(BaseModel):
@@ -153,7 +153,7 @@ class TrialFile(BaseModel):
 
 class Runner(BaseModel):
     name = impersonal(TextField(primary_key=True))
-    token_sha256 = secret(BlobField(unique=True))
+    token_sha256 = secret(BlobField(unique=True), OnRestore.ROW_DELETED)
 
     class Meta:
         since = 10

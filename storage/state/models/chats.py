@@ -7,7 +7,7 @@ from peewee import BigIntegerField, BlobField, BooleanField, ForeignKeyField, In
 from storage.state.columns import PastTimeField
 from storage.state.connection import BaseModel
 from storage.state.models.people import User
-from storage.state.personal import Fate, Owned, impersonal, secret
+from storage.state.personal import Fate, OnRestore, Owned, impersonal, secret
 
 
 class Chat(BaseModel):
@@ -15,13 +15,14 @@ class Chat(BaseModel):
     ended, the row stays until the user's next sign-in with the same service."""
 
     number = IntegerField(primary_key=True)
-    token_sha256 = secret(BlobField(unique=True))
+    token_sha256 = secret(BlobField(unique=True), OnRestore.KEPT)
+    """Gives no access without its session. The row keeps the settings for the next sign-in."""
     user = ForeignKeyField(User, column_name="username", object_id_name="user_id", null=True)
     user_id: str | None
     """None while the request to join waits."""
     service = impersonal(TextField())
-    key_sha256 = secret(BlobField(index=True))
-    sealed = secret(BlobField())
+    key_sha256 = secret(BlobField(index=True), OnRestore.EMPTIED)
+    sealed = secret(BlobField(), OnRestore.EMPTIED)
     app_language = impersonal(TextField())
     seen_index = BigIntegerField()
     seen_place = IntegerField()
@@ -48,7 +49,8 @@ class Chat(BaseModel):
 class Lease(BaseModel):
     """Which of the bots with one key may act; lms.v1.HoldLeaseRequest describes it."""
 
-    key_sha256 = secret(BlobField(primary_key=True))
+    key_sha256 = secret(BlobField(primary_key=True), OnRestore.KEPT)
+    """Gives access to no data. Without the row, two bots could act at once."""
     holder = impersonal(BlobField())
     place = impersonal(BlobField())
     previous_holder = impersonal(BlobField())

@@ -7,16 +7,16 @@ from peewee import BigIntegerField, BlobField, BooleanField, ForeignKeyField, In
 from storage.state.columns import PastTimeField, since
 from storage.state.connection import BaseModel
 from storage.state.models.people import User
-from storage.state.personal import SHARED, impersonal, secret, written
+from storage.state.personal import SHARED, OnRestore, impersonal, secret, written
 
 
 class Invitation(BaseModel):
     """At most one row."""
 
     number = IntegerField(primary_key=True)
-    code = secret(TextField())
-    """Not hashed, because staff show it again. Empty after the term has ended, and if the row only numbers
-    the requests of people from the OpenID provider."""
+    code = secret(TextField(), OnRestore.EMPTIED)
+    """Not hashed, because staff show it again. Empty after the term has ended, after a restore, and if the
+    row only numbers the requests of people from the OpenID provider."""
     author = ForeignKeyField(User, column_name="author")
     author_id: str
     """Who changed it last."""
@@ -39,7 +39,7 @@ class JoinRequest(BaseModel):
     row."""
 
     number = IntegerField(primary_key=True)
-    token_sha256 = secret(BlobField(unique=True))
+    token_sha256 = secret(BlobField(unique=True), OnRestore.ROW_DELETED)
     introduction = written(TextField())
     display_name = written(TextField())
     username = written(TextField())

@@ -7,7 +7,7 @@ from peewee import BigIntegerField, BooleanField, ForeignKeyField, IntegerField,
 from storage.state.columns import PastTimeField
 from storage.state.connection import BaseModel
 from storage.state.models.people import User
-from storage.state.personal import Fate, Owned, impersonal, secret
+from storage.state.personal import Fate, OnRestore, Owned, impersonal, secret
 
 
 class Mailing(BaseModel):
@@ -33,7 +33,7 @@ class Mailbox(BaseModel):
     mailed_ms = PastTimeField(default=0)
     """When the latest mail with notifications became owed."""
     is_unsubscribed = BooleanField(default=False)
-    unsubscribe_code = secret(TextField(default=""))
+    unsubscribe_code = secret(TextField(default=""), OnRestore.EMPTIED)
     links_asked = IntegerField(default=0)
     """How many sign-in links were requested, each less than an hour after the one before."""
     link_asked_ms = PastTimeField(default=0)

@@ -14,7 +14,7 @@ from peewee import (
 
 from storage.state.columns import PastTimeField, since
 from storage.state.connection import BaseModel
-from storage.state.personal import SHARED, Fate, Owned, impersonal, secret, special, written
+from storage.state.personal import SHARED, Fate, OnRestore, Owned, impersonal, secret, special, written
 
 
 class User(BaseModel):
@@ -22,8 +22,9 @@ class User(BaseModel):
     display_name = special(TextField())
     role = IntegerField()
     """lms.v1.Role."""
-    password_hash = secret(TextField())
-    """Argon2id in PHC format. Empty if the person has only signed in with links."""
+    password_hash = secret(TextField(), OnRestore.KEPT)
+    """Argon2id in PHC format. Empty if the person has only signed in with links. The operator decides
+    whether a restore keeps passwords."""
     created_ms = PastTimeField()
     disabled = BooleanField(default=False)
     sourced_id = special(TextField(default=""))
@@ -76,7 +77,7 @@ class FormerName(BaseModel):
 class Session(BaseModel):
     """A session is valid as long as its row exists. Logging out deletes it."""
 
-    token_sha256 = secret(BlobField(primary_key=True))
+    token_sha256 = secret(BlobField(primary_key=True), OnRestore.ROW_DELETED)
     user = ForeignKeyField(User, column_name="username", object_id_name="user_id")
     user_id: str
     started_ms = PastTimeField()
@@ -123,7 +124,7 @@ class LinkCode(BaseModel):
     """A one-time sign-in code, which is deleted when it is used. Each person has at most one that was not
     mailed."""
 
-    code_sha256 = secret(BlobField(primary_key=True))
+    code_sha256 = secret(BlobField(primary_key=True), OnRestore.ROW_DELETED)
     user = ForeignKeyField(User, column_name="username", object_id_name="user_id")
     user_id: str
     expires_ms = BigIntegerField()
@@ -132,7 +133,7 @@ class LinkCode(BaseModel):
     """Who made it. None for an operator, and before rules 10."""
     mail = since(10, BigIntegerField(default=0))
     """The number of the OwedMail that it was made for; 0 for none."""
-    token_sha256 = since(10, secret(BlobField(default=b"")))
+    token_sha256 = since(10, secret(BlobField(default=b""), OnRestore.ROW_DELETED))
     """The session with which the link ends; empty for none."""
 
     class Meta:

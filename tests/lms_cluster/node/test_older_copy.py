@@ -89,4 +89,4 @@ async def test_the_node_with_the_lost_writes_raises_an_alarm_and_keeps_them_for_
     recover_alone(cluster.config, "n1")
     await cluster.start_node("n1")
     assert not await alarm()
-    assert await announcements(grace, "n1") == ["lost"]
+    assert await announcements(await cluster.login("grace"), "n1") == ["lost"]

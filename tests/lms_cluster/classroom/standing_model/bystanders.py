@@ -145,4 +145,6 @@ def _accounts(run: Run) -> Iterator[Example]:
     yield "", "reset_administrator", {"code": code("root", "operator"), "lifetime_ms": HOUR}
     yield sign_in("ann")
     yield "ann", "end_session", {}
+    yield "", "revoke_secrets", {"resets_passwords": True}
+    yield from map(sign_in, ("grace", "bob"))
     yield sign_in("ann")

@@ -1,0 +1,18 @@
+"""Gives a local cluster a prepared state."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from lms_cluster.config import ClusterConfig
+from lms_cluster.node.data_dir import initial_membership
+from storage.files import LOG_FILE, STATE_FILE
+from storage.recovery import restore_backup
+
+
+def install_state(config: ClusterConfig, snapshot: Path) -> None:
+    """For nodes that have never run. Unlike `lmsctl restore`, it keeps the sessions, which benchmarks use."""
+    for node in config.nodes:
+        log, state = node.data / LOG_FILE, node.data / STATE_FILE
+        log.unlink()
+        restore_backup(snapshot, log, state, initial_membership(config), node.id)

@@ -1,0 +1,102 @@
+"""What a restore and a recovery do with each kind of secret."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import closing
+from pathlib import Path
+
+import pytest
+
+from lms_cluster.classroom.chats.records import chats_with_key, ended_chats
+from protos import lms_pb2 as lms
+from raft import ClusterId
+from storage.state.models import all_columns
+from storage.state.models.mail import Mailbox, OwedMail
+from storage.state.personal import Content, content_of
+from storage.state.sets import values
+from tests.accounts.site import Site
+from tests.lms_cluster.course import HASH, token
+
+ROOT, ANN = token("root"), token("ann")
+SECRETS = {
+    f"{each.model.__name__}.{each.name}": each for each in all_columns() if content_of(each) is Content.SECRET
+}
+
+
+@pytest.fixture
+def site(tmp_path: Path) -> Iterator[Site]:
+    """With a value in every secret column."""
+    with closing(Site(tmp_path)) as site:
+        site.send(add_first_administrator={"username": "root", "display_name": "Root", "password_hash": HASH})
+        site.send(create_session={"username": "root", "token_sha256": ROOT})
+        site.send(switch_mail={"on": True})
+        rows = [{"username": name, "display_name": name, "role": lms.ROLE_STUDENT} for name in ("ann", "bob")]
+        site.send(ROOT, import_roster={"rows": rows})
+        site.send(create_session={"username": "bob", "token_sha256": token("bob")}, version=8)
+        assert sign_in_at_provider(site, "ann")
+        site.send(ANN, create_own_link={"code_sha256": token("link"), "lifetime_ms": 1000})
+        invited = site.send(ROOT, set_invitation={})
+        assert invited
+        names = dict.fromkeys(("introduction", "display_name", "username"), "cem")
+        site.send(ask_to_join={"code": invited.item.invitation.code, "token_sha256": token("cem"), **names})
+        site.send(ROOT, set_invitation={"off": True})
+        record = {"service": "web", "sealed": b"sealed", "settings": {"language": "de"}}
+        site.send(save_chats={"chats": [{"token_sha256": ANN, "key_sha256": token("key"), "record": record}]})
+        site.send(hold_lease={"key_sha256": token("bot")})
+        site.send(change_runner={"name": "lab", "token_sha256": token("lab")})
+        queue_mail(site, b"first")
+        yield site
+
+
+def sign_in_at_provider(site: Site, name: str) -> bool:
+    identity = {"issuer": "university", "subject_sha256": token(f"subject {name}"), "username": name}
+    request = {"token_sha256": token(name)}
+    return site.send(sign_in_by_provider={"identity": identity, "request": request}) is not None
+
+
+def queue_mail(site: Site, seed: bytes) -> None:
+    recipients = [{"username": "ann", "after_index": 4}]
+    site.send(queue_notification_mails={"recipients": recipients, "until_index": 9, "seed": seed})
+
+
+def stored_secrets(site: Site) -> set[str]:
+    with site.classroom.reading():
+        return {name for name, column in SECRETS.items() if any(values(column.model.select(column)))}
+
+
+@pytest.mark.parametrize("recovers", [False, True])
+@pytest.mark.parametrize("resets", [False, True])
+def test_no_secret_that_gives_access_is_left(site: Site, recovers: bool, resets: bool) -> None:
+    assert stored_secrets(site) == set(SECRETS), "give the new secret a value in the fixture"
+    site.go_back(site.back_up(), recovers=recovers, resets_passwords=resets)
+    passwords = set() if resets else {"User.password_hash"}
+    assert stored_secrets(site) == {"Chat.token_sha256", "Lease.key_sha256", *passwords}
+    assert sign_in_at_provider(site, "ann") is not resets
+    list(site.classroom.verification())
+
+
+def test_settings_notifications_a_closed_invitation_and_the_use_of_an_account_remain(site: Site) -> None:
+    site.go_back(site.back_up(), recovers=False)
+    assert not sign_in_at_provider(site, "stranger")
+    assert not sign_in_at_provider(site, "bob")  # under rules 8, only his session showed that he had come
+    queue_mail(site, b"second")
+    with site.classroom.reading():
+        assert not chats_with_key(token("key"), 0).chats
+        assert ended_chats("ann", "web", 0).chats[0].record.settings.language == "de"
+        assert [(mail.after_index, mail.until_index) for mail in OwedMail.select()] == [(4, 9)]
+        assert Mailbox.get_by_id("ann").unsubscribe_code
+
+
+def test_nodes_that_were_restored_differently_refuse_each_other(site: Site) -> None:
+    def founder(node: str, copy: Path, resets: bool) -> ClusterId:
+        site.go_back(copy, recovers=False, resets_passwords=resets)
+        return ClusterId(numbers=((node, site.store.cluster_id.numbers[0][1]),))
+
+    earlier = site.back_up()
+    site.send(ANN, end_session={})
+    later = site.back_up()
+    first = founder("n1", later, False)
+    assert not first.contradicts(founder("n2", later, False))
+    assert first.contradicts(founder("n2", later, True))
+    assert first.contradicts(founder("n2", earlier, False))
